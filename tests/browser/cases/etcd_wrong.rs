@@ -179,9 +179,26 @@ pub async fn etcd_same_id(case: &Case) -> Result<()> {
     for n in 0..5 {
         tab.put("k", &n.to_string()).await?;
     }
-    etcd.become_another();
-    let error = error_of(tab.get("k").await)?;
+    let twin = Imitation::start(&[V3_6_14]).await?;
+    let both = format!("{},{}", twin.url(0), etcd.url(0));
+    let error = error_of(super::etcd::open(case, &both).await.map(drop))?;
     ensure!(error.code == "FOREIGN_CLUSTER", "{error}");
+
+    // A page that only watches notices it, too.
+    etcd.become_another();
+    tab.hears_of("another etcd with the same cluster id")
+        .await?;
+    // It makes no difference if the other store reaches the same revision.
+    for n in 0..10 {
+        etcd.put("k", &n.to_string());
+    }
+    tab.call("status", serde_json::json!([])).await?;
+    let error = error_of(tab.put("k", "mine").await)?;
+    ensure!(error.code == "FOREIGN_CLUSTER", "{error}");
+    ensure!(
+        etcd.get("k").as_deref() == Some("9"),
+        "the page wrote there"
+    );
     super::etcd::leave(case, &[&tab]).await
 }
 

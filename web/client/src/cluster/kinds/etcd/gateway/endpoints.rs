@@ -1,6 +1,7 @@
 //! The endpoints: which ones answer, which one to ask next, and when to retry a dead one.
 
 use super::probe::{Access, Look};
+use super::twins::Sameness;
 use shared::model::{ApiError, Code};
 
 /// Requests for data in flight at one endpoint. Browsers open six connections per server, shared by all tabs.
@@ -45,6 +46,7 @@ pub struct Endpoint {
     /// advertised by members, and are only asked for their status.
     pub listed: bool,
     pub health: Health,
+    pub sameness: Sameness,
     /// etcd's id of the member that last answered there; 0 if unknown.
     pub member: u64,
     /// What this page could last read there.
@@ -69,6 +71,7 @@ impl Endpoint {
             url,
             listed,
             health: Health::New,
+            sameness: Sameness::Assumed,
             member: 0,
             access: Access::Status,
             is_learner: false,
@@ -120,8 +123,11 @@ impl Endpoint {
     /// Notes a failure. Each further one doubles the time until the next attempt.
     pub fn down(&mut self, why: String, now: f64) {
         self.health = Health::Down(why);
-        // It may come back as another version.
+        // It may come back as another version, or with other data.
         self.access = Access::Status;
+        if let Sameness::Checked(_) = self.sameness {
+            self.sameness = Sameness::Assumed;
+        }
         self.rest(now);
     }
 
@@ -189,7 +195,13 @@ pub fn has_quick(all: &[Endpoint], kind: RequestKind, now: f64) -> bool {
 /// Why a request can't be served, if waiting doesn't help.
 pub fn refusal(all: &[Endpoint], kind: RequestKind, target: Option<u64>) -> Option<ApiError> {
     let mut meant = all.iter().filter(|it| it.is_meant(target)).peekable();
-    meant.peek()?;
+    let first = *meant.peek()?;
+    let is_refuted = |it: &Endpoint| matches!(it.sameness, Sameness::Refuted(_));
+    if let Sameness::Refuted(error) = &first.sameness
+        && meant.clone().all(is_refuted)
+    {
+        return Some(error.clone());
+    }
     let refuses = |it: &Endpoint| it.health == Health::Up && it.is_learner;
     (kind != RequestKind::Stale && meant.all(refuses)).then(|| {
         let who = match target {

@@ -77,6 +77,11 @@ impl Keys {
         format!(r#"{{{keys},"limit":"1","keys_only":true,"serializable":true}}"#)
     }
 
+    /// The same, confirmed by a majority.
+    pub fn linearizable_glance(&self) -> String {
+        format!(r#"{{{},"limit":"1","keys_only":true}}"#, self.json())
+    }
+
     /// As members of an object.
     pub fn json(&self) -> String {
         let from = base64::encode(&self.from);

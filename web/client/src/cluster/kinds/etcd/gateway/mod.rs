@@ -6,6 +6,7 @@
 //! - [`kv`]: reads and writes, as a [`Store`](super::store::Store)
 //! - [`login`]: names, passwords and tokens, if authentication is on
 //! - [`probe`]: whether an endpoint is usable; [`polling`]: asks all of them regularly
+//! - [`twins`]: whether an endpoint has another store with the same cluster id
 //! - [`members`]: the members; [`status`]: their status in the page's types; [`news`]: what the page is told
 //! - [`watch`]: notices changes; [`native_watch`]: tells the page about them at once
 //!
@@ -26,6 +27,7 @@ mod polling;
 mod probe;
 mod request;
 mod status;
+mod twins;
 mod watch;
 
 use std::cell::{Cell, RefCell};

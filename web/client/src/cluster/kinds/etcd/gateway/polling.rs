@@ -11,6 +11,7 @@ use super::login::{RENEW_MS, TOKEN_YOUNG_MS};
 use super::members::Member;
 use super::news::News;
 use super::probe::{self, Access, Look, Seen};
+use super::twins::Sameness;
 use super::{Etcd, Inner};
 use crate::deadline::Deadline;
 use browser::clock::wall_ms;
@@ -43,8 +44,13 @@ impl Etcd {
             let none = || ApiError::bad_argument("There is no endpoint to ask.");
             return Err(first.unwrap_or_else(none));
         }
-        for (url, look) in urls.iter().zip(looks) {
-            me.note_look(url, look);
+        for (url, look) in urls.iter().zip(&looks) {
+            me.note_look(url, look.clone());
+        }
+        for (url, look) in urls.iter().zip(&looks) {
+            if let Ok(look) = look {
+                me.check_status(url, look, me.known_revision()).await?;
+            }
         }
         me.list().await;
         me.note_members();
@@ -82,6 +88,7 @@ impl Etcd {
 
     /// Asks an endpoint which member answers there, and for its status.
     async fn look(&self, url: &str) -> Result<Look, ApiError> {
+        let revision = self.known_revision();
         let known = self.with_endpoint(url, |it| (it.listed, it.access));
         let (listed, mut access) = known.unwrap_or_default();
         let read = async |access: Access| {
@@ -123,6 +130,7 @@ impl Etcd {
                 _ => probe::version(url).await,
             };
         }
+        self.check_status(url, &look, revision).await?;
         Ok(look)
     }
 
@@ -141,12 +149,13 @@ impl Etcd {
         can(RequestKind::SignIn) && (self.token_age() > TOKEN_YOUNG_MS || !can(RequestKind::Read))
     }
 
-    fn note_look(&self, url: &str, look: Result<Look, ApiError>) {
-        let look = match look {
-            Ok(look) if look.cluster != 0 && !self.is_ours(look.cluster) => {
+    pub(super) fn note_look(&self, url: &str, look: Result<Look, ApiError>) {
+        let look = match (look, self.with_endpoint(url, |it| it.sameness.clone())) {
+            (_, Some(Sameness::Refuted(error))) => Err(error),
+            (Ok(look), _) if look.cluster != 0 && !self.is_ours(look.cluster) => {
                 Err(probe::foreign(url, look.cluster, self.identity()))
             }
-            other => other,
+            (other, _) => other,
         };
         let is_learner = |look: &Look| {
             let members = self.0.members.borrow();

@@ -69,14 +69,9 @@ pub enum Seen {
 /// # Errors
 /// `MIXED_CONTENT`, `UNREACHABLE`, `NO_CORS`, `NOT_ETCD`, `OLD_ETCD`.
 pub async fn look(url: &str, token: Option<&str>) -> Result<Seen, ApiError> {
-    if is_mixed(url) {
-        return Err(ApiError::new(
-            Code::MixedContent,
-            format!(
-                "This page was loaded over https, so the browser lets it reach {url} only over \
-                 https or on this machine (localhost)."
-            ),
-        ));
+    let protocol = web_sys::window().and_then(|window| window.location().protocol().ok());
+    if protocol.as_deref() == Some("https:") {
+        check_mixed_content(url, is_webkit())?;
     }
     let status = format!("{url}/v3/maintenance/status");
     match fetch::post(&status, "{}", token, LOOK_MS).await {
@@ -212,13 +207,21 @@ async fn unreadable(url: &str) -> ApiError {
         return ApiError::new(Code::Unreachable, format!("{url} does not answer: {why}."));
     }
     let origin = web_sys::window().and_then(|window| window.location().origin().ok());
-    let origin = origin.unwrap_or_default();
+    no_cors(url, &origin.unwrap_or_default())
+}
+
+fn no_cors(url: &str, origin: &str) -> ApiError {
+    // etcd demands a port in each origin, but browsers leave the default one out. So such a page can't be named.
+    let port = origin.rsplit(':').next().map(str::parse::<u16>);
+    let or_named = match port {
+        Some(Ok(_)) => format!(" or name {origin}"),
+        _ => String::new(),
+    };
     ApiError::new(
         Code::NoCors,
         format!(
             "{url} answers, but does not let this page read it. If it is etcd, its --cors must be \
-             '*' or name {origin} with its port, and its --host-whitelist must contain the host in the \
-             endpoint."
+             '*'{or_named}, and its --host-whitelist must contain the host in the endpoint."
         ),
     )
 }
@@ -240,17 +243,6 @@ fn old(url: &str, version: &str) -> ApiError {
     )
 }
 
-/// The error if an answer is older than it can be.
-pub fn older(url: &str, found: u64, known: u64) -> ApiError {
-    ApiError::new(
-        Code::ForeignCluster,
-        format!(
-            "{url} has revision {found}, but this page has seen revision {known}. It belongs to another etcd with \
-             the same cluster id, or was restored from a backup: then reload the page. It is not used."
-        ),
-    )
-}
-
 pub fn foreign(url: &str, found: u64, wanted: u64) -> ApiError {
     ApiError::new(
         Code::ForeignCluster,
@@ -258,12 +250,20 @@ pub fn foreign(url: &str, found: u64, wanted: u64) -> ApiError {
     )
 }
 
-/// Whether the browser refuses such a request from this page as mixed content.
-fn is_mixed(url: &str) -> bool {
-    let protocol = web_sys::window().and_then(|window| window.location().protocol().ok());
-    // Other browsers make an exception for this machine.
-    let makes_no_exception = || is_webkit() && url.starts_with("http:");
-    protocol.as_deref() == Some("https:") && (is_insecure(url) || makes_no_exception())
+/// Checks whether a page from https may ask this endpoint. WebKit makes no exception for this machine.
+fn check_mixed_content(url: &str, is_webkit: bool) -> Result<(), ApiError> {
+    let (is_refused, exception) = if is_webkit {
+        (url.starts_with("http:"), "")
+    } else {
+        (is_insecure(url), " or on this machine (localhost)")
+    };
+    if !is_refused {
+        return Ok(());
+    }
+    let sentence = format!(
+        "This page was loaded over https, so the browser lets it reach {url} only over https{exception}."
+    );
+    Err(ApiError::new(Code::MixedContent, sentence))
 }
 
 /// Whether this is plain http to another machine.
@@ -299,6 +299,24 @@ mod tests {
             "https://a",
         ];
         assert!(!fine.iter().any(|url| is_insecure(url)));
+    }
+
+    #[test]
+    fn safari_makes_no_exception_for_this_machine() {
+        let here = "http://127.0.0.1:2379";
+        assert_eq!(check_mixed_content(here, false), Ok(()));
+        let error = check_mixed_content(here, true).unwrap_err();
+        assert!(error.message.ends_with("only over https."), "{error:?}");
+    }
+
+    #[test]
+    fn advice_is_what_etcd_accepts() {
+        let advice = |origin| no_cors("http://e", origin).message;
+        assert!(advice("http://localhost:8080").contains("'*' or name http://localhost:8080,"));
+        for origin in ["https://example.com", "http://[::1]"] {
+            assert!(advice(origin).contains("must be '*', and its --host-whitelist"));
+        }
+        assert!(not_etcd("http://e").message.contains("enable-grpc-gateway"));
     }
 
     #[test]

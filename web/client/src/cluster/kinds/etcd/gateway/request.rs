@@ -246,10 +246,7 @@ impl Etcd {
     }
 
     /// Refuses an answer from another cluster. An answer from this cluster also shows whether data has
-    /// changed.
-    ///
-    /// etcd derives a cluster's id from its settings, so two clusters may have the same. But a linearizable
-    /// answer is never older than `known`, a revision that was seen before the request.
+    /// changed. `known` is the revision that it must have at least.
     fn check_cluster(
         &self,
         url: &str,
@@ -259,16 +256,16 @@ impl Etcd {
     ) -> Result<(), ApiError> {
         let header = body.get("header");
         let (found, revision) = (header.whole("cluster_id"), header.whole("revision"));
-        let is_older = revision > 0 && revision < known;
-        if self.is_ours(found) && !is_older {
+        let checked = if self.is_ours(found) {
+            self.check_revision(url, revision, known)
+        } else {
+            Err(probe::foreign(url, found, self.identity()))
+        };
+        let Err(error) = checked else {
             self.note_revision(revision);
             return Ok(());
-        }
-        let error = match is_older {
-            true => probe::older(url, revision, known),
-            false => probe::foreign(url, found, self.identity()),
         };
-        self.with_endpoint(url, |it| it.down(error.message.clone(), wall_ms()));
+        self.note_look(url, Err(error.clone()));
         match is_write {
             true => Err(ApiError {
                 message: format!(
@@ -316,4 +313,21 @@ fn nobody_took_it(deadline: Deadline) -> ApiError {
         deadline.in_words()
     );
     ApiError::new(Code::NoLeader, sentence)
+}
+
+#[cfg(test)]
+mod tests {
+    use wasm_bindgen_test::wasm_bindgen_test as test;
+
+    use super::*;
+
+    /// etcd applies a write first, and then reports the full quota.
+    #[test]
+    fn a_write_to_a_full_etcd_has_an_unknown_outcome() {
+        let error = full(true);
+        assert!(!error.says_nothing_happened());
+        for command in ["compact", "defrag", "alarm disarm"] {
+            assert!(error.message.contains(command), "{command}");
+        }
+    }
 }
