@@ -7,9 +7,6 @@
 /** Whether this page's cluster is simulated. */
 export const isSimulated = () => new URLSearchParams(location.search).get("engine") === "sim";
 
-/** The codes of nodes whose data can't be used any more. */
-export const LOST = ["DAMAGED", "FORGOTTEN"];
-
 const clusterOf = async () => (await tabraft.status()).cluster;
 const keyOf = (cluster) => `tabraft.experiment/${cluster}`;
 const lockOf = (cluster) => `tabraft/experiment/${cluster}`;
@@ -51,8 +48,8 @@ let undoing;
 export const cutShort = () => undoing;
 
 /**
- * Undoes what an experiment has left behind when its tab ended, if there is such an experiment. `restore` heals all
- * links and starts all nodes.
+ * Undoes what an experiment has left behind when its tab ended, if there is such an experiment. `restore` makes all
+ * links, disks and nodes work.
  */
 export const mend = async (restore) => {
   if (isSimulated()) return;
@@ -65,9 +62,6 @@ export const mend = async (restore) => {
     dispatchEvent(new Event("tabraftexperiments"));
     try {
       if (left.settings) await tabraft.configure(left.settings);
-      for (const { id, member, state, problemCode } of (await tabraft.status()).nodes) {
-        if (member && state === "failed" && LOST.includes(problemCode)) await tabraft.replace(id);
-      }
       await restore();
       await note();
     } finally {

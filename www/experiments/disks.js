@@ -1,7 +1,7 @@
 // Disks: full, damaged, and shared by two nodes.
 
 import { LEADERS_ROW, crashLeader, ending, put, putAfter, settings, settingsBack, start, stopFollower } from "./hands.js";
-import { followersOf, leaderOf, ms, nodeOf, restore } from "./lab.js";
+import { followersOf, leaderOf, ms, nodeOf, restore, restoreWithDisks } from "./lab.js";
 
 export const fullDisk = {
   id: "full-disk",
@@ -80,13 +80,7 @@ export const fullDisk = {
       holds: lab.equal,
     },
   ],
-  after: async (lab) => {
-    for (const { id } of (await lab.status()).nodes) {
-      const code = await lab.refusal(tabraft.disk(id, {}));
-      if (!["acknowledged", "NOT_RUNNING"].includes(code)) throw new Error(`The disk of node ${id} could not be repaired: ${code}.`);
-    }
-    await restore(lab);
-  },
+  after: restoreWithDisks,
 };
 
 export const damagedLog = {
@@ -158,12 +152,7 @@ export const damagedLog = {
       },
     ];
   },
-  after: async (lab) => {
-    // A damaged log can't be repaired, so another node takes its place.
-    const victim = lab.victim && nodeOf(await lab.status(), lab.victim.id);
-    if (victim?.member && victim.state === "failed") await tabraft.replace(victim.id);
-    await restore(lab);
-  },
+  after: restore,
 };
 
 const CRASH_LEADER = `In the Nodes table, press Crash in ${LEADERS_ROW}.`;

@@ -10,7 +10,7 @@ import { firstElection, leaderCrash, pausedLeader, staleLeader } from "./electio
 import { figure8 } from "./figure8.js";
 import { sameId } from "./hosts.js";
 import { alone, cutShort, mend, watch } from "./changes.js";
-import { Guidance, Lab, OWN, isSimulated, obstacle, restore, run } from "./lab.js";
+import { Guidance, Lab, OWN, isSimulated, obstacle, restoreWithDisks, run } from "./lab.js";
 import { lostQuorum, members } from "./members.js";
 import { splitVote } from "./split.js";
 
@@ -162,7 +162,7 @@ globalThis.tabraftExperiments = {
   /** Undoes such changes now. The page does it by itself, too. */
   mend: () => {
     const lab = new Lab(new AbortController().signal);
-    return mend(() => restore(lab));
+    return mend(() => restoreWithDisks(lab));
   },
 
   /** Stops the running experiment, which then restores the cluster. */

@@ -32,7 +32,7 @@
 //   outcome(lab) rows of { theory, seen, holds }: what should be true, what happened, and whether they agree
 //   after(lab)   restores what the experiment changed, however it ended
 
-import { LOST, isSimulated, note } from "./changes.js";
+import { isSimulated, note } from "./changes.js";
 
 export { isSimulated };
 
@@ -261,7 +261,10 @@ export const caughtUp = (status, id) => {
 
 export const ms = (time) => `${Math.max(1, Math.round(time)).toLocaleString("en")} ms`;
 
-/** Heals all links, and starts all members that don't run. */
+/** The codes of nodes whose data can't be used any more. */
+const LOST = ["DAMAGED", "FORGOTTEN"];
+
+/** Heals all links, starts all members that don't run, and replaces those whose data is lost. */
 export const restore = async (lab) => {
   await tabraft.heal();
   await lab.until("the nodes do not agree", async (status) => {
@@ -270,12 +273,25 @@ export const restore = async (lab) => {
       if (!member) continue;
       // A node that is being stopped still counts as running. `start` waits for its end.
       const code = await lab.refusal(state === "paused" ? tabraft.resume(id) : tabraft.start(id));
+      if (LOST.includes(code)) {
+        await tabraft.replace(id);
+        return false;
+      }
       // Another tab, or revival, may have started it first.
       if (!["acknowledged", "ALREADY_RUNNING"].includes(code)) throw new Error(`Node ${id} doesn't start: ${code}.`);
       isNews ||= code === "acknowledged";
     }
     return !isNews && isSettled(status);
   });
+};
+
+/** As `restore`, after making all disks work again. A node that doesn't run gets a working one when it starts. */
+export const restoreWithDisks = async (lab) => {
+  for (const { id, state } of (await lab.status()).nodes) {
+    if (state === "paused") await tabraft.resume(id);
+    if (["running", "paused"].includes(state)) await lab.refusal(tabraft.disk(id, {}));
+  }
+  await restore(lab);
 };
 
 /** As `obstacle`, without waiting. `isFinal` means that waiting won't help. */

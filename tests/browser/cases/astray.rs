@@ -142,6 +142,19 @@ pub async fn experiment_cut_short(case: &Case) -> Result<()> {
     tab.reload().await?;
     undone(&tab, &before).await?;
 
+    // The nodes outlive this tab, but the fault of a disk doesn't.
+    let client = case.open("main", "&host=none").await?;
+    begin(&client, "full-disk").await?;
+    client.press("help-it").await?;
+    tab.hears_of("is full").await?;
+    client.close().await?;
+    tab.until("!Object.keys(localStorage).some((it) => it.startsWith('tabraft.experiment/'))")
+        .await?;
+    tab.put("room", "1").await?;
+    tab.agreement(3).await?;
+    let events = tab.events().await?;
+    ensure!(!events.concat().contains("no room left"), "{events:#?}");
+
     let other = case.open("main", "").await?;
     take_two_steps(&tab).await?;
     ensure!(

@@ -233,6 +233,18 @@ impl Tab {
         self.eval(look, json!(key)).await
     }
 
+    /// Waits until a JavaScript expression is true. In it, `the(id)` is the element with this test id.
+    pub async fn until(&self, expression: &str) -> Result<()> {
+        let look = format!(
+            "const the = (id) => document.querySelector(`[data-testid='${{id}}']`); return !!({expression})"
+        );
+        eventually(expression, SOON, async || {
+            ensure!(self.eval::<bool>(&look, Value::Null).await?, "it is false");
+            Ok(())
+        })
+        .await
+    }
+
     /// Waits until an element's text meets the condition.
     pub async fn shows(
         &self,
