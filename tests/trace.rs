@@ -76,6 +76,11 @@ fn each_broken_promise_is_found() {
             "node 1 had committed index 2 (line 4), but has lost it again (line 5)",
         ),
         (
+            "{'id':1,'lastApplied':1,'stateDigest':'a'}\n{'id':3,'lastApplied':2,'stateDigest':'b'}\n{'id':2,'lastApplied':1,'state_hash':'b'}",
+            Promise::EqualStates,
+            "after index 1, node 2 has another state (line 6) than node 1 had (line 4)",
+        ),
+        (
             "{'id':1,'votedFor':2}\n{'id':1,'votedFor':3}",
             Promise::OneVote,
             "node 1 voted for both 2 and 3 in term 1 (line 4 and line 5)",
@@ -266,6 +271,9 @@ fn planted_bugs_show_in_their_traces() {
             Promise::LeaderCompleteness,
         ),
         (Bug::VoteNotPersisted, 371, Promise::ElectionSafety),
+        (Bug::AppliesTwice, 0, Promise::EqualStates),
+        (Bug::SnapshotWithoutSessions, 0, Promise::EqualStates),
+        (Bug::SnapshotWithoutMembership, 3, Promise::EqualStates),
     ] {
         plant(Some(bug));
         let (outcome, written) = Scenario::of(seed).diary();

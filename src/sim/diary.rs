@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
+use xxhash_rust::xxh3::xxh3_64;
 
 use super::narrate;
 use crate::node::Node;
@@ -40,6 +41,12 @@ impl Diary {
         ]);
         fields.retain(|name, value| noted.fields.get(name) != Some(value));
         noted.fields.extend(fields.clone());
+        if fields.contains_key("lastApplied") {
+            // Members change when an entry is applied, so they belong to the state.
+            let members = xxh3_64(format!("{:?}", node.membership()).as_bytes());
+            let digest = node.store().digest() ^ members;
+            fields.insert("stateDigest", format!("{digest:016x}").into());
+        }
         let now: Vec<(u64, u64)> = log.iter().map(|it| (it.index, it.term)).collect();
         let known = noted.log.iter().position(|it| now.first() == Some(it));
         let known = known.map_or(&[][..], |begin| &noted.log[begin..]);

@@ -22,6 +22,7 @@ pub enum Promise {
     LogMatching,
     LeaderCompleteness,
     StateMachineSafety,
+    EqualStates,
     CommittedStays,
     OneVote,
     TermsGrow,
@@ -33,7 +34,7 @@ pub enum Promise {
 impl Promise {
     /// Whether clients can notice it, or other nodes depend on it. The rules only lead to that.
     pub fn is_guarantee(self) -> bool {
-        self <= Self::StateMachineSafety
+        self <= Self::EqualStates
     }
 
     /// What Raft demands.
@@ -49,6 +50,9 @@ impl Promise {
             }
             Self::StateMachineSafety => {
                 "All nodes apply the same entry at an index (State Machine Safety)."
+            }
+            Self::EqualStates => {
+                "Nodes that have applied the same entries have the same state (section 2)."
             }
             Self::CommittedStays => {
                 "A node keeps what it has committed, also when it restarts (figure 2, log[] is persistent)."
@@ -88,6 +92,10 @@ impl Promise {
             Self::StateMachineSafety => {
                 "an entry was committed too early, a leader without it was elected, or a follower advances commitIndex over \
                  entries that its leader hasn't confirmed"
+            }
+            Self::EqualStates => {
+                "a snapshot lacks a part of the state, entries are skipped or applied twice around a snapshot, or \
+                 applying depends on a clock, on chance or on the order of a map"
             }
             Self::CommittedStays => {
                 "not everything that changes in the log is on disk before the node answers, or a follower cuts off entries \

@@ -27,6 +27,8 @@ pub struct Report<'a> {
     /// -1 if there is none yet.
     pub commit: Option<i64>,
     pub applied: Option<i64>,
+    /// Anything that stands for the state machine after `applied`.
+    pub digest: Option<&'a RawValue>,
     pub voters: Option<Vec<String>>,
     /// In milliseconds.
     pub time_ms: Option<f64>,
@@ -226,6 +228,7 @@ impl<'a> Report<'a> {
                 "applied" | "lastapplied" | "appliedindex" | "lastappliedindex" | "applyindex" => {
                     self.applied = number_or_none(value);
                 }
+                "statedigest" | "statehash" => self.digest = Some(value),
                 "voters" | "members" | "conf" => self.voters = names_in(value),
                 "time" | "ts" | "timestamp" | "at" => {
                     self.time_ms = time_ms(&text_of(value).unwrap_or_default())

@@ -278,6 +278,7 @@ impl Trace {
         let before = self.adopt(who, place, report);
         self.look_for_new_run(who, &before);
         self.check(who, &before);
+        self.check_state(who, report);
         Remarks::look(self, who);
         Some(Told {
             node: who,

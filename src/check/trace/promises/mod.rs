@@ -4,10 +4,12 @@
 //! - [`elections`]: terms, votes and leaders
 //! - [`logs`]: equal entries, and what a node must keep
 //! - [`commits`]: what is committed, and who has stored it
+//! - [`states`]: what applying the entries has led to
 
 mod commits;
 mod elections;
 mod logs;
+mod states;
 
 use std::collections::{BTreeMap, HashMap, HashSet, VecDeque};
 
@@ -38,6 +40,8 @@ pub struct Promises {
     /// The last index that was committed in each term.
     newest: BTreeMap<u64, u64>,
     waiting: VecDeque<Waiting>,
+    /// The hash of the state after each index, and who said it first.
+    states: HashMap<u64, (u64, usize, Place)>,
     /// What was found already.
     told: HashSet<(Promise, u64, u64)>,
     pub findings: Vec<Finding>,
