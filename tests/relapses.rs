@@ -141,48 +141,82 @@ fn a_refused_change_of_members_is_refused_again() {
     });
 }
 
-fn answer_to_campaign(term: u64, reject: bool) -> Input {
-    let message = RaftMessage {
-        kind: RaftKind::RequestVoteResponse,
-        to: 2,
-        from: 3,
-        term,
-        reject,
-        ..RaftMessage::empty()
+fn second_of_three() -> Node {
+    let founders: [NodeId; 3] = [1, 2, 3];
+    let mut disk = wal::Tables::default();
+    disk.write(&wal::bootstrap(CLUSTER, 2, Membership::of_voters(founders)));
+    let config = Config {
+        cluster: CLUSTER,
+        id: 2,
+        epoch: 1,
+        seed: 1,
+        shared_store: false,
+        limits: Limits::default(),
     };
+    let recovered = wal::replay(CLUSTER, 2, &disk).expect("a damaged disk");
+    Node::new(config, recovered).expect("no node")
+}
+
+/// Takes the node's outputs, and returns the number of the batch among them.
+fn being_written(node: &mut Node) -> u64 {
+    let mut seq = 0;
+    while let Some(output) = node.poll() {
+        if let Output::Persist(batch) = output {
+            seq = batch.seq;
+        }
+    }
+    seq
+}
+
+fn to_second(from: NodeId, message: RaftMessage) -> Input {
     Input::Receive(Envelope {
         cluster: CLUSTER,
-        from: Address::Node(3),
-        body: Body::Raft(vec![message]),
+        from: Address::Node(from),
+        body: Body::Raft(vec![RaftMessage {
+            to: 2,
+            from,
+            ..message
+        }]),
     })
+}
+
+fn message(kind: RaftKind, term: u64) -> RaftMessage {
+    RaftMessage {
+        kind,
+        term,
+        ..RaftMessage::empty()
+    }
+}
+
+fn answer_to_campaign(term: u64, reject: bool) -> Input {
+    let answer = message(RaftKind::RequestVoteResponse, term);
+    to_second(3, RaftMessage { reject, ..answer })
+}
+
+/// A node ignores candidates for an election timeout after it has heard its leader, not after its disk has finished.
+#[test]
+fn a_slow_disk_does_not_renew_the_leaders_lease() {
+    holds(|| {
+        let mut node = second_of_three();
+        node.handle(to_second(1, message(RaftKind::Heartbeat, 5)));
+        let seq = being_written(&mut node);
+        (2..ELECTION_TICKS).for_each(|_| node.handle(Input::Tick));
+        node.handle(Input::Persisted(seq));
+        (0..3).for_each(|_| node.handle(Input::Tick));
+        node.handle(to_second(3, message(RaftKind::RequestVote, 6)));
+        assert_eq!(node.term(), 6, "it ignores the candidate");
+    });
 }
 
 /// While a candidate stores its own vote, the answer to an earlier campaign must not replace a vote.
 #[test]
 fn a_late_answer_replaces_no_vote() {
     holds(|| {
-        let founders: [NodeId; 3] = [1, 2, 3];
-        let mut disk = wal::Tables::default();
-        disk.write(&wal::bootstrap(CLUSTER, 2, Membership::of_voters(founders)));
-        let config = Config {
-            cluster: CLUSTER,
-            id: 2,
-            epoch: 1,
-            seed: 1,
-            shared_store: false,
-            limits: Limits::default(),
-        };
-        let recovered = wal::replay(CLUSTER, 2, &disk).expect("a damaged disk");
-        let mut node = Node::new(config, recovered).expect("no node");
+        let mut node = second_of_three();
         // Two campaigns: the first one's vote is being stored when the second one begins.
         node.handle(Input::Succeed(1));
         let term = node.term();
-        let mut seq = 0;
-        while let Some(output) = node.poll() {
-            if let Output::Persist(batch) = output {
-                seq = batch.seq;
-            }
-        }
+        let seq = being_written(&mut node);
         node.handle(answer_to_campaign(term, false));
         node.handle(answer_to_campaign(term - 1, true));
         assert!(!node.is_leader());

@@ -39,7 +39,7 @@ pub fn run(port: Option<u16>, opens: bool, shown: Vec<Arc<Shown>>) -> Result<()>
         .enable_all()
         .build()?;
     runtime.block_on(async {
-        if opens && port.is_none() && shown.is_empty() && runs_already().await {
+        if opens && port.is_none() && shown.is_empty() && runs_at(PORT).await {
             let url = format!("http://127.0.0.1:{PORT}");
             say!("tabraft already runs at {url}");
             return open_browser(&url);
@@ -130,12 +130,12 @@ fn open_browser(url: &str) -> Result<()> {
     Ok(())
 }
 
-/// Whether the usual port already serves this page.
-async fn runs_already() -> bool {
+/// Whether this port already serves the page.
+async fn runs_at(port: u16) -> bool {
     let asked = async {
-        let mut connection = TcpStream::connect((Ipv4Addr::LOCALHOST, PORT)).await.ok()?;
+        let mut connection = TcpStream::connect((Ipv4Addr::LOCALHOST, port)).await.ok()?;
         let request =
-            format!("GET /manifest.webmanifest HTTP/1.0\r\nHost: 127.0.0.1:{PORT}\r\n\r\n");
+            format!("GET /manifest.webmanifest HTTP/1.0\r\nHost: 127.0.0.1:{port}\r\n\r\n");
         connection.write_all(request.as_bytes()).await.ok()?;
         let mut answer = Vec::new();
         connection
@@ -218,7 +218,7 @@ fn refusal(headers: &HeaderMap) -> Option<Response> {
     let text = |name| headers.get(name).and_then(|it| it.to_str().ok());
     let host = text(header::HOST).unwrap_or_default();
     let (name, port) = host.rsplit_once(':').unwrap_or((host, "80"));
-    let is_here = ["127.0.0.1", "localhost"]
+    let is_here = ["127.0.0.1", "localhost", "[::1]"]
         .iter()
         .any(|it| it.eq_ignore_ascii_case(name));
     if !is_here || port.parse::<u16>().is_err() {
@@ -270,6 +270,7 @@ mod tests {
             Some(StatusCode::MISDIRECTED_REQUEST)
         );
         // A forwarded port.
+        assert_eq!(status("[::1]:9000", None), None);
         assert_eq!(
             status("localhost:9000", Some("http://localhost:9000")),
             None
@@ -283,6 +284,22 @@ mod tests {
                 Some(StatusCode::FORBIDDEN)
             );
         }
+    }
+
+    #[test]
+    fn a_second_start_tells_the_page_from_other_servers() -> Result<()> {
+        let ours = include_str!("../../../www/manifest.webmanifest");
+        let mut runtime = tokio::runtime::Builder::new_current_thread();
+        runtime.enable_all().build()?.block_on(async {
+            for (manifest, is_ours) in [(ours, true), (r#"{"name": "other"}"#, false)] {
+                let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await?;
+                let port = listener.local_addr()?.port();
+                let app = Router::new().fallback(async move || manifest);
+                tokio::spawn(axum::serve(listener, app).into_future());
+                assert_eq!(runs_at(port).await, is_ours);
+            }
+            Ok(())
+        })
     }
 
     #[test]

@@ -234,17 +234,21 @@ fn a_seed_is_simulated() {
 #[test]
 fn an_interrupted_simulation_prints_its_results() {
     let mut child = Command::new(env!("CARGO_BIN_EXE_tabraft"))
-        .args(["sim", "--seeds", "1000000"])
+        .arg("sim")
+        .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .spawn()
         .expect("the program doesn't run");
     let mut output = BufReader::new(child.stdout.take().expect("no output"));
     let mut said = String::new();
     output.read_line(&mut said).expect("no first line");
+    // A script's input doesn't end it.
+    let ignores_input = said.contains("Press Ctrl-C to stop");
     let interrupt = ["-INT", &child.id().to_string()];
     let sent = Command::new("kill").args(interrupt).status();
     assert!(sent.expect("no kill").success());
     output.read_to_string(&mut said).expect("no text");
+    assert!(ignores_input, "{said}");
     assert!(said.contains("How often each fault occurred"), "{said}");
     assert_eq!(child.wait().expect("it doesn't end").code(), Some(130));
 }

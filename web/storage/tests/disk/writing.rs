@@ -1,6 +1,7 @@
 //! What was written can be read again.
 
 use futures_util::future::join;
+use indexed_db_futures::internals::SystemRepr;
 use storage::disk::{self, DiskError, Durability};
 use storage::idb;
 use tabraft::wal::{Tables, WriteBatch, replay};
@@ -104,4 +105,21 @@ async fn a_destroyed_disk_is_gone() {
     let opened = open(&cluster).await;
     assert!(opened.tables.is_empty());
     assert_eq!(opened.disk.epoch(), 1);
+}
+
+/// With "relaxed", Firefox may lose the whole database in a power cut.
+#[wasm_bindgen_test]
+async fn the_browser_is_never_asked_for_less_than_its_default() {
+    let connection = idb::Connection::open(&fresh("durability"), &["rows"]).await;
+    let connection = connection.expect("can't open the database");
+    for (durability, word) in [
+        (Durability::Strict, "strict"),
+        (Durability::Relaxed, "default"),
+    ] {
+        let transaction = connection
+            .write(&["rows"], durability)
+            .expect("can't begin");
+        let asked = js_sys::Reflect::get(transaction.as_sys(), &"durability".into());
+        assert_eq!(asked, Ok(word.into()));
+    }
 }
