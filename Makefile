@@ -22,6 +22,9 @@ WASM := --target wasm32-unknown-unknown
 # These crates are only for browsers.
 WEB := browser shared storage host simulation client ui
 
+# These tests wait for browsers, so the core needn't be optimized for them.
+BROWSER_TESTS := cargo test --profile dev -p tabraft-browser-tests
+
 # $(call stage,format) prints the stage and the time since the start.
 START := $(shell date +%s)
 minutes = $$(( ($$(date +%s) - $(START)) / 60 )) min $$(( ($$(date +%s) - $(START)) % 60 )) s
@@ -80,7 +83,7 @@ test: ## Test that tabraft works: native tests, and the main cases in Chromium
 	$(call stage,page)
 	@trunk build --dist target/page
 	$(call stage,main browser tests)
-	@TABRAFT_DIST=$(CURDIR)/target/page cargo test -p tabraft-browser-tests -- --main
+	@TABRAFT_DIST=$(CURDIR)/target/page $(BROWSER_TESTS) -- --main
 	$(call stage,make test passed)
 
 .PHONY: test-all
@@ -91,10 +94,10 @@ test-all: test ## Test everything: also lints, planted bugs, all browsers, a rel
 	@$(MAKE) release-page & page=$$!; \
 	  $(MAKE) lint sim-mutants test-wasm || { kill $$page; exit 1; }; wait $$page
 	$(call stage,all other browser tests)
-	@cargo test -p tabraft-browser-tests -- --rest
+	@$(BROWSER_TESTS) -- --rest
 	$(call stage,installation)
 	@web/package.sh target/package
-	@cargo test -p tabraft-browser-tests --test install
+	@$(BROWSER_TESTS) --test install
 	$(call stage,make test-all passed)
 
 # The test runner comes with wasm-bindgen-cli and reads web/webdriver.json. The profile is that of the page, whose crates
@@ -134,7 +137,7 @@ nemesis: setup-build ## Crash nodes and cut links in a browser for an hour, then
 # These flags make stable Rust produce what libFuzzer needs. The inputs that a fuzzer finds stay in
 # target/fuzz/<target>. After a failure, it prints the input's file name: copy that file to
 # tests/fuzz/corpus/<target>.
-FUZZ_TARGETS := wal snapshot envelope backup parameters history
+FUZZ_TARGETS := wal snapshot envelope backup parameters history trace
 FUZZ_HOST = $(shell rustc -vV | sed -n 's/^host: //p')
 FUZZ_FLAGS := --cfg fuzzing -Ccodegen-units=1 -Cpasses=sancov-module \
   $(addprefix -Cllvm-args=-sanitizer-coverage-,level=4 inline-8bit-counters pc-table trace-compares)

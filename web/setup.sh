@@ -6,7 +6,7 @@
 #   web/setup.sh rust      Rust with the target wasm32, clippy and rustfmt
 #   web/setup.sh serve     also Trunk and wasm-bindgen, for `make serve` and `trunk serve`
 #   web/setup.sh build     also wasm-opt and wasm-split, which make a release build smaller
-#   web/setup.sh test      what `make test` needs: as for `serve`, and Chromium with its driver and axe-core
+#   web/setup.sh test      what `make test` needs: as for `serve`, and Chromium with its driver
 #   web/setup.sh test-all  everything: also Firefox, WebKit, axe-core and etcd
 #   web/setup.sh bench     also Dexie, which the benchmark compares with tabraft
 #
@@ -62,12 +62,12 @@ from_conda() {
     "$share/$1-$2/bin/$3" --version >/dev/null && ln -sfn "$share/$1-$2/bin/$3" "$bin/$3"
 }
 
-# from_crate CRATE VERSION [FLAGS...]: builds a tool. It runs for seconds at a time, so it needs little optimization.
+# from_crate CRATE VERSION [FLAGS...]: builds a tool. Optimizing all of it would take longer than it ever runs.
 from_crate() {
   local crate=$1@$2
   shift 2
   say "building $crate, which takes 2 minutes"
-  local install=(env CARGO_PROFILE_RELEASE_OPT_LEVEL=1 CARGO_PROFILE_RELEASE_LTO=off CARGO_PROFILE_RELEASE_CODEGEN_UNITS=16
+  local install=(env CARGO_PROFILE_RELEASE_OPT_LEVEL=0 CARGO_PROFILE_RELEASE_LTO=off CARGO_PROFILE_RELEASE_CODEGEN_UNITS=16
     cargo install --quiet --force "$crate" "$@")
   # Some registries lack the newest versions that the crate's own lock file names.
   "${install[@]}" --locked 2>/dev/null || "${install[@]}"
@@ -132,10 +132,14 @@ machine() {
 get_wasm_bindgen() {
   [ "$(version wasm-bindgen)" != "$WASM_BINDGEN" ] || [ "$(version wasm-bindgen-test-runner)" != "$WASM_BINDGEN" ] || return 0
   say "wasm-bindgen $WASM_BINDGEN"
-  local name
+  local name crate optimized=()
+  # These read and write the page's program after each change.
+  for crate in wasm-bindgen-cli-support walrus wasmparser wasm-encoder rustc-demangle; do
+    optimized+=(--config "profile.release.package.$crate.opt-level=1")
+  done
   name=wasm-bindgen-$WASM_BINDGEN-$(machine musl).tar.gz
   from_github "wasm-bindgen/wasm-bindgen/releases/download/$WASM_BINDGEN/$name" wasm-bindgen wasm-bindgen-test-runner ||
-    from_crate wasm-bindgen-cli "$WASM_BINDGEN" --no-default-features --bin wasm-bindgen --bin wasm-bindgen-test-runner
+    from_crate wasm-bindgen-cli "$WASM_BINDGEN" --no-default-features --bin wasm-bindgen --bin wasm-bindgen-test-runner "${optimized[@]}"
 }
 
 get_trunk() {
@@ -187,7 +191,7 @@ case ${1:-serve} in
   rust) get_rust ;;
   serve) serve ;;
   build) build ;;
-  test) serve; get_chromium; from_npm axe-core "$AXE" ;;
+  test) serve; get_chromium ;;
   test-all) everything ;;
   bench) everything; from_npm dexie "$DEXIE" ;;
   *) die "unknown part '$1': use rust, serve, build, test, test-all or bench" ;;

@@ -5,7 +5,7 @@
 
 use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};
-use std::net::TcpStream;
+use std::net::{TcpListener, TcpStream};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::Instant;
@@ -27,6 +27,7 @@ async fn main() -> Result<()> {
         .prefix("tabraft-install-")
         .tempdir()?;
     let scratch = scratch.path();
+    taken_port()?;
     let package = package()?;
     run(Command::new("tar")
         .arg("xzf")
@@ -50,22 +51,20 @@ async fn main() -> Result<()> {
 
 /// Makes a repository of the sources, without the page. Returns its URL.
 ///
-/// Installing from it also builds the page. Without optimization, that takes minutes less.
+/// Installing from it also builds the page. With the profile and the compiled dependencies of `make test`, that takes
+/// minutes less.
 fn repository(sources: &Path, scratch: &Path) -> Result<String> {
     let copy = scratch.join("repository");
     run(Command::new("cp").arg("-R").arg(sources).arg(&copy))?;
     fs::remove_dir_all(copy.join("web/program/page"))?;
-    let settings = copy.join("Cargo.toml");
-    replace(&settings, "opt-level = \"z\"", "opt-level = 0")?;
-    // The crates that are optimized for speed.
-    let text = fs::read_to_string(&settings)?;
-    let text = text.replace(".opt-level = 3\n", ".opt-level = 0\n");
-    fs::write(&settings, text)?;
+    let build = compiled_dependencies(scratch)?;
+    let settings = format!("[build]\nbuild-dir = {build:?}\n\n[env]");
+    replace(&copy.join(".cargo/config.toml"), "[env]", &settings)?;
     let link = "rel=\"rust\"";
     replace(
         &copy.join("www/index.html"),
         link,
-        &format!("{link} data-wasm-opt=\"0\""),
+        &format!("{link} data-cargo-profile=\"dev\" data-wasm-opt=\"0\""),
     )?;
     for arguments in [
         &["init", "--quiet"][..],
@@ -85,10 +84,39 @@ fn repository(sources: &Path, scratch: &Path) -> Result<String> {
     Ok(format!("file://{}", copy.display()))
 }
 
+/// Copies what the checkout has compiled, so that a build from other sources changes nothing there. Returns the folder.
+fn compiled_dependencies(scratch: &Path) -> Result<PathBuf> {
+    let build = scratch.join("build");
+    for profile in ["debug", "wasm32-unknown-unknown/debug"] {
+        fs::create_dir_all(build.join(profile))?;
+        for part in [".fingerprint", "build", "deps"] {
+            let from = workspace().join("target").join(profile).join(part);
+            if from.exists() {
+                run(Command::new("cp")
+                    .arg("-Rp")
+                    .arg(from)
+                    .arg(build.join(profile)))?;
+            }
+        }
+    }
+    Ok(build)
+}
+
 fn replace(file: &Path, from: &str, to: &str) -> Result<()> {
     let text = fs::read_to_string(file)?;
     ensure!(text.contains(from), "{} lacks {from}", file.display());
     Ok(fs::write(file, text.replace(from, to))?)
+}
+
+/// `make serve` says that its port is taken before it builds anything.
+fn taken_port() -> Result<()> {
+    let taken = TcpListener::bind("127.0.0.1:0")?;
+    let port = taken.local_addr()?.port();
+    let mut make = Command::new("make");
+    make.args(["serve", &format!("PORT={port}")]);
+    let said = String::from_utf8(make.current_dir(workspace()).output()?.stdout)?;
+    ensure!(said.contains(&format!("Port {port} is taken")), "{said}");
+    Ok(())
 }
 
 /// The newest package.
@@ -196,6 +224,10 @@ async fn visited(server: &mut Child, root: &Path) -> Result<()> {
     let again = "GET / HTTP/1.1\r\nHost: localhost:9000\r\nAccept-Encoding: gzip\r\n";
     let found = answer(&address, again)?;
     ensure!(found.contains("content-encoding: gzip"), "{found}");
+    ensure!(
+        found.contains("frame-ancestors 'self' http://localhost:*"),
+        "{found}"
+    );
     let tag = found
         .split("etag: ")
         .nth(1)

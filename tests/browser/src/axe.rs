@@ -25,7 +25,7 @@ impl Violation {
     }
 }
 
-/// The path where `web/setup.sh test` installs axe-core. The variable `AXE` overrides it.
+/// The path where `web/setup.sh test-all` installs axe-core. The variable `AXE` overrides it.
 fn path() -> Result<PathBuf> {
     if let Some(path) = std::env::var_os("AXE") {
         return Ok(path.into());
@@ -46,7 +46,7 @@ impl Tab {
         let path = path()?;
         let source = std::fs::read_to_string(&path).with_context(|| {
             format!(
-                "axe-core is not at {}: `web/setup.sh test` installs it",
+                "axe-core is not at {}: `web/setup.sh test-all` installs it",
                 path.display()
             )
         })?;

@@ -212,6 +212,8 @@ impl Browser {
                         "--no-first-run", "--disable-background-networking",
                         "--disable-component-update", "--disable-sync",
                         "--disable-dev-shm-usage", "--enable-precise-memory-info",
+                        // The pop-ups of the address bar would get a process of their own at each start.
+                        "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,InitialWebUI",
                         // Animated frames would take a quarter of the processor from the tests.
                         "--force-prefers-reduced-motion",
                         format!("--blink-settings=minimumFontSize={}", self.least_text.load(Ordering::Relaxed)),
