@@ -98,6 +98,7 @@ pub async fn saved_run(case: &Case) -> Result<()> {
     let path = case.folder().join("a.tbrf");
     std::fs::write(&path, decoded(&tab, &file).await?)?;
     tab.choose_file("run-file", &path).await?;
+    tab.until("document.querySelector('.tools').hidden").await?;
     let about = tab
         .shows("run-about", "the run", |it| {
             it.contains("saved run of cluster")
@@ -282,6 +283,8 @@ pub async fn link_for_others(case: &Case) -> Result<()> {
         let look = "return document.querySelector(`[data-testid=${args}] a`).href";
         links.push(tab.eval::<String>(look, json!(told)).await?);
     }
+    let told = tab.text("experiment-told").await?;
+    ensure!(told.contains("only opens on this machine"), "{told}");
     ensure!(links[0] == links[1], "{links:?}");
     let called = tab
         .call("shareLink", json!([{ "experiment": "leader-crash" }]))

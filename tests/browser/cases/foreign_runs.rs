@@ -48,6 +48,10 @@ pub async fn run_of_another_raft(case: &Case) -> Result<()> {
         "{rows:?}"
     );
 
+    // Node c hasn't said what it is in term 1.
+    tab.until("document.querySelector('.labels > :last-child .word').textContent === 'unknown'")
+        .await?;
+
     // Two lines before, only a leads.
     tab.press("line-before").await?;
     tab.press("line-before").await?;

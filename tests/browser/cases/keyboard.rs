@@ -28,6 +28,47 @@ pub async fn keys_alone(case: &Case) -> Result<()> {
     Ok(())
 }
 
+/// `?` works as soon as the page is open, Escape leaves a field, and `X` leads to the guide's next step, not to its end.
+pub async fn experiment_by_keys(case: &Case) -> Result<()> {
+    let tab = case.open("main", "").await?;
+    let at = async |name: &str| {
+        tab.until(&format!("document.activeElement === the('{name}')"))
+            .await
+    };
+    let press = async |key: Key| tab.type_keys(&String::from(key.value())).await;
+    tab.healthy(3).await?;
+    at("key").await?;
+    tab.type_keys("?").await?;
+    at("keys-close").await?;
+    press(Key::Escape).await?;
+    at("key").await?;
+    press(Key::Escape).await?;
+    tab.type_keys("x").await?;
+    at("guide-me").await?;
+    press(Key::Enter).await?;
+    // The third step only looks.
+    for acts in [true, true, false, true] {
+        if acts {
+            tab.until("the('help-it') && the('help-it').ariaDisabled !== 'true'")
+                .await?;
+            tab.type_keys("x").await?;
+            at("next-it").await?;
+            press(Key::Tab).await?;
+            at("help-it").await?;
+            press(Key::Enter).await?;
+        }
+        tab.until("the('next-it').ariaDisabled !== 'true'").await?;
+        tab.type_keys("x").await?;
+        at("next-it").await?;
+        press(Key::Enter).await?;
+    }
+    tab.shows("experiment-told", "the verdict", |it| {
+        it.contains("as Raft promises")
+    })
+    .await
+    .map(drop)
+}
+
 async fn main_path(hands: &Hands<'_>) -> Result<()> {
     let tab = hands.tab;
     let leader = tab.healthy(3).await?;

@@ -122,6 +122,15 @@ pub async fn lost_majority(case: &Case) -> Result<()> {
     }
     let told = error_of(tab.call("replace", json!([1])).await)?.message;
     ensure!(told.contains("tabraft.continueWithRest()"), "{told}");
+    let put = tab.call("put", json!(["b", "1", { "timeoutMs": 500 }]));
+    let told = error_of(put.await)?.message;
+    ensure!(told.contains("tabraft.continueWithRest()"), "{told}");
+    tab.shows("problem-1", "the damage", |it| {
+        it.contains("What is left of its data")
+    })
+    .await?;
+    // The messages leave room for all rows.
+    tab.until("the('node-3').getBoundingClientRect().bottom <= the('node-3').closest('.rows').getBoundingClientRect().bottom + 1").await?;
     tab.shows("sentence", "what is left", |it| {
         it.contains("New nodes can continue with that of node 3.")
     })

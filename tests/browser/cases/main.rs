@@ -33,6 +33,7 @@ mod harness;
 mod judge;
 mod jumps;
 mod keyboard;
+mod layout;
 mod links;
 mod load;
 mod logs;
@@ -76,9 +77,6 @@ const MAIN: &[Entry] = &[
     entry!(CHROMIUM of BOTH, harness::harness_notices),
     entry!(BOTH, deaths::kill_whole_browser),
     entry!(CHROMIUM of BOTH, deaths::kill_leader_renderer),
-    entry!(CHROMIUM, keyboard::keys_alone),
-    entry!(CHROMIUM of BOTH, app::new_version),
-    entry!(CHROMIUM, accessible::axe_finds_nothing),
     entry!(CHROMIUM of BOTH, two_nodes::two_one_dies),
     entry!(CHROMIUM of ALL, members::members_change),
     entry!(CHROMIUM of ALL, basics::open_write_read),
@@ -86,20 +84,15 @@ const MAIN: &[Entry] = &[
     entry!(ALL, tabs::reload),
     entry!(CHROMIUM of ALL, tabs::hand_over),
     entry!(CHROMIUM, partitions::leader_cut_off),
-    entry!(CHROMIUM, snapshots::wal_bounded),
     entry!(CHROMIUM, backups::export_restore),
     entry!(CHROMIUM of ALL, guided::experiment_by_hand),
     entry!(CHROMIUM of ALL, simulated::simulated_cluster),
-    entry!(CHROMIUM of ALL, timeline::look_back),
     entry!(CHROMIUM, one_time::panels_agree),
     entry!(CHROMIUM of BOTH, foreign_runs::run_of_another_raft),
     entry!(BOTH, released::released_data),
-    entry!(BOTH, app::without_server),
     entry!(CHROMIUM, bad_input::bad_calls),
     entry!(CHROMIUM of ALL, judge::verdict_of_a_tab),
     entry!(BOTH, storage::full_disks),
-    entry!(WITHOUT_FIREFOX, parts::program_in_parts),
-    entry!(WITHOUT_FIREFOX, parts::undisturbed_loading),
 ];
 
 /// All other tests. Long ones come first, because two run at a time.
@@ -107,6 +100,12 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, nemesis::nemesis),
     entry!(CHROMIUM of BOTH, experiments::experiments_run),
     entry!(CHROMIUM of BOTH, experiments::experiments_run_on),
+    entry!(CHROMIUM, accessible::axe_finds_nothing),
+    entry!(CHROMIUM, keyboard::keys_alone),
+    entry!(CHROMIUM of BOTH, app::new_version),
+    entry!(BOTH, app::without_server),
+    entry!(CHROMIUM, snapshots::wal_bounded),
+    entry!(CHROMIUM of ALL, timeline::look_back),
     entry!(CHROMIUM of BOTH, deaths::kill_two_at_once),
     entry!(CHROMIUM of ALL, salvage::e4_e5_salvaged),
     entry!(NONE of CHROMIUM, deaths::kill_whole_browser_plain),
@@ -160,6 +159,11 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, jumps::nothing_jumps),
     entry!(CHROMIUM, accessible::axe_finds_nothing_elsewhere),
     entry!(CHROMIUM, screens::experiment_on_all_screens),
+    entry!(CHROMIUM, layout::fit_for_fingers),
+    entry!(CHROMIUM, layout::zoomed_and_printed),
+    entry!(CHROMIUM, layout::labels_of_many_nodes),
+    entry!(CHROMIUM, keyboard::experiment_by_keys),
+    entry!(CHROMIUM, tabs::tab_opens_at_once),
     entry!(CHROMIUM, sides::sides_by_choosing),
     entry!(CHROMIUM, partitions::applied_once),
     entry!(CHROMIUM, partitions::paused_leader),
@@ -179,6 +183,9 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, app::development_is_fresh),
     entry!(CHROMIUM of BOTH, app::worker_missing),
     entry!(CHROMIUM, released::released_calls),
+    // Only a release build is split.
+    entry!(WITHOUT_FIREFOX, parts::program_in_parts),
+    entry!(WITHOUT_FIREFOX, parts::undisturbed_loading),
     entry!(CHROMIUM, app::installable),
     entry!(CHROMIUM, bad_input::bad_url),
     entry!(CHROMIUM, foreign_messages::foreign_messages),

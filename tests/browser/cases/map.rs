@@ -78,6 +78,8 @@ pub async fn replay_of_an_election(case: &Case) -> Result<()> {
         .await?;
     // This scene stays.
     tab.press("mark-after").await?;
+    tab.until("document.querySelector('.map .dots').hidden")
+        .await?;
     tab.call("crash", json!([second])).await?;
     tab.shows("replay", "no replay", str::is_empty).await?;
     tab.shows(&format!("map-role-{second}"), "the crash", |it| {

@@ -18,6 +18,8 @@ struct Said {
     commits: [String; 2],
     /// Its last entry.
     ends: [String; 2],
+    /// What the map says about the write that a replay follows.
+    entry: String,
 }
 
 /// Replays a write and an election scene by scene, looks back, goes to an event, and goes through simulated ones.
@@ -75,10 +77,12 @@ pub async fn panels_agree(case: &Case) -> Result<()> {
 
 /// Waits for a replay and goes through it. Returns what it says.
 async fn scenes(tab: &Tab) -> Result<Vec<String>> {
-    let first = tab.shows("replay", "a replay", |it| !it.is_empty()).await?;
-    // Then it stays at each scene.
-    tab.press("replay-play").await?;
-    let mut all = vec![first];
+    // The page pauses it by itself, because a busy driver may be too late for the first scene.
+    let pause = "const the = (id) => document.querySelector(`[data-testid=${id}]`);
+        while (!the('replay').textContent) await new Promise((done) => setTimeout(done, 20));
+        the('replay-play').click();
+        return the('replay').textContent";
+    let mut all: Vec<String> = vec![tab.eval(pause, Value::Null).await?];
     loop {
         agree(tab, all.last().map_or("", |it| it)).await?;
         tab.press("mark-after").await?;
@@ -97,7 +101,7 @@ async fn agree(tab: &Tab, when: &str) -> Result<()> {
           const row = of(`node-${id}`);\
           const cell = (name) => text(row.querySelector(`td.${name}`)).replaceAll(',', '');\
           const log = text(of(`log-${id}`)).replaceAll(',', '');\
-          return { id,\
+          return { id, entry: text(of(`map-entry-${id}`)),\
             map: [text(of(`map-role-${id}`)), text(of(`map-term-${id}`)).replace('term ', '')],\
             table: [cell('role'), cell('term')],\
             commits: [cell('commit'), /committed up to (\\d+)/.exec(log)?.[1] ?? ''],\
@@ -108,10 +112,21 @@ async fn agree(tab: &Tab, when: &str) -> Result<()> {
         let (nodes, sentence): (Vec<Said>, String) = tab.eval(look, json!(null)).await?;
         for it in &nodes {
             ensure!(it.map == it.table, "{it:?}");
+            let is_uncommitted = ["in memory", "on disk"].contains(&it.entry.as_str());
+            ensure!(
+                it.entry.is_empty() || is_uncommitted == (it.commits[0] != it.ends[0]),
+                "{it:?}"
+            );
             ensure!(
                 it.commits[0] == it.commits[1] && it.ends[0] == it.ends[1],
                 "{it:?}"
             );
+        }
+        if when.contains("on their disks") {
+            let stored = nodes.iter().filter(|it| it.entry == "on disk");
+            ensure!(stored.count() == 2, "{nodes:?}");
+            tab.until("the('tally').querySelectorAll('.stored').length === 2")
+                .await?;
         }
         let leads = nodes.iter().find(|it| it.map[0] == "leader");
         let said = leads.map(|it| format!("Node {} leads in term {}", it.id, it.map[1]));

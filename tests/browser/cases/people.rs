@@ -70,8 +70,13 @@ pub async fn translated(case: &Case) -> Result<()> {
 pub async fn lines_and_newest_keys(case: &Case) -> Result<()> {
     let tab = case.open("main", "&nodes=1").await?;
     tab.healthy(1).await?;
-    let puts = "for (let n = 10; n < 50; n++) await tabraft.put(`k${n}`, '1')";
+    tab.shows("other-address", "the hint", |it| it.contains("localhost"))
+        .await?;
+    let puts = "for (let n = 10; n < 250; n++) await tabraft.put(`k${n}`, '1')";
     tab.run(puts, Value::Null).await?;
+    tab.put("z", "1").await?;
+    tab.shows("recent-keys", "the last key", |it| it.starts_with('z'))
+        .await?;
     tab.fill("key", "k30").await?;
     tab.focus("value").await?;
     let paste =

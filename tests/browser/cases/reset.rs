@@ -78,6 +78,9 @@ pub async fn reset_everything(case: &Case) -> Result<()> {
             it.contains("all that nodes 1, 2, 3 stored")
         })
         .await?;
+    // The question is no higher than what it contains.
+    client.until("[...document.querySelectorAll('.reset .question')].some((it) => \
+        it.offsetHeight < [...it.children].reduce((sum, part) => sum + part.offsetHeight + 12, 24))").await?;
     ensure!(
         asked.contains(&format!(
             "Cluster {more}: its record, and all that node 1 stored."

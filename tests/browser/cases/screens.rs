@@ -25,9 +25,10 @@ pub async fn experiment_on_all_screens(case: &Case) -> Result<()> {
     case.browser.least_text.store(LEAST_TEXT, Ordering::Relaxed);
     case.browser.restart().await?;
     let tab = case.open("main", "&nodes=3&host=auto").await?;
-    let look = "return parseFloat(getComputedStyle(document.querySelector('.hint')).fontSize)";
+    let look = "return parseFloat(getComputedStyle(document.documentElement).fontSize)";
     let size: f64 = tab.eval(look, Value::Null).await?;
-    ensure!(size >= f64::from(LEAST_TEXT), "the text has {size} px");
+    // Everything grows with the smallest text.
+    ensure!(size > f64::from(LEAST_TEXT), "1 rem has {size} px");
     first_experiment(&tab, Screen::new(1280, 800, false)).await
 }
 
@@ -54,5 +55,7 @@ async fn first_experiment(tab: &Tab, screen: Screen) -> Result<()> {
 async fn explained(tab: &Tab) -> Result<()> {
     tab.shows("guide-now", "the reason", |it| it.contains("Why? "))
         .await?;
+    // On a phone, the guide is as high as its text.
+    tab.until("innerWidth > 719 || the('guide-now').parentElement.scrollHeight <= the('guide-now').parentElement.clientHeight + 1").await?;
     tab.press("next-it").await
 }

@@ -180,15 +180,17 @@ pub async fn back_in_time(case: &Case) -> Result<()> {
 
 /// In a scenario, the map shows the links that a fault has cut.
 pub async fn scenarios_cut_links(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&engine=sim&scenario=6").await?;
-    let cut = "return (await tabraft.links()).filter(({ fault }) => fault.lossPct === 100).length";
-    eventually("a cut link", SOON, async || {
-        let links: u64 = tab.eval(cut, Value::Null).await?;
-        ensure!(links > 0, "all links work");
-        ensure!(tab.has("heal").await?);
+    let tab = case.open("main", "&engine=sim&scenario=2").await?;
+    eventually("the run to get past its first fault", SOON, async || {
+        ensure!(time(&tab, json!({})).await?.ms > 1_200.0);
         Ok(())
     })
-    .await
+    .await?;
+    // One of three nodes is cut off from 620 to 1,509 ms.
+    time(&tab, json!({ "to": 1_200, "plays": false })).await?;
+    tab.until("(await tabraft.links()).some(({ fault }) => fault.lossPct === 100)")
+        .await?;
+    tab.until("document.querySelector('.ring .link.cut')").await
 }
 
 /// A simulated cluster runs in a frame on somebody else's page, which keeps the focus.
@@ -293,6 +295,8 @@ pub async fn slow_motion(case: &Case) -> Result<()> {
     ensure!(there.node(added)?.term > before.node(added)?.term);
     ensure!(there.node(added)?.digest == before.node(added)?.digest);
     ensure!(copy.get("k").await?.as_deref() == Some("19"));
+    copy.until("the('share').closest('.item').textContent.includes('even deleted values')")
+        .await?;
     copy.put("k", "elsewhere").await?;
     copy.call("crash", json!([before.leader])).await?;
     copy.leader_other_than(&[before.leader]).await?;

@@ -113,6 +113,17 @@ pub async fn another_project_at_the_address(case: &Case) -> Result<()> {
         .await
         .context("with a proxy before a server that is off")?;
 
+    // The time limit is for the beginning of an answer. A large file may take longer.
+    const LARGE: usize = 20 << 20;
+    case.server.behave(|path, found| {
+        let large = path.ends_with("floor.js").then(|| vec![b' '; LARGE]);
+        Some(file(path, large.or(found)?))
+    });
+    let read_late = "const answer = await fetch('floor.js');
+        await new Promise((over) => setTimeout(over, 2000));
+        return (await answer.text()).length";
+    ensure!(tab.eval::<usize>(read_late, Value::Null).await? == LARGE);
+
     // Another project has its own page and files. Some of them have the same names as tabraft's.
     case.server.behave(|path, _| {
         Some(match path.strip_prefix(MOUNT) {

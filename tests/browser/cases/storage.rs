@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 use tabraft_browser_tests::case::Case;
 use tabraft_browser_tests::entry;
 use tabraft_browser_tests::runner::{BOTH, CHROMIUM, Entry};
+use tabraft_browser_tests::server::file;
 use tabraft_browser_tests::status::Status;
 use tabraft_browser_tests::tab::{Tab, error_of};
 use tabraft_browser_tests::wait::{SOON, eventually};
@@ -19,6 +20,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, storage::newer_database),
     entry!(CHROMIUM, storage::sqlite_has_no_log),
     entry!(CHROMIUM, storage::data_is_kept),
+    entry!(CHROMIUM, storage::dead_connection),
 ];
 
 /// All disks are full for a while. The page doesn't treat the data as lost. One click starts all nodes,
@@ -294,4 +296,25 @@ async fn data_is_kept(case: &Case) -> Result<()> {
     .await?;
     ensure!(tab.run("return harness.asked", Value::Null).await? == json!(1));
     Ok(())
+}
+
+/// After Safari's process for storage has ended, all workers of a page fail like this. Only a reload helps.
+pub async fn dead_connection(case: &Case) -> Result<()> {
+    const DEAD: &[u8] = b"IDBDatabase.prototype.transaction = () => {
+        throw new DOMException('Connection to Indexed Database server lost.', 'UnknownError');
+    };";
+    case.server.behave(|path, found| {
+        let before = if path.ends_with("worker_loader.js") {
+            DEAD
+        } else {
+            b""
+        };
+        Some(file(path, [before, &found?].concat()))
+    });
+    let tab = case.open("main", "&nodes=1").await?;
+    tab.shows("notices", "what helps", |it| {
+        it.contains("Reload the page to start node 1")
+    })
+    .await?;
+    case.forget_errors().await
 }

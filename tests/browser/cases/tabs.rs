@@ -334,3 +334,14 @@ async fn locks(tab: &Tab, name: &str) -> Result<Locks> {
                 return { held: count(held), pending: count(pending) }";
     tab.eval(look, json!(name)).await
 }
+
+/// Safari blocks a new tab if the page has waited for an answer of the browser since the click.
+pub async fn tab_opens_at_once(case: &Case) -> Result<()> {
+    let tab = case.open("main", "&nodes=1").await?;
+    tab.healthy(1).await?;
+    let never = "navigator.locks.query = navigator.locks.request = () => new Promise(() => {});
+        window.open = (url) => { window.opened = url; }";
+    tab.run(never, serde_json::Value::Null).await?;
+    tab.press("open-tab-1").await?;
+    tab.until("window.opened?.includes('host=1')").await
+}

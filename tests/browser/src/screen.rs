@@ -62,6 +62,24 @@ impl Tab {
         self.screenshot(&path).await
     }
 
+    /// Makes the screen a touch screen.
+    pub async fn with_fingers(&self) -> Result<()> {
+        let driver = self.browser.driver_at(&self.window).await?;
+        let (cdp, on) = (driver.cdp(), json!({ "enabled": true }));
+        cdp.send_raw("Emulation.setTouchEmulationEnabled", on)
+            .await?;
+        Ok(())
+    }
+
+    /// Shows the page as it is printed on A4.
+    pub async fn on_paper(&self) -> Result<()> {
+        self.on_screen(Screen::new(718, 1047, false)).await?;
+        let driver = self.browser.driver_at(&self.window).await?;
+        let (cdp, print) = (driver.cdp(), json!({ "media": "print" }));
+        cdp.send_raw("Emulation.setEmulatedMedia", print).await?;
+        Ok(())
+    }
+
     /// Ends the emulation.
     pub async fn on_own_screen(&self) -> Result<()> {
         self.emulate(None, json!([])).await

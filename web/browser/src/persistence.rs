@@ -42,7 +42,7 @@ pub enum Keeping {
     Kept,
     /// The browser may delete it when the disk is nearly full.
     MayGo,
-    /// The browser also deletes it after seven days without a visit. Only WebKit does this; see MDN, "Storage
+    /// The browser also deletes it after seven days without a click. Only WebKit does this; see MDN, "Storage
     /// quotas and eviction criteria".
     GoesUnvisited,
 }
@@ -67,8 +67,8 @@ impl Keeping {
                  saved as files are safe."
             }
             Self::GoesUnvisited => {
-                "The browser deletes the data after seven days without a visit. Snapshots that you \
-                 saved as files are safe."
+                "The browser deletes the data seven days after your last click or key press here, even if \
+                 the tab stays open. Snapshots that you saved as files are safe."
             }
         }
     }

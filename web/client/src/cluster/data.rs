@@ -26,12 +26,18 @@ impl Cluster {
     /// Those of the console API, here and below.
     pub async fn put(&self, key: &str, value: Bytes, call: Call) -> Result<Written, ApiError> {
         let written = self.store().await?.put(key, value, call).await?;
-        self.keep(key);
+        self.note_written(key);
         Ok(written)
     }
 
-    /// Makes the page ask the browser to keep the data, once there is something to lose.
-    fn keep(&self, key: &str) {
+    /// The key that this page has written last. Empty before its first write.
+    pub fn last_written(&self) -> String {
+        self.0.last_written.borrow().clone()
+    }
+
+    /// Also asks the browser to keep the data, once there is something to lose.
+    fn note_written(&self, key: &str) {
+        key.clone_into(&mut self.0.last_written.borrow_mut());
         if self.offers().disks && persistence::is_due(key) {
             let me = self.clone();
             spawn_local(async move {
@@ -54,7 +60,7 @@ impl Cluster {
         call: Call,
     ) -> Result<Written, ApiError> {
         let written = self.store().await?.cas(key, expected, value, call).await?;
-        self.keep(key);
+        self.note_written(key);
         Ok(written)
     }
 

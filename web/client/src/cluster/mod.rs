@@ -56,6 +56,7 @@ struct Inner {
     changed: RefCell<Changed>,
     /// The store that this page's clients use. Set once the cluster is known.
     judged: OnceCell<Judged>,
+    last_written: RefCell<String>,
     opened: RefCell<Option<Result<(), ApiError>>>,
     opening: RefCell<Vec<oneshot::Sender<Result<(), ApiError>>>>,
     events: RefCell<Events>,
@@ -92,6 +93,7 @@ impl Cluster {
             settings,
             changed: RefCell::default(),
             judged: OnceCell::new(),
+            last_written: RefCell::default(),
             opened: RefCell::default(),
             opening: RefCell::default(),
             events: RefCell::default(),

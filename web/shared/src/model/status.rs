@@ -26,6 +26,8 @@ pub enum Role {
     Candidate,
     Precandidate,
     Learner,
+    /// The run of another program doesn't say it.
+    Unknown,
 }
 
 /// The last known status of a node.

@@ -287,7 +287,9 @@ impl Shortcuts {
 
 fn is_typing(event: &KeyboardEvent) -> bool {
     let target = event.target().and_then(|t| t.dyn_into::<Element>().ok());
-    target.is_some_and(|t| !matches!(t.closest(TYPING), Ok(None)))
+    let asks =
+        |it: &Element| it.has_attribute("data-unchosen") && ASKS.contains(&event.key().as_str());
+    target.is_some_and(|it| !asks(&it) && !matches!(it.closest(TYPING), Ok(None)))
 }
 
 /// The button among the tools.

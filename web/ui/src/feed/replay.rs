@@ -185,7 +185,12 @@ impl Replay {
             && !feed.busy.get_untracked()
             && !feed.guide_asks.get_untracked()
             && !document().hidden();
-        if is_watched && is_fast && is_expected && is_free {
+        // If the cluster has failed in the meantime, that is what people must see.
+        let works = feed.status.with_untracked(|it| {
+            let running = it.nodes.iter().filter(|n| n.state == State::Running);
+            it.leader != 0 && running.count() as u64 >= it.quorum
+        });
+        if is_watched && is_fast && is_expected && is_free && works {
             self.seen.update_value(|seen| seen.push(what));
             self.play();
         }
@@ -287,13 +292,13 @@ impl Replay {
         self.is_on() || self.feed.past.with(Option::is_none) && self.latest.with(Option::is_some)
     }
 
-    /// "Slow motion, 2 of 5". `None` if it isn't shown.
+    /// "Slow replay, 2 of 5". `None` if it isn't shown.
     pub fn place(self) -> Option<String> {
         if !self.is_on() {
             return None;
         }
         let place = |(tape, at): &(Tape, usize)| {
-            format!("Slow motion, {} of {}", at + 1, tape.scenes.len())
+            format!("Slow replay, {} of {}", at + 1, tape.scenes.len())
         };
         self.shown.with(|it| it.as_ref().map(place))
     }

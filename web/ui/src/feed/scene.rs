@@ -27,7 +27,19 @@ pub struct Scene {
     pub voters: usize,
     /// Whose votes each candidate has got.
     pub votes: BTreeMap<u64, Vec<u64>>,
+    /// How far the entry of a write has come at each node.
+    pub entry: BTreeMap<u64, EntryState>,
+    /// How many voters have it on their disks.
+    pub copies: usize,
     pub messages: Vec<Message>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum EntryState {
+    Missing,
+    InMemory,
+    Stored,
+    Committed,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]

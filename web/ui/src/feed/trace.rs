@@ -27,6 +27,8 @@ const NUMBERS: u64 = 1 << 9;
 const KINDS: usize = 16;
 /// The longest part of a line to show, in characters.
 const SHOWN_MAX: usize = 200;
+const FROM_0: &str =
+    "Your program and the findings count entries from 0. Logs and Nodes count them from 1";
 
 /// What the checks say about a run.
 #[derive(Debug, Default)]
@@ -288,6 +290,7 @@ impl Reader {
                     .remarks()
                     .into_iter()
                     .chain(self.trace.notes().iter().cloned())
+                    .chain((self.trace.shown(1) == 0).then(|| FROM_0.to_owned()))
                     .collect(),
                 nodes: self.trace.nodes.len(),
                 reports: self.trace.reports,
@@ -318,7 +321,8 @@ fn status(node: &trace::Node, id: u64, id_of: impl Fn(&str) -> u64) -> NodeStatu
         Some(trace::Role::Candidate) => (State::Running, Role::Candidate),
         Some(trace::Role::PreCandidate) => (State::Running, Role::Precandidate),
         Some(trace::Role::Learner) => (State::Running, Role::Learner),
-        Some(trace::Role::Follower) | None => (State::Running, Role::Follower),
+        Some(trace::Role::Follower) => (State::Running, Role::Follower),
+        None => (State::Running, Role::Unknown),
     };
     (status.state, status.role) = (state, role);
     status.term = node.term.unwrap_or(0);

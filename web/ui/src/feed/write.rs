@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::node_names::{nodes, subject};
-use super::scene::{Message, Says, Scene};
+use super::scene::{EntryState, Message, Says, Scene};
 use shared::model::{EntryAt, NodeStatus, Role, State, Status};
 
 /// What the page knows about a write.
@@ -24,8 +24,24 @@ pub struct Known<'a> {
 struct Way {
     /// The nodes that have it in their logs.
     has: BTreeSet<u64>,
+    /// The voters that have it on their disks.
+    stored: BTreeSet<u64>,
     /// The nodes that know that it is committed.
     knows: BTreeSet<u64>,
+}
+
+impl Way {
+    fn at(&self, id: u64) -> EntryState {
+        if self.knows.contains(&id) {
+            EntryState::Committed
+        } else if self.stored.contains(&id) {
+            EntryState::Stored
+        } else if self.has.contains(&id) {
+            EntryState::InMemory
+        } else {
+            EntryState::Missing
+        }
+    }
 }
 
 /// Follows the entry at an index. Empty if there is only one node, or if too little is known.
@@ -104,6 +120,13 @@ fn follow(index: u64, known: Known<'_>) -> Option<Vec<Scene>> {
                 true => at_ms,
                 false => known.now_ms,
             },
+            entry: now
+                .nodes
+                .iter()
+                .map(|it| (it.id, so_far.at(it.id)))
+                .collect(),
+            voters: all,
+            copies: so_far.stored.len(),
             messages,
             ..Scene::default()
         });
@@ -122,6 +145,7 @@ fn follow(index: u64, known: Known<'_>) -> Option<Vec<Scene>> {
         &so_far,
     );
     so_far.has.extend(&majority);
+    so_far.stored.extend(&majority);
     add(
         stored_ms,
         format!(
@@ -141,6 +165,7 @@ fn follow(index: u64, known: Known<'_>) -> Option<Vec<Scene>> {
         &so_far,
     );
     so_far.has.extend(&reached);
+    so_far.stored.extend(stored.iter().map(|(_, id)| id));
     so_far.knows.extend(&reached);
     let later = match away.as_slice() {
         [] => String::new(),

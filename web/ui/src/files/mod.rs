@@ -15,11 +15,10 @@ use self::open::files_of;
 use self::restore::Restore;
 use super::feed::Feed;
 use super::parts::action::{ActionMessage, ActionStatus, Said};
-use super::parts::copy_link::CopyLink;
+use super::parts::copy_link::{CopyLink, about_link};
 use super::parts::progress::Working;
 use super::parts::save;
 use browser::clock;
-use client::page::address;
 
 /// Saves the cluster's data, and restores it as a new cluster.
 #[component]
@@ -113,15 +112,10 @@ pub fn Runs(feed: Feed) -> impl IntoView {
 #[component]
 pub fn Link(feed: Feed) -> impl IntoView {
     let action = ActionStatus::keeping();
-    let is_copy = !feed.cluster().settings().simulation.copy.is_empty();
     view! {
         <div class="item" role="group" aria-labelledby="link-title">
             <h3 id="link-title">"A link"</h3>
-            <p class="hint">
-                {feed.offers.words.link}
-                {is_copy.then_some(" That includes the data of the copied cluster, also what was deleted there.")}
-                {address::other_name().map(|_| " It only opens on this machine, while this server runs.")}
-            </p>
+            <p class="hint">{about_link(feed)}</p>
             <div class="acts"><CopyLink feed action hook="share" /></div>
             <ActionMessage action hook="share-told" />
         </div>

@@ -93,7 +93,7 @@ pub fn Lesson(feed: Feed, it: Experiment, next: Option<Experiment>, begins: bool
                 <a href=it.link.clone() target="_blank" rel="noopener" node_ref=own_cluster>
                     "Open in a new cluster"
                 </a>
-                <CopyLink feed action=trial.action />
+                <CopyLink feed action=trial.action hook="share-experiment" explains=true />
             </p>
         </div>
         <Buttons feed trial next own_cluster />

@@ -7,6 +7,7 @@
 
 mod cells;
 mod compare;
+mod own;
 pub mod past_remark;
 pub mod recent;
 mod sentences;

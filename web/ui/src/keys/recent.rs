@@ -30,9 +30,8 @@ pub fn RecentKeys(feed: Feed, source: KeySource) -> impl IntoView {
     let newest = Memo::new(move |before: Option<&VecDeque<Arc<Pair>>>| {
         let none = VecDeque::new();
         let typed = feed.typed.get_value();
-        source
-            .shown
-            .with(|shown| arranged(before.unwrap_or(&none), &shown.rows, &typed))
+        let rows = source.shown.with(|it| [&it.rows[..], &it.own].concat());
+        arranged(before.unwrap_or(&none), &rows, &typed)
     });
     let rows = move || -> Vec<Arc<Pair>> {
         match feed.keys_ms() {
@@ -62,7 +61,7 @@ pub fn RecentKeys(feed: Feed, source: KeySource) -> impl IntoView {
                         _ if !feed.offers.details => String::new(),
                         1 => "1 in total, newest first".to_owned(),
                         n if source.shown.with(|it| it.more) => {
-                            format!("{} in total, these among the first {ROWS_MAX}", figures::grouped(n))
+                            format!("{} in total: yours and the first {ROWS_MAX}", figures::grouped(n))
                         }
                         n => format!("{} in total, newest first", figures::grouped(n)),
                     }}
@@ -72,8 +71,8 @@ pub fn RecentKeys(feed: Feed, source: KeySource) -> impl IntoView {
             </div>
             {(feed.offers.disks).then(|| view! {
                 <p class="hint" data-testid="other-address"
-                    hidden=move || count.get() > 0 || feed.ids.with(Vec::is_empty)>
-                    {address::other_name().map(|it| format!("Browsers keep the data of {it} apart."))}
+                    hidden=move || count.get() != 0 || feed.past.with(Option::is_some) || feed.ids.with(Vec::is_empty)>
+                    {address::other_name().map(|it| format!("Miss your keys? Try {it}"))}
                 </p>
             })}
             <ul data-testid="recent-keys" tabindex="0" aria-labelledby="recent-title">

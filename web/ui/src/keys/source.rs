@@ -16,6 +16,7 @@ use leptos::task::spawn_local;
 
 use super::cells::pair;
 use super::compare::{self, Compared, Held, Stand, Stands, Versions};
+use super::own::OwnKeys;
 use crate::feed::Feed;
 use crate::feed::readings::{Pair, ROWS_MAX, Source};
 use crate::nodes::machine::hides_leader;
@@ -48,6 +49,8 @@ pub struct Ask {
 pub struct Rows {
     pub rows: Vec<Arc<Pair>>,
     pub more: bool,
+    /// If there are more: those of them that this page has written last.
+    pub own: Vec<Arc<Pair>>,
     pub error: Option<ApiError>,
 }
 
@@ -87,6 +90,7 @@ pub struct KeySource {
     /// `None` while nothing is in progress. Otherwise the work that has become due in the meantime.
     under_way: StoredValue<Option<Due>>,
     memory: StoredValue<Memory>,
+    own: OwnKeys,
 }
 
 impl KeySource {
@@ -104,6 +108,7 @@ impl KeySource {
             seen,
             under_way: StoredValue::new(None),
             memory: StoredValue::new(Memory::default()),
+            own: OwnKeys::default(),
         };
         Effect::new(move |_| {
             source.ask.track();
@@ -208,7 +213,13 @@ impl KeySource {
                     memory.attend_to(&ask.prefix);
                     memory.shown = Some(held);
                 });
+                let is_left_out = |key: &str| {
+                    let next = pairs.get(ROWS_MAX);
+                    key.starts_with(&ask.prefix)
+                        && next.is_some_and(|(next, _)| key.as_bytes() >= &next[..])
+                };
                 Rows {
+                    own: self.own.read(self.feed, call, is_left_out).await,
                     rows: pairs.iter().take(ROWS_MAX).map(pair).collect(),
                     more: pairs.len() > ROWS_MAX,
                     error: None,

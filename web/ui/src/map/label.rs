@@ -6,7 +6,8 @@ use super::node::word;
 use super::partition::Choice;
 use super::ring::{self, Frame, Label};
 use crate::feed::Feed;
-use crate::feed::node_names::name;
+use crate::feed::scene::EntryState;
+use crate::parts::figures::short_id;
 use crate::parts::look::Look;
 use crate::parts::whereabouts;
 use shared::model::{NodeStatus, State};
@@ -51,8 +52,21 @@ fn NodeLabel(
     };
     let vote = move || match node.with(|it| (it.term, it.vote)) {
         (term, _) if term == 0 || !feed.offers.details => String::new(),
+        // Another program may just not have written it.
+        (_, 0) if feed.foreign.get() => String::new(),
         (_, 0) => "no vote".to_owned(),
-        (_, vote) => format!("voted for {}", name(vote)),
+        (_, vote) => format!("voted for {}", short_id(vote)),
+    };
+    let entry = move || {
+        let (class, words) = match feed.scene()?.entry.get(&id)? {
+            EntryState::Missing => ("entry-missing", "not yet"),
+            EntryState::InMemory => ("entry-in-memory", "in memory"),
+            EntryState::Stored => ("entry-stored", "on disk"),
+            EntryState::Committed => ("entry-committed", "✓ counts"),
+        };
+        Some(
+            view! { <p class=format!("followed {class}") data-testid=format!("map-entry-{id}")>{words}</p> },
+        )
     };
     let here = Memo::new(move |_| node.with(|n| n.here) && !feed.viewing.get());
     view! {
@@ -60,6 +74,7 @@ fn NodeLabel(
             style:left=format!("{left:.2}%") style:top=format!("{top:.2}%")>
             <p class="word" data-testid=format!("map-role-{id}")>{move || word(feed, id, look.get())}{side}</p>
             {(label.lines > 1).then(|| view! {
+                {entry}
                 <p class="term" data-testid=format!("map-term-{id}")>{term}</p>
                 <p class="voted" data-testid=format!("map-vote-{id}")>{vote}</p>
             })}

@@ -4,6 +4,7 @@
 //! [`node`] draws a node, and [`label`] says what it does. [`links`] draws the links and [`dots`] the messages, or
 //! [`in_flight`] those of a simulated cluster. A click on a node or a link opens its [`menu`]. [`partition`] and
 //! [`cut_off`] separate nodes. [`selected`] knows what is open, and [`picture`] draws the map for slides.
+//! [`tally`] counts the copies of a write.
 
 mod cut_off;
 pub mod dots;
@@ -20,6 +21,7 @@ mod picture;
 pub mod ring;
 mod selected;
 pub mod sides;
+mod tally;
 
 use leptos::html;
 use leptos::prelude::*;
@@ -34,6 +36,7 @@ use self::partition::{Choice, PartitionButton, PartitionForm};
 use self::picture::{Picture, draw};
 use self::ring::Frame;
 use self::selected::Selected;
+use self::tally::Tally;
 use super::feed::Feed;
 use super::feed::replay::Replay;
 use super::feed::visibility::in_sight;
@@ -91,6 +94,7 @@ pub fn Map(feed: Feed, replay: Replay) -> impl IntoView {
                 });
                 view! {
                     <div class="stage">
+                        <Tally feed />
                         <div class=ring class:choosing=move || choice.is_open()
                             style=("--shape", frame.shape()) style=("--unit", frame.unit())>
                             <svg viewBox=frame.view_box() translate="no" aria-hidden="true">

@@ -56,7 +56,7 @@ pub fn MapNode(
     // Shapes without a mark of their own have room for the number in the middle.
     let line = move || match look.get() {
         _ if votes.get().is_some() => 3,
-        Look::Follower | Look::Candidate | Look::Precandidate | Look::Learner => 7,
+        Look::Follower | Look::Candidate | Look::Precandidate | Look::Learner | Look::Unknown => 7,
         _ => 15,
     };
     view! {

@@ -136,7 +136,7 @@ fn one(node: &NodeStatus, at: Point, count: usize) -> String {
         Look::Leader => "#0a58c2",
         Look::Follower | Look::Learner => "#15703b",
         Look::Candidate | Look::Precandidate | Look::Paused => "#855700",
-        Look::Stopped | Look::Removed => "#5c6873",
+        Look::Unknown | Look::Stopped | Look::Removed => "#5c6873",
         Look::Failed => "#b3261e",
     };
     let (fill, text) = match look {

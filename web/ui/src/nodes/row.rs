@@ -62,7 +62,7 @@ pub fn Row(feed: Feed, id: u64, action: ActionStatus) -> impl IntoView {
             aria-describedby=format!("problem-{id}")
             data-node=id data-testid=format!("node-{id}")>
             <tr>
-                <th scope="row" class="id"><span class="unseen">"Node "</span>{name(id)}</th>
+                <th scope="row" class="id" title=name(id)><span class="unseen">"Node "</span>{figures::short_id(id)}</th>
                 <td class="role"><NodeRole feed id look /></td>
                 <td class="where" data-testid="where">{move || node.with(|n| whereabouts::words(n, feed.viewing.get()))}</td>
                 <Figures feed node id />
@@ -99,7 +99,7 @@ fn Figures(feed: Feed, node: Memo<NodeStatus>, id: u64) -> impl IntoView {
     };
     let vote = move || match node.with(|n| n.vote) {
         0 => "–".to_owned(),
-        vote => name(vote),
+        vote => figures::short_id(vote),
     };
     let matched = Memo::new(move |_| {
         let known = feed.shown(|s| followers::known(s, id));

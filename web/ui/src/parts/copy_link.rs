@@ -7,6 +7,7 @@ use wasm_bindgen_futures::JsFuture;
 
 use super::action::{ActionStatus, Said};
 use crate::feed::Feed;
+use client::page::address;
 
 #[wasm_bindgen]
 extern "C" {
@@ -14,12 +15,22 @@ extern "C" {
     fn write_text(text: &str) -> Result<Promise, JsValue>;
 }
 
+/// What people should know before they pass the link on.
+pub fn about_link(feed: Feed) -> String {
+    let local =
+        address::other_name().map(|_| " It only opens on this machine, while this server runs.");
+    format!("{}{}", feed.offers.words.link, local.unwrap_or_default())
+}
+
 /// Copies the link and also shows it, because a browser may refuse to copy.
 #[component]
 pub fn CopyLink(
     feed: Feed,
     action: ActionStatus,
-    #[prop(optional)] hook: &'static str,
+    hook: &'static str,
+    /// Whether the result includes [`about_link`], because there is no room for it beside the button.
+    #[prop(optional)]
+    explains: bool,
 ) -> impl IntoView {
     let copy = move |_| {
         let experiment = feed.experiment.get_untracked();
@@ -34,17 +45,13 @@ pub fn CopyLink(
                 true => "Copied:",
                 false => "The browser does not allow copying. Copy the link from here:",
             };
+            let about = explains.then(|| about_link(feed) + " ");
             Ok(Said {
-                sentence: sentence.to_owned(),
+                sentence: about.unwrap_or_default() + sentence,
                 link: Some((link.clone(), link)),
                 entry: None,
             })
         });
     };
-    let hook = if hook.is_empty() {
-        "share-experiment"
-    } else {
-        hook
-    };
-    view! { <button type="button" data-testid=hook on:click=copy>"Copy a link to this"</button> }
+    view! { <button type="button" data-testid=hook title=about_link(feed) on:click=copy>"Copy a link to this"</button> }
 }

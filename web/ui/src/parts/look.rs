@@ -11,6 +11,7 @@ pub enum Look {
     Candidate,
     Precandidate,
     Learner,
+    Unknown,
     Paused,
     Stopped,
     Failed,
@@ -41,6 +42,7 @@ impl Look {
             Role::Candidate => Self::Candidate,
             Role::Precandidate => Self::Precandidate,
             Role::Learner => Self::Learner,
+            Role::Unknown => Self::Unknown,
         }
     }
 
@@ -61,6 +63,7 @@ impl Look {
             Self::Candidate => "candidate",
             Self::Precandidate => "precandidate",
             Self::Learner => "learner",
+            Self::Unknown => "unknown",
             Self::Paused => "paused",
             Self::Stopped => "stopped",
             Self::Failed => "failed",
@@ -79,7 +82,9 @@ pub fn shape(look: Look, mark: &'static str) -> AnyView {
             view! { <circle class="body dashed" r="10"></circle> }.into_any()
         }
         Look::Learner => view! { <circle class="body" r="6"></circle> }.into_any(),
-        Look::Stopped => view! { <circle class="body thin" r="10"></circle> }.into_any(),
+        Look::Stopped | Look::Unknown => {
+            view! { <circle class="body thin" r="10"></circle> }.into_any()
+        }
         Look::Failed => view! { <path class="body" d="M0-10 11 9H-11Z"></path> }.into_any(),
         Look::Removed => {
             view! { <rect class="body thin" x="-9" y="-9" width="18" height="18" rx="2"></rect> }
@@ -92,7 +97,9 @@ pub fn shape(look: Look, mark: &'static str) -> AnyView {
         Look::Stopped => Some(("mark", "M-4-4 4 4M-4 4 4-4")),
         Look::Failed => Some(("mark", "M0-3V3M0 5.5V6.5")),
         Look::Removed => Some(("mark", "M-4.5 0H4.5")),
-        Look::Follower | Look::Candidate | Look::Precandidate | Look::Learner => None,
+        Look::Follower | Look::Candidate | Look::Precandidate | Look::Learner | Look::Unknown => {
+            None
+        }
     };
     let inside = inside.map(|(class, d)| view! { <path class=class d=d transform=mark></path> });
     view! {

@@ -45,7 +45,7 @@ impl Phase {
             (State::Running, Role::Candidate | Role::Precandidate) => {
                 Self::Asks { term: node.term }
             }
-            (State::Running, Role::Follower | Role::Learner) => Self::Runs,
+            (State::Running, Role::Follower | Role::Learner | Role::Unknown) => Self::Runs,
         })
     }
 

@@ -15,6 +15,8 @@ use browser::clock;
 
 /// The id of the slider, to focus it.
 pub const SLIDER: &str = "timeline-slider";
+/// How far a finger may move without dragging.
+const TREMBLE_PX: i32 = 8;
 
 /// A click or drag at a part of the width goes to its moment.
 #[derive(Clone, Copy)]
@@ -23,6 +25,8 @@ struct Drag {
     picture: RwSignal<Picture>,
     area: NodeRef<html::Div>,
     is_pressed: StoredValue<bool>,
+    /// Where a finger was put down, until it has moved to the side.
+    finger: StoredValue<Option<(i32, i32)>>,
     /// The moment under the pointer, in milliseconds since the Unix epoch.
     pointed: RwSignal<Option<f64>>,
 }
@@ -34,6 +38,7 @@ impl Drag {
             picture,
             area: NodeRef::new(),
             is_pressed: StoredValue::new(false),
+            finger: StoredValue::new(None),
             pointed: RwSignal::new(None),
         }
     }
@@ -55,7 +60,10 @@ impl Drag {
         }
         self.is_pressed.set_value(true);
         // A finger may only want to scroll the page. It then moves up or down first, and the browser takes over.
-        if event.pointer_type() != "touch" {
+        let is_finger = event.pointer_type() == "touch";
+        self.finger
+            .set_value(is_finger.then(|| (event.client_x(), event.client_y())));
+        if !is_finger {
             self.feed.look_back(self.moment_of(event));
         }
     }
@@ -63,7 +71,11 @@ impl Drag {
     fn point(self, event: &PointerEvent) {
         let at_ms = self.moment_of(event);
         self.pointed.set(Some(at_ms));
-        if self.is_pressed.get_value() {
+        let drags = self.finger.get_value().is_none_or(|(x, y)| {
+            (event.client_x() - x).abs() > (event.client_y() - y).abs().max(TREMBLE_PX)
+        });
+        if self.is_pressed.get_value() && drags {
+            self.finger.set_value(None);
             self.feed.look_back(at_ms);
         }
     }

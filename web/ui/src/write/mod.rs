@@ -96,6 +96,8 @@ pub fn Write(
     let choice = Choice::new();
     let action = ActionStatus::keeping();
     let more = RwSignal::new(false);
+    // The field has the focus, but nobody has chosen it. So `?` still lists the shortcuts.
+    let is_unchosen = RwSignal::new(false);
     let key_field = NodeRef::<html::Input>::new();
     Effect::new(move |begun: Option<bool>| {
         let Some(field) = key_field.get() else {
@@ -109,6 +111,7 @@ pub fn Write(
             if is_first(&field) {
                 focus(Some(&field));
                 field.select();
+                is_unchosen.set(true);
             }
         });
         true
@@ -161,9 +164,11 @@ pub fn Write(
             <form on:submit=put autocomplete="off">
                 <div class="fields">
                     <input class="data" data-testid="key" aria-label="Key" placeholder="key" bind:value=key
-                        on:focus=move |_| a_key.enter()
+                        data-unchosen=is_unchosen on:beforeinput=move |_| is_unchosen.set(false)
+                        on:blur=move |_| is_unchosen.set(false) on:focus=move |_| a_key.enter()
                         on:click:target=move |event| {
                             let field = event.target();
+                            is_unchosen.set(false);
                             a_key.click(&field.value(), move || field.select());
                         }
                         node_ref=key_field spellcheck="false" autocapitalize="off" />
@@ -185,6 +190,8 @@ pub fn Write(
                 </div>
                 // The result contains keys and values.
                 <div class="answer" translate="no">
+                    // The other panels may show a moment before this write.
+                    <b hidden=move || feed.past.with(Option::is_none) || action.entry().is_none()>"By now:"</b>
                     <ActionMessage action hook="result" />
                     {feed.offers.logs.then(|| view! {
                         <button type="button" data-testid="steps-open" hidden=move || action.entry().is_none()

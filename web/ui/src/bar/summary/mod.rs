@@ -118,6 +118,9 @@ pub fn of_trace(status: &Status) -> Summary {
     Summary {
         badge: Badge::Recorded,
         text: match leaders.is_empty() {
+            true if status.nodes.iter().any(|it| it.role == Role::Unknown) => {
+                "No node says that it leads.".to_owned()
+            }
             true => "No node leads.".to_owned(),
             false => leaders.join(" "),
         },

@@ -32,7 +32,8 @@ pub const OFFERS: Offers = Offers {
     words: Words {
         place: "simulated",
         nodes: "Each node is a real database replica in simulated time, which you can stop.",
-        link: "Opens this run at the same moment in any browser. It contains everything you did here.",
+        link: "Opens this run at the same moment in any browser. It contains everything you did here. If you \
+               copied a real cluster, it also contains its data, even deleted values.",
         refusal: "needs real tabs. This cluster is simulated, and nothing of it is stored.",
         ..tabs::OFFERS.words
     },

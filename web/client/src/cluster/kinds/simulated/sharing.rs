@@ -141,3 +141,25 @@ fn damaged_link() -> ApiError {
         "The simulated run in this link can't be opened: the link is damaged or was cut.",
     )
 }
+
+#[cfg(test)]
+mod tests {
+    use wasm_bindgen_test::wasm_bindgen_test as test;
+
+    use super::*;
+
+    #[test]
+    async fn a_link_opens_without_its_last_dash_or_underscore() {
+        let mut cut = 0;
+        for length in 1..=3 {
+            for last in 0..=u8::MAX {
+                let run = frame::encode(Kind::Simulation, &vec![last; length]);
+                if let Some(text) = base64::encode_for_url(&run).strip_suffix(['-', '_']) {
+                    assert_eq!(run_in(text).await, Some(run));
+                    cut += 1;
+                }
+            }
+        }
+        assert!(cut > 0);
+    }
+}

@@ -1,0 +1,108 @@
+//! What must be large enough, in view and within reach: by finger, zoomed, on paper, and with many nodes.
+
+use anyhow::{Result, ensure};
+use serde_json::{Value, json};
+use tabraft_browser_tests::case::Case;
+use tabraft_browser_tests::screen::Screen;
+use tabraft_browser_tests::tab::Tab;
+
+const PHONE: Screen = Screen::new(390, 664, false);
+const LAPTOP: Screen = Screen::new(1280, 800, false);
+
+/// Links on the map are thinner, and events are pressed anywhere in their row.
+const UNFIT_FOR_FINGERS: &str = "
+    const all = (selector) => [...document.querySelectorAll(selector)].filter((it) => it.checkVisibility());
+    const fields = 'select, textarea, input:not([type=checkbox], [type=radio])';
+    return [
+        ...all(`${fields}, .events li, button:not(.link-buttons *, .events li *)`).filter((it) => it.offsetHeight < 44),
+        ...all(fields).filter((it) => parseFloat(getComputedStyle(it).fontSize) < 16),
+        ...all('.panel').filter((it) => it.scrollWidth > it.clientWidth + 1),
+    ].map((it) => it.outerHTML.slice(0, 100))";
+
+/// Everything on a phone fits a finger and the screen. The time bar keeps its width, and a swipe across it only scrolls.
+pub async fn fit_for_fingers(case: &Case) -> Result<()> {
+    for query in ["", "&engine=sim"] {
+        let tab = case.open("main", query).await?;
+        tab.with_fingers().await?;
+        tab.on_screen(PHONE).await?;
+        tab.healthy(3).await?;
+        tab.put("k", "1").await?;
+        swipe_up_from_the_time_bar(&tab).await?;
+        ensure!(!tab.is_enabled("live").await?, "a swipe went to the past");
+        tab.touch(&[("timeline-slider", 0.9), ("timeline-slider", 0.5)])
+            .await?;
+        tab.until("the('time').matches('.back') && the('timeline-slider').offsetWidth > 200")
+            .await?;
+        for pane in [
+            "write", "logs", "keys", "nodes", "timeline", "events", "load",
+        ] {
+            let choose = "document.querySelector(`[data-testid=tab-${args}]`).click()";
+            tab.run(choose, json!(pane)).await?;
+            let unfit: Vec<String> = tab.eval(UNFIT_FOR_FINGERS, Value::Null).await?;
+            ensure!(unfit.is_empty(), "{pane}: {unfit:#?}");
+        }
+    }
+    Ok(())
+}
+
+/// Browsers report the beginning of the move before they take it over.
+async fn swipe_up_from_the_time_bar(tab: &Tab) -> Result<()> {
+    let swipe = "const bar = document.querySelector('[data-testid=timeline-slider]');
+        const { x, y } = bar.getBoundingClientRect();
+        for (const [type, by] of [['pointerdown', 0], ['pointermove', 2], ['pointercancel', 3]]) {
+            const place = { clientX: x + 100 + by, clientY: y + 20 - 5 * by };
+            bar.dispatchEvent(new PointerEvent(type, { pointerType: 'touch', bubbles: true, ...place }));
+        }";
+    tab.run(swipe, Value::Null).await.map(drop)
+}
+
+/// At 200 %, the page opens at its top. Paper has the keys, the logs and the whole table, whatever tab is in front.
+pub async fn zoomed_and_printed(case: &Case) -> Result<()> {
+    let tab = case.open("main", "").await?;
+    tab.on_screen(Screen::new(640, 400, false)).await?;
+    tab.reload().await?;
+    tab.put("printed", "1").await?;
+    tab.until("the('recent-keys').textContent.includes('printed')")
+        .await?;
+    tab.until("scrollY === 0").await?;
+
+    tab.press("tab-events").await?;
+    tab.put("later", "1").await?;
+    tab.agreement(3).await?;
+    let commit = tab.status().await?.node(3)?.commit;
+    tab.on_paper().await?;
+    tab.until("the('recent-keys').checkVisibility() && the('log-3').checkVisibility()")
+        .await?;
+    tab.until(&format!(
+        "the('node-3').querySelector('.commit').textContent === '{commit}'"
+    ))
+    .await?;
+    tab.until("the('node-3').querySelector('.match').checkVisibility() && the('node-3').offsetWidth < innerWidth").await
+}
+
+/// Labels on the map keep their size and don't overlap, even with twelve nodes and long ids.
+pub async fn labels_of_many_nodes(case: &Case) -> Result<()> {
+    let tab = case.open("main", "&nodes=9&tick_ms=200").await?;
+    tab.healthy(9).await?;
+    for n in 1..=3 {
+        tab.add_node(Some(1_000_000_000_000_000 + n), true).await?;
+    }
+    tab.until("document.querySelectorAll('.labels > div').length === 12")
+        .await?;
+    let look = "const labels = [...document.querySelectorAll('.labels > div')];
+        const texts = [...labels, ...document.querySelectorAll('.ring .id')];
+        const overlap = (one, other) => {
+            const [a, b] = [one, other].map((it) => it.getBoundingClientRect());
+            return one !== other && a.left < b.right && b.left < a.right && a.top + 2 < b.bottom && b.top + 2 < a.bottom;
+        };
+        return [
+            ...labels.filter((it) => Math.abs(parseFloat(getComputedStyle(it).fontSize) - 14) > 2),
+            ...texts.filter((one) => texts.some((other) => overlap(one, other))),
+        ].map((it) => it.outerHTML)";
+    for screen in [LAPTOP, Screen::new(2560, 1440, false), PHONE] {
+        tab.on_screen(screen).await?;
+        let wrong: Vec<String> = tab.eval(look, Value::Null).await?;
+        ensure!(wrong.is_empty(), "at {screen}: {wrong:#?}");
+    }
+    Ok(())
+}

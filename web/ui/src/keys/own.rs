@@ -1,0 +1,46 @@
+//! The keys that this page has written last. A scan returns only the first keys by name, so these are read one by one.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use futures_util::future::join_all;
+use leptos::prelude::*;
+
+use super::cells::pair;
+use crate::feed::Feed;
+use crate::feed::readings::Pair;
+use shared::model::Call;
+
+/// How many keys are remembered.
+const KEYS_MAX: usize = 8;
+
+/// Oldest first.
+#[derive(Clone, Copy, Default)]
+pub struct OwnKeys(StoredValue<VecDeque<String>>);
+
+impl OwnKeys {
+    /// Reads those that exist and are `wanted`.
+    pub async fn read(
+        self,
+        feed: Feed,
+        call: Call,
+        wanted: impl Fn(&str) -> bool,
+    ) -> Vec<Arc<Pair>> {
+        let cluster = feed.cluster();
+        let mut keys = self.0.get_value();
+        for key in [feed.typed.get_value(), cluster.last_written()] {
+            if !keys.contains(&key) {
+                keys.push_back(key);
+            }
+        }
+        keys.retain(|it| wanted(it));
+        keys.drain(..keys.len().saturating_sub(KEYS_MAX));
+        self.0.set_value(keys.clone());
+        // Unlike a get, a scan doesn't count as one of the user's operations.
+        let found = keys.iter().map(async |key| {
+            let first = cluster.scan(key, 1, call).await.ok()?.pop()?;
+            (first.0 == key.as_bytes()).then(|| pair(&first))
+        });
+        join_all(found).await.into_iter().flatten().collect()
+    }
+}
