@@ -76,7 +76,7 @@ impl Tab {
     }
 
     /// Gives this tab the keyboard. In Chromium, a page that was open before may still have it.
-    async fn in_front(&self) -> Result<MappedMutexGuard<'_, WebDriver>> {
+    pub(crate) async fn in_front(&self) -> Result<MappedMutexGuard<'_, WebDriver>> {
         let driver = self.browser.driver_at(&self.window).await?;
         if self.browser.kind == Kind::Chromium {
             let cdp = driver.cdp();

@@ -134,6 +134,8 @@ impl Tab {
             .await?
             .goto(url)
             .await?;
+        // In a browser that an earlier test has used, the page may not get the keyboard by itself.
+        drop(self.in_front().await?);
         self.ready().await.with_context(|| format!("opening {url}"))
     }
 
