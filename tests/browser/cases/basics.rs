@@ -159,6 +159,8 @@ async fn form(tab: &Tab, key: &str, value: &str) -> Result<()> {
 
     tab.fill("key", key).await?;
     tab.press("delete").await?;
+    tab.shows("result", "the deletion", |it| it.contains("Deleted"))
+        .await?;
     eventually("the row to disappear", SOON, async || {
         ensure!(tab.row(key).await?.is_none(), "it is still there");
         Ok(())

@@ -14,6 +14,7 @@ use tabraft_browser_tests::wait::{SOON, eventually};
 pub async fn first_visit(case: &Case) -> Result<()> {
     let began = Instant::now();
     let tab = case.open("main", "").await?;
+    tab.allow_replays().await?;
     tab.press("put").await?;
     tab.shows("result", "a write", |it| it.contains("Written at index"))
         .await?;

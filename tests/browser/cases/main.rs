@@ -150,6 +150,7 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, logs::logs_scroll),
     entry!(CHROMIUM, by_hand::from_the_page),
     entry!(CHROMIUM, map::messages_on_the_map),
+    entry!(CHROMIUM, one_time::replay_only_if_wanted),
     entry!(CHROMIUM, map::replay_of_an_election),
     entry!(CHROMIUM of BOTH, map::votes_and_tabs_on_the_map),
     entry!(CHROMIUM, links::link_faults_by_hand),

@@ -28,6 +28,7 @@ pub async fn panels_agree(case: &Case) -> Result<()> {
         .open("main", "&nodes=3&host=auto&revive=manual")
         .await?;
     let leader = tab.healthy(3).await?;
+    tab.allow_replays().await?;
     agree(&tab, "at first").await?;
     tab.press("put").await?;
     let scenes = scenes(&tab).await?;
@@ -73,6 +74,39 @@ pub async fn panels_agree(case: &Case) -> Result<()> {
         agree(&tab, "after a step back").await?;
     }
     Ok(())
+}
+
+/// A write isn't replayed by itself to a person who has gone on, or who has switched that off.
+pub async fn replay_only_if_wanted(case: &Case) -> Result<()> {
+    // The button offers the replay at the moment at which it would begin.
+    let only_offered = async |tab: &Tab| {
+        let verb = "the('replay-play').textContent.trim()";
+        tab.until(&format!("/Replay the write|Pause/.test({verb})"))
+            .await?;
+        ensure!(tab.text("replay").await?.is_empty(), "it is replayed");
+        Ok(())
+    };
+    let tab = case.open("gone-on", "").await?;
+    tab.healthy(3).await?;
+    tab.allow_replays().await?;
+    let put_and_delete = "const the = (id) => document.querySelector(`[data-testid=${id}]`);
+        the('put').click();
+        while (!the('result').textContent.includes('Written')) await new Promise((done) => setTimeout(done));
+        the('delete').click()";
+    tab.run(put_and_delete, Value::Null).await?;
+    only_offered(&tab).await?;
+
+    // If the panel was drawn while replays were off, the first click switches them on.
+    let stored = "return localStorage['tabraft.replays'] ?? ''";
+    tab.press("settings-replays").await?;
+    if tab.eval::<String>(stored, Value::Null).await? == "on" {
+        tab.press("settings-replays").await?;
+    }
+    tab.go_to(&case.url("off", "")).await?;
+    tab.healthy(3).await?;
+    tab.allow_replays().await?;
+    tab.press("put").await?;
+    only_offered(&tab).await
 }
 
 /// Waits for a replay and goes through it. Returns what it says.

@@ -32,6 +32,7 @@ pub async fn program_in_parts(case: &Case) -> Result<()> {
     let never = case.server.script("never.js", NEVER.to_owned());
     serve(case, &never, true);
     let tab = case.open("main", "").await?;
+    tab.allow_replays().await?;
     tab.press("put").await?;
     tab.shows("result", "a write", |it| it.contains("Written at index"))
         .await?;

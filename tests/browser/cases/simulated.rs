@@ -70,6 +70,7 @@ pub async fn simulated_cluster(case: &Case) -> Result<()> {
     write.outcome(SOON).await?;
     ensure!(tab.get("k").await?.as_deref() == Some("2"));
 
+    tab.allow_replays().await?;
     tab.press(&format!("crash-{old}")).await?;
     tab.leader_other_than(&[old]).await?;
     ensure!(tab.get("k").await?.as_deref() == Some("2"));

@@ -80,6 +80,7 @@ pub async fn look_back(case: &Case) -> Result<()> {
     })
     .await?;
 
+    tab.allow_replays().await?;
     tab.press(&format!("crash-{old}")).await?;
     // The page shows the election in slow motion.
     tab.shows("replay", "the election", |it| !it.is_empty())

@@ -45,6 +45,11 @@
       channels.add(name);
     }
   };
+  // A replay shows the past from a moment that no test can know. So replays are off until a test asks for them.
+  const { getItem } = Storage.prototype;
+  Storage.prototype.getItem = function (key) {
+    return key === "tabraft.replays" && !harness.replays ? "off" : getItem.call(this, key);
+  };
   // `send` works even if the page has replaced `fetch`. When `closing` is set, nothing more is reported,
   // because the errors of a closing page mean nothing.
   globalThis.harness = { channels, send, started: [], loads: {} };

@@ -233,6 +233,12 @@ impl Tab {
         self.eval(look, json!(key)).await
     }
 
+    /// Lets the page replay the first write and election by itself, as it does for visitors.
+    pub async fn allow_replays(&self) -> Result<()> {
+        let allow = self.run("harness.replays = true", Value::Null);
+        allow.await.map(drop)
+    }
+
     /// Waits until a JavaScript expression is true. In it, `the(id)` is the element with this test id.
     pub async fn until(&self, expression: &str) -> Result<()> {
         let look = format!(

@@ -23,6 +23,7 @@ mod map;
 mod nodes;
 mod panes;
 mod parts;
+mod preference;
 mod settings;
 mod timeline;
 mod tools;

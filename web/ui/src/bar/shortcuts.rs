@@ -12,10 +12,8 @@ use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus::{focus_first, focus_still, is_lost};
 use crate::parts::reveal::go_to;
 use crate::parts::shortcut_letter::letter;
-use browser::web_storage;
+use crate::preference::SINGLE_KEYS;
 
-/// The key in the browser's storage. Its value is "off" if single keys are switched off.
-const STORED: &str = "tabraft.single-keys";
 /// Elements where a key types text or chooses an option.
 const TYPING: &str = "input:not([type=checkbox], [type=file]), select, textarea, [contenteditable]";
 
@@ -265,8 +263,8 @@ impl Shortcuts {
 
     /// Reads the setting from the browser's storage, if there is one.
     fn look(self) {
-        if let Some(Ok(stored)) = web_storage::local().map(|s| s.get_item(STORED)) {
-            self.on.set(stored.as_deref() != Some("off"));
+        if let Some(on) = SINGLE_KEYS.is_on() {
+            self.on.set(on);
         }
     }
 
@@ -274,10 +272,9 @@ impl Shortcuts {
     fn switch(self, on: bool, action: ActionStatus) {
         self.on.set(on);
         let word = if on { "on" } else { "off" };
-        let kept = web_storage::local().map(|s| s.set_item(STORED, word));
-        action.say(match kept {
-            Some(Ok(())) => format!("Single-key shortcuts are {word}."),
-            _ => format!(
+        action.say(match SINGLE_KEYS.switch(on) {
+            true => format!("Single-key shortcuts are {word}."),
+            false => format!(
                 "Single-key shortcuts are {word} until you close this page. The browser cannot \
                  store the choice."
             ),

@@ -12,6 +12,7 @@ use super::election::Known;
 use super::scene::Scene;
 use super::write;
 use crate::feed::program::is_whole;
+use crate::preference::REPLAYS;
 use browser::clock;
 use shared::model::{NodeStatus, Role, State};
 use shared::simulated::Moment;
@@ -46,6 +47,8 @@ pub struct Replay {
     timer: StoredValue<u64>,
     /// What has been replayed without a request.
     seen: StoredValue<Vec<What>>,
+    /// Number of calls to [`Replay::give_way`].
+    requests: StoredValue<u64>,
 }
 
 impl Replay {
@@ -59,6 +62,7 @@ impl Replay {
             runs: RwSignal::new(false),
             timer: StoredValue::new(0),
             seen: StoredValue::new(Vec::new()),
+            requests: StoredValue::new(0),
         };
         Effect::new(move |before: Option<u64>| {
             let now = feed.elected.get();
@@ -137,12 +141,19 @@ impl Replay {
         Tape::new(What::Election, scenes)
     }
 
+    /// A person reads or writes a key, and wants to see the result. An earlier write isn't replayed by itself any more.
+    pub fn give_way(self) {
+        self.requests.update_value(|count| *count += 1);
+        self.end();
+    }
+
     /// Follows a write that this page has just made, to the entry at this index. `began_ms` is when it was made.
     pub fn follow(self, index: u64, began_ms: f64) {
         let feed = self.feed;
         if !feed.offers.logs || feed.busy.get_untracked() {
             return;
         }
+        let requests = self.requests.get_value();
         self.soon(move || {
             spawn_local(async move {
                 let Ok(nodes) = feed.cluster().nodes() else {
@@ -161,7 +172,8 @@ impl Replay {
                     now: &now,
                     now_ms: clock::cluster_ms(),
                 };
-                self.keep(Tape::new(What::Write, write::scenes(index, known)), true);
+                let tape = Tape::new(What::Write, write::scenes(index, known));
+                self.keep(tape, self.requests.get_value() == requests);
             });
         });
     }
@@ -179,8 +191,9 @@ impl Replay {
             let slow = |it: &Moment| !it.plays || it.speed < 1.0;
             !time.as_ref().is_some_and(slow)
         });
+        let is_first = self.seen.with_value(|seen| !seen.contains(&what));
         let is_expected = feed.experiment.with_untracked(Option::is_some)
-            || self.seen.with_value(|seen| !seen.contains(&what));
+            || is_first && REPLAYS.is_on().unwrap_or(true);
         let is_free = feed.past.with_untracked(Option::is_none)
             && !feed.busy.get_untracked()
             && !feed.guide_asks.get_untracked()

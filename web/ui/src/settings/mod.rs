@@ -8,6 +8,7 @@ use leptos::web_sys::SubmitEvent;
 use super::feed::Feed;
 use super::parts::action::{ActionMessage, ActionStatus};
 use super::parts::number;
+use super::preference::REPLAYS;
 use shared::model::Change;
 use shared::settings::{ALL, Setting, Values, whole_number};
 
@@ -43,6 +44,11 @@ pub fn SettingsPanel(feed: Feed) -> impl IntoView {
             Ok("Applied in all tabs, and kept for this cluster.".to_owned())
         });
     };
+    let switch_replays = move |event| {
+        if !REPLAYS.switch(event_target_checked(&event)) {
+            action.refuse("The browser cannot store this choice.".to_owned());
+        }
+    };
     let unchanged = move || typed.with(BTreeMap::is_empty);
     view! {
         <section class="settings" aria-labelledby="settings-title">
@@ -66,6 +72,12 @@ pub fn SettingsPanel(feed: Feed) -> impl IntoView {
                         <ActionMessage action hook="settings-told" />
                     </div>
                 </form>
+                <h3>"In this browser"</h3>
+                <label class="check">
+                    <input type="checkbox" data-testid="settings-replays" checked=REPLAYS.is_on().unwrap_or(true)
+                        on:change=switch_replays />
+                    <span>"Replay the first write and the first election slowly"</span>
+                </label>
                 <ByAddress feed />
         </section>
     }

@@ -120,7 +120,7 @@ pub fn Write(
     let put = move |event: SubmitEvent| {
         event.prevent_default();
         let (cluster, key, value) = (feed.cluster(), key.get_untracked(), value.get_untracked());
-        replay.end();
+        replay.give_way();
         feed.typed.set_value(key.clone());
         let began_ms = clock::cluster_ms();
         action.take(timed(async move {
@@ -130,6 +130,7 @@ pub fn Write(
         }));
     };
     let get = move |_| {
+        replay.give_way();
         let (cluster, key) = (feed.cluster(), key.get_untracked());
         let call = choice.call();
         action.take(timed(async move {
@@ -143,6 +144,7 @@ pub fn Write(
         }));
     };
     let delete = move |_| {
+        replay.give_way();
         let (cluster, key) = (feed.cluster(), key.get_untracked());
         action.take(timed(async move {
             let w = cluster.delete(&key, choice.call()).await?;
@@ -210,7 +212,7 @@ pub fn Write(
                         <button type="button" data-testid="delete" aria-disabled=move || feed.fixed() on:click=delete>"Delete"</button>
                         <ReplicaChooser feed choice of="write" />
                     </div>
-                    <CompareAndSwap feed key value choice action />
+                    <CompareAndSwap feed replay key value choice action />
                 </div>
             </form>
         </section>
@@ -258,6 +260,7 @@ fn Pace(feed: Feed) -> impl IntoView {
 #[component]
 fn CompareAndSwap(
     feed: Feed,
+    replay: Replay,
     key: RwSignal<String>,
     value: RwSignal<String>,
     choice: Choice,
@@ -266,6 +269,7 @@ fn CompareAndSwap(
     let expected = RwSignal::new(String::new());
     let absent = RwSignal::new(false);
     let swap = move |_| {
+        replay.give_way();
         let (cluster, key, value) = (feed.cluster(), key.get_untracked(), value.get_untracked());
         let expected = (!absent.get_untracked()).then(|| expected.get_untracked());
         action.take(timed(async move {
