@@ -3,7 +3,7 @@
 const { op, valueBytes, ring } = args;
 const written = (harness.written ??= new Set());
 const key = (n) => `bench/${n % ring}`;
-const value = (n) => `${n}:`.padEnd(valueBytes, "x");
+const value = (n) => valueAt(n, valueBytes);
 const timeoutMs = 30_000;
 let acked = 0;
 const put = async (n) => {

@@ -1,6 +1,6 @@
 // What a page does without tabraft: one transaction per put, with plain IndexedDB or with Dexie.
 const ringOf = (task) => (n) => `bench/${n % task.ring}`;
-const valueOf = ({ valueBytes }) => (n) => `${n}:`.padEnd(valueBytes, "x");
+const valueOf = ({ valueBytes }) => (n) => valueAt(n, valueBytes);
 
 const plain = async (task) => {
   const database = await new Promise((done, fail) => {

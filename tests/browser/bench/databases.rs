@@ -54,7 +54,7 @@ pub async fn measure(
         &library,
         "\n",
         include_str!("loop.js"),
-        include_str!("database.js"),
+        concat!(include_str!("values.js"), include_str!("database.js")),
     ]
     .concat();
     let tab = blank(case).await?;

@@ -5,7 +5,7 @@ const lane = async (name) => {
   for (let n = 0; failover.running; n++) {
     const key = `failover/${name}/${n % 100}`;
     try {
-      const { term } = await tabraft.put(key, String(n).padEnd(256, "x"), { timeoutMs: 30_000 });
+      const { term } = await tabraft.put(key, valueAt(n, 256), { timeoutMs: 30_000 });
       failover.firsts[term] ??= wallMs();
       failover.term = Math.max(failover.term, term);
       failover.acked++;

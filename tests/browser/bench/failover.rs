@@ -171,7 +171,11 @@ async fn listen(host: &Tab, id: u64) -> Result<()> {
 }
 
 async fn begin(client: &Tab) -> Result<()> {
-    let body = concat!(include_str!("wall.js"), include_str!("failover.js"));
+    let body = concat!(
+        include_str!("wall.js"),
+        include_str!("values.js"),
+        include_str!("failover.js")
+    );
     client.run(body, json!(IN_FLIGHT)).await?;
     Ok(())
 }

@@ -10,7 +10,7 @@ const put = (n) => {
   const key = `frames/${n % ring}`;
   written.add(key);
   underWay++;
-  tabraft.put(key, `${n}:`.padEnd(valueBytes, "x"), { timeoutMs: 30_000 })
+  tabraft.put(key, valueAt(n, valueBytes), { timeoutMs: 30_000 })
     .then(() => told.acked++, (error) => told.failed.push(String(error?.message ?? error)))
     .finally(() => underWay--);
 };

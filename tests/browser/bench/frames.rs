@@ -95,7 +95,12 @@ pub async fn measure(case: &Case, options: &Options) -> Result<(Frames, Check)> 
 async fn write(page: &Tab, mark: &str, ms: u64) -> Result<Told> {
     let args = json!({ "mark": mark, "rate": RATE, "room": ROOM, "leadMs": LEAD_MS, "ms": ms,
                        "valueBytes": VALUE_BYTES, "ring": RING });
-    let told: Told = page.eval(include_str!("frames.js"), args).await?;
+    let told: Told = page
+        .eval(
+            concat!(include_str!("values.js"), include_str!("frames.js")),
+            args,
+        )
+        .await?;
     ensure!(told.visible, "the page wasn't in the foreground");
     ensure!(told.failed.is_empty(), "writes failed: {:?}", told.failed);
     Ok(told)

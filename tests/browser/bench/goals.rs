@@ -199,7 +199,7 @@ pub fn goals(all: &Results) -> Vec<Goal> {
         ),
         ms(
             "cold load to the first acknowledged write",
-            1_000.0,
+            600.0,
             download.map(|it| it.first_write_ms),
             "",
         ),
@@ -235,6 +235,13 @@ pub fn goals(all: &Results) -> Vec<Goal> {
             "processor time of a single client's put, all processes",
             4.0,
             all.work.as_ref().map(|it| it.put_ms),
+            "",
+        ),
+        goal(
+            "processor time of a put with 256 in flight, all processes",
+            " µs",
+            &AtMost(50.0),
+            all.work.as_ref().and_then(|it| it.busy_put_us),
             "",
         ),
         ms(

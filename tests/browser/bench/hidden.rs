@@ -83,10 +83,10 @@ const RING: u64 = 1_000;
 const WARM_MS: u64 = 2_000;
 
 fn body() -> String {
-    let mut body = include_str!("loop.js").to_owned();
+    let mut body = concat!(include_str!("values.js"), include_str!("loop.js")).to_owned();
     body += "const wasVisible = document.visibilityState === 'visible';\
              const figures = await measure(args, (n) => \
-               tabraft.put(`hidden/${n % args.ring}`, 'x'.repeat(256), { timeoutMs: 30_000 }));\
+               tabraft.put(`hidden/${n % args.ring}`, valueAt(n, 256), { timeoutMs: 30_000 }));\
              return { ...figures, visible: wasVisible && document.visibilityState === 'visible' }";
     body
 }

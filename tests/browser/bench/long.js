@@ -9,7 +9,7 @@ const lane = async () => {
   while (long.sent < warm + writes && long.failed.length < 100) {
     const n = long.sent++;
     try {
-      await tabraft.put(`long/${n % RING}`, `${n}:`.padEnd(256, "x"), { timeoutMs: 30_000 });
+      await tabraft.put(`long/${n % RING}`, valueAt(n, 256), { timeoutMs: 30_000 });
       if (++long.acked === warm) began = performance.now();
       const tenth = Math.floor(((long.acked - warm) * 10) / writes);
       if (tenth > long.tenths.length) long.tenths.push({ ms: performance.now() - began, heapBytes: heap() });

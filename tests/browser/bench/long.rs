@@ -62,7 +62,7 @@ pub async fn measure(case: &Case, options: &Options, progress: &Progress) -> Res
     stage
         .client
         .run(
-            include_str!("long.js"),
+            concat!(include_str!("values.js"), include_str!("long.js")),
             json!({ "warm": WARM, "writes": writes }),
         )
         .await?;

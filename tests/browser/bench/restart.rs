@@ -78,7 +78,7 @@ async fn fill(stage: &Stage<'_>, entries: u64, progress: &Progress) -> Result<()
         let put = "let n = args.from;
             const lane = async () => {
               for (let me = n++; me < args.to; me = n++) {
-                await tabraft.put(`entry/${me}`, `${me}:`.padEnd(256, 'x'), { timeoutMs: 30_000 });
+                await tabraft.put(`entry/${me}`, valueAt(me, 256), { timeoutMs: 30_000 });
               }
             };
             await Promise.all(Array.from({ length: 256 }, lane))";

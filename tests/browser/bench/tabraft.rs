@@ -64,7 +64,11 @@ pub async fn measure(
 
 /// Measures one run of a cell, with a tab as the client.
 pub async fn run(tab: &Tab, shape: Shape, options: &Options) -> Result<Told> {
-    let body = concat!(include_str!("loop.js"), include_str!("cell.js"));
+    let body = concat!(
+        include_str!("loop.js"),
+        include_str!("values.js"),
+        include_str!("cell.js")
+    );
     let args = json!({
         "op": shape.op, "valueBytes": shape.value_bytes, "inFlight": shape.in_flight,
         "ring": shape.ring(), "ms": options.run_ms, "warmMs": options.warm_ms(),

@@ -1,4 +1,4 @@
-//! Measures the work behind a single client's put and behind an idle cluster: the processor time of all the browser's
+//! Measures the work behind a put and behind an idle cluster: the processor time of all the browser's
 //! processes, the messages between tabs, and the memory of a tab with a replica.
 
 use std::collections::BTreeMap;
@@ -11,13 +11,15 @@ use tabraft_browser_tests::case::Case;
 use tabraft_browser_tests::processes;
 use tabraft_browser_tests::tab::Tab;
 
-use crate::cell::{Durability, LONE};
+use crate::cell::{BUSY, Durability, LONE};
 use crate::options::Options;
 use crate::stage::{Check, Stage, blank};
 use crate::tabraft;
 
 /// How long the browser gets to hide tabs and to finish what a load has left.
 const CALM: Duration = Duration::from_secs(3);
+/// How many puts are measured under load: enough for several snapshots.
+const BUSY_PUTS: f64 = 120_000.0;
 /// How long the idle cluster is measured.
 const IDLE: Duration = Duration::from_secs(10);
 
@@ -26,6 +28,9 @@ const IDLE: Duration = Duration::from_secs(10);
 pub struct Work {
     /// The processor time of one put, in all processes.
     pub put_ms: f64,
+    /// The same with 256 puts in flight.
+    #[serde(default)]
+    pub busy_put_us: Option<f64>,
     /// The processor time of an idle cluster per second, with the client's page in front and with all tabs hidden.
     pub front_ms: f64,
     pub hidden_ms: f64,
@@ -41,15 +46,15 @@ pub async fn measure(case: &Case, options: &Options) -> Result<(Work, Check)> {
     let stage = Stage::tabs(case, 3, Durability::Strict, "").await?;
     let mut acked = 0;
     let mut keys = 0;
-    let mut put = async || {
-        let told = tabraft::run(&stage.client, LONE, options).await?;
+    let mut put = async |shape| {
+        let told = tabraft::run(&stage.client, shape, options).await?;
         acked += told.acked;
         keys = told.keys;
         anyhow::Ok(told.acked as f64)
     };
-    put().await?;
+    put(LONE).await?;
     let before = processor(case).await?;
-    let puts = put().await?;
+    let puts = put(LONE).await?;
     let put_ms = ms(processor(case).await? - before) / puts;
 
     tokio::time::sleep(CALM).await;
@@ -78,9 +83,18 @@ pub async fn measure(case: &Case, options: &Options) -> Result<(Work, Check)> {
             Ok(IDLE.as_secs_f64())
         })
         .await?;
-    let put_messages = counts.of(put).await?;
+    let put_messages = counts.of(async || put(LONE).await).await?;
+
+    empty.close().await?;
+    put(BUSY).await?;
+    let (before, mut puts) = (processor(case).await?, 0.0);
+    while puts < BUSY_PUTS {
+        puts += put(BUSY).await?;
+    }
+    let busy_put_us = Some(1e3 * ms(processor(case).await? - before) / puts);
     let work = Work {
         put_ms,
+        busy_put_us,
         front_ms,
         hidden_ms,
         put_messages,

@@ -6,9 +6,11 @@ mod trio;
 
 use std::cell::{Cell as Counter, RefCell};
 use std::collections::BTreeSet;
+use std::sync::LazyLock;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
+use tabraft_browser_tests::chance::Chance;
 use tonic::transport::Channel;
 
 use crate::cell::{Cell, Durability, Figures, Op, Shape, Who, quantile, shapes, sorted};
@@ -81,10 +83,15 @@ fn key(n: u64, shape: Shape) -> Vec<u8> {
     format!("bench/{}", n % shape.ring()).into_bytes()
 }
 
+/// Random letters, as in `values.js`.
 fn value(n: u64, shape: Shape) -> Vec<u8> {
-    let mut value = format!("{n}:").into_bytes();
-    value.resize(shape.value_bytes as usize, b'x');
-    value
+    static TEXT: LazyLock<Vec<u8>> = LazyLock::new(|| {
+        let mut chance = Chance::of(1);
+        (0..1 << 20).map(|_| 48 + chance.below(64) as u8).collect()
+    });
+    let bytes = shape.value_bytes as usize;
+    let from = n as usize * bytes % (TEXT.len() - bytes - 1);
+    TEXT[from..from + bytes].to_vec()
 }
 
 async fn fill(channel: &Channel, missing: std::ops::Range<u64>, shape: Shape) -> Result<()> {
