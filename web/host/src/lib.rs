@@ -6,6 +6,7 @@
 //! - [`commands`]: carries out what the page asks of a running node
 //! - [`spare`]: stands by to become the next host of a node that dies
 //! - [`succession`]: waits for the leader's death and takes over
+//! - `snapshot_interval`: takes snapshots less often if there are many keys
 //! - [`stopping`]: stops a node gracefully
 //! - [`sleep`]: reacts when the worker was frozen; `backlog`: keeps what arrives during a pause
 //! - [`steps`]: records when each write went through which step; [`entry`] describes a log entry
@@ -28,6 +29,7 @@ pub mod net;
 pub mod publisher;
 pub mod replica;
 mod sleep;
+mod snapshot_interval;
 mod spare;
 pub mod steps;
 mod stopping;

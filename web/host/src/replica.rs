@@ -19,6 +19,7 @@ use super::inbox::Inbox;
 use super::links;
 use super::net::Net;
 use super::publisher::{Audience, Publisher};
+use super::snapshot_interval::stretched;
 use super::steps::Steps;
 use super::to_page::say;
 use browser::channel::{bytes_of, length_of};
@@ -258,6 +259,10 @@ impl Replica {
                 Output::Event(event) => {
                     match event {
                         Event::Removed { index } => removed = Some(index),
+                        Event::SnapshotTaken { .. } => {
+                            let limits = stretched(self.0.live.get().limits, node.report().keys);
+                            node.handle(Input::Configure(limits));
+                        }
                         Event::Changed { role, term, .. } => {
                             let became = ElectionAct::Became(role_of(role));
                             self.0.net.note_step(term, became);

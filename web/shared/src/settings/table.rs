@@ -75,7 +75,8 @@ pub static ALL: [Setting; 13] = [
     Setting {
         name: "snapshot_entries",
         label: "Snapshot entries",
-        description: "A node takes a snapshot once it has applied more entries than this since the last one.",
+        description: "A node takes a snapshot once it has applied more entries than this since the last one. With \
+             the default and many keys, it waits up to five times as long.",
         is_live: true,
         values: Values::Number(
             1..=100_000_000,
