@@ -28,6 +28,12 @@ function needsAll() {
   return "mozInnerScreenX" in window || navigator.serviceWorker?.controller;
 }
 
+/// Until now, the program calls only what it needs: program.rs
+function announceWhole() {
+  document.documentElement.dataset.whole = "";
+  dispatchEvent(new Event("tabraftwhole"));
+}
+
 async function open() {
   // Compile it while its JavaScript is loading.
   const compiled = compile(here(program.dataset.wasm));
@@ -54,6 +60,7 @@ async function open() {
       addEventListener("pagehide", release);
     })).catch(() => {});
   }
+  if (!loadRest) announceWhole();
   await start({ module_or_path: module });
   return loadRest;
 }
@@ -66,8 +73,7 @@ async function complete(loadRest) {
   await new Promise((over) => setTimeout(over, 2000));
   await loadRest?.(compile);
   completed();
-  // Until now, the program calls only what it needs: program.rs
-  document.documentElement.dataset.whole = "";
+  announceWhole();
   if (!build || !navigator.serviceWorker) return;
   const idle = window.requestIdleCallback ?? ((then) => setTimeout(then, 1000));
   // If the server has ended meanwhile, the next visit looks for new versions.

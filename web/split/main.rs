@@ -46,8 +46,10 @@ const VISITS: [&str; 7] = [
 /// start.js loads the rest after two seconds.
 const IDLE: Duration = Duration::from_secs(3);
 /// Writes a key as early as possible, and returns the counts as `wasm-split` wants them. Browsers load nothing for a page that
-/// is being closed, so what it calls then belongs to the first part.
-const COUNTS: &str = "const early = setInterval(() => {
+/// is being closed, so what it calls then belongs to the first part. The rest never arrives, so that nothing counts that waits for it.
+const COUNTS: &str = "export const loadRest = () => new Promise(() => {});
+window.waitsForRest = true;
+const early = setInterval(() => {
     if (!window.tabraft) return;
     clearInterval(early);
     tabraft.put('early', '1', { timeoutMs: 30000 }).catch(() => {});

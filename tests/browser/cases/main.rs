@@ -187,6 +187,7 @@ const CASES: &[Entry] = &[
     // Only a release build is split.
     entry!(WITHOUT_FIREFOX, parts::program_in_parts),
     entry!(WITHOUT_FIREFOX, parts::undisturbed_loading),
+    entry!(CHROMIUM, parts::views_before_the_rest),
     entry!(CHROMIUM, app::installable),
     entry!(CHROMIUM, bad_input::bad_url),
     entry!(CHROMIUM, foreign_messages::foreign_messages),

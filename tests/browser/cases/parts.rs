@@ -15,7 +15,8 @@ use tabraft_browser_tests::wait::{SOON, eventually};
 
 const REST: &str = "_rest.wasm";
 /// Never answers the page's request for the second file, which it makes when it is idle.
-const NEVER: &str = "const really = fetch;
+const NEVER: &str = "window.waitsForRest = true;
+    const really = fetch;
     window.fetch = (what, ...more) => {
       if (!String(what).endsWith('_rest.wasm')) return really(what, ...more);
       window.asked = true;
@@ -105,6 +106,21 @@ pub async fn undisturbed_loading(case: &Case) -> Result<()> {
         "a service worker took over a page that was still loading"
     );
     Ok(())
+}
+
+/// Hidden views are in the second file. Whoever opens one before that is there gets it all the same.
+pub async fn views_before_the_rest(case: &Case) -> Result<()> {
+    let never = case.server.script("never.js", NEVER.to_owned());
+    serve(case, &never, true);
+    for (button, view) in [("tab-events", "events"), ("tools-open", "keys")] {
+        let tab = case.open("main", "").await?;
+        ensure!(tab.has(view).await? != is_split(case)?, "{view}");
+        tab.press(button).await?;
+        tab.until(&format!("the('{view}')?.offsetWidth")).await?;
+    }
+    let tab = case.open("main", "").await?;
+    tab.type_keys("?").await?;
+    tab.until("the('keys-dialog')?.open").await
 }
 
 fn is_split(case: &Case) -> Result<bool> {

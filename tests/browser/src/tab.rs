@@ -161,7 +161,10 @@ impl Tab {
             Ok(())
         })
         .await?;
-        let ready = self.run("await tabraft.ready", Value::Null).await;
+        // Tests look for hidden views at once. For visitors, these are drawn two seconds later.
+        let ready = "if (!window.waitsForRest) dispatchEvent(new Event('tabraftwhole'));
+                     await tabraft.ready";
+        let ready = self.run(ready, Value::Null).await;
         ready.context("tabraft.ready").map(drop)
     }
 

@@ -135,6 +135,13 @@ fn App(feed: Feed) -> impl IntoView {
     if offers.time && feed.cluster().opens_a_run() {
         panes.show(Pane::Steps);
     }
+    Effect::new(move |_| {
+        let is_first = matches!(panes.front(), Pane::Nodes | Pane::Write);
+        if !is_first || feed.tools.get() || feed.reset.with(Option::is_some) {
+            feed.draws_all.set(true);
+        }
+    });
+    let all = move || feed.draws_all.get();
     view! {
         <Bar feed summary />
         <Notices feed />
@@ -153,18 +160,18 @@ fn App(feed: Feed) -> impl IntoView {
                 <Tabs panes offers><Verdict feed /></Tabs>
                 <Panel panes pane=Pane::Nodes><Nodes feed /></Panel>
                 {offers.time.then(|| view! { <Panel panes pane=Pane::Steps><Steps feed panes /></Panel> })}
-                <Panel panes pane=Pane::Timeline><Timeline feed time /></Panel>
-                <Panel panes pane=Pane::Events><Events feed /></Panel>
-                <Panel panes pane=Pane::Load><Load feed /></Panel>
-                <Panel panes pane=Pane::Entry><Entry looked /></Panel>
+                <Panel panes pane=Pane::Timeline><Show when=all><Timeline feed time /></Show></Panel>
+                <Panel panes pane=Pane::Events><Show when=all><Events feed /></Show></Panel>
+                <Panel panes pane=Pane::Load><Show when=all><Load feed /></Show></Panel>
+                <Panel panes pane=Pane::Entry><Show when=all><Entry looked /></Show></Panel>
             </section>
             <TimeBar feed time summary panes replay />
             <Show when=move || feed.foreign.get()><Findings feed looked /></Show>
             {offers.control.then(|| view! { <Guide feed summary /> })}
-            <Tools feed keys shortcuts />
+            <Show when=all><Tools feed keys shortcuts /></Show>
         </main>
-        <ShortcutsDialog shortcuts />
-        <ResetScreen feed />
+        <Show when=all><ShortcutsDialog shortcuts /></Show>
+        <Show when=all><ResetScreen feed /></Show>
     }
 }
 

@@ -250,10 +250,15 @@ impl Shortcuts {
             return;
         }
         event.prevent_default();
-        match part {
+        let go = move || match part {
             Some(part) => part.go(feed),
             None => self.show(),
+        };
+        if feed.draws_all.get_untracked() {
+            return go();
         }
+        feed.draws_all.set(true);
+        request_animation_frame(go);
     }
 
     fn is_open(self) -> bool {

@@ -132,6 +132,8 @@ pub struct Feed {
     pub typed: StoredValue<String>,
     /// Whether the tools cover the lab.
     pub tools: RwSignal<bool>,
+    /// Whether hidden views are drawn, too. Their code is in the part of the program that is loaded later.
+    pub draws_all: RwSignal<bool>,
     /// `ids` and `members` at the moment that is shown.
     pub shown_ids: Memo<Vec<u64>>,
     pub shown_members: Memo<Vec<u64>>,
@@ -186,6 +188,7 @@ impl Feed {
             guide_step: RwSignal::new(0),
             typed: StoredValue::new(String::new()),
             tools: RwSignal::new(false),
+            draws_all: program::whole(),
             shown_ids: Memo::new(move |_| then(|_| true).unwrap_or_else(|| ids.get())),
             shown_members: Memo::new(move |_| then(|n| n.member).unwrap_or_else(|| members.get())),
         };

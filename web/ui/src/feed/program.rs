@@ -8,3 +8,10 @@ pub fn is_whole() -> bool {
     let root = document().document_element();
     root.is_some_and(|it| it.has_attribute("data-whole"))
 }
+
+/// Becomes true with [`is_whole`].
+pub fn whole() -> RwSignal<bool> {
+    let whole = RwSignal::new(is_whole());
+    window_event_listener_untyped("tabraftwhole", move |_| whole.set(true));
+    whole
+}

@@ -81,7 +81,7 @@ pub fn Tools(feed: Feed, keys: KeySource, shortcuts: Shortcuts) -> impl IntoView
     let first = NodeRef::<html::Button>::new();
     Effect::new(move |before: Option<bool>| {
         let is_open = feed.tools.get();
-        if is_open && before == Some(false) {
+        if is_open && before != Some(true) {
             // Drawn only from now on.
             request_animation_frame(move || {
                 // Unless a shortcut has led to one of the tools.
