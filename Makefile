@@ -134,6 +134,11 @@ nemesis: setup-build ## Crash nodes and cut links in a browser for an hour, then
 	@NEMESIS_SECONDS=$${NEMESIS_SECONDS:-3600} CASE_SECONDS=$$(( $${NEMESIS_SECONDS:-3600} + 900 )) \
 	  cargo test -p tabraft-browser-tests -- nemesis
 
+.PHONY: room-nemesis
+room-nemesis: build ## Kill, freeze and cut off five browsers of a room and its server for ten minutes (ROOM_SECONDS, ROOM_SEED)
+	@cargo build --quiet
+	@ROOM_SECONDS=$${ROOM_SECONDS:-600} CASE_SECONDS=$$(( $${ROOM_SECONDS:-600} + 900 )) $(BROWSER_TESTS) -- room_faults
+
 # These flags make stable Rust produce what libFuzzer needs. The inputs that a fuzzer finds stay in
 # target/fuzz/<target>. After a failure, it prints the input's file name: copy that file to
 # tests/fuzz/corpus/<target>.

@@ -55,8 +55,8 @@ build=$(digests $files sw.js | digests - | cut -c 1-16)
 
 number "$build"
 # List the page by its folder, because servers may redirect index.html there.
-# A page needs the simulation only if somebody asks for it.
-kept=$(printf '%s\n' $files | grep -v '^simulation')
+# A page needs the simulation only if somebody asks for it, and a room needs its server anyway.
+kept=$(printf '%s\n' $files | grep -v -e '^simulation' -e '^room/')
 list=$(digests $kept | sed 's|^\([0-9a-f]*\)  *\*\{0,1\}\(.*\)$|"\2":"\1"|; s|^"index.html"|"./"|' | tr '\n' ',')
 edited sw.js "s|^const BUILD = .*|const BUILD = \"$build\";|; s|^const FILES = .*|const FILES = {${list%,}};|"
 grep -q "^const BUILD = \"$build\";" sw.js || die "sw.js has no place for the number"

@@ -4,6 +4,7 @@ const meta = (name) => document.querySelector(`meta[name=${name}]`);
 const build = meta("build").content;
 const program = meta("program");
 const here = (name) => new URL(name, document.baseURI);
+const room = new URLSearchParams(location.search).get("room");
 
 let completed;
 const whole = new Promise((done) => (completed = done));
@@ -23,9 +24,9 @@ async function compile(address) {
 
 /// Whether the whole program must be there before it starts. Otherwise, rest.js may have to make a synchronous request.
 /// Meanwhile, Firefox would pass messages to the program, which doesn't expect any. Through a service worker, Chromium would
-/// never end the request.
+/// never end the request. A room needs the rest at once.
 function needsAll() {
-  return "mozInnerScreenX" in window || navigator.serviceWorker?.controller;
+  return room || "mozInnerScreenX" in window || navigator.serviceWorker?.controller;
 }
 
 /// Until now, the program calls only what it needs: program.rs
@@ -60,6 +61,7 @@ async function open() {
       addEventListener("pagehide", release);
     })).catch(() => {});
   }
+  if (room) await (await import(here("room/page.js"))).default(room);
   if (!loadRest) announceWhole();
   await start({ module_or_path: module });
   return loadRest;

@@ -1,11 +1,12 @@
 // Starts a replica's worker. The page's first message contains the program, compiled once for all its
 // workers. Without it, the worker compiles its own. All later messages go to the program. The query is the
-// page's build number.
+// page's build number. The first message may also name a script that must run before the program.
 const build = location.search;
 const loading = import(`./worker.js${build}`);
 
 const load = async ({ data }) => {
   try {
+    if (data.prelude) await (await import(data.prelude.script)).default(data.prelude);
     const { default: start } = await loading;
     await start({ module_or_path: data.program ?? new URL(`worker_bg.wasm${build}`, location.href) });
   } catch (error) {

@@ -7,6 +7,9 @@
 /** Whether this page's cluster is simulated. */
 export const isSimulated = () => new URLSearchParams(location.search).get("engine") === "sim";
 
+/** Whether this page can reach the tabs and the disks of all nodes. */
+export const hasTabs = () => !isSimulated() && !new URLSearchParams(location.search).get("room");
+
 const clusterOf = async () => (await tabraft.status()).cluster;
 const keyOf = (cluster) => `tabraft.experiment/${cluster}`;
 const lockOf = (cluster) => `tabraft/experiment/${cluster}`;

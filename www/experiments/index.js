@@ -9,7 +9,7 @@ import { damagedLog, fullDisk, twoNodes } from "./disks.js";
 import { firstElection, leaderCrash, pausedLeader, staleLeader } from "./elections.js";
 import { figure8 } from "./figure8.js";
 import { sameId } from "./hosts.js";
-import { alone, cutShort, mend, watch } from "./changes.js";
+import { alone, cutShort, hasTabs, mend, watch } from "./changes.js";
 import { Guidance, Lab, OWN, isSimulated, obstacle, restoreWithDisks, run } from "./lab.js";
 import { lostQuorum, members } from "./members.js";
 import { splitVote } from "./split.js";
@@ -34,11 +34,11 @@ const more = [
 const library = [...basics, ...more];
 
 /** Whether an experiment needs another kind of cluster than this page's. */
-const isMisplaced = ({ real, speed }) => (isSimulated() ? real : speed !== undefined);
+const isMisplaced = ({ real, speed }) => (real && !hasTabs()) || (speed !== undefined && !isSimulated());
 
 /** The parameters of an experiment's own cluster. */
 const engineOf = ({ real, speed }) => {
-  const engine = speed !== undefined || (isSimulated() && !real) ? "&engine=sim" : "";
+  const engine = speed !== undefined || ((isSimulated() || !isSecureContext) && !real) ? "&engine=sim" : "";
   return speed === undefined ? engine : `${engine}&speed=${speed}`;
 };
 
@@ -47,7 +47,7 @@ const taker = ({ act, page }) => (act ? "person" : page ? "page" : "nobody");
 
 /** The fields of an experiment and of its steps. A misspelt one of the first list would change what happens. */
 const FIELDS = {
-  experiment: [["id", "title", "about", "nodes", "orMore", "query", "destroys", "real", "speed", "steps", "outcome", "after", "settings"], []],
+  experiment: [["id", "title", "about", "nodes", "orMore", "query", "destroys", "real", "speed", "steps", "outcome", "after", "settings"], ["salvages"]],
   step: [["ask", "act", "seen", "page", "look", "broken"], ["wait", "before", "title", "predict", "why", "terms", "at"]],
 };
 

@@ -8,7 +8,8 @@
 //   orMore       true if the cluster may also have more members than that
 //   settings     settings that apply while it runs, as for `tabraft.configure`
 //   destroys     true if the cluster can't be used afterwards: it then runs only in a cluster of its own
-//   real         true if it needs real tabs or their storage, which a simulated cluster doesn't have
+//   real         true if it needs real tabs or their storage, which simulated clusters and rooms don't have
+//   salvages     true if nodes must read each other's disks, which they can't in a room
 //   speed        if it is about single messages: its own cluster is simulated, and time passes this fast there
 //   steps        in order, each of one of these kinds:
 //                  { ask, act(lab), seen(lab, status), wait(lab, status) }
@@ -32,7 +33,7 @@
 //   outcome(lab) rows of { theory, seen, holds }: what should be true, what happened, and whether they agree
 //   after(lab)   restores what the experiment changed, however it ended
 
-import { isSimulated, note } from "./changes.js";
+import { hasTabs, isSimulated, note } from "./changes.js";
 
 export { isSimulated };
 
@@ -295,8 +296,11 @@ export const restoreWithDisks = async (lab) => {
 };
 
 /** As `obstacle`, without waiting. `isFinal` means that waiting won't help. */
-const inTheWay = async ({ nodes: wanted, orMore = false, destroys = false, real = false }, status) => {
-  if (real && isSimulated()) {
+const inTheWay = async ({ nodes: wanted, orMore = false, destroys = false, real = false, salvages = false }, status) => {
+  if (salvages && !hasTabs() && !isSimulated()) {
+    return { words: "Devices can't read each other's disks. Open it in a new cluster.", help: "move", isFinal: true };
+  }
+  if (real && !hasTabs()) {
     return { words: "This experiment needs real tabs. Open it in a new cluster.", help: "move", isFinal: true };
   }
   if (destroys && !status.cluster.startsWith(OWN)) {

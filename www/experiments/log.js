@@ -234,6 +234,7 @@ export const salvage = {
     "acknowledged. Here, the others can read its disk.",
   nodes: 3,
   query: "&tick_ms=200",
+  salvages: true,
   steps: [
     {
       title: "Write e1, e2 and e3",

@@ -84,7 +84,10 @@ async fn fill(stage: &Stage<'_>, entries: u64, progress: &Progress) -> Result<()
             await Promise.all(Array.from({ length: 256 }, lane))";
         stage
             .client
-            .run(put, json!({ "from": from, "to": to }))
+            .run(
+                &[include_str!("values.js"), put].concat(),
+                json!({ "from": from, "to": to }),
+            )
             .await?;
         progress.step(to, entries);
         from = to;

@@ -50,6 +50,8 @@ mod people;
 mod pressure;
 mod released;
 mod reset;
+mod room;
+mod room_nemesis;
 mod salvage;
 mod screens;
 mod sides;
@@ -101,6 +103,10 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, experiments::experiments_run),
     entry!(CHROMIUM of BOTH, experiments::experiments_run_on),
     entry!(CHROMIUM, accessible::axe_finds_nothing),
+    entry!(CHROMIUM of ALL, room::room_lesson),
+    entry!(CHROMIUM, room::room_experiments),
+    entry!(CHROMIUM, room::room_of_thirty),
+    entry!(CHROMIUM, room::room_is_closed),
     entry!(CHROMIUM, keyboard::keys_alone),
     entry!(CHROMIUM of BOTH, app::new_version),
     entry!(BOTH, app::without_server),
@@ -216,6 +222,11 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, etcd_pages::etcd_pages),
     entry!(CHROMIUM, page_states::page_states),
     entry!(CHROMIUM, page_states::every_view),
+    // It has five browsers of its own.
+    Entry {
+        alone: true,
+        ..entry!(CHROMIUM, room_nemesis::room_faults)
+    },
     // Beside another load, an election may be right.
     Entry {
         alone: true,

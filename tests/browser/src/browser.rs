@@ -214,6 +214,7 @@ impl Browser {
                         "--disable-dev-shm-usage", "--enable-precise-memory-info",
                         // The pop-ups of the address bar would get a process of their own at each start.
                         "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,InitialWebUI",
+                        format!("--host-resolver-rules=MAP {} 127.0.0.1", crate::room::HOST),
                         // Animated frames would take a quarter of the processor from the tests.
                         "--force-prefers-reduced-motion",
                         format!("--blink-settings=minimumFontSize={}", self.least_text.load(Ordering::Relaxed)),
@@ -227,7 +228,7 @@ impl Browser {
                 "moz:firefoxOptions": {
                     "binary": self.firefox_launcher(&binary)?,
                     "args": ["-profile", profile, "-headless", "-width", "1320", "-height", "1000"],
-                    "prefs": { "ui.prefersReducedMotion": 1 },
+                    "prefs": { "ui.prefersReducedMotion": 1, "network.dns.localDomains": crate::room::HOST },
                 },
             }),
         };

@@ -10,6 +10,7 @@
 //! - [`page`]: clicks, types and reads text like a user
 //! - [`screen`]: emulates screen sizes and dark mode
 //! - [`etcd`]: a local etcd cluster
+//! - [`room`]: `tabraft --share`, and browsers that join it
 //! - [`axe`]: checks accessibility
 //! - [`storage`]: reads the origin's databases without tabraft
 //! - [`load`]: writes while things are killed, then checks that no acknowledged write was lost
@@ -33,6 +34,7 @@ pub mod load;
 pub mod operations;
 pub mod page;
 pub mod processes;
+pub mod room;
 pub mod runner;
 pub mod screen;
 pub mod server;

@@ -114,6 +114,22 @@ pub fn kill_now(pid: u32) -> Result<SystemTime> {
     Ok(at)
 }
 
+/// Stops these processes where they are, or lets them continue. Their connections stay open.
+pub fn freeze(pids: &[u32], is_frozen: bool) {
+    let system = table(ProcessRefreshKind::nothing());
+    let signal = if is_frozen {
+        Signal::Stop
+    } else {
+        Signal::Continue
+    };
+    for process in pids
+        .iter()
+        .filter_map(|it| system.process(Pid::from_u32(*it)))
+    {
+        process.kill_with(signal);
+    }
+}
+
 /// Sends SIGKILL to all processes and waits until they have ended. They can't catch the signal or flush
 /// anything.
 pub async fn kill(pids: &[u32]) -> Result<()> {

@@ -56,7 +56,7 @@ pub async fn host(took: Took) -> Result<Replica, Failure> {
         id: assignment.node,
         epoch: disk.epoch(),
         seed: identity.rotate_left(17) ^ disk.epoch(),
-        shared_store: true,
+        shared_store: assignment.shared_store,
         limits: assignment.live.limits,
     };
     let publisher = Publisher::new(&assignment, disk.epoch()).map_err(no_channel)?;

@@ -1,10 +1,11 @@
-//! The `tabraft` program. It serves the page, simulates clusters, and checks histories and the runs of any Raft.
+//! The `tabraft` program. It serves the page, connects the devices of a room, simulates clusters, and checks histories and the runs of any Raft.
 
 #[macro_use]
 mod output;
 
 mod check;
 mod page;
+mod room;
 mod serve;
 mod show;
 pub mod sim;
@@ -52,6 +53,23 @@ struct Serve {
     /// Open the page in the browser
     #[arg(long)]
     open: bool,
+    /// Serve the build in this folder, such as target/page, in place of the program's own page
+    #[arg(long, value_name = "FOLDER")]
+    page: Option<PathBuf>,
+    #[command(flatten)]
+    room: room::Options,
+}
+
+impl Serve {
+    fn run(self) -> anyhow::Result<()> {
+        if let Some(folder) = self.page {
+            page::read_from(folder)?;
+        }
+        match self.room.share {
+            true => room::run(&self.room, self.port, self.open),
+            false => serve::run(self.port, self.open, Vec::new()),
+        }
+    }
 }
 
 #[derive(Args)]
@@ -104,7 +122,7 @@ struct Show {
 pub fn main() -> ExitCode {
     let cli = Cli::parse();
     let ended = match cli.command {
-        None => serve::run(cli.serve.port, cli.serve.open, Vec::new()).map(|()| ExitCode::SUCCESS),
+        None => cli.serve.run().map(|()| ExitCode::SUCCESS),
         Some(Command::Show(it)) => {
             show::run(&it.files, it.port, !it.no_open).map(|()| ExitCode::SUCCESS)
         }

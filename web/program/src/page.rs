@@ -1,7 +1,10 @@
 //! The files of the page, which `build.rs` puts into the program.
 
 use std::io::Read;
+use std::path::{Component, Path, PathBuf};
+use std::sync::OnceLock;
 
+use anyhow::{Result, ensure};
 use flate2::read::GzDecoder;
 
 include!(concat!(env!("OUT_DIR"), "/files.rs"));
@@ -12,6 +15,34 @@ pub struct File {
     pub tag: &'static str,
     /// The content, compressed with gzip.
     pub packed: &'static [u8],
+}
+
+/// A folder whose files take the place of these.
+static FOLDER: OnceLock<PathBuf> = OnceLock::new();
+
+pub fn read_from(folder: PathBuf) -> Result<()> {
+    ensure!(
+        folder.join("index.html").is_file(),
+        "{} has no index.html: build the page first",
+        folder.display()
+    );
+    FOLDER.get_or_init(|| folder);
+    Ok(())
+}
+
+/// The content of a file in that folder.
+pub fn in_folder(path: &str) -> Option<Vec<u8>> {
+    let mut parts = Path::new(path).components();
+    let is_inside = parts.all(|it| matches!(it, Component::Normal(_)));
+    std::fs::read(FOLDER.get().filter(|_| is_inside)?.join(path)).ok()
+}
+
+pub fn ensure_there() -> Result<()> {
+    ensure!(
+        FOLDER.get().is_some() || file("index.html").is_some(),
+        "this program was built without the page: run `make build`, then build the program again"
+    );
+    Ok(())
 }
 
 /// A file of the page. The path is relative to the page.

@@ -5,7 +5,7 @@ use std::net::Ipv4Addr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result};
 use axum::Router;
 use axum::extract::Request;
 use axum::http::{HeaderMap, HeaderName, Method, StatusCode, header};
@@ -31,10 +31,7 @@ const OTHER_PORTS: u16 = 20;
 
 /// Serves the page until the program is ended. `shown` are files that the page opens.
 pub fn run(port: Option<u16>, opens: bool, shown: Vec<Arc<Shown>>) -> Result<()> {
-    ensure!(
-        page::file("index.html").is_some(),
-        "this program was built without the page: run `make build`, then build the program again"
-    );
+    page::ensure_there()?;
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()?;
@@ -44,11 +41,7 @@ pub fn run(port: Option<u16>, opens: bool, shown: Vec<Arc<Shown>>) -> Result<()>
             say!("tabraft already runs at {url}");
             return open_browser(&url);
         }
-        let listener = match port {
-            Some(port) => TcpListener::bind((Ipv4Addr::LOCALHOST, port)).await,
-            None => listen().await,
-        };
-        let listener = listener.with_context(|| format!("can't use port {}", port.unwrap_or(PORT)))?;
+        let listener = listen(Ipv4Addr::LOCALHOST, port).await?;
         let found = listener.local_addr()?.port();
         let url = format!("http://127.0.0.1:{found}{}", query(&shown));
         if port.is_none() && found != PORT && shown.is_empty() {
@@ -65,10 +58,9 @@ pub fn run(port: Option<u16>, opens: bool, shown: Vec<Arc<Shown>>) -> Result<()>
             open_browser(&url)?;
         }
         let app = Router::new().fallback(async move |request: Request| {
-            match shown_part(&request, &shown) {
-                Some(part) => part,
-                None => answer(request).await,
-            }
+            refusal(request.headers(), is_local)
+                .or_else(|| shown_part(&request, &shown))
+                .unwrap_or_else(|| answer(&request))
         });
         axum::serve(listener, app)
             .await
@@ -97,9 +89,6 @@ fn shown_part(request: &Request, shown: &[Arc<Shown>]) -> Option<Response> {
         .path()
         .trim_start_matches('/')
         .strip_prefix(SHOWN)?;
-    if let Some(refusal) = refusal(request.headers()) {
-        return Some(refusal);
-    }
     let (place, _) = path.split_once('/')?;
     let file = shown.get(place.parse::<usize>().ok()?)?;
     let from = request
@@ -123,7 +112,7 @@ fn shown_part(request: &Request, shown: &[Arc<Shown>]) -> Option<Response> {
     Some((status, headers, part).into_response())
 }
 
-fn open_browser(url: &str) -> Result<()> {
+pub fn open_browser(url: &str) -> Result<()> {
     if let Err(error) = open::that_detached(url) {
         eprintln!("tabraft: can't open the browser, so open the address yourself ({error})");
     }
@@ -149,11 +138,19 @@ async fn runs_at(port: u16) -> bool {
     answered.is_ok_and(|it| it == Some(true))
 }
 
-/// Listens at the first free port.
-async fn listen() -> std::io::Result<TcpListener> {
+/// Listens at this port, or else at the first free one.
+pub async fn listen(address: Ipv4Addr, port: Option<u16>) -> Result<TcpListener> {
+    let listener = match port {
+        Some(port) => TcpListener::bind((address, port)).await,
+        None => first_free(address).await,
+    };
+    listener.with_context(|| format!("can't use port {}", port.unwrap_or(PORT)))
+}
+
+async fn first_free(address: Ipv4Addr) -> std::io::Result<TcpListener> {
     let mut last = ErrorKind::AddrInUse.into();
     for port in PORT..=PORT + OTHER_PORTS {
-        match TcpListener::bind((Ipv4Addr::LOCALHOST, port)).await {
+        match TcpListener::bind((address, port)).await {
             Err(error) if error.kind() == ErrorKind::AddrInUse => last = error,
             other => return other,
         }
@@ -161,9 +158,14 @@ async fn listen() -> std::io::Result<TcpListener> {
     Err(last)
 }
 
-async fn answer(request: Request) -> Response {
-    if let Some(refusal) = refusal(request.headers()) {
-        return refusal;
+/// Answers a request for one of the page's files.
+pub fn answer(request: &Request) -> Response {
+    if request.uri().path().starts_with("/keys/") {
+        return (
+            StatusCode::NOT_FOUND,
+            "Keys are served only with `tabraft --share`.\n",
+        )
+            .into_response();
     }
     if !matches!(*request.method(), Method::GET | Method::HEAD) {
         return (
@@ -176,6 +178,13 @@ async fn answer(request: Request) -> Response {
         "" => "index.html",
         path => path,
     };
+    if let Some(content) = page::in_folder(path) {
+        let headers = [
+            (header::CONTENT_TYPE, page::type_of(path)),
+            (header::CACHE_CONTROL, "no-cache"),
+        ];
+        return (headers, content).into_response();
+    }
     let Some(file) = page::file(path) else {
         return (StatusCode::NOT_FOUND, "There is no such file.").into_response();
     };
@@ -212,17 +221,22 @@ async fn answer(request: Request) -> Response {
     }
 }
 
+/// Whether this name means the machine on which it is used.
+pub fn is_local(name: &str) -> bool {
+    ["127.0.0.1", "localhost", "[::1]"]
+        .iter()
+        .any(|it| it.eq_ignore_ascii_case(name))
+}
+
 /// Refuses requests for other names, which a website can point at this machine, and those that another website's scripts
 /// make. The port may be another one, because people forward ports.
-fn refusal(headers: &HeaderMap) -> Option<Response> {
+pub fn refusal(headers: &HeaderMap, is_ours: impl Fn(&str) -> bool) -> Option<Response> {
     let text = |name| headers.get(name).and_then(|it| it.to_str().ok());
     let host = text(header::HOST).unwrap_or_default();
     let (name, port) = host.rsplit_once(':').unwrap_or((host, "80"));
-    let is_here = ["127.0.0.1", "localhost", "[::1]"]
-        .iter()
-        .any(|it| it.eq_ignore_ascii_case(name));
-    if !is_here || port.parse::<u16>().is_err() {
-        let reason = "This server only answers as 127.0.0.1 and localhost.";
+    if !is_ours(name) || port.parse::<u16>().is_err() {
+        let reason =
+            "This server only answers as localhost and at the addresses that it has printed.";
         return Some((StatusCode::MISDIRECTED_REQUEST, reason).into_response());
     }
     let origin = headers.get(header::ORIGIN)?;
@@ -254,7 +268,7 @@ mod tests {
         if let Some(origin) = origin {
             headers.insert(header::ORIGIN, value(origin));
         }
-        refusal(&headers).map(|it| it.status())
+        refusal(&headers, is_local).map(|it| it.status())
     }
 
     #[test]

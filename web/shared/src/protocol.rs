@@ -18,7 +18,7 @@ use super::settings::Durability;
 
 /// The version of the messages between page and worker: raise it when one of them changes. Both must come
 /// from the same build, but a cached worker can be older than its page.
-pub const BUILD: &str = concat!(env!("CARGO_PKG_VERSION"), "+8");
+pub const BUILD: &str = concat!(env!("CARGO_PKG_VERSION"), "+9");
 
 /// Everything that a worker needs to host a node.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -31,6 +31,8 @@ pub struct Assignment {
     pub durability: Durability,
     pub tick_ms: u32,
     pub live: Live,
+    /// Whether hosts can read each other's disks.
+    pub shared_store: bool,
     pub faults: Vec<FaultyLink>,
     /// Whether to wait for the node's lock if another host holds it, or to give up.
     pub wait: bool,

@@ -58,6 +58,8 @@ pub enum Engine {
     Etcd,
     /// Nodes in one worker, on virtual time. Nothing is stored.
     Simulated,
+    /// Nodes on the devices that `tabraft --share` connects.
+    Room,
 }
 
 /// What only a simulated cluster needs.
@@ -198,6 +200,9 @@ impl Settings {
             "engine" => {
                 self.engine = choice(value, &ENGINES)?;
             }
+            // `www/room` checks the code.
+            "room" if value.is_empty() => return Err("the room's code".to_owned().into()),
+            "room" => self.engine = Engine::Room,
             "seed" => self.simulation.seed = number(value, &(0..=u64::from(u32::MAX)))? as u32,
             "scenario" => self.simulation.scenario = Some(number(value, &(0..=SCENARIO_MAX))?),
             "bug" => self.simulation.bug = cluster_name(value)?,
@@ -225,10 +230,10 @@ const ENGINES: [(&str, Engine); 3] = [
 ];
 
 impl Engine {
-    /// Its name in the URL.
+    /// Its name in the URL. A room is chosen by its code instead.
     pub fn name(self) -> &'static str {
         let found = ENGINES.iter().find(|(_, engine)| *engine == self);
-        found.map_or("", |(name, _)| name)
+        found.map_or("room", |(name, _)| name)
     }
 }
 

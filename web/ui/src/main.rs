@@ -7,8 +7,8 @@
 //! - [`panes`] has the tabs.
 //! - [`bar`] describes the state of the cluster in a sentence.
 //! - [`map`], [`write`], [`logs`] and [`keys`] are always visible, next to the [`guide`]. [`nodes`],
-//!   [`timeline`] and [`load`] share a place. [`tools`] has everything else: [`settings`], [`files`], and
-//!   so on.
+//!   [`timeline`] and [`load`] share a place. [`tools`] has everything else: [`settings`], [`files`], the
+//!   [`room`], and so on.
 //!
 //! They don't import each other in a circle: `tests/imports.rs` checks that.
 
@@ -24,6 +24,7 @@ mod nodes;
 mod panes;
 mod parts;
 mod preference;
+mod room;
 mod settings;
 mod timeline;
 mod tools;
@@ -52,6 +53,7 @@ use self::nodes::Nodes;
 use self::panes::{Pane, Panel, Panes, Tabs};
 use self::parts::focus;
 use self::parts::highlight::mark_node;
+use self::room::RoomBar;
 use self::timeline::bar::TimeBar;
 use self::timeline::events::Events;
 use self::timeline::run_bar::RunBar;
@@ -145,6 +147,7 @@ fn App(feed: Feed) -> impl IntoView {
     view! {
         <Bar feed summary />
         <Notices feed />
+        {feed.cluster().room().map(|_| view! { <RoomBar feed /> })}
         <RunBar feed />
         <main class="lab" class:machines=!offers.control class:foreign=feed.foreign data-front=move || panes.front().id()
             on:pointerover=move |event| {

@@ -29,6 +29,13 @@ impl Cluster {
         });
     }
 
+    /// This page was cut off from the others for a while.
+    pub(super) fn after_gap(&self) {
+        if let Some(judged) = self.0.judged.get() {
+            judged.judging.after_gap();
+        }
+    }
+
     /// Forgets everything that was recorded.
     pub(super) fn forget_history(&self) {
         if let Some(judged) = self.0.judged.get() {

@@ -1,6 +1,6 @@
 //! The [`Cluster`] handle: what a page or a script can ask of any cluster, one file per topic.
 //!
-//! - [`kinds`]: what differs between clusters of tabs, simulated ones and those of etcd. [`opening`] joins the
+//! - [`kinds`]: what differs between clusters of tabs, rooms, simulated ones and those of etcd. [`opening`] joins the
 //!   cluster that the page's URL names.
 //! - [`nodes`]: everything that needs control of the nodes: starting and stopping them, faults, members,
 //!   settings, snapshots
@@ -87,9 +87,9 @@ impl WeakCluster {
 }
 
 impl Cluster {
-    fn new(settings: Settings, notices: Vec<String>) -> Self {
+    fn new(mut settings: Settings, notices: Vec<String>) -> Self {
         Self(Rc::new_cyclic(|weak: &Weak<Inner>| Inner {
-            kind: kinds::of(&settings, &WeakCluster(weak.clone())),
+            kind: kinds::of(&mut settings, &WeakCluster(weak.clone())),
             settings,
             changed: RefCell::default(),
             judged: OnceCell::new(),
@@ -110,6 +110,10 @@ impl Cluster {
 
     fn weak(&self) -> WeakCluster {
         WeakCluster(Rc::downgrade(&self.0))
+    }
+
+    fn kind(&self) -> &dyn ClusterKind {
+        &*self.0.kind
     }
 
     /// What this kind of cluster offers.

@@ -17,6 +17,8 @@ pub(super) enum Cause {
     Reset,
     /// etcd requires this page to sign in.
     SignIn,
+    /// The room can't be reached, or has no cluster yet.
+    Room,
 }
 
 impl From<String> for Notice {

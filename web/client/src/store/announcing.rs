@@ -105,6 +105,16 @@ impl Announcing {
         }
     }
 
+    /// Begins again after messages were lost in both directions. Others may have written any key meanwhile.
+    pub fn after_gap(&self) {
+        let mut journal = self.journal.borrow_mut();
+        let used: Vec<u64> = journal.operations().map(|it| hash(&it.key)).collect();
+        journal.others_write(used);
+        self.is_asked.set(true);
+        self.send(journal.open_writes());
+        self.has_asked.set(false);
+    }
+
     /// Announces that this tab is about to write a key. All keys of one microtask share a message.
     pub fn announce(self: &Rc<Self>, key: &str) {
         if !self.is_asked.get() {

@@ -141,6 +141,11 @@ impl Judging {
         }
     }
 
+    /// This page was cut off from the others for a while.
+    pub fn after_gap(&self) {
+        self.announcing.after_gap();
+    }
+
     /// Forgets everything that was recorded.
     pub fn restart(&self) {
         self.journal.borrow_mut().restart();

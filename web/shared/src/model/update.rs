@@ -8,7 +8,7 @@ use crate::speed::{Figures, Load};
 /// Tells views what has changed.
 #[derive(Clone, Debug)]
 pub enum Update {
-    /// Anything in `Cluster::status()` may have changed.
+    /// Anything in `Cluster::status()` or `Cluster::room()` may have changed.
     Status,
     /// A host has died. Views should wait a moment, because the successor needs the processor more.
     Died,

@@ -3,6 +3,7 @@
 //! - [`create`]: creates a cluster, empty or from a backup
 //! - [`members`]: assigns ids to new nodes, and takes them back from removed ones
 //! - [`record`]: the record's content and how it is stored
+//! - [`remote`]: a record that a server keeps
 //! - `repair`: what to do if a part of a cluster is gone
 //!
 //! A tab can end between any two steps here, and two tabs can run them at once. Each step is one strict
@@ -22,6 +23,7 @@ use shared::model::{ApiError, Code};
 pub mod create;
 pub mod members;
 pub mod record;
+pub mod remote;
 mod repair;
 
 pub use create::{create_restored, discard_restore, open_or_create};
@@ -37,6 +39,8 @@ pub enum RegistryError {
     Storage(#[from] DiskError),
     #[error(transparent)]
     Lock(#[from] LockError),
+    #[error("{1}")]
+    Remote(Code, String),
     #[error(
         "This build of tabraft cannot read the cluster's record ({0}). Reload the page to get the \
          newest build, or use another cluster name."
@@ -75,6 +79,7 @@ impl RegistryError {
         match self {
             RegistryError::Storage(error) => error.code(),
             RegistryError::Lock(error) => Code::named(error.code()),
+            RegistryError::Remote(code, _) => *code,
             RegistryError::Unreadable(_) => Code::UnreadableCluster,
             RegistryError::Foreign { .. } => Code::ForeignData,
             RegistryError::NoSuchCluster => Code::NoSuchCluster,
@@ -100,6 +105,9 @@ pub async fn find(cluster: &str) -> Result<Option<ClusterRecord>, RegistryError>
     if let Some(record) = record::unstored() {
         return Ok(Some(record));
     }
+    if let Some(remote) = remote::get() {
+        return record::decode(remote.known());
+    }
     match record::Registry::existing(cluster).await? {
         Some(registry) => registry.read().await,
         None => Ok(None),
@@ -118,5 +126,11 @@ fn is_foreign(tables: &Tables, identity: ClusterId) -> bool {
 impl From<RegistryError> for ApiError {
     fn from(error: RegistryError) -> Self {
         Self::new(error.code(), error.to_string())
+    }
+}
+
+impl From<ApiError> for RegistryError {
+    fn from(error: ApiError) -> Self {
+        Self::Remote(error.code, error.message)
     }
 }

@@ -2,6 +2,7 @@
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
 use indexed_db_futures::prelude::*;
 use indexed_db_futures::transaction::TransactionRef;
@@ -9,10 +10,12 @@ use serde::{Deserialize, Serialize};
 use tabraft::wire::{ClusterId, NodeId};
 use wasm_bindgen::JsValue;
 
+use super::remote::{self, Remote};
 use super::{RegistryError, database_name};
 use crate::disk::Durability;
 use crate::error::DiskError;
 use crate::idb::{self, Connection};
+use browser::lock::{self, Mode};
 
 const META: &str = "meta";
 const STORES: &[&str] = &[META];
@@ -184,24 +187,46 @@ fn sorted(mut ids: Vec<NodeId>) -> Vec<NodeId> {
     ids
 }
 
-/// The database that holds a cluster's record.
-pub struct Registry(Connection);
+/// Where a cluster's record is kept.
+pub struct Registry(Place);
+
+enum Place {
+    Database(Connection),
+    /// With the name of a lock. It only keeps changes from failing because of each other.
+    Remote(Rc<dyn Remote>, String),
+}
 
 impl Registry {
+    fn remote(cluster: &str) -> Option<Self> {
+        Some(Self(Place::Remote(
+            remote::get()?,
+            format!("tabraft:{cluster}:record"),
+        )))
+    }
+
     /// Opens the database, or creates it.
     pub async fn open(cluster: &str) -> Result<Self, RegistryError> {
+        if let Some(remote) = Self::remote(cluster) {
+            return Ok(remote);
+        }
         let connection = Connection::open(&database_name(cluster), STORES).await?;
-        Ok(Self(connection))
+        Ok(Self(Place::Database(connection)))
     }
 
     /// Opens the database if it exists.
     pub async fn existing(cluster: &str) -> Result<Option<Self>, RegistryError> {
+        if let Some(remote) = Self::remote(cluster) {
+            return Ok(Some(remote));
+        }
         let connection = Connection::open_existing(&database_name(cluster), STORES).await?;
-        Ok(connection.map(Self))
+        Ok(connection.map(Place::Database).map(Self))
     }
 
     pub async fn read(&self) -> Result<Option<ClusterRecord>, RegistryError> {
-        let transaction = self.0.read([META])?;
+        let transaction = match &self.0 {
+            Place::Database(connection) => connection.read([META])?,
+            Place::Remote(remote, _) => return decode(remote.read().await?),
+        };
         let record = get(&transaction).await?;
         idb::commit(transaction).await?;
         Ok(record)
@@ -213,7 +238,10 @@ impl Registry {
         &self,
         change: impl FnOnce(&mut Option<ClusterRecord>) -> Result<T, RegistryError>,
     ) -> Result<T, RegistryError> {
-        let transaction = self.0.write(&[META], Durability::Strict)?;
+        let transaction = match &self.0 {
+            Place::Database(connection) => connection.write(&[META], Durability::Strict)?,
+            Place::Remote(remote, lock) => return swap(&**remote, lock, change).await,
+        };
         let mut record = get(&transaction).await?;
         let before = record.clone();
         let outcome = change(&mut record)?;
@@ -223,6 +251,26 @@ impl Registry {
         idb::commit(transaction).await?;
         Ok(outcome)
     }
+}
+
+async fn swap<T>(
+    remote: &dyn Remote,
+    lock: &str,
+    change: impl FnOnce(&mut Option<ClusterRecord>) -> Result<T, RegistryError>,
+) -> Result<T, RegistryError> {
+    // Without a connection, fail now. The lock would wait for one.
+    remote.read().await?;
+    let _held = lock::acquire(lock, Mode::Wait).await?;
+    let old = remote.known();
+    let mut record = decode(old.clone())?;
+    let before = record.clone();
+    let outcome = change(&mut record)?;
+    if record != before {
+        remote
+            .swap(old, record.as_ref().map_or(Ok(JsValue::NULL), encode)?)
+            .await?;
+    }
+    Ok(outcome)
 }
 
 thread_local! {
@@ -282,12 +330,18 @@ async fn get(transaction: &TransactionRef<'_>) -> Result<Option<ClusterRecord>, 
         .map_err(DiskError::from)?
         .await
         .map_err(DiskError::from)?;
-    let Some(stored) = stored else {
-        return Ok(None);
-    };
-    let stored: Stored = serde_wasm_bindgen::from_value(stored)
+    decode(stored.unwrap_or_default())
+}
+
+pub(super) fn decode(stored: JsValue) -> Result<Option<ClusterRecord>, RegistryError> {
+    let stored: Option<Stored> = serde_wasm_bindgen::from_value(stored)
         .map_err(|error| RegistryError::Unreadable(error.to_string()))?;
-    stored.record().map(Some)
+    stored.map(Stored::record).transpose()
+}
+
+fn encode(record: &ClusterRecord) -> Result<JsValue, RegistryError> {
+    serde_wasm_bindgen::to_value(&Stored::from(record))
+        .map_err(|error| RegistryError::Unreadable(error.to_string()))
 }
 
 fn put(
@@ -300,10 +354,8 @@ fn put(
         let _deleted = deleted.map_err(DiskError::from)?;
         return Ok(());
     };
-    let stored = serde_wasm_bindgen::to_value(&Stored::from(record))
-        .map_err(|error| RegistryError::Unreadable(error.to_string()))?;
     let _put = meta
-        .put(stored)
+        .put(encode(record)?)
         .with_key(RECORD)
         .primitive()
         .map_err(DiskError::from)?;

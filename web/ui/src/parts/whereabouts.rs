@@ -7,6 +7,9 @@ use shared::simulated::PLACE;
 pub fn words(node: &NodeStatus, viewing: bool) -> String {
     match (node.state, node.here && !viewing, node.tab.as_str()) {
         (State::Stopped | State::Failed, ..) => "nowhere".to_owned(),
+        // A place that isn't a tab says what it is: "device B".
+        (_, true, place) if place.contains(' ') => format!("this {place}"),
+        (_, false, place) if place.contains(' ') => place.to_owned(),
         (_, true, "") => "this tab".to_owned(),
         (_, true, name) => format!("this tab ({name})"),
         // Saved before tabs had names, or reported by a tab without one.

@@ -16,11 +16,13 @@ use super::load::speed::Speed;
 use super::map::link_list::LinkList;
 use super::nodes::glossary::Glossary;
 use super::parts::focus::{focus, focus_first};
+use super::room::{RoomPanel, RoomReset};
 use super::settings::SettingsPanel;
 use super::write::judge::History;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Tool {
+    Room,
     Keys,
     Links,
     Settings,
@@ -31,7 +33,8 @@ enum Tool {
     Reset,
 }
 
-const ALL: [Tool; 8] = [
+const ALL: [Tool; 9] = [
+    Tool::Room,
     Tool::Keys,
     Tool::Links,
     Tool::Settings,
@@ -45,6 +48,7 @@ const ALL: [Tool; 8] = [
 impl Tool {
     fn label(self) -> &'static str {
         match self {
+            Self::Room => "Room",
             Self::Keys => "All keys",
             Self::Links => "Links",
             Self::Settings => "Settings",
@@ -58,6 +62,7 @@ impl Tool {
 
     fn id(self) -> &'static str {
         match self {
+            Self::Room => "tool-room",
             Self::Keys => "tool-keys",
             Self::Links => "tool-links",
             Self::Settings => "tool-settings",
@@ -77,7 +82,8 @@ impl Tool {
 
 #[component]
 pub fn Tools(feed: Feed, keys: KeySource, shortcuts: Shortcuts) -> impl IntoView {
-    let front = RwSignal::new(Tool::Keys);
+    let has_room = feed.cluster().room().is_some();
+    let front = RwSignal::new(if has_room { Tool::Room } else { Tool::Keys });
     let first = NodeRef::<html::Button>::new();
     Effect::new(move |before: Option<bool>| {
         let is_open = feed.tools.get();
@@ -106,6 +112,7 @@ pub fn Tools(feed: Feed, keys: KeySource, shortcuts: Shortcuts) -> impl IntoView
     };
     let shown = ALL
         .into_iter()
+        .filter(|tool| has_room || *tool != Tool::Room)
         .filter(|tool| feed.offers.control || !tool.needs_control());
     let buttons = shown.clone().map(|tool| {
         view! {
@@ -118,6 +125,7 @@ pub fn Tools(feed: Feed, keys: KeySource, shortcuts: Shortcuts) -> impl IntoView
     });
     let panels = shown.map(|tool| {
         let inside = match tool {
+            Tool::Room => view! { <RoomPanel feed /> }.into_any(),
             Tool::Keys => view! { <Keys feed source=keys /> }.into_any(),
             Tool::Links => view! { <LinkList feed /> }.into_any(),
             Tool::Settings => view! { <SettingsPanel feed /> }.into_any(),
@@ -133,6 +141,7 @@ pub fn Tools(feed: Feed, keys: KeySource, shortcuts: Shortcuts) -> impl IntoView
             .into_any(),
             Tool::Machines => view! { <Moving feed /> }.into_any(),
             Tool::Words => view! { <Glossary /> }.into_any(),
+            Tool::Reset if has_room => view! { <RoomReset feed /> }.into_any(),
             Tool::Reset => view! { <Reset feed /> }.into_any(),
         };
         view! {

@@ -2,6 +2,7 @@
 //! cluster, knows its status, and says what it [`Offers`]. Everything else asks for that, never for the kind.
 //!
 //! - [`tabs`]: nodes in the tabs of this browser
+//! - [`room`]: nodes on the devices that `tabraft --share` connects
 //! - [`simulated`]: nodes in a simulation, whose time can be stopped
 //! - [`etcd`]: etcd's processes, which this page can only read and write
 //!
@@ -9,6 +10,7 @@
 
 pub mod etcd;
 pub mod facts;
+pub mod room;
 pub mod simulated;
 pub mod tabs;
 
@@ -19,10 +21,12 @@ use futures_util::future::LocalBoxFuture;
 use self::etcd::EtcdCluster;
 use self::etcd::gateway::Etcd;
 use self::facts::NodeFacts;
+use self::room::RoomCluster;
 use self::simulated::{SimulatedCluster, Simulation};
 use self::tabs::TabCluster;
 use super::nodes::{self, Nodes};
 use super::{Cluster, WeakCluster};
+use crate::workers::hosting::Heard;
 use shared::model::{ApiError, Code, FaultyLink, Status};
 use shared::settings::{Engine, Settings};
 
@@ -64,6 +68,37 @@ pub trait ClusterKind {
         None
     }
 
+    /// Whether a node's disk is in this browser.
+    fn has_disk(&self, _id: u64) -> bool {
+        self.offers().disks
+    }
+
+    /// If a node's disk is in another browser, has that one make this call of the console API for it.
+    fn delegate(
+        &self,
+        _call: &'static str,
+        _id: u64,
+    ) -> Option<LocalBoxFuture<'_, Result<(), ApiError>>> {
+        None
+    }
+
+    /// Learns what a worker of this page reports, and may put it differently.
+    fn interpret(&self, heard: Heard) -> Heard {
+        heard
+    }
+
+    /// # Errors
+    /// `DENIED` if this page may not change the members.
+    fn check_change_of_members(&self) -> Result<(), ApiError> {
+        Ok(())
+    }
+
+    /// # Errors
+    /// `UNSUPPORTED` if it can't run with these settings.
+    fn check_settings(&self, _settings: &Settings) -> Result<(), ApiError> {
+        Ok(())
+    }
+
     /// The simulation, if there is one and it has begun.
     fn simulation(&self) -> Option<&Simulation> {
         None
@@ -75,9 +110,11 @@ pub trait ClusterKind {
     }
 }
 
-pub(super) fn of(settings: &Settings, cluster: &WeakCluster) -> Box<dyn ClusterKind> {
+/// A kind may overrule the settings of the URL.
+pub(super) fn of(settings: &mut Settings, cluster: &WeakCluster) -> Box<dyn ClusterKind> {
     match settings.engine {
         Engine::Tabs => Box::new(TabCluster::new(settings, cluster)),
+        Engine::Room => Box::new(RoomCluster::new(settings, cluster)),
         Engine::Simulated => Box::new(SimulatedCluster::new(cluster)),
         Engine::Etcd => Box::new(EtcdCluster::default()),
     }

@@ -94,7 +94,8 @@ impl Nodes {
         let joined = self.joined().await?;
         let out_of_bounds = |wanted| ApiError::bad_argument(format!("{wanted}."));
         let before = self.settings();
-        before.changed(&change).map_err(out_of_bounds)?;
+        let after = before.changed(&change).map_err(out_of_bounds)?;
+        self.kind().check_settings(&after)?;
         {
             let mut changed = self.changed().borrow_mut();
             // Also newer than this tab, in case the clock was set back.

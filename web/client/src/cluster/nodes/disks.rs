@@ -25,7 +25,10 @@ impl Nodes {
     /// # Errors
     /// `ALREADY_RUNNING`, or why the disk couldn't be emptied.
     pub async fn wipe(&self, id: u64) -> Result<(), ApiError> {
-        self.check_offered(self.offers().disks, "Wiping a disk")?;
+        if let Some(wiped) = self.kind().delegate("wipe", id) {
+            return wiped.await;
+        }
+        self.check_offered(self.kind().has_disk(id), "Wiping a disk")?;
         let joined = self.joined().await?;
         self.check_listed(id)?;
         self.look_at_locks().await;
@@ -56,7 +59,7 @@ impl Nodes {
     /// # Errors
     /// `NOTHING_STORED`, or why the data couldn't be read or written.
     pub async fn corrupt(&self, id: u64, what: Stored, at: Place) -> Result<(), ApiError> {
-        self.check_offered(self.offers().disks, "Damaging a disk")?;
+        self.check_offered(self.kind().has_disk(id), "Damaging a disk")?;
         self.joined().await?;
         self.check_listed(id)?;
         let found = disk::corrupt(self.name(), id, what, at).await?;

@@ -36,6 +36,7 @@ impl Nodes {
     }
 
     pub(crate) async fn replace_by(&self, id: u64, deadline: Deadline) -> Result<u64, ApiError> {
+        self.kind().check_change_of_members()?;
         self.fresh_status().await?;
         let is_begun = |it| matches!(it, Begun::Replace { id: old, .. } if old == id);
         let begun = self.take_up(is_begun);

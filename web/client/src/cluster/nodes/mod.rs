@@ -95,7 +95,7 @@ impl Inner {
         let cluster = cluster.clone();
         let hosting = Hosting::new(Rc::new(move |heard| {
             if let Some(nodes) = cluster.nodes() {
-                nodes.on_worker(nodes.with_prospect(heard));
+                nodes.on_worker(nodes.with_prospect(nodes.kind().interpret(heard)));
             }
         }));
         Rc::new(Self {

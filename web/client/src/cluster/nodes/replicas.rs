@@ -52,6 +52,9 @@ impl Nodes {
             };
         }
         self.0.view.borrow_mut().forget_failure(id);
+        if let Some(started) = self.kind().delegate("start", id) {
+            return started.await;
+        }
         self.host(id, false, false).await?;
         // Only after it runs here. Otherwise another tab would revive it as soon as it hears of this.
         self.mark_stopped(id, false).await
@@ -172,6 +175,7 @@ impl Nodes {
             durability: settings.durability,
             tick_ms: settings.tick_ms as u32,
             live: settings.live(),
+            shared_store: self.offers().disks,
             faults: self.faults(),
             wait: false,
         })

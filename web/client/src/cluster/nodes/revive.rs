@@ -220,7 +220,11 @@ impl Nodes {
         let joins = record.joining.contains(&id) || record.unconfirmed.contains(&id);
         let stays = joins || record.stopped.contains(&id) || view.has_failed(id);
         let is_member = view.members().contains(&id);
-        self.revives() && (self.survives(id) || its_own) && is_member && !stays
+        self.revives()
+            && (self.survives(id) || its_own)
+            && is_member
+            && !stays
+            && self.kind().has_disk(id)
     }
 
     /// Reports the result of a revival.

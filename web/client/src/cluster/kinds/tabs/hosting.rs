@@ -122,7 +122,7 @@ impl Nodes {
 
     /// All nodes have just started here, so there is no leader. The one with the longest log campaigns
     /// without waiting for its election timeout.
-    fn elect_at_once(&self) {
+    pub(in crate::cluster::kinds) fn elect_at_once(&self) {
         let status = self.status();
         let running = status.nodes.iter().filter(|node| node.here);
         let longest = running.max_by_key(|node| (node.last_index, u64::MAX - node.id));

@@ -104,7 +104,7 @@ impl ClusterKind for TabCluster {
 }
 
 /// Counts this page for the rotation of the browser's log.
-async fn count_page() {
+pub(super) async fn count_page() {
     // Don't delay the first write.
     TimeoutFuture::new(ROTATION_AFTER_MS).await;
     if let Err(error) = rotation::count_page().await {

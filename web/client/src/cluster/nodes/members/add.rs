@@ -38,6 +38,7 @@ impl Nodes {
         learner: bool,
         deadline: Deadline,
     ) -> Result<u64, ApiError> {
+        self.kind().check_change_of_members()?;
         self.fresh_status().await?;
         self.check_quorum(CHANGE)?;
         let lock = self.membership_lock("adding a node", deadline).await?;
@@ -188,6 +189,7 @@ impl Nodes {
         id: u64,
         deadline: Deadline,
     ) -> Result<(), ApiError> {
+        self.kind().check_change_of_members()?;
         self.fresh_status().await?;
         self.check_listed(id)?;
         self.check_quorum(CHANGE)?;

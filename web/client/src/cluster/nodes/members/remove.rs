@@ -28,6 +28,7 @@ impl Nodes {
     }
 
     pub(crate) async fn remove_node_by(&self, id: u64, deadline: Deadline) -> Result<(), ApiError> {
+        self.kind().check_change_of_members()?;
         self.fresh_status().await?;
         let begun = self.take_up(|it| it == Begun::Remove(id));
         self.still_begun(begun, self.remove_or_go_on(id, begun, deadline).await)

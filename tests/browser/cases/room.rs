@@ -1,0 +1,240 @@
+//! Separate browsers form one cluster through `tabraft --share`.
+
+use anyhow::{Result, ensure};
+use serde_json::{Value, json};
+use tabraft_browser_tests::browser::Kind;
+use tabraft_browser_tests::case::Case;
+use tabraft_browser_tests::room::{HOST, Room, with_room};
+use tabraft_browser_tests::tab::{Tab, code_of};
+use tabraft_browser_tests::wait::{SOON, eventually};
+
+const LOCAL: &str = "127.0.0.1";
+
+/// Locks or unlocks a phone, as far as its page can tell.
+pub async fn lock(phone: &Tab, is_locked: bool) -> Result<()> {
+    let lock = "window.matchMedia = () => ({ matches: true });
+        Object.defineProperty(document, 'hidden', { value: args, configurable: true });
+        document.dispatchEvent(new Event('visibilitychange'))";
+    phone.run(lock, json!(is_locked)).await.map(drop)
+}
+
+/// The teacher's page with two nodes, and a phone with node 4.
+async fn two_devices(case: &Case, room: &mut Room<'_>) -> Result<(Tab, Tab)> {
+    let teacher = case.open_at(&room.teachers_url()).await?;
+    teacher.healthy(3).await?;
+    teacher.put("before", "1").await?;
+    ensure!(teacher.text("room-url").await? == room.url());
+    // WebKit can't be told where the name is.
+    let kind = Some(case.kind()).filter(|it| *it != Kind::WebKit);
+    let phone = room
+        .device(kind.unwrap_or(Kind::Chromium), &room.url().to_uppercase())
+        .await?;
+    phone
+        .until("!isSecureContext && the('room-me').textContent.includes('device B, a client')")
+        .await?;
+    teacher.until("the('device-B')").await?;
+    teacher.press("room-spread").await?;
+    teacher
+        .shows("room-told", "the voters", |it| it.contains("vote: A, B"))
+        .await?;
+    phone
+        .shows("room-me", "its node", |it| it.contains("node 4"))
+        .await?;
+    phone.agreement(3).await?;
+    ensure!(phone.get_stale("before", 4).await?.as_deref() == Some("1"));
+    Ok((teacher, phone))
+}
+
+/// A phone gets a vote, leads, is locked and comes back. Only the teacher changes the members and resets the room.
+pub async fn room_lesson(case: &Case) -> Result<()> {
+    with_room(case, async |room| {
+        let (teacher, phone) = two_devices(case, room).await?;
+        for (call, args) in [("addNode", json!([])), ("removeNode", json!([2]))] {
+            ensure!(code_of(phone.call(call, args).await)? == "DENIED");
+        }
+        ensure!(
+            code_of(
+                teacher
+                    .call("configure", json!([{ "salvage": true }]))
+                    .await
+            )? == "UNSUPPORTED"
+        );
+        teacher.call("crash", json!([4])).await?;
+        teacher
+            .sees("the crash", |it| Ok(!it.is_running(4)))
+            .await?;
+        teacher.call("start", json!([4])).await?;
+        teacher.agreement(3).await?;
+        ensure!(phone.hosts(4).await? && !teacher.hosts(4).await?);
+
+        teacher.call("transferLeader", json!([4])).await?;
+        phone.put("mine", "1").await?;
+        lock(&phone, true).await?;
+        teacher.leader_other_than(&[4]).await?;
+        teacher
+            .sees("why", |it| {
+                Ok(it.node(4)?.problem.contains("Device B is away"))
+            })
+            .await?;
+        ensure!(code_of(teacher.call("start", json!([4])).await)? == "UNREACHABLE");
+        teacher
+            .call("delete", json!(["mine", { "timeoutMs": 30_000 }]))
+            .await?;
+        lock(&phone, false).await?;
+        phone.agreement(3).await?;
+        // It has missed the deletion, and must not blame the cluster for that.
+        ensure!(phone.get("mine").await?.is_none());
+        let verdict = phone.call("check", json!([])).await?;
+        ensure!(verdict["linearizable"] == true, "{verdict}");
+        over_http(room, &phone).await?;
+        phone
+            .run(
+                "await tabraft.openRun(await tabraft.exportRun())",
+                Value::Null,
+            )
+            .await?;
+        phone.press("close-run").await?;
+
+        let old = teacher.status().await?.cluster;
+        phone.press("room-reset-sure").await?;
+        phone.press("room-reset").await?;
+        phone
+            .shows("room-reset-told", "a refusal", |it| it.contains("DENIED"))
+            .await?;
+        teacher.press("room-reset-sure").await?;
+        teacher.press("room-reset").await?;
+        phone
+            .sees(
+                "a new cluster",
+                |it| Ok(it.cluster != old && it.leader != 0),
+            )
+            .await?;
+        ensure!(phone.get("before").await?.is_none());
+        phone
+            .until("!(await indexedDB.databases()).some((it) => it.name.includes('room'))")
+            .await?;
+        Ok(())
+    })
+    .await
+}
+
+async fn over_http(room: &Room<'_>, page: &Tab) -> Result<()> {
+    let curl = async |request, body: &[u8]| room.request(request, LOCAL, "", body).await;
+    ensure!(curl("PUT /keys/a/%C3%BC%20b", b"hello").await?.0 == 204);
+    ensure!(page.get("a/ü b").await?.as_deref() == Some("hello"));
+    ensure!(curl("PUT /keys/raw", &[0, 255]).await?.0 == 204);
+    ensure!(curl("GET /keys/raw", b"").await? == (200, vec![0, 255]));
+    ensure!(curl("DELETE /keys/raw", b"").await?.0 == 204);
+    ensure!(curl("GET /keys/raw", b"").await?.0 == 404);
+    Ok(())
+}
+
+/// The guide's experiments act on nodes of other devices. `ROOM_EXPERIMENTS` names others, separated by commas.
+pub async fn room_experiments(case: &Case) -> Result<()> {
+    with_room(case, async |room| {
+        let (teacher, _phone) = two_devices(case, room).await?;
+        let ids = std::env::var("ROOM_EXPERIMENTS").unwrap_or("a-write,leader-crash".to_owned());
+        for id in ids.split(',') {
+            let run = "const { leader, nodes } = await tabraft.status();
+                if (leader !== 4 && nodes.some((it) => it.id === 4 && it.member)) await tabraft.transferLeader(4);
+                return (await tabraftExperiments.run(args)).filter((it) => !it.holds)";
+            let wrong = teacher.begin(run, json!(id)).await?.outcome(2 * SOON).await;
+            ensure!(wrong.as_ref().is_ok_and(|it| *it == json!([])), "{id}: {wrong:?}");
+        }
+        teacher.press("room-open").await?;
+        teacher.bring_axe().await?;
+        let violations = teacher.violations().await?;
+        ensure!(violations.is_empty(), "{violations:?}");
+        Ok(())
+    })
+    .await
+}
+
+/// Thirty devices connect at once. Each hears the nodes, and the teacher's page lists them and still writes.
+pub async fn room_of_thirty(case: &Case) -> Result<()> {
+    with_room(case, async |room| {
+        let teacher = case.open_at(&room.teachers_url()).await?;
+        let class = room.device(Kind::Chromium, &room.url()).await?;
+        let join = "const { Connection } = await import('/room/connection.js');
+            const { code, cluster } = tabraftRoom.state;
+            await Promise.all(Array.from({ length: 29 }, async (_, n) => {
+                const device = new Connection(`room=${code}&device=${String(n).padStart(32, 'x')}`);
+                device.open();
+                await device.next('room');
+                for (const id of [1, 2, 3]) device.tell({ listen: `tabraft:${cluster}:status:${id}` });
+                await device.next('bytes');
+            }))";
+        class.run(join, Value::Null).await?;
+        teacher.until("the('room-devices').tBodies[0].rows.length === 31").await?;
+        teacher.press("device-B/make-learner").await?;
+        class.shows("room-me", "its node", |it| it.contains("node 4 (learner)")).await?;
+        teacher.put("k", "v").await?;
+        teacher.agreement(4).await.map(drop)
+    })
+    .await
+}
+
+/// Nobody gets in without the code, from another website, or without `--share`.
+pub async fn room_is_closed(case: &Case) -> Result<()> {
+    with_room(case, async |room| {
+        let code = room.code.clone();
+        let socket = |code: &str| {
+            format!(
+                "GET /room/socket?room={code}&version=1&device={}",
+                "d".repeat(32)
+            )
+        };
+        let upgrade = "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n\
+                       Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n";
+        let foreign = &*format!("{upgrade}Origin: https://other.example\r\n");
+        for (request, host, headers, status) in [
+            // No page is open.
+            (&*format!("PUT /keys/k?room={code}"), HOST, "", 503),
+            ("PUT /keys/k", LOCAL, "", 503),
+            ("PUT /keys/k", HOST, "", 403),
+            ("PUT /keys/k", LOCAL, foreign, 403),
+            ("GET /keys/k", LOCAL, "Sec-Fetch-Site: cross-site\r\n", 403),
+            (&socket(&code), HOST, upgrade, 101),
+            (&socket(&code), HOST, foreign, 403),
+            (&socket(&code), "rebound.example", upgrade, 421),
+            (&socket(&code[..7]), HOST, upgrade, 403),
+            (&socket(""), LOCAL, upgrade, 403),
+            ("GET /room/invitation.svg", HOST, "", 403),
+            ("GET /", HOST, "", 403),
+            ("GET /../tabraft-room.json", HOST, "", 404),
+        ] {
+            let (got, _) = room.request(request, host, headers, b"").await?;
+            ensure!(got == status, "{request} at {host} with {headers:?}: {got}");
+        }
+        let tab = Tab::open_blank(&case.browser).await?;
+        let says = async |url: String, words: &str| {
+            case.browser.driver_at(&tab.window).await?.goto(url).await?;
+            eventually(words, SOON, async || {
+                let text: String = tab
+                    .eval("return document.body.innerText", Value::Null)
+                    .await?;
+                ensure!(text.contains(words), "{text}");
+                Ok(())
+            })
+            .await
+        };
+        says(room.url().replace(&code, "?room=wrong"), "has a wrong one").await?;
+
+        room.restart_with(&[]).await?;
+        for (request, host, status) in [
+            (&*socket(&code), LOCAL, 404),
+            ("PUT /keys/k", LOCAL, 404),
+            ("GET /", HOST, 421),
+        ] {
+            let (got, _) = room.request(request, host, upgrade, b"").await?;
+            ensure!(got == status, "{request} without --share: {got}");
+        }
+        says(
+            room.teachers_url().replace(&code, "?room=any"),
+            "tabraft --share",
+        )
+        .await
+    })
+    .await?;
+    case.forget_errors().await
+}

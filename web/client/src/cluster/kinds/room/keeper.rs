@@ -1,0 +1,132 @@
+//! Runs this device's nodes while it is connected. They end with the connection, and start from their disks when it is
+//! back. A node that somebody has crashed stays down until somebody starts it, or the page is reloaded.
+
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeSet;
+use std::rc::Rc;
+
+use futures_util::future::join_all;
+use gloo_timers::future::TimeoutFuture;
+use wasm_bindgen_futures::spawn_local;
+
+use super::server;
+use crate::cluster::WeakCluster;
+use crate::cluster::nodes::Nodes;
+use crate::cluster::notices::Cause;
+use crate::workers::hosting::Heard;
+use shared::model::{Code, Update};
+use shared::protocol::Word;
+use shared::settings::Hosting;
+
+/// How often to look whether a node can start, in milliseconds. The room frees the lock of a silent worker only after
+/// some seconds.
+const LOOK_MS: u32 = 300;
+
+const CUT_OFF: &str = "This device has no connection to the room, so it can't see which nodes run. It keeps trying. \
+    Check the Wi-Fi, and that the teacher's program runs.";
+
+#[derive(Default)]
+pub struct Keeper {
+    /// The nodes to start as soon as that is possible.
+    due: RefCell<BTreeSet<u64>>,
+    is_cut_off: Cell<bool>,
+}
+
+impl Keeper {
+    pub fn new(cluster: &WeakCluster) -> Rc<Self> {
+        let keeper = Rc::new(Self::default());
+        let (me, cluster) = (keeper.clone(), cluster.clone());
+        server::follow(move || {
+            if let Some(nodes) = cluster.nodes() {
+                me.on_change(nodes);
+            }
+        });
+        keeper
+    }
+
+    pub async fn begin(self: &Rc<Self>, nodes: &Nodes) {
+        if nodes.named_settings().host != Hosting::None {
+            self.due
+                .borrow_mut()
+                .extend(server::room().unwrap_or_default().own_nodes());
+        }
+        nodes.look_at_locks().await;
+        self.start_due(nodes).await;
+        nodes.look_at_locks().await;
+        if nodes.status().nodes.iter().all(|it| it.here) {
+            nodes.elect_at_once();
+        }
+        let (me, nodes) = (self.clone(), nodes.clone());
+        spawn_local(async move {
+            loop {
+                TimeoutFuture::new(LOOK_MS).await;
+                me.start_due(&nodes).await;
+            }
+        });
+    }
+
+    /// A worker that has lost its connection hasn't failed.
+    pub fn interpret(&self, heard: Heard) -> Heard {
+        let mut due = self.due.borrow_mut();
+        match heard {
+            Heard::Failed(id, error) if matches!(error.code, Code::LockLost | Code::NoLocks) => {
+                due.insert(id);
+                Heard::Ended(id)
+            }
+            // Without the server, its files can't be loaded.
+            Heard::Failed(id, _) if self.is_cut_off.get() && due.contains(&id) => Heard::Ended(id),
+            Heard::Started(id) | Heard::Failed(id, _) => {
+                due.remove(&id);
+                heard
+            }
+            other => other,
+        }
+    }
+
+    fn on_change(&self, nodes: Nodes) {
+        let room = server::room().unwrap_or_default();
+        match (
+            self.is_cut_off.replace(!room.is_connected),
+            room.is_connected,
+        ) {
+            (false, false) => self.cut_off(&nodes, room.own_nodes()),
+            (true, true) => catch_up(&nodes),
+            _ => {}
+        }
+        nodes.tell(Update::Status);
+        spawn_local(async move { nodes.read_record().await });
+    }
+
+    fn cut_off(&self, nodes: &Nodes, own: &[u64]) {
+        nodes.notice_while(Cause::Room, CUT_OFF);
+        for &id in own {
+            if nodes.0.hosting.terminate(id) {
+                self.due.borrow_mut().insert(id);
+                nodes.on_worker(Heard::Ended(id));
+            }
+        }
+    }
+
+    async fn start_due(&self, nodes: &Nodes) {
+        let ids: Vec<u64> = {
+            let (view, due) = (nodes.0.view.borrow(), self.due.borrow());
+            let is_free = |id: &u64| !view.is_running(*id) && !nodes.0.hosting.has(*id);
+            let wanted = view.record().to_run().into_iter().filter(is_free);
+            wanted
+                .filter(|id| due.contains(id) && !self.is_cut_off.get())
+                .collect()
+        };
+        // A node's row says why it has failed.
+        join_all(ids.into_iter().map(|id| nodes.host(id, false, false))).await;
+    }
+}
+
+/// Exchanges with the others what either side has missed.
+fn catch_up(nodes: &Nodes) {
+    nodes.end_notice(Cause::Room);
+    nodes.after_gap();
+    nodes.on_word(String::new(), Word::Hello);
+    if let Some(joined) = nodes.0.joined.get() {
+        joined.tabs.say(Word::Hello);
+    }
+}

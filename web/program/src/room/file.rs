@@ -1,0 +1,169 @@
+//! What a room keeps when the program ends: its code, the cluster's record, and which device has which node.
+
+use std::collections::BTreeMap;
+use std::fs::{self, File};
+use std::io::{ErrorKind, Write};
+use std::ops::Deref;
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, Result, ensure};
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+
+const VERSION: u32 = 1;
+/// Without those that look alike.
+const LETTERS: &[u8] = b"abcdefghjkmnpqrstuvwxyz23456789";
+pub const DEVICES_MAX: usize = 100;
+
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+pub struct Kept {
+    version: u32,
+    pub code: String,
+    pub port: Option<u16>,
+    pub url: String,
+    /// It has a space, so that no cluster of tabs can have the same databases.
+    pub cluster: String,
+    pub record: Option<Record>,
+    /// The name of each device, by its secret.
+    pub devices: BTreeMap<String, String>,
+    /// The secret of the device that has each node's disk. An id never gets another one.
+    pub owners: BTreeMap<u64, String>,
+}
+
+/// The cluster's record. Only pages need to understand the rest of it.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub struct Record {
+    pub identity: String,
+    pub members: Vec<u64>,
+    pub joining: Vec<u64>,
+    #[serde(flatten)]
+    rest: Map<String, Value>,
+}
+
+impl Record {
+    pub fn ids(&self) -> impl Iterator<Item = u64> + '_ {
+        self.members.iter().chain(&self.joining).copied()
+    }
+}
+
+impl Kept {
+    /// The same room with a new cluster.
+    pub fn renewed(&self) -> Result<Self> {
+        Ok(Self {
+            cluster: format!("room {}", random(5)?),
+            record: None,
+            owners: BTreeMap::new(),
+            ..self.clone()
+        })
+    }
+
+    /// Gives a new device the first free name: A to Z, then AA and so on. If there are too many, those are forgotten that
+    /// are absent and have no node.
+    pub fn register(&mut self, secret: &str, is_present: impl Fn(&str) -> bool) {
+        if self.devices.contains_key(secret) {
+            return;
+        }
+        if self.devices.len() >= DEVICES_MAX {
+            let ids = self.record.iter().flat_map(Record::ids);
+            let hosts: Vec<_> = ids.filter_map(|id| self.owners.get(&id)).collect();
+            self.devices
+                .retain(|it, _| is_present(it) || hosts.contains(&it));
+        }
+        let letter = |n: usize| char::from(b'A' + (n % 26) as u8);
+        let name = |n: usize| {
+            (n / 26)
+                .checked_sub(1)
+                .into_iter()
+                .chain([n])
+                .map(letter)
+                .collect()
+        };
+        let is_free = |name: &String| !self.devices.values().any(|it| it == name);
+        if let Some(name) = (0..DEVICES_MAX).map(name).find(is_free) {
+            self.devices.insert(secret.to_owned(), name);
+        }
+    }
+}
+
+fn random(length: usize) -> Result<String> {
+    let letter = |_| {
+        Some(char::from(
+            LETTERS[getrandom::u32().ok()? as usize % LETTERS.len()],
+        ))
+    };
+    let letters: Option<String> = (0..length).map(letter).collect();
+    letters.context("the system has no random numbers")
+}
+
+pub struct RoomFile {
+    path: PathBuf,
+    kept: Kept,
+    /// Keeps a second program from serving the same room.
+    _lock: File,
+}
+
+impl Deref for RoomFile {
+    type Target = Kept;
+
+    fn deref(&self) -> &Kept {
+        &self.kept
+    }
+}
+
+impl RoomFile {
+    /// Reads the room, or begins a new one.
+    pub fn open(path: &Path) -> Result<Self> {
+        let name = path.display();
+        let lock = File::create(path.with_added_extension("lock"));
+        let lock = lock.with_context(|| {
+            format!("can't keep the room in {name}: choose another --room-file")
+        })?;
+        let locked = lock.try_lock();
+        locked.with_context(|| format!("another tabraft already serves the room in {name}"))?;
+        let kept: Kept = match fs::read(path) {
+            Err(error) if error.kind() == ErrorKind::NotFound => Kept {
+                version: VERSION,
+                code: random(8)?,
+                ..Kept::default()
+            }
+            .renewed()?,
+            read => serde_json::from_slice(&read.with_context(|| format!("can't read {name}"))?)
+                .with_context(|| {
+                    format!("{name} is no room's file: move it away to begin a new room")
+                })?,
+        };
+        ensure!(kept.version == VERSION, "{name} is from a newer tabraft");
+        ensure!(!kept.code.is_empty(), "{name} has no code");
+        Ok(Self {
+            path: path.to_owned(),
+            kept,
+            _lock: lock,
+        })
+    }
+
+    /// Makes a change, which counts only once it is on disk.
+    pub fn change(&mut self, change: impl FnOnce(&mut Kept)) -> Result<()> {
+        let mut next = self.kept.clone();
+        change(&mut next);
+        if next != self.kept {
+            let written = self.write(&next);
+            written.with_context(|| format!("can't write {}", self.path.display()))?;
+            self.kept = next;
+        }
+        Ok(())
+    }
+
+    fn write(&self, kept: &Kept) -> Result<()> {
+        let new = self.path.with_added_extension("new");
+        let mut options = File::options();
+        #[cfg(unix)]
+        std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
+        let mut file = options.write(true).create(true).truncate(true).open(&new)?;
+        file.write_all(&serde_json::to_vec_pretty(kept)?)?;
+        file.sync_all()?;
+        fs::rename(&new, &self.path)?;
+        #[cfg(unix)]
+        File::open(self.path.with_file_name("."))?.sync_all()?;
+        Ok(())
+    }
+}

@@ -1,0 +1,137 @@
+//! The address at which people join, as text and as a QR code.
+
+use std::io::IsTerminal;
+use std::net::IpAddr;
+use std::sync::Arc;
+
+use anyhow::{Context, Result};
+use axum::extract::State;
+use axum::http::header;
+use axum::response::IntoResponse;
+use qrcode::QrCode;
+use qrcode::render::{svg, unicode};
+
+use super::Room;
+
+/// How the names of interfaces begin that lead to containers, virtual machines and VPNs.
+const VIRTUAL: [&str; 11] = [
+    "docker",
+    "br-",
+    "bridge",
+    "veth",
+    "virbr",
+    "vmnet",
+    "vbox",
+    "tun",
+    "utun",
+    "wg",
+    "tailscale",
+];
+
+pub struct Invitation {
+    /// This machine's names. The first is the likeliest.
+    hosts: Vec<String>,
+    port: u16,
+    code: String,
+    qr: QrCode,
+}
+
+/// Checks the value of `--address`.
+pub fn host(text: &str) -> Result<String, &'static str> {
+    let is_plain = |it: char| it.is_ascii_alphanumeric() || matches!(it, '.' | '-');
+    match !text.is_empty() && text.chars().all(is_plain) {
+        true => Ok(text.to_ascii_lowercase()),
+        false => {
+            Err("give a name or an IPv4 address such as 192.168.1.20, without http:// and port")
+        }
+    }
+}
+
+/// This machine's IPv4 addresses, beginning with those of local networks.
+pub fn own_addresses() -> Result<Vec<String>> {
+    let mut all = if_addrs::get_if_addrs().context("can't list the network interfaces")?;
+    all.retain(|it| it.ip().is_ipv4() && !it.is_loopback());
+    all.sort_by_key(|it| {
+        let name = it.name.to_ascii_lowercase();
+        let is_virtual = VIRTUAL.iter().any(|it| name.starts_with(it));
+        (
+            is_virtual,
+            !matches!(it.ip(), IpAddr::V4(ip) if ip.is_private()),
+        )
+    });
+    Ok(all.iter().map(|it| it.ip().to_string()).collect())
+}
+
+impl Invitation {
+    pub fn new(hosts: Vec<String>, port: u16, code: &str) -> Result<Self> {
+        let host = hosts
+            .first()
+            .context("this machine is in no network: connect it, or add --loopback")?;
+        let qr = QrCode::new(url(host, port, code))?;
+        Ok(Self {
+            hosts,
+            port,
+            code: code.to_owned(),
+            qr,
+        })
+    }
+
+    pub fn url(&self) -> String {
+        url(&self.hosts[0], self.port, &self.code)
+    }
+
+    pub fn teachers_url(&self) -> String {
+        url("127.0.0.1", self.port, &self.code)
+    }
+
+    /// Where these short addresses lead.
+    pub fn page(&self) -> String {
+        format!("/?room={}", self.code)
+    }
+
+    pub fn names(&self, host: &str) -> bool {
+        self.hosts[0].eq_ignore_ascii_case(host)
+    }
+
+    /// Takes as long for a code that is nearly right as for any other.
+    pub fn has_code(&self, typed: &str) -> bool {
+        let pairs = typed.bytes().zip(self.code.bytes());
+        let differs = pairs.fold(0, |sum, (a, b)| sum | (a.to_ascii_lowercase() ^ b));
+        typed.len() == self.code.len() && differs == 0
+    }
+
+    pub fn print(&self) {
+        // Cameras expect black on white, whatever the terminal's colours are.
+        let (on, off) = match std::io::stdout().is_terminal() {
+            true => ("\x1b[30;107m", "\x1b[0m"),
+            false => ("", ""),
+        };
+        for line in self.qr.render::<unicode::Dense1x2>().build().lines() {
+            say!("{on}{line}{off}");
+        }
+        say!(
+            "Open {} on this machine. That is the teacher's page.",
+            self.teachers_url()
+        );
+        say!(
+            "Everyone else joins the same Wi-Fi, then scans the code or opens {}",
+            self.url()
+        );
+        if let others @ [_, ..] = &self.hosts[1..] {
+            say!(
+                "If that is the wrong network, choose another with --address: {}",
+                others.join(", ")
+            );
+        }
+        say!("Everyone with this address can read and write. Nothing is encrypted.");
+    }
+}
+
+fn url(host: &str, port: u16, code: &str) -> String {
+    format!("http://{host}:{port}/{code}")
+}
+
+pub async fn picture(State(room): State<Arc<Room>>) -> impl IntoResponse {
+    let picture = room.invitation.qr.render::<svg::Color>().build();
+    ([(header::CONTENT_TYPE, "image/svg+xml")], picture)
+}

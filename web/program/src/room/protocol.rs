@@ -1,0 +1,85 @@
+//! What goes through a WebSocket.
+//!
+//! A binary message is for a channel: one byte with the length of the channel's name, the name, and what the channel's
+//! ends make of it. A text message is JSON: a [`Request`] to the program, or one of these from it:
+//!
+//! - `{id, ok}` or `{id, error}`: the [`Outcome`] of a request
+//! - `{stolen}`: the lock that was requested with this id has another holder
+//! - `{room}`: the record and the devices, whenever they change
+//! - `{call: {id, name, args}}`: a call of `window.tabraft`, to be answered with [`Ask::Called`]
+//! - `{beat}`: to be answered with [`Ask::Beat`]
+
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::file::Record;
+use super::locks::Mode;
+
+/// Raise it when a message changes, also in `www/room/connection.js`.
+pub const VERSION: u32 = 1;
+
+#[derive(Deserialize)]
+pub struct Request {
+    /// A request without one gets no answer.
+    pub id: Option<u64>,
+    pub ask: Ask,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Ask {
+    Listen(String),
+    Ignore(String),
+    /// Answered with `true` once it is granted, or with `false`.
+    Lock(String, Mode),
+    Unlock(u64),
+    Locks,
+    Record,
+    /// Replaces the record by the second if it is still the first.
+    Swap(Option<Record>, Record),
+    Reset,
+    /// Has the device with this name make a call, with these arguments.
+    Call(String, String, Value),
+    Called(u64, Outcome),
+    /// Unix milliseconds.
+    Time,
+    Beat,
+}
+
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Outcome {
+    Ok(Value),
+    Error(Refusal),
+}
+
+/// An error with one of the codes of `window.tabraft`.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Refusal {
+    pub code: String,
+    pub message: String,
+}
+
+impl Refusal {
+    pub fn new(code: &str, message: impl Into<String>) -> Self {
+        Self {
+            code: code.to_owned(),
+            message: message.into(),
+        }
+    }
+}
+
+impl From<anyhow::Error> for Refusal {
+    fn from(error: anyhow::Error) -> Self {
+        Self::new(
+            "STORAGE_ERROR",
+            format!("The room's program failed: {error:#}."),
+        )
+    }
+}
+
+/// The channel of a binary message.
+pub fn channel_of(message: &[u8]) -> Option<&str> {
+    let (length, rest) = message.split_first()?;
+    str::from_utf8(rest.get(..usize::from(*length))?).ok()
+}

@@ -1,0 +1,159 @@
+//! The devices of a room and their nodes. The teacher's page has buttons to change them.
+
+use std::fmt;
+
+use leptos::prelude::*;
+
+use crate::feed::Feed;
+use crate::parts::action::{ActionMessage, ActionStatus};
+use crate::parts::allowed_verbs::Standing;
+use client::cluster::kinds::room::server::{Device, Room};
+use shared::model::Status;
+
+/// With a longer round trip, a voter may cause elections. These begin after ten ticks.
+const SLOW_TICKS: f64 = 3.0;
+
+/// A member on a device.
+#[derive(Clone, Copy, PartialEq)]
+pub struct Seat {
+    id: u64,
+    role: &'static str,
+}
+
+impl fmt::Display for Seat {
+    fn fmt(&self, f: &mut fmt::Formatter) -> fmt::Result {
+        write!(f, "node {} ({})", self.id, self.role)
+    }
+}
+
+/// Those of these nodes that are members.
+pub fn seats(ids: &[u64], status: &Status) -> Vec<Seat> {
+    let members = status
+        .nodes
+        .iter()
+        .filter(|it| it.member && ids.contains(&it.id));
+    let seat = |id| match Standing::of(status, id).learner {
+        true => Seat {
+            id,
+            role: "learner",
+        },
+        false if status.leader == id => Seat { id, role: "leader" },
+        false => Seat { id, role: "voter" },
+    };
+    members.map(|it| seat(it.id)).collect()
+}
+
+#[component]
+pub fn Devices(feed: Feed, room: Memo<Room>) -> impl IntoView {
+    let action = ActionStatus::keeping();
+    let is_teacher = room.with_untracked(|it| it.is_teacher);
+    let names = move || {
+        let members = feed.members.get();
+        let matters =
+            |it: &Device| it.is_present() || it.nodes.iter().any(|id| members.contains(id));
+        let devices = room.get().devices.into_iter().filter(matters);
+        devices.map(|it| it.name).collect::<Vec<_>>()
+    };
+    let spread = move |_| {
+        action.take(async move {
+            let names = feed.cluster().nodes()?.spread_votes().await?;
+            Ok(format!("These devices vote: {}.", names.join(", ")))
+        });
+    };
+    view! {
+        <div class="item">
+            <h2 id="devices-title">"Devices"</h2>
+            <div class="acts" hidden=!is_teacher>
+                <button class="primary" type="button" data-testid="room-spread" on:click=spread>"Spread the votes"</button>
+                <span class="hint">"Gives up to five devices one vote each."</span>
+            </div>
+            <ActionMessage action hook="room-told" />
+            <table aria-labelledby="devices-title" data-testid="room-devices">
+                <thead>
+                    <tr>
+                        <th scope="col">"Device"</th>
+                        <th scope="col" hidden=!is_teacher>"Round trip"</th>
+                        <th scope="col">"Role"</th>
+                    </tr>
+                </thead>
+                <tbody>
+                    <For each=names key=String::clone let:name><Row feed room name action is_teacher /></For>
+                </tbody>
+            </table>
+        </div>
+    }
+}
+
+#[component]
+fn Row(
+    feed: Feed,
+    room: Memo<Room>,
+    name: String,
+    action: ActionStatus,
+    is_teacher: bool,
+) -> impl IntoView {
+    let hook = format!("device-{name}");
+    let device = Memo::new(move |_| {
+        let found = room.with(|room| room.devices.iter().find(|it| it.name == name).cloned());
+        found.unwrap_or_default()
+    });
+    let seats =
+        Memo::new(move |_| device.with(|device| feed.status.with(|it| seats(&device.nodes, it))));
+    let kind = move || match device.get() {
+        it if it.is_teacher => "teacher".to_owned(),
+        it => it.kind.unwrap_or("away".to_owned()),
+    };
+    let round_trip = move || {
+        let ms = device.with(|it| it.round_trip_ms)?;
+        let is_slow = ms > SLOW_TICKS * room.with(|it| it.tick_ms) as f64;
+        Some(format!(
+            "{:.0} ms{}",
+            ms.ceil(),
+            if is_slow { ", slow" } else { "" }
+        ))
+    };
+    let add = move |learner| {
+        let name = device.get_untracked().name;
+        action.take(async move {
+            let id = feed.cluster().nodes()?.add_on(&name, learner).await?;
+            Ok(format!("Device {name} runs node {id}."))
+        });
+    };
+    let seat = move |seat: Seat| {
+        let id = seat.id;
+        let promote = move |_| {
+            action.take(async move {
+                feed.cluster().nodes()?.promote(id).await?;
+                Ok(format!("Node {id} votes."))
+            });
+        };
+        let remove = move |_| {
+            action.take(async move {
+                feed.cluster().nodes()?.take_away(id).await?;
+                Ok(format!("Node {id} was removed."))
+            });
+        };
+        view! {
+            <div class="seat">
+                <span>{seat.to_string()}</span>
+                <button type="button" hidden=!is_teacher || seat.role != "learner" on:click=promote>"Make voter"</button>
+                <button type="button" hidden=!is_teacher data-testid=format!("room-remove-{id}") on:click=remove>"Remove"</button>
+            </div>
+        }
+    };
+    view! {
+        <tr data-testid=hook>
+            <th scope="row"><b translate="no">{move || device.get().name}</b>" "{kind}</th>
+            <td hidden=!is_teacher>{round_trip}</td>
+            <td>
+                {move || seats.get().into_iter().map(seat).collect_view()}
+                <div class="seat" hidden=move || !seats.with(Vec::is_empty)>
+                    <span>"client"</span>
+                    <button type="button" hidden=!is_teacher data-testid="make-voter" on:click=move |_| add(false)>"Make voter"</button>
+                    <button type="button" hidden=!is_teacher data-testid="make-learner" on:click=move |_| add(true)
+                        title="Copies the log, but has no vote">"Make learner"</button>
+                </div>
+            </td>
+        </tr>
+    }
+}

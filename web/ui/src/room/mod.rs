@@ -1,0 +1,101 @@
+//! The room: a line that says what this device is, and a panel that invites others and lists the [`devices`].
+
+mod devices;
+
+use leptos::prelude::*;
+
+use self::devices::{Devices, seats};
+use crate::feed::Feed;
+use crate::parts::action::{ActionMessage, ActionStatus};
+use crate::parts::reveal::go_to;
+use client::cluster::kinds::room::server::Room;
+
+/// The room as it is now.
+fn follow(feed: Feed) -> Memo<Room> {
+    let changed = Trigger::new();
+    window_event_listener_untyped("tabraftroom", move |_| changed.notify());
+    Memo::new(move |_| {
+        changed.track();
+        feed.cluster().room().unwrap_or_default()
+    })
+}
+
+fn present(room: &Room) -> usize {
+    room.devices.iter().filter(|it| it.is_present()).count()
+}
+
+#[component]
+pub fn RoomBar(feed: Feed) -> impl IntoView {
+    let room = follow(feed);
+    feed.draws_all.set(true);
+    // A lesson begins with the invitation.
+    feed.tools
+        .set(room.with_untracked(|it| it.is_teacher && present(it) == 1));
+    let me = Memo::new(move |_| {
+        let seats = room.with(|room| feed.status.with(|it| seats(room.own_nodes(), it)));
+        let seats: Vec<String> = seats.iter().map(ToString::to_string).collect();
+        let name = room.with(|it| it.me.clone());
+        match seats.is_empty() {
+            true => format!("You are device {name}, a client."),
+            false => format!("You are device {name}, with {}.", seats.join(", ")),
+        }
+    });
+    view! {
+        <div class="run room-bar" role="region" aria-label="This device">
+            <p>
+                <strong data-testid="room-me">{me}</strong>
+                <span class="hint">" Everyone in the room can read and write."</span>
+            </p>
+            <button type="button" data-testid="room-open" on:click=move |_| _ = go_to("#room-title")>
+                "Room ("{move || room.with(present)}")"
+            </button>
+        </div>
+    }
+}
+
+#[component]
+pub fn RoomPanel(feed: Feed) -> impl IntoView {
+    let room = follow(feed);
+    let Room { code, url, .. } = room.get_untracked();
+    view! {
+        <section class="room" aria-labelledby="room-title">
+            <div class="item">
+                <h2 id="room-title" tabindex="-1">"Join the same Wi-Fi, then scan or type this"</h2>
+                <img src=format!("room/invitation.svg?room={code}") alt="The address as a QR code" />
+                <p class="data address" translate="no" data-testid="room-url">{url}</p>
+                <p class="hint">
+                    "Nothing is encrypted. If the address doesn't load, a firewall blocks it, or the network keeps \
+                     devices apart: use a phone's hotspot."
+                </p>
+            </div>
+            <Devices feed room />
+        </section>
+    }
+}
+
+#[component]
+pub fn RoomReset(feed: Feed) -> impl IntoView {
+    let action = ActionStatus::keeping();
+    let is_sure = RwSignal::new(false);
+    let reset = move |_| match is_sure.get_untracked() {
+        false => action.refuse("Tick the box first."),
+        true => action.take(async move {
+            feed.cluster().nodes()?.reset_room().await?;
+            Ok("The room begins again.".to_owned())
+        }),
+    };
+    view! {
+        <section aria-labelledby="reset-title">
+            <h2 id="reset-title">"Reset the room"</h2>
+            <p>"Begins an empty cluster on the teacher's device. The address stays. Only the teacher's page can do this."</p>
+            <label class="check">
+                <input type="checkbox" data-testid="room-reset-sure" bind:checked=is_sure />
+                <span>"Delete all keys and nodes, on all devices"</span>
+            </label>
+            <div class="acts">
+                <button type="button" data-testid="room-reset" on:click=reset>"Reset the room"</button>
+                <ActionMessage action hook="room-reset-told" />
+            </div>
+        </section>
+    }
+}

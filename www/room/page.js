@@ -1,0 +1,104 @@
+// Connects the page with a room before its program starts, and again whenever the connection ends. Channels, locks and the
+// clock are then the room's. The program reaches the rest as `tabraftRoom`: web/client/src/cluster/kinds/room.
+
+import { shareChannels } from "./channels.js";
+import { measureClock, shiftClock } from "./clock.js";
+import { Connection } from "./connection.js";
+import { shareLocks } from "./locks.js";
+
+const RETRY_MS = 500;
+const DEVICE = "tabraft.device";
+
+/** By this, the room knows that this browser has a node's data. */
+const secret = () => {
+  const random = Array.from(crypto.getRandomValues(new Uint32Array(4)), (it) => it.toString(16).padStart(8, "0"));
+  try {
+    return (localStorage[DEVICE] ??= random.join(""));
+  } catch {
+    throw new Error("This browser lets the page store nothing. Allow cookies and site data for this address, then reload.");
+  }
+};
+
+const whyRefused = async ({ address }) => {
+  const answer = await fetch(address).catch(() => {});
+  if (!answer) return "The room does not answer. Join the teacher's Wi-Fi, then reload.";
+  if (answer.status === 403) return answer.text();
+  if (answer.status === 204) return "The network does not let WebSockets through. Reload, or use a hotspot.";
+  return "This server has no room. Start it as “tabraft --share”.";
+};
+
+/** If the teacher has reset the room, deletes what this device has of the cluster before. */
+const tidy = async (code, cluster) => {
+  const key = `tabraft.room/${code}`;
+  const before = localStorage[key];
+  localStorage[key] = cluster;
+  if (!before || before === cluster) return;
+  for (const { name } of await indexedDB.databases()) {
+    if (name.startsWith(`tabraft:${before}:`)) indexedDB.deleteDatabase(name);
+  }
+};
+
+/** A locked phone goes on for some seconds or minutes, and then stops without a word. So it leaves at once. */
+const stayConnected = (connection) => {
+  const isAsleep = () => document.hidden && matchMedia("(pointer: coarse)").matches;
+  const follow = () => (isAsleep() ? connection.close() : connection.open());
+  connection.on("close", () => setTimeout(follow, RETRY_MS * (1 + Math.random())));
+  document.addEventListener("visibilitychange", follow);
+  addEventListener("online", follow);
+};
+
+/** Makes the calls of other devices and of HTTP's clients. Values travel as lists of bytes. */
+const serveCalls = (connection, room) => {
+  const calls = {
+    put: (key, value) => tabraft.put(key, Uint8Array.from(value)),
+    get: (key) => tabraft.get(key, { bytes: true }).then((value) => value && [...value]),
+    delete: (key) => tabraft.delete(key),
+    start: (id) => tabraft.start(id),
+    wipe: (id) => tabraft.wipe(id),
+    addNode: (learner) => {
+      room.additions++;
+      return tabraft.addNode({ learner }).finally(() => room.additions--);
+    },
+  };
+  const started = new Promise((done) => addEventListener("tabraft", done, { once: true }));
+  connection.on("call", async ({ id, name, args }) => {
+    const outcome = await started.then(() => calls[name](...args)).then(
+      (ok = null) => ({ ok }),
+      ({ code = "FAILED", message }) => ({ error: { code, message } }),
+    );
+    connection.tell({ called: [id, outcome] });
+  });
+};
+
+export default async (typed) => {
+  // The address may have stood at the end of a sentence.
+  const code = typed.toLowerCase().replace(/[^a-z0-9]/g, "");
+  const query = `room=${code}&device=${secret()}`;
+  const connection = new Connection(query);
+  /** `additions` counts the nodes that the teacher is adding here. */
+  const room = { additions: 0, ask: (ask) => connection.ask(ask) };
+  const update = (news) => {
+    room.state = { ...room.state, ...news, code };
+    dispatchEvent(new Event("tabraftroom"));
+  };
+  connection.on("close", () => update({ isConnected: false }));
+  connection.on("room", (state) => {
+    if (!room.state || room.state.cluster === state.cluster) return update({ ...state, isConnected: true });
+    connection.close();
+    location.reload();
+  });
+  serveCalls(connection, room);
+  connection.open();
+  await connection.next("room", "close");
+  if (!connection.isOpen) throw new Error(await whyRefused(connection));
+
+  const { cluster, me: device } = room.state;
+  const aheadMs = await measureClock(connection);
+  shiftClock(aheadMs);
+  shareChannels(connection, cluster);
+  shareLocks(connection, cluster, device);
+  stayConnected(connection);
+  tidy(code, cluster).catch((error) => console.warn(`tabraft: an old room's data stays: ${error.message}`));
+  room.prelude = { script: new URL("worker.js", import.meta.url).href, query, cluster, device, aheadMs };
+  globalThis.tabraftRoom = room;
+};
