@@ -112,7 +112,7 @@ pub async fn undisturbed_loading(case: &Case) -> Result<()> {
 pub async fn views_before_the_rest(case: &Case) -> Result<()> {
     let never = case.server.script("never.js", NEVER.to_owned());
     serve(case, &never, true);
-    for (button, view) in [("tab-events", "events"), ("tools-open", "keys")] {
+    for (button, view) in [("tab-events", "events"), ("tools", "keys")] {
         let tab = case.open("main", "").await?;
         ensure!(tab.has(view).await? != is_split(case)?, "{view}");
         tab.press(button).await?;

@@ -54,7 +54,7 @@ impl Trio {
         // Hold all listeners at once, so that the ports are different.
         let mut held = vec![];
         for _ in 0..2 * count {
-            held.push(std::net::TcpListener::bind("127.0.0.1:0")?);
+            held.push(crate::port::listen()?);
         }
         let mut ports = vec![];
         for listener in &held {

@@ -2,6 +2,7 @@
 //!
 //! - [`server`]: serves the release build under a sub-path. Browsers send it what must survive when they are
 //!   killed: acknowledged writes and console output
+//! - [`port`]: gives each server a port of its own
 //! - [`build`]: makes other builds to serve
 //! - [`browser`]: starts a browser with its own profile and driver, and kills it or parts of it
 //! - `kind`: finds the installed browsers; `webkit`: what only WebKit needs
@@ -33,6 +34,7 @@ pub mod kind;
 pub mod load;
 pub mod operations;
 pub mod page;
+pub mod port;
 pub mod processes;
 pub mod room;
 pub mod runner;

@@ -35,7 +35,7 @@ pub async fn with_room(case: &Case, test: impl AsyncFnOnce(&mut Room) -> Result<
         case,
         program: None,
         browsers: vec![],
-        port: 0,
+        port: crate::port::unused()?,
         code: String::new(),
     };
     room.restart().await?;

@@ -7,7 +7,7 @@
 //! The build is served without its number, so browsers don't store it for offline use. Tests of offline use
 //! serve a [`crate::build`] instead, and switch the server off.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 
@@ -94,7 +94,8 @@ impl Server {
             heard: Mutex::default(),
             scripts: Mutex::default(),
         });
-        let (listener, port) = new_origin().await?;
+        let port = crate::port::unused()?;
+        let listener = TcpListener::bind(("127.0.0.1", port)).await?;
         let runtime = Mutex::new(Some(serve(&shared, listener)?));
         Ok(Self {
             shared,
@@ -223,18 +224,6 @@ impl Drop for Server {
     fn drop(&mut self) {
         if let Some(runtime) = locked(&self.runtime).take() {
             runtime.shutdown_background();
-        }
-    }
-}
-
-/// Listens on a port that no earlier server had, because a browser keeps what pages stored.
-async fn new_origin() -> Result<(TcpListener, u16)> {
-    static PORTS: Mutex<BTreeSet<u16>> = Mutex::new(BTreeSet::new());
-    loop {
-        let listener = TcpListener::bind("127.0.0.1:0").await?;
-        let port = listener.local_addr()?.port();
-        if locked(&PORTS).insert(port) {
-            return Ok((listener, port));
         }
     }
 }

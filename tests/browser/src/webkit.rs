@@ -1,7 +1,6 @@
 //! What only WebKitGTK needs: a display, because it has no headless mode, and a port for its driver, which
 //! doesn't print the port that it uses.
 
-use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::time::Duration;
@@ -82,7 +81,7 @@ pub async fn start_driver(driver: &Path, display: &Display, log: &Path) -> Resul
         .append(true)
         .open(log)?;
     // This releases the port again, so that the driver can use it.
-    let port = TcpListener::bind("127.0.0.1:0")?.local_addr()?.port();
+    let port = crate::port::unused()?;
     let mut process = Command::new(driver)
         .arg(format!("--port={port}"))
         .env("DISPLAY", &display.name)
