@@ -5,10 +5,13 @@ use tabraft::node::Input;
 
 use super::replica::Replica;
 use super::to_page::say;
+use browser::clock::ticking_ms;
 use shared::protocol::FromWorker;
 
-/// How long a stopping leader tries to hand over leadership, in ticks.
-const TRANSFER_TICKS: u32 = 20;
+/// How long a stopping leader tries to hand over leadership: in ticks, and at most in milliseconds, because the page that
+/// stops it waits only five seconds.
+const TRANSFER_TICKS: u32 = 40;
+const TRANSFER_MS_MAX: u32 = 3_000;
 /// How often a stopping leader checks for a new leader, in milliseconds.
 const TRANSFER_LOOK_MS: u32 = 2;
 
@@ -39,7 +42,9 @@ impl Replica {
     /// Waits until another node leads, because it may need this node's vote. Gives up after
     /// `TRANSFER_TICKS`.
     async fn await_successor(&self) {
-        for _ in 0..TRANSFER_TICKS * self.0.tick_ms / TRANSFER_LOOK_MS {
+        let patience_ms = (TRANSFER_TICKS * self.0.tick_ms).min(TRANSFER_MS_MAX);
+        let end_ms = ticking_ms() + f64::from(patience_ms);
+        while ticking_ms() < end_ms {
             let (id, leader) = {
                 let node = self.0.node.borrow();
                 (node.id(), node.leader())
