@@ -44,7 +44,8 @@ addEventListener("fetch", (event) => {
   const path = pathname.slice(new URL(registration.scope).pathname.length);
   const name = ["", "index", "index.html"].includes(path) ? "./" : path;
   if (mode === "navigate") {
-    if (name === "./") event.respondWith(openPage(event));
+    // All devices of a room need the build of its server.
+    if (name === "./" && !searchParams.has("room")) event.respondWith(openPage(event));
     return;
   }
   const own = Object.hasOwn(FILES, name);

@@ -193,7 +193,7 @@ async fn votes(tab: &Tab) -> Result<()> {
         ensure!(count >= 2, "{count} votes: {}", status.in_short());
         for node in &status.nodes {
             let vote = match node.vote {
-                0 => "no vote".to_owned(),
+                0 => "hasn't voted".to_owned(),
                 vote => format!("voted for {vote}"),
             };
             let wanted = format!("term {}, {vote}", node.term);

@@ -80,6 +80,9 @@ pub async fn room_lesson(case: &Case) -> Result<()> {
         teacher
             .call("delete", json!(["mine", { "timeoutMs": 30_000 }]))
             .await?;
+        phone
+            .until("the('badge').textContent.includes('OFFLINE')")
+            .await?;
         lock(&phone, false).await?;
         phone.agreement(3).await?;
         // It has missed the deletion, and must not blame the cluster for that.
@@ -133,7 +136,7 @@ async fn over_http(room: &Room<'_>, page: &Tab) -> Result<()> {
 pub async fn room_experiments(case: &Case) -> Result<()> {
     with_room(case, async |room| {
         let (teacher, _phone) = two_devices(case, room).await?;
-        let ids = std::env::var("ROOM_EXPERIMENTS").unwrap_or("a-write,leader-crash".to_owned());
+        let ids = std::env::var("ROOM_EXPERIMENTS").unwrap_or("leader-crash,first-election".to_owned());
         for id in ids.split(',') {
             let run = "const { leader, nodes } = await tabraft.status();
                 if (leader !== 4 && nodes.some((it) => it.id === 4 && it.member)) await tabraft.transferLeader(4);

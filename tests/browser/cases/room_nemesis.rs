@@ -141,10 +141,7 @@ impl Class {
         let Device { url, tab, .. } = &mut self.devices[victim];
         let missed = async {
             witness
-                .sees(
-                    "the node's end",
-                    |it| Ok(it.node(node)?.state == "stopped"),
-                )
+                .sees("the node's end", |it| Ok(it.node(node)?.state == "stopped"))
                 .await?;
             witness.put("meanwhile", "1").await
         };

@@ -102,12 +102,18 @@ fn App(feed: Feed) -> impl IntoView {
         let failed = time.with(|t| t.as_ref().is_some_and(|t| !t.violation.is_empty()));
         failed && feed.past.with(Option::is_none)
     });
+    let room = feed.cluster().room().map(|_| room::follow(feed));
     let summary = Memo::new(move |_| {
         if is_broken.get() {
             return summary::broken();
         }
         if feed.foreign.get() {
             return feed.shown(summary::of_trace);
+        }
+        if room.is_some_and(|room| room.with(|it| !it.is_connected))
+            && feed.past.with(Option::is_none)
+        {
+            return summary::offline();
         }
         feed.shown(|status| match feed.offers.control {
             true => feed.shown_faults(|faults| summary::sentence(status, faults)),
@@ -147,7 +153,7 @@ fn App(feed: Feed) -> impl IntoView {
     view! {
         <Bar feed summary />
         <Notices feed />
-        {feed.cluster().room().map(|_| view! { <RoomBar feed /> })}
+        {room.map(|room| view! { <RoomBar feed room /> })}
         <RunBar feed />
         <main class="lab" class:machines=!offers.control class:foreign=feed.foreign data-front=move || panes.front().id()
             on:pointerover=move |event| {

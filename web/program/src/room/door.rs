@@ -20,10 +20,10 @@ use super::Room;
 use crate::serve::{answer, is_local, refusal};
 
 /// The most connections, including WebSockets: from all other machines, and from one. This machine has its own.
-const CONNECTIONS_MAX: usize = 512;
+const CONNECTIONS_MAX: usize = 1_024;
 const OF_ONE_MAX: usize = 64;
 /// How long a connection may wait before its next request, and how long it may last if it is no WebSocket.
-const IDLE: Duration = Duration::from_secs(3);
+const IDLE: Duration = Duration::from_secs(10);
 const LONGEST: Duration = Duration::from_secs(300);
 /// The pause if the system can't accept a connection, for example because too many files are open.
 const BUSY: Duration = Duration::from_millis(50);
@@ -68,6 +68,8 @@ pub async fn serve(
         .fallback(page)
         .layer(from_fn_with_state(room.clone(), check_names))
         .with_state(room);
+    // macOS begins with 256 open files. If there can be no more, connections wait.
+    _ = rlimit::increase_nofile_limit(3 * CONNECTIONS_MAX as u64);
     let mut peers = Peers::default();
     loop {
         let Ok((stream, from)) = listener.accept().await else {

@@ -77,8 +77,12 @@ pub fn run(options: &Options, port: Option<u16>, opens: bool) -> Result<()> {
     let mut runtime = tokio::runtime::Builder::new_current_thread();
     runtime.enable_all().build()?.block_on(async {
         // Browsers store data by address, so the port must stay the same.
-        let listener = serve::listen(interface, port.or(file.port)).await?;
-        let port = listener.local_addr()?.port();
+        // macOS and Windows would give this program a port that another has on 127.0.0.1, where the teacher needs it.
+        let port = serve::listen(Ipv4Addr::LOCALHOST, port.or(file.port))
+            .await?
+            .local_addr()?
+            .port();
+        let listener = serve::listen(interface, Some(port)).await?;
         let invitation = Invitation::new(hosts, port, &file.code)?;
         let url = invitation.url();
         if file.record.is_some() && file.url != url {

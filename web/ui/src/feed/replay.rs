@@ -52,7 +52,8 @@ pub struct Replay {
 }
 
 impl Replay {
-    /// Replays the first election and the first write from now on, and in an experiment all of them. That doesn't
+    /// Replays the first election and the first write from now on, in a room all elections, and in an experiment
+    /// everything. That doesn't
     /// happen while the page is busy, shows the past or waits for an action, or simulated time is slow.
     pub fn new(feed: Feed) -> Self {
         let replay = Self {
@@ -192,8 +193,9 @@ impl Replay {
             !time.as_ref().is_some_and(slow)
         });
         let is_first = self.seen.with_value(|seen| !seen.contains(&what));
+        let is_for_all = what == What::Election && feed.cluster().room().is_some();
         let is_expected = feed.experiment.with_untracked(Option::is_some)
-            || is_first && REPLAYS.is_on().unwrap_or(true);
+            || (is_first || is_for_all) && REPLAYS.is_on().unwrap_or(true);
         let is_free = feed.past.with_untracked(Option::is_none)
             && !feed.busy.get_untracked()
             && !feed.guide_asks.get_untracked()

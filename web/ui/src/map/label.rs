@@ -54,7 +54,7 @@ fn NodeLabel(
         (term, _) if term == 0 || !feed.offers.details => String::new(),
         // Another program may just not have written it.
         (_, 0) if feed.foreign.get() => String::new(),
-        (_, 0) => "no vote".to_owned(),
+        (_, 0) => "hasn't voted".to_owned(),
         (_, vote) => format!("voted for {}", short_id(vote)),
     };
     let entry = move || {

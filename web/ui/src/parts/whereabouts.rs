@@ -8,7 +8,7 @@ pub fn words(node: &NodeStatus, viewing: bool) -> String {
     match (node.state, node.here && !viewing, node.tab.as_str()) {
         (State::Stopped | State::Failed, ..) => "nowhere".to_owned(),
         // A place that isn't a tab says what it is: "device B".
-        (_, true, place) if place.contains(' ') => format!("this {place}"),
+        (_, true, place) if place.contains(' ') => "this device".to_owned(),
         (_, false, place) if place.contains(' ') => place.to_owned(),
         (_, true, "") => "this tab".to_owned(),
         (_, true, name) => format!("this tab ({name})"),

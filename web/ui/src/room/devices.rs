@@ -71,8 +71,7 @@ pub fn Devices(feed: Feed, room: Memo<Room>) -> impl IntoView {
             <table aria-labelledby="devices-title" data-testid="room-devices">
                 <thead>
                     <tr>
-                        <th scope="col">"Device"</th>
-                        <th scope="col" hidden=!is_teacher>"Round trip"</th>
+                        <th scope="col">"Device"{is_teacher.then_some(", round trip")}</th>
                         <th scope="col">"Role"</th>
                     </tr>
                 </thead>
@@ -143,8 +142,7 @@ fn Row(
     };
     view! {
         <tr data-testid=hook>
-            <th scope="row"><b translate="no">{move || device.get().name}</b>" "{kind}</th>
-            <td hidden=!is_teacher>{round_trip}</td>
+            <th scope="row"><b translate="no">{move || device.get().name}</b>" "{kind}<p class="hint" hidden=!is_teacher>{round_trip}</p></th>
             <td>
                 {move || seats.get().into_iter().map(seat).collect_view()}
                 <div class="seat" hidden=move || !seats.with(Vec::is_empty)>

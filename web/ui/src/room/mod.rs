@@ -11,7 +11,7 @@ use crate::parts::reveal::go_to;
 use client::cluster::kinds::room::server::Room;
 
 /// The room as it is now.
-fn follow(feed: Feed) -> Memo<Room> {
+pub fn follow(feed: Feed) -> Memo<Room> {
     let changed = Trigger::new();
     window_event_listener_untyped("tabraftroom", move |_| changed.notify());
     Memo::new(move |_| {
@@ -25,14 +25,13 @@ fn present(room: &Room) -> usize {
 }
 
 #[component]
-pub fn RoomBar(feed: Feed) -> impl IntoView {
-    let room = follow(feed);
+pub fn RoomBar(feed: Feed, room: Memo<Room>) -> impl IntoView {
     feed.draws_all.set(true);
     // A lesson begins with the invitation.
     feed.tools
         .set(room.with_untracked(|it| it.is_teacher && present(it) == 1));
     let me = Memo::new(move |_| {
-        let seats = room.with(|room| feed.status.with(|it| seats(room.own_nodes(), it)));
+        let seats = room.with(|room| feed.shown(|it| seats(room.own_nodes(), it)));
         let seats: Vec<String> = seats.iter().map(ToString::to_string).collect();
         let name = room.with(|it| it.me.clone());
         match seats.is_empty() {
@@ -41,7 +40,7 @@ pub fn RoomBar(feed: Feed) -> impl IntoView {
         }
     });
     view! {
-        <div class="run room-bar" role="region" aria-label="This device">
+        <div class="run room-bar" role="region" aria-label="This device" hidden=feed.viewing>
             <p>
                 <strong data-testid="room-me">{me}</strong>
                 <span class="hint">" Everyone in the room can read and write."</span>

@@ -10,7 +10,7 @@ use self::facts::Facts;
 pub use self::machines::of_machines;
 use crate::feed::node_names::name;
 use crate::feed::recorder::Faults;
-use shared::model::{NodeStatus, Role, State, Status};
+use shared::model::{Code, NodeStatus, Role, State, Status};
 
 /// The state of the whole cluster in one word.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -29,6 +29,8 @@ pub enum Badge {
     Broken,
     /// This is the run of another program.
     Recorded,
+    /// This page can't reach the cluster, which may be well.
+    Offline,
 }
 
 impl Badge {
@@ -41,6 +43,7 @@ impl Badge {
             Self::NoQuorum => "No majority",
             Self::Broken => "Broken",
             Self::Recorded => "Recorded",
+            Self::Offline => "Offline",
         }
     }
 }
@@ -71,6 +74,24 @@ pub struct Summary {
 
 /// Describes the state of the cluster.
 pub fn sentence(status: &Status, faults: &Faults<'_>) -> Summary {
+    let mut summary = state_of(status, faults);
+    // No button brings back a device that is away.
+    let can_start = |it: &&NodeStatus| {
+        it.state != State::Running && it.problem_code != Code::Unreachable.name()
+    };
+    let mut down = status.nodes.iter().filter(can_start);
+    let helps = match summary.help {
+        Some(Help::Start(id)) => down.any(|it| it.id == id),
+        Some(Help::StartAll) => down.next().is_some(),
+        _ => true,
+    };
+    if !helps {
+        (summary.help, summary.hint) = (None, String::new());
+    }
+    summary
+}
+
+fn state_of(status: &Status, faults: &Faults<'_>) -> Summary {
     let facts = Facts::new(status, faults);
     let heard_of = status
         .nodes
@@ -105,6 +126,15 @@ pub fn broken() -> Summary {
         help: None,
         hint: String::new(),
         guide: None,
+    }
+}
+
+/// Describes a room that this device can't reach.
+pub fn offline() -> Summary {
+    Summary {
+        badge: Badge::Offline,
+        text: "This device can't see which nodes run.".into(),
+        ..broken()
     }
 }
 

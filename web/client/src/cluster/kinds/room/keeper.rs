@@ -22,7 +22,7 @@ use shared::settings::Hosting;
 /// some seconds.
 const LOOK_MS: u32 = 300;
 
-const CUT_OFF: &str = "This device has no connection to the room, so it can't see which nodes run. It keeps trying. \
+const CUT_OFF: &str = "This device has no connection to the room, and keeps trying. \
     Check the Wi-Fi, and that the teacher's program runs.";
 
 #[derive(Default)]
@@ -73,8 +73,6 @@ impl Keeper {
                 due.insert(id);
                 Heard::Ended(id)
             }
-            // Without the server, its files can't be loaded.
-            Heard::Failed(id, _) if self.is_cut_off.get() && due.contains(&id) => Heard::Ended(id),
             Heard::Started(id) | Heard::Failed(id, _) => {
                 due.remove(&id);
                 heard
@@ -90,7 +88,14 @@ impl Keeper {
             room.is_connected,
         ) {
             (false, false) => self.cut_off(&nodes, room.own_nodes()),
-            (true, true) => catch_up(&nodes),
+            (true, true) => {
+                // Without the server, a worker can't load its files.
+                let has_failed = |id: &&u64| nodes.0.view.borrow().has_failed(**id);
+                self.due
+                    .borrow_mut()
+                    .extend(room.own_nodes().iter().filter(has_failed));
+                catch_up(&nodes);
+            }
             _ => {}
         }
         nodes.tell(Update::Status);

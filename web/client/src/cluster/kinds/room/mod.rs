@@ -94,6 +94,7 @@ impl ClusterKind for RoomCluster {
                 && node.member
                 && node.state == State::Stopped
             {
+                node.problem_code = Code::Unreachable.name().to_owned();
                 node.problem = format!(
                     "Device {} is away. Node {} returns with it.",
                     device.name, node.id

@@ -24,7 +24,7 @@ impl Nodes {
     }
 
     /// Gives one vote each to up to five devices that are present, and takes the other votes away as long as three are
-    /// left. Returns the names of the devices.
+    /// left. Then another device than the teacher's leads. Returns the names of the devices.
     pub async fn spread_votes(&self) -> Result<Vec<String>, ApiError> {
         self.fresh_status().await?;
         let room = server::room().unwrap_or_default();
@@ -46,18 +46,24 @@ impl Nodes {
         });
         chosen.truncate(VOTERS);
         let mut spare = voters.clone();
+        let mut leader = None;
         for device in &chosen {
-            match (among(&voters, device), among(&members, device)) {
-                (Some(voter), _) => spare.retain(|id| *id != voter),
-                (None, Some(learner)) => self.promote(learner).await?,
-                (None, None) => drop(self.add_on(&device.name, false).await?),
-            }
+            let voter = match (among(&voters, device), among(&members, device)) {
+                (Some(voter), _) => voter,
+                (None, Some(learner)) => self.promote(learner).await.map(|()| learner)?,
+                (None, None) => self.add_on(&device.name, false).await?,
+            };
+            spare.retain(|id| *id != voter);
+            leader = leader.or(Some(voter).filter(|_| device.name != room.me));
         }
         // If some must stay, then those that run.
         spare.sort_unstable_by_key(|id| self.0.view.borrow().is_running(*id));
         let staying = VOTERS_MIN.saturating_sub(chosen.len());
         for &id in &spare[..spare.len().saturating_sub(staying)] {
             self.take_away(id).await?;
+        }
+        if let Some(id) = leader {
+            self.transfer_leader(id).await?;
         }
         let in_order = room.devices.iter().filter(|it| chosen.contains(it));
         Ok(in_order.map(|it| it.name.clone()).collect())
