@@ -199,6 +199,7 @@ impl Replay {
         let is_free = feed.past.with_untracked(Option::is_none)
             && !feed.busy.get_untracked()
             && !feed.guide_asks.get_untracked()
+            && !feed.tools.get_untracked()
             && !document().hidden();
         // If the cluster has failed in the meantime, that is what people must see.
         let works = feed.status.with_untracked(|it| {

@@ -96,8 +96,7 @@ fn Row(
         let found = room.with(|room| room.devices.iter().find(|it| it.name == name).cloned());
         found.unwrap_or_default()
     });
-    let seats =
-        Memo::new(move |_| device.with(|device| feed.status.with(|it| seats(&device.nodes, it))));
+    let seats = Memo::new(move |_| device.with(|device| feed.shown(|it| seats(&device.nodes, it))));
     let kind = move || match device.get() {
         it if it.is_teacher => "teacher".to_owned(),
         it => it.kind.unwrap_or("away".to_owned()),
