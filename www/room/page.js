@@ -19,23 +19,29 @@ const secret = () => {
   }
 };
 
-const whyRefused = async ({ address }) => {
-  const answer = await fetch(address).catch(() => {});
-  if (!answer) return "The room does not answer. Join the teacher's Wi-Fi, then reload.";
-  if (answer.status === 403) return answer.text();
-  if (answer.status === 204) return "The network does not let WebSockets through. Reload, or use a hotspot.";
-  return "This server has no room. Start it as “tabraft --share”.";
+/** Connects and measures the clock. Tries again until that works, or the server refuses for good. */
+const enter = async (connection) => {
+  for (;;) {
+    connection.open();
+    await connection.next("room", "close");
+    const aheadMs = await measureClock(connection).catch(() => {});
+    if (aheadMs !== undefined) return aheadMs;
+    const answer = await fetch(connection.address).catch(() => {});
+    if (answer?.status === 403) throw new Error(await answer.text());
+    if (answer && answer.status !== 204) throw new Error("This server has no room. Start it as “tabraft --share”.");
+    document.getElementById("loading-text").textContent =
+      "Trying to reach the room. Are you in the teacher's Wi-Fi? If it blocks WebSockets, use a hotspot.";
+    await new Promise((over) => setTimeout(over, RETRY_MS));
+  }
 };
 
 /** If the teacher has reset the room, deletes what this device has of the cluster before. */
 const tidy = async (code, cluster) => {
   const key = `tabraft.room/${code}`;
   const before = localStorage[key];
+  const all = before && before !== cluster ? await indexedDB.databases() : [];
+  for (const { name } of all) if (name.startsWith(`tabraft:${before}:`)) indexedDB.deleteDatabase(name);
   localStorage[key] = cluster;
-  if (!before || before === cluster) return;
-  for (const { name } of await indexedDB.databases()) {
-    if (name.startsWith(`tabraft:${before}:`)) indexedDB.deleteDatabase(name);
-  }
 };
 
 /** A locked phone goes on for some seconds or minutes, and then stops without a word. So it leaves at once. */
@@ -83,17 +89,13 @@ export default async (typed) => {
   };
   connection.on("close", () => update({ isConnected: false }));
   connection.on("room", (state) => {
-    if (!room.state || room.state.cluster === state.cluster) return update({ ...state, isConnected: true });
+    if (!room.state?.cluster || room.state.cluster === state.cluster) return update({ ...state, isConnected: true });
     connection.close();
     location.reload();
   });
   serveCalls(connection, room);
-  connection.open();
-  await connection.next("room", "close");
-  if (!connection.isOpen) throw new Error(await whyRefused(connection));
-
+  const aheadMs = await enter(connection);
   const { cluster, me: device } = room.state;
-  const aheadMs = await measureClock(connection);
   shiftClock(aheadMs);
   shareChannels(connection, cluster);
   shareLocks(connection, cluster, device);

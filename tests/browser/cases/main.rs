@@ -104,6 +104,7 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, experiments::experiments_run_on),
     entry!(CHROMIUM, accessible::axe_finds_nothing),
     entry!(CHROMIUM of ALL, room::room_lesson),
+    entry!(CHROMIUM, room::room_mishaps),
     entry!(CHROMIUM, room::room_experiments),
     entry!(CHROMIUM, room::room_of_thirty),
     entry!(CHROMIUM, room::room_is_closed),

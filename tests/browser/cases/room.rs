@@ -121,6 +121,42 @@ pub async fn room_lesson(case: &Case) -> Result<()> {
     .await
 }
 
+/// A device's node comes back after its files could not be loaded, and in its second page when the first is closed. One that is
+/// down loses its vote when the votes are spread.
+pub async fn room_mishaps(case: &Case) -> Result<()> {
+    with_room(case, async |room| {
+        let (teacher, phone) = two_devices(case, room).await?;
+        let fail_once = "const Real = Worker;
+            window.Worker = function (_, options) {
+                window.Worker = Real;
+                return new Real('missing.js', options);
+            }";
+        phone.run(fail_once, Value::Null).await?;
+        lock(&phone, true).await?;
+        lock(&phone, false).await?;
+        teacher.hears_of("could not be loaded").await?;
+        teacher.agreement(3).await?;
+
+        let second = Tab::open(&phone.browser, &room.url()).await?;
+        phone.close().await?;
+        second.sees("its node", |it| Ok(it.node(4)?.here)).await?;
+        teacher.agreement(3).await?;
+
+        teacher.call("crash", json!([4])).await?;
+        teacher.healthy(2).await?;
+        teacher.press("room-spread").await?;
+        teacher
+            .sees(
+                "a new voter",
+                |it| Ok(it.leader == 5 && it.node(4).is_err()),
+            )
+            .await
+            .map(drop)
+    })
+    .await?;
+    case.forget_errors().await
+}
+
 async fn over_http(room: &Room<'_>, page: &Tab) -> Result<()> {
     let curl = async |request, body: &[u8]| room.request(request, LOCAL, "", body).await;
     ensure!(curl("PUT /keys/a/%C3%BC%20b", b"hello").await?.0 == 204);
@@ -204,6 +240,7 @@ pub async fn room_is_closed(case: &Case) -> Result<()> {
             (&socket(""), LOCAL, upgrade, 403),
             ("GET /room/invitation.svg", HOST, "", 403),
             ("GET /", HOST, "", 403),
+            ("GET /", LOCAL, "X-Forwarded-For: 192.0.2.1\r\n", 403),
             ("GET /../tabraft-room.json", HOST, "", 404),
         ] {
             let (got, _) = room.request(request, host, headers, b"").await?;

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use anyhow::Result;
 use axum::extract::{Query, Request, State};
-use axum::http::{StatusCode, header};
+use axum::http::{StatusCode, Uri, header};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Redirect, Response};
 use axum::{Extension, Router};
@@ -17,6 +17,7 @@ use serde::Deserialize;
 use tokio::net::TcpListener;
 
 use super::Room;
+use super::invitation::PAGE;
 use crate::serve::{answer, is_local, refusal};
 
 /// The most connections, including WebSockets: from all other machines, and from one. This machine has its own.
@@ -35,7 +36,7 @@ const NO_CODE: &str = "This address lacks the room's code, or has a wrong one. S
 pub struct Peer(Arc<IpAddr>);
 
 /// Whether a request is the teacher's: it comes from this machine, and names it as only this machine can. Tunnels and
-/// proxies come from this machine, too, but with their own name.
+/// proxies come from this machine, too, but most keep their own name or say whom they forward.
 #[derive(Clone, Copy)]
 pub struct IsTeacher(pub bool);
 
@@ -101,7 +102,12 @@ async fn check_names(
     if let Some(refusal) = refusal(request.headers(), is_ours) {
         return refusal;
     }
-    let is_teacher = peer.0.is_loopback() && refusal(request.headers(), is_local).is_none();
+    let is_forwarded = request
+        .headers()
+        .keys()
+        .any(|it| it.as_str().contains("forwarded"));
+    let is_teacher =
+        peer.0.is_loopback() && !is_forwarded && refusal(request.headers(), is_local).is_none();
     request.extensions_mut().insert(IsTeacher(is_teacher));
     next.run(request).await
 }
@@ -136,8 +142,11 @@ async fn check_code(
 async fn page(
     State(room): State<Arc<Room>>,
     Extension(IsTeacher(is_teacher)): Extension<IsTeacher>,
-    request: Request,
+    mut request: Request,
 ) -> Response {
+    if request.uri().path().strip_prefix('/') == Some(PAGE) {
+        *request.uri_mut() = Uri::from_static("/index.html");
+    }
     let path = request.uri().path().trim_matches(['/', '.']);
     let is_bare = path.is_empty() && request.uri().query().is_none();
     if room.invitation.has_code(path) || is_bare && is_teacher {

@@ -254,12 +254,9 @@ impl Hub {
         }
     }
 
-    /// The newest first.
+    /// The oldest first.
     fn pages(&self) -> impl Iterator<Item = (&u64, &Connection)> {
-        self.connections
-            .iter()
-            .rev()
-            .filter(|it| it.1.page.is_some())
+        self.connections.iter().filter(|it| it.1.page.is_some())
     }
 
     /// Tells these pages about the room. No page learns a device's secret.
@@ -283,7 +280,9 @@ impl Hub {
             "record": file.record,
             "devices": file.devices.iter().map(device).collect::<Vec<_>>(),
         }});
-        for (_, page) in self.pages().filter(|it| is_wanted(it.1)) {
+        for (number, page) in self.pages().filter(|it| is_wanted(it.1)) {
+            let first = self.pages().find(|it| it.1.device == page.device);
+            message["room"]["isFirst"] = json!(first.is_some_and(|it| it.0 == number));
             message["room"]["me"] = json!(file.devices.get(&page.device));
             message["room"]["isTeacher"] = json!(page.is_teacher);
             page.say(&message);

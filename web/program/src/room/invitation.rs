@@ -14,19 +14,24 @@ use qrcode::render::{svg, unicode};
 use super::Room;
 
 /// How the names of interfaces begin that lead to containers, virtual machines and VPNs.
-const VIRTUAL: [&str; 11] = [
+const VIRTUAL: [&str; 13] = [
     "docker",
     "br-",
     "bridge",
     "veth",
     "virbr",
     "vmnet",
+    "vmware",
+    "virtualbox",
     "vbox",
     "tun",
     "utun",
     "wg",
     "tailscale",
 ];
+
+/// Another name of the page. At `/`, a service worker may answer with a build that knows no rooms.
+pub const PAGE: &str = "room.html";
 
 pub struct Invitation {
     /// This machine's names. The first is the likeliest.
@@ -86,7 +91,7 @@ impl Invitation {
 
     /// Where these short addresses lead.
     pub fn page(&self) -> String {
-        format!("/?room={}", self.code)
+        format!("/{PAGE}?room={}", self.code)
     }
 
     pub fn names(&self, host: &str) -> bool {

@@ -73,7 +73,9 @@ pub fn run(options: &Options, port: Option<u16>, opens: bool) -> Result<()> {
         true => (Ipv4Addr::LOCALHOST, vec![Ipv4Addr::LOCALHOST.to_string()]),
         false => (Ipv4Addr::UNSPECIFIED, invitation::own_addresses()?),
     };
-    let hosts = options.address.clone().map_or(hosts, |it| vec![it]);
+    let mut hosts = options.address.clone().map_or(hosts, |it| vec![it]);
+    // The devices have their data at the earlier address.
+    hosts.sort_by_key(|it| !file.url.starts_with(&format!("http://{it}:")));
     let mut runtime = tokio::runtime::Builder::new_current_thread();
     runtime.enable_all().build()?.block_on(async {
         // Browsers store data by address, so the port must stay the same.

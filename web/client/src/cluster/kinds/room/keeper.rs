@@ -14,6 +14,7 @@ use crate::cluster::WeakCluster;
 use crate::cluster::nodes::Nodes;
 use crate::cluster::notices::Cause;
 use crate::workers::hosting::Heard;
+use browser::clock::within;
 use shared::model::{Code, Update};
 use shared::protocol::Word;
 use shared::settings::Hosting;
@@ -21,6 +22,9 @@ use shared::settings::Hosting;
 /// How often to look whether a node can start, in milliseconds. The room frees the lock of a silent worker only after
 /// some seconds.
 const LOOK_MS: u32 = 300;
+/// How long a start may take, and how long to wait after one that has failed, in milliseconds. It needs the network.
+const START_MS: u32 = 30_000;
+const AGAIN_MS: u32 = 3_000;
 
 const CUT_OFF: &str = "This device has no connection to the room, and keeps trying. \
     Check the Wi-Fi, and that the teacher's program runs.";
@@ -30,6 +34,7 @@ pub struct Keeper {
     /// The nodes to start as soon as that is possible.
     due: RefCell<BTreeSet<u64>>,
     is_cut_off: Cell<bool>,
+    is_first: Cell<bool>,
 }
 
 impl Keeper {
@@ -45,11 +50,6 @@ impl Keeper {
     }
 
     pub async fn begin(self: &Rc<Self>, nodes: &Nodes) {
-        if nodes.named_settings().host != Hosting::None {
-            self.due
-                .borrow_mut()
-                .extend(server::room().unwrap_or_default().own_nodes());
-        }
         nodes.look_at_locks().await;
         self.start_due(nodes).await;
         nodes.look_at_locks().await;
@@ -73,6 +73,8 @@ impl Keeper {
                 due.insert(id);
                 Heard::Ended(id)
             }
+            // If it is still due, its files could not be loaded.
+            Heard::Failed(_, ref error) if error.code == Code::Panic => heard,
             Heard::Started(id) | Heard::Failed(id, _) => {
                 due.remove(&id);
                 heard
@@ -88,14 +90,7 @@ impl Keeper {
             room.is_connected,
         ) {
             (false, false) => self.cut_off(&nodes, room.own_nodes()),
-            (true, true) => {
-                // Without the server, a worker can't load its files.
-                let has_failed = |id: &&u64| nodes.0.view.borrow().has_failed(**id);
-                self.due
-                    .borrow_mut()
-                    .extend(room.own_nodes().iter().filter(has_failed));
-                catch_up(&nodes);
-            }
+            (true, true) => catch_up(&nodes),
             _ => {}
         }
         nodes.tell(Update::Status);
@@ -113,6 +108,15 @@ impl Keeper {
     }
 
     async fn start_due(&self, nodes: &Nodes) {
+        let room = server::room().unwrap_or_default();
+        let was_first = self.is_first.replace(room.is_first);
+        if room.is_first && !was_first && nodes.named_settings().host != Hosting::None {
+            let idle = room
+                .own_nodes()
+                .iter()
+                .filter(|id| !nodes.0.hosting.has(**id));
+            self.due.borrow_mut().extend(idle);
+        }
         let ids: Vec<u64> = {
             let (view, due) = (nodes.0.view.borrow(), self.due.borrow());
             let is_free = |id: &u64| !view.is_running(*id) && !nodes.0.hosting.has(*id);
@@ -121,8 +125,13 @@ impl Keeper {
                 .filter(|id| due.contains(id) && !self.is_cut_off.get())
                 .collect()
         };
-        // A node's row says why it has failed.
-        join_all(ids.into_iter().map(|id| nodes.host(id, false, false))).await;
+        let start = async |id| match within(nodes.host(id, false, false), START_MS).await {
+            // The node's row says why it has failed.
+            Some(Err(error)) if error.code == Code::Panic => TimeoutFuture::new(AGAIN_MS).await,
+            Some(_) => {}
+            None => _ = nodes.0.hosting.terminate(id),
+        };
+        join_all(ids.into_iter().map(start)).await;
     }
 }
 

@@ -134,7 +134,10 @@ impl ClusterKind for RoomCluster {
         id: u64,
     ) -> Option<LocalBoxFuture<'_, Result<(), ApiError>>> {
         let (room, nodes) = (server::room()?, self.cluster.nodes()?);
-        let device = room.owner(id).filter(|it| it.name != room.me)?.clone();
+        let device = room
+            .owner(id)
+            .filter(|it| it.name != room.me || !room.is_first)?
+            .clone();
         let is_removed = self.nodes.view.borrow().record().removed.contains(&id);
         Some(Box::pin(async move {
             match is_removed && !device.is_present() {

@@ -23,6 +23,8 @@ pub struct Room {
     /// This device's name.
     pub me: String,
     pub is_teacher: bool,
+    /// Whether this is the device's oldest page, which runs its nodes.
+    pub is_first: bool,
     /// If not, the rest is what was last known.
     pub is_connected: bool,
     /// In the order in which they came.

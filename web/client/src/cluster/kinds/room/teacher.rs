@@ -32,7 +32,10 @@ impl Nodes {
             let view = self.0.view.borrow();
             (view.voters(), view.members())
         };
-        let among = |ids: &[u64], it: &Device| it.nodes.iter().copied().find(|id| ids.contains(id));
+        let among = |ids: &[u64], it: &Device| {
+            let runs = |id: &u64| ids.contains(id) && self.0.view.borrow().is_running(*id);
+            it.nodes.iter().copied().find(runs)
+        };
         let mut chosen: Vec<&Device> = room.devices.iter().filter(|it| it.is_present()).collect();
         if chosen.len() < 2 {
             return Err(ApiError::new(
