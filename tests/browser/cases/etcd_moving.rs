@@ -68,6 +68,16 @@ pub async fn etcd_there_and_back(case: &Case) -> Result<()> {
         "{again}"
     );
 
+    // A key that is overwritten keeps its lease.
+    let lease = trio.ctl(&["lease", "grant", "600"]).await?;
+    let lease = lease.split(' ').nth(1).unwrap_or_default();
+    trio.ctl(&["put", "elsewhere", "old", &format!("--lease={lease}")])
+        .await?;
+    let over = json!({ "endpoints": trio.urls(), "prefix": "elsewhere", "overwrite": true });
+    ensure!(moved(&tab, "exportTo", over).await?["written"] == 1);
+    let leased = trio.ctl(&["lease", "timetolive", lease, "--keys"]).await?;
+    ensure!(leased.contains("elsewhere"), "{leased}");
+
     let other = case.open("there", "&nodes=3&host=auto").await?;
     other.healthy(3).await?;
     let began = Instant::now();
