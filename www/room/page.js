@@ -4,20 +4,10 @@
 import { shareChannels } from "./channels.js";
 import { measureClock, shiftClock } from "./clock.js";
 import { Connection } from "./connection.js";
+import { secret } from "./device.js";
 import { shareLocks } from "./locks.js";
 
 const RETRY_MS = 500;
-const DEVICE = "tabraft.device";
-
-/** By this, the room knows that this browser has a node's data. */
-const secret = () => {
-  const random = Array.from(crypto.getRandomValues(new Uint32Array(4)), (it) => it.toString(16).padStart(8, "0"));
-  try {
-    return (localStorage[DEVICE] ??= random.join(""));
-  } catch {
-    throw new Error("This browser lets the page store nothing. Allow cookies and site data for this address, then reload.");
-  }
-};
 
 /** Connects and measures the clock. Tries again until that works, or the server refuses for good. */
 const enter = async (connection) => {
@@ -79,7 +69,7 @@ const serveCalls = (connection, room) => {
 export default async (typed) => {
   // The address may have stood at the end of a sentence.
   const code = typed.toLowerCase().replace(/[^a-z0-9]/g, "");
-  const query = `room=${code}&device=${secret()}`;
+  const query = `room=${code}&device=${await secret()}`;
   const connection = new Connection(query);
   /** `additions` counts the nodes that the teacher is adding here. */
   const room = { additions: 0, ask: (ask) => connection.ask(ask) };

@@ -137,6 +137,8 @@ pub async fn room_mishaps(case: &Case) -> Result<()> {
         teacher.hears_of("could not be loaded").await?;
         teacher.agreement(3).await?;
 
+        // A browser that is killed may lose this.
+        phone.run("localStorage.clear()", Value::Null).await?;
         let second = Tab::open(&phone.browser, &room.url()).await?;
         phone.close().await?;
         second.sees("its node", |it| Ok(it.node(4)?.here)).await?;
