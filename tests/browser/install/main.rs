@@ -60,6 +60,8 @@ fn repository(sources: &Path, scratch: &Path) -> Result<String> {
     let build = compiled_dependencies(scratch)?;
     let settings = format!("[build]\nbuild-dir = {build:?}\n\n[env]");
     replace(&copy.join(".cargo/config.toml"), "[env]", &settings)?;
+    // Otherwise this would count, and optimizing such a program takes minutes.
+    replace(&copy.join("www/index.html"), " data-wasm-opt=\"z\"", "")?;
     let link = "rel=\"rust\"";
     replace(
         &copy.join("www/index.html"),
