@@ -8,7 +8,7 @@ const ENTRIES_PER_KEY: u64 = 4;
 /// A longer log would make restarts slow.
 const ENTRIES_MAX: u64 = 50_000;
 
-/// The limits after a snapshot with this many keys. An interval that somebody has chosen stays as it is.
+/// The limits after a snapshot with this many keys. Any interval other than the default stays as it is.
 pub fn stretched(mut limits: Limits, keys: u64) -> Limits {
     if limits.snapshot_entries == Limits::default().snapshot_entries {
         let wanted = keys.saturating_mul(ENTRIES_PER_KEY);
