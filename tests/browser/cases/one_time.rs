@@ -24,8 +24,9 @@ struct Said {
 
 /// Replays a write and an election scene by scene, looks back, goes to an event, and goes through simulated ones.
 pub async fn panels_agree(case: &Case) -> Result<()> {
+    // With long ticks, a busy machine causes no other election.
     let tab = case
-        .open("main", "&nodes=3&host=auto&revive=manual")
+        .open("main", "&nodes=3&host=auto&revive=manual&tick_ms=200")
         .await?;
     let leader = tab.healthy(3).await?;
     tab.allow_replays().await?;
@@ -44,7 +45,8 @@ pub async fn panels_agree(case: &Case) -> Result<()> {
     let last = scenes.last().map_or("", |it| it);
     ensure!(last.contains("are a majority: node "), "{scenes:?}");
     agree(&tab, "after the election").await?;
-    for _ in 0..4 {
+    // Back to the beginning, where logs are empty or unknown.
+    for _ in 0..12 {
         tab.press("mark-before").await?;
         agree(&tab, "in the past").await?;
     }
@@ -135,11 +137,12 @@ async fn agree(tab: &Tab, when: &str) -> Result<()> {
           const row = of(`node-${id}`);\
           const cell = (name) => text(row.querySelector(`td.${name}`)).replaceAll(',', '');\
           const log = text(of(`log-${id}`)).replaceAll(',', '');\
+          const without = /^node \\d+Nothing is known/.test(log) ? '–' : /An empty log/.test(log) ? 'empty' : log;\
           return { id, entry: text(of(`map-entry-${id}`)),\
-            map: [text(of(`map-role-${id}`)), text(of(`map-term-${id}`)).replace('term ', '')],\
+            map: [text(of(`map-role-${id}`)), text(of(`map-term-${id}`)).replace('term ', '') || '–'],\
             table: [cell('role'), cell('term')],\
-            commits: [cell('commit'), /committed up to (\\d+)/.exec(log)?.[1] ?? ''],\
-            ends: [cell('log').split('–').pop(), /Entr\\w+ \\d+ to (\\d+)/.exec(log)?.[1] ?? ''] };\
+            commits: [cell('commit'), /(?:committed up to|after the snapshot at) (\\d+)/.exec(log)?.[1] ?? without],\
+            ends: [cell('log').replace(/^\\d+–/, ''), /Entr\\w+ \\d+ to (\\d+)/.exec(log)?.[1] ?? without] };\
         });\
         return [nodes, of('sentence').innerText]";
     eventually(&format!("the panels to agree {when}"), SOON, async || {
@@ -162,7 +165,13 @@ async fn agree(tab: &Tab, when: &str) -> Result<()> {
             tab.until("the('tally').querySelectorAll('.stored').length === 2")
                 .await?;
         }
-        let leads = nodes.iter().find(|it| it.map[0] == "leader");
+        // The sentence names no leader unless a majority runs.
+        let runs = |it: &&Said| !["stopped", "crashed"].contains(&it.table[0].as_str());
+        let has_majority = nodes.iter().filter(runs).count() > 1;
+        let leaders = nodes
+            .iter()
+            .filter(|it| it.map[0] == "leader" && has_majority);
+        let leads = leaders.max_by_key(|it| it.map[1].parse::<u64>().ok());
         let said = leads.map(|it| format!("Node {} leads in term {}", it.id, it.map[1]));
         match said {
             Some(said) => ensure!(sentence.contains(&said), "{sentence:?}, not {said:?}"),

@@ -2,6 +2,7 @@
 //! words. However long a log is, its row has no more parts than the status has terms.
 
 use super::window::Window;
+use crate::nodes::facts::is_log_unknown;
 use crate::nodes::followers;
 use shared::model::{NodeStatus, Progress};
 
@@ -69,6 +70,9 @@ pub fn segments(node: &NodeStatus, window: Window) -> Vec<Segment> {
 
 /// Describes the row.
 pub fn words(node: &NodeStatus) -> String {
+    if is_log_unknown(node) {
+        return "Nothing is known about its log.".to_owned();
+    }
     if node.last_index < node.first_index || node.last_index == 0 {
         return match node.snapshot_index {
             0 => "An empty log.".to_owned(),
@@ -182,7 +186,9 @@ mod tests {
             words(&node(11, 10, 10, &[])),
             "An empty log after the snapshot at 10."
         );
-        assert_eq!(words(&node(0, 0, 0, &[])), "An empty log.");
+        assert_eq!(words(&node(1, 0, 0, &[])), "An empty log.");
+        let unknown = words(&NodeStatus::unknown(1));
+        assert_eq!(unknown, "Nothing is known about its log.");
         let known = Progress {
             id: 2,
             matched: 55,

@@ -73,9 +73,14 @@ pub fn Facts(node: Memo<NodeStatus>) -> impl IntoView {
     }
 }
 
+/// Whether the node has never said anything about its log. That isn't the same as an empty one.
+pub fn is_log_unknown(node: &NodeStatus) -> bool {
+    node.epoch == 0 && node.first_index == 0 && node.last_index == 0
+}
+
 /// "2–40": the first and last index of its log.
 pub fn log_range(node: &NodeStatus) -> String {
-    if node.epoch == 0 && node.first_index == 0 && node.last_index == 0 {
+    if is_log_unknown(node) {
         "–".to_owned()
     } else if node.last_index < node.first_index || node.last_index == 0 {
         "empty".to_owned()
