@@ -53,8 +53,8 @@ pub struct Replay {
 
 impl Replay {
     /// Replays the first election and the first write from now on, in a room all elections, and in an experiment
-    /// everything. That doesn't
-    /// happen while the page is busy, shows the past or waits for an action, or simulated time is slow.
+    /// everything. That doesn't happen while the page is busy, shows the past or waits for an action, or simulated time
+    /// is slow.
     pub fn new(feed: Feed) -> Self {
         let replay = Self {
             feed,
@@ -70,7 +70,12 @@ impl Replay {
             // The first one formed the cluster while the page was opened.
             let is_watched = before.is_some_and(|it| it > 0 && it < now);
             if now > 0 {
-                replay.soon(move || replay.keep(replay.election(), is_watched));
+                replay.soon(move || {
+                    // The first write may be kept before the first election, but it happened later.
+                    if now > 1 || replay.latest.with_untracked(Option::is_none) {
+                        replay.keep(replay.election(), is_watched);
+                    }
+                });
             }
             now
         });
@@ -162,7 +167,10 @@ impl Replay {
                 };
                 // Without answers, there is nothing to show.
                 let told = nodes.entry(index).await.unwrap_or_default();
-                let now = feed.status.with_untracked(Clone::clone);
+                // What the page shows may be older than the write.
+                let Ok(now) = feed.cluster().fresh_status().await else {
+                    return;
+                };
                 let before = feed.history.with_value(|it| {
                     let sample = it.at(began_ms)?;
                     Some(sample.status(&now.cluster))
