@@ -12,7 +12,10 @@ use crate::experiments::{Row, WHOLE, choose, outcome};
 /// user does, and finds the same results.
 pub async fn experiment_by_hand(case: &Case) -> Result<()> {
     let tab = case
-        .open("main", "&nodes=3&host=auto&experiment=leader-crash")
+        .open(
+            "main",
+            "&nodes=3&host=auto&experiment=leader-crash&tick_ms=200",
+        )
         .await?;
     tab.healthy(3).await?;
     tab.press("let-me").await?;

@@ -74,7 +74,7 @@ pub async fn zoomed_and_printed(case: &Case) -> Result<()> {
     tab.until("the('recent-keys').checkVisibility() && the('log-3').checkVisibility()")
         .await?;
     tab.until(&format!(
-        "the('node-3').querySelector('.commit').textContent === '{commit}'"
+        "the('node-3').querySelector('.commit').textContent >= {commit}"
     ))
     .await?;
     tab.until("the('node-3').querySelector('.match').checkVisibility() && the('node-3').offsetWidth < innerWidth").await

@@ -192,7 +192,6 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, app::worker_missing),
     entry!(CHROMIUM, released::released_calls),
     // Only a release build is split.
-    entry!(WITHOUT_FIREFOX, parts::program_in_parts),
     entry!(WITHOUT_FIREFOX, parts::undisturbed_loading),
     entry!(CHROMIUM, parts::views_before_the_rest),
     entry!(CHROMIUM, app::installable),
@@ -227,6 +226,11 @@ const CASES: &[Entry] = &[
     Entry {
         alone: true,
         ..entry!(CHROMIUM, room_nemesis::room_faults)
+    },
+    // A busy machine makes the page call functions that a first visit doesn't need.
+    Entry {
+        alone: true,
+        ..entry!(WITHOUT_FIREFOX, parts::program_in_parts)
     },
     // Beside another load, an election may be right.
     Entry {

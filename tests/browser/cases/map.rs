@@ -72,6 +72,8 @@ pub async fn replay_of_an_election(case: &Case) -> Result<()> {
         .open("main", "&nodes=3&host=auto&revive=manual")
         .await?;
     let first = tab.healthy(3).await?;
+    tab.shows("sentence", "the leader", |it| it.contains(" leads"))
+        .await?;
     tab.allow_replays().await?;
     tab.press(&format!("crash-{first}")).await?;
     let (second, _) = tab.leader_other_than(&[first]).await?;

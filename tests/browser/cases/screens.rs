@@ -37,12 +37,15 @@ async fn first_experiment(tab: &Tab, screen: Screen) -> Result<()> {
     let width = tab.on_screen(screen).await?;
     ensure!(width <= screen.width, "at {screen}: {width} wide");
     tab.press("guide-me").await?;
+    guide_says(tab, "No key written in this step yet").await?;
     tab.press("put").await?;
     explained(tab).await?;
+    guide_says(tab, "leads, and runs").await?;
     let leader = tab.status().await?.leader;
     tab.press(&format!("crash-{leader}")).await?;
     explained(tab).await?;
     explained(tab).await?;
+    guide_says(tab, "does not run").await?;
     tab.press(&format!("start-{leader}")).await?;
     explained(tab).await?;
     let said = "Everything happened as Raft promises.";
@@ -51,11 +54,23 @@ async fn first_experiment(tab: &Tab, screen: Screen) -> Result<()> {
     tab.press("guide-back").await
 }
 
+async fn guide_says(tab: &Tab, words: &str) -> Result<()> {
+    tab.shows("guide-now", words, |it| it.contains(words))
+        .await?;
+    Ok(())
+}
+
 /// Waits until the guide explains what happened, and goes on.
 async fn explained(tab: &Tab) -> Result<()> {
-    tab.shows("guide-now", "the reason", |it| it.contains("Why? "))
-        .await?;
+    guide_says(tab, "Why? ").await?;
     // On a phone, the guide is as high as its text.
     tab.until("innerWidth > 719 || the('guide-now').parentElement.scrollHeight <= the('guide-now').parentElement.clientHeight + 1").await?;
-    tab.press("next-it").await
+    // A replay that begins now scrolls to the map, and the click may miss.
+    let listen = "harness.pressed = false;
+        addEventListener('click', (it) => (harness.pressed ||= !!it.target.closest('[data-testid=next-it]')), true)";
+    tab.run(listen, Value::Null).await?;
+    while tab.run("return harness.pressed", Value::Null).await? == false {
+        tab.press("next-it").await?;
+    }
+    Ok(())
 }

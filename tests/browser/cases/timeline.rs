@@ -50,8 +50,9 @@ async fn views(tab: &Tab, node: u64) -> Result<[String; 3]> {
 /// the user goes back to a moment before the crash. The sentence, the map, the log and the card show that
 /// moment and say that it is in the past, but actions affect the present. *Live* returns to the present.
 pub async fn look_back(case: &Case) -> Result<()> {
+    // With long ticks, a busy machine causes no other election.
     let tab = case
-        .open("main", "&nodes=3&host=auto&revive=manual")
+        .open("main", "&nodes=3&host=auto&revive=manual&tick_ms=200")
         .await?;
     let old = tab.healthy(3).await?;
     let term = tab.status().await?.term;
