@@ -139,7 +139,7 @@ fn library(scratch: &Path, url: &str) -> Result<()> {
     run(cargo(&["add", "--quiet", "tabraft", "--git", url], scratch).current_dir(&project))?;
     let example = workspace().join("tests/examples/three_replicas.rs");
     fs::copy(example, project.join("src/main.rs"))?;
-    let output = cargo(&["run", "--quiet"], scratch)
+    let output = cargo(&["run", "--quiet", "--release"], scratch)
         .current_dir(&project)
         .output()?;
     let said = String::from_utf8(output.stdout)?;
@@ -157,6 +157,12 @@ fn library(scratch: &Path, url: &str) -> Result<()> {
 async fn installed(what: &str, mut install: Command, scratch: &Path) -> Result<()> {
     let began = Instant::now();
     let root = scratch.join(what);
+    // Cargo.toml has these optimized whatever the environment says.
+    for name in ["tabraft", "raft", "raft-proto", "protobuf", "serde_core"] {
+        install.arg(format!(
+            "--config=profile.release.package.{name}.opt-level=0"
+        ));
+    }
     run(install
         .arg("--quiet")
         .arg("--root")
@@ -271,7 +277,12 @@ fn cargo(arguments: &[&str], scratch: &Path) -> Command {
             command.env_remove(&*name);
         }
     }
-    for (setting, value) in [("OPT_LEVEL", "0"), ("LTO", "off"), ("CODEGEN_UNITS", "16")] {
+    for (setting, value) in [
+        ("OPT_LEVEL", "0"),
+        ("LTO", "off"),
+        ("CODEGEN_UNITS", "16"),
+        ("PANIC", "abort"),
+    ] {
         command.env(format!("CARGO_PROFILE_RELEASE_{setting}"), value);
     }
     command.env("CARGO_TARGET_DIR", scratch.join("target"));
