@@ -6,8 +6,8 @@ use anyhow::{Context, Result, ensure};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
-use tabraft_browser_tests::browser::Kind;
-use tabraft_browser_tests::case::Case;
+use tabraft_browser_tests::browser::{Kind, Purpose};
+use tabraft_browser_tests::case::{Case, Home};
 use tabraft_browser_tests::status::{Agreement, Status};
 use tabraft_browser_tests::tab::Tab;
 use tabraft_browser_tests::wait::eventually;
@@ -20,15 +20,16 @@ const CATCH_UP: Duration = Duration::from_secs(120);
 /// Runs `body` in a browser with an empty profile. The browser always ends afterwards, because it would
 /// disturb the next measurement.
 pub async fn play<T>(body: impl AsyncFnOnce(&Case) -> Result<T>) -> Result<T> {
-    play_in(Case::start("bench", Kind::Chromium).await?, body).await
+    play_for(Purpose::Measurement, body).await
 }
 
 /// Does the same in a browser with tracing.
 pub async fn play_traced<T>(body: impl AsyncFnOnce(&Case) -> Result<T>) -> Result<T> {
-    play_in(Case::start_traced("bench").await?, body).await
+    play_for(Purpose::Trace, body).await
 }
 
-async fn play_in<T>(case: Case, body: impl AsyncFnOnce(&Case) -> Result<T>) -> Result<T> {
+async fn play_for<T>(purpose: Purpose, body: impl AsyncFnOnce(&Case) -> Result<T>) -> Result<T> {
+    let case = Case::start_in(Home::new(purpose, Kind::Chromium).await?, "bench").await?;
     let outcome = body(&case).await;
     let complaints = case.ensure_clean().await;
     case.end().await?;

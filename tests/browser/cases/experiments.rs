@@ -206,8 +206,7 @@ pub async fn experiments_of_ones_own(case: &Case) -> Result<()> {
     let unknown = case
         .open("main", "&nodes=3&host=none&experiment=none-such")
         .await?;
-    let look = "return document.querySelector('#experiments').innerText";
-    let said: String = unknown.eval(look, json!(null)).await?;
-    ensure!(said.contains("no experiment “none-such”"), "{said}");
-    Ok(())
+    let says =
+        "document.querySelector('#experiments').innerText.includes('no experiment “none-such”')";
+    unknown.until(says).await
 }

@@ -142,6 +142,7 @@ pub async fn many_links(case: &Case) -> Result<()> {
         .open("main", "&nodes=9&host=auto&revive=manual")
         .await?;
     tab.healthy(9).await?;
+    tab.until("the('link-8-9')").await?;
     ensure!(listed(&tab).await?.is_empty(), "{:?}", listed(&tab).await?);
     tab.choose("links-listed", "4").await?;
     let of_four = listed(&tab).await?;

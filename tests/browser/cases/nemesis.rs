@@ -76,15 +76,16 @@ struct Run<'a> {
 }
 
 /// Five replicas run in three tabs, and clients in other tabs, with one or two faults at a time. The clients'
-/// history is linearizable, the log has a single order, and at the end all replicas are equal.
+/// history is linearizable, the log has a single order, and at the end all replicas are equal. Each kind of
+/// fault is tried once, and again until `NEMESIS_SECONDS` have passed.
 pub async fn nemesis(case: &Case) -> Result<()> {
-    let period = Duration::from_secs(number_from("NEMESIS_SECONDS", 60)?);
+    let period = Duration::from_secs(number_from("NEMESIS_SECONDS", 0)?);
     let seed = number_from("NEMESIS_SEED", u64::from(std::process::id()))?;
     println!("  {}: NEMESIS_SEED={seed}", case.name);
     let mut run = Run::start(case, seed).await?;
     let started = Instant::now();
-    let mut order: Vec<Fault> = vec![];
-    while started.elapsed() < period {
+    let mut order = run.shuffled();
+    while !order.is_empty() || started.elapsed() < period {
         if order.is_empty() {
             order = run.shuffled();
         }

@@ -23,7 +23,9 @@ async fn two_devices(case: &Case, room: &mut Room<'_>) -> Result<(Tab, Tab)> {
     let teacher = case.open_at(&room.teachers_url()).await?;
     teacher.healthy(3).await?;
     teacher.put("before", "1").await?;
-    ensure!(teacher.text("room-url").await? == room.url());
+    teacher
+        .shows("room-url", "the room's address", |it| it == room.url())
+        .await?;
     // WebKit can't be told where the name is.
     let kind = Some(case.kind()).filter(|it| *it != Kind::WebKit);
     let phone = room

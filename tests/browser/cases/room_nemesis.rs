@@ -1,5 +1,5 @@
 //! Five browsers with a node each read and write, while they are killed, frozen and cut off, and the room's program is
-//! killed. `ROOM_SECONDS` says for how long, and `ROOM_SEED` in which order.
+//! killed. Each fault happens once, and again until `ROOM_SECONDS` have passed. `ROOM_SEED` chooses the victims.
 
 use std::time::{Duration, Instant};
 
@@ -57,7 +57,7 @@ struct Class {
 }
 
 pub async fn room_faults(case: &Case) -> Result<()> {
-    let length = Duration::from_secs(number_from("ROOM_SECONDS", 60)?);
+    let length = Duration::from_secs(number_from("ROOM_SECONDS", 0)?);
     let mut chance = Chance::of(number_from("ROOM_SEED", 1)?);
     with_room(case, async |room| {
         let mut class = Class::gather(room).await?;

@@ -8,7 +8,7 @@ use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-use std::time::Instant;
+use std::time::{Duration, Instant, SystemTime};
 
 use anyhow::{Context, Result, bail, ensure};
 use serde_json::Value;
@@ -51,14 +51,15 @@ async fn main() -> Result<()> {
 
 /// Makes a repository of the sources, without the page. Returns its URL.
 ///
-/// Installing from it also builds the page. With the profile and the compiled dependencies of `make test`, that takes
-/// minutes less.
+/// Installing from it also builds the page. With the profile and the compiled crates of `make test`, that takes minutes less.
 fn repository(sources: &Path, scratch: &Path) -> Result<String> {
     let copy = scratch.join("repository");
     run(Command::new("cp").arg("-R").arg(sources).arg(&copy))?;
     fs::remove_dir_all(copy.join("web/program/page"))?;
-    let build = compiled_dependencies(scratch)?;
-    let settings = format!("[build]\nbuild-dir = {build:?}\n\n[env]");
+    let build = compiled_crates(scratch)?;
+    // Cargo reuses a crate only if this is the same. The page's build doesn't see the variable.
+    let incremental = std::env::var("CARGO_INCREMENTAL").as_deref() != Ok("0");
+    let settings = format!("[build]\nbuild-dir = {build:?}\nincremental = {incremental}\n\n[env]");
     replace(&copy.join(".cargo/config.toml"), "[env]", &settings)?;
     // Otherwise this would count, and optimizing such a program takes minutes.
     replace(&copy.join("www/index.html"), " data-wasm-opt=\"z\"", "")?;
@@ -87,7 +88,9 @@ fn repository(sources: &Path, scratch: &Path) -> Result<String> {
 }
 
 /// Copies what the checkout has compiled, so that a build from other sources changes nothing there. Returns the folder.
-fn compiled_dependencies(scratch: &Path) -> Result<PathBuf> {
+///
+/// The copies are dated tomorrow. Otherwise Cargo would compile the same sources again, because Git has just written them.
+fn compiled_crates(scratch: &Path) -> Result<PathBuf> {
     let build = scratch.join("build");
     for profile in ["debug", "wasm32-unknown-unknown/debug"] {
         fs::create_dir_all(build.join(profile))?;
@@ -95,13 +98,26 @@ fn compiled_dependencies(scratch: &Path) -> Result<PathBuf> {
             let from = workspace().join("target").join(profile).join(part);
             if from.exists() {
                 run(Command::new("cp")
-                    .arg("-Rp")
+                    .arg("-R")
                     .arg(from)
                     .arg(build.join(profile)))?;
             }
         }
     }
+    set_dates(&build, SystemTime::now() + Duration::from_secs(24 * 3600))?;
     Ok(build)
+}
+
+fn set_dates(folder: &Path, date: SystemTime) -> Result<()> {
+    for entry in fs::read_dir(folder)? {
+        let path = entry?.path();
+        if path.is_dir() {
+            set_dates(&path, date)?;
+        } else {
+            fs::File::open(path)?.set_modified(date)?;
+        }
+    }
+    Ok(())
 }
 
 fn replace(file: &Path, from: &str, to: &str) -> Result<()> {

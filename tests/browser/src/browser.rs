@@ -38,10 +38,33 @@ struct Session {
     current: Option<WindowHandle>,
 }
 
+/// What a browser is started for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Purpose {
+    /// It leaves out work that no test looks at.
+    Test,
+    /// It works as it does for visitors.
+    Measurement,
+    /// The same, with animations and [`crate::trace`].
+    Trace,
+}
+
+/// What Chromium leaves out for [`Purpose::Test`]. Hidden tabs are still throttled.
+const LEAN_CHROMIUM: [&str; 6] = [
+    // No tab strip and no address bar are drawn. The page has the same size as in a window.
+    "--kiosk",
+    "--disable-infobars",
+    "--screen-info={1320x857}",
+    "--disable-extensions",
+    // Otherwise the nodes in hidden tabs get little of a busy core.
+    "--disable-renderer-backgrounding",
+    // Only the busiest functions are optimized. Most pages are closed before that would pay off.
+    "--js-flags=--wasm-tiering-budget=200000000",
+];
+
 pub struct Browser {
     pub kind: Kind,
-    /// See [`crate::trace`].
-    traced: bool,
+    purpose: Purpose,
     /// Contains the profile and the driver's log. The test deletes it.
     folder: PathBuf,
     session: Mutex<Option<Session>>,
@@ -53,19 +76,14 @@ pub struct Browser {
 
 impl Browser {
     pub async fn start(kind: Kind, folder: &Path) -> Result<Arc<Self>> {
-        Self::start_as(kind, folder, false).await
+        Self::start_for(Purpose::Test, kind, folder).await
     }
 
-    /// Starts Chromium with tracing.
-    pub async fn start_traced(folder: &Path) -> Result<Arc<Self>> {
-        Self::start_as(Kind::Chromium, folder, true).await
-    }
-
-    async fn start_as(kind: Kind, folder: &Path, traced: bool) -> Result<Arc<Self>> {
+    pub async fn start_for(purpose: Purpose, kind: Kind, folder: &Path) -> Result<Arc<Self>> {
         std::fs::create_dir_all(folder.join("profile"))?;
         let browser = Self {
             kind,
-            traced,
+            purpose,
             folder: folder.to_owned(),
             session: Mutex::new(None),
             was_hurt: AtomicBool::new(false),
@@ -228,16 +246,24 @@ impl Browser {
                 "moz:firefoxOptions": {
                     "binary": self.firefox_launcher(&binary)?,
                     "args": ["-profile", profile, "-headless", "-width", "1320", "-height", "1000"],
-                    "prefs": { "ui.prefersReducedMotion": 1, "network.dns.localDomains": crate::room::HOST },
+                    "prefs": {
+                        "ui.prefersReducedMotion": 1,
+                        "network.dns.localDomains": crate::room::HOST,
+                        // Otherwise Firefox optimizes the whole program of each page and worker.
+                        "javascript.options.wasm_optimizingjit": self.purpose != Purpose::Test,
+                    },
                 },
             }),
         };
-        if self.traced {
+        if self.purpose == Purpose::Trace {
             trace::add_to(&mut capabilities);
-            // Measurements include the animations.
-            let arguments = capabilities.pointer_mut("/goog:chromeOptions/args");
-            if let Some(Value::Array(arguments)) = arguments {
-                arguments.retain(|it| it != "--force-prefers-reduced-motion");
+        }
+        let arguments = capabilities.pointer_mut("/goog:chromeOptions/args");
+        if let Some(Value::Array(arguments)) = arguments {
+            match self.purpose {
+                Purpose::Test => arguments.extend(LEAN_CHROMIUM.map(Value::from)),
+                Purpose::Measurement => {}
+                Purpose::Trace => arguments.retain(|it| it != "--force-prefers-reduced-motion"),
             }
         }
         let Value::Object(map) = capabilities else {

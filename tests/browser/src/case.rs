@@ -7,7 +7,7 @@ use std::time::Duration;
 use anyhow::Result;
 use tempfile::TempDir;
 
-use crate::browser::{Browser, Kind};
+use crate::browser::{Browser, Kind, Purpose};
 use crate::ensure_kept;
 use crate::server::{MOUNT, Server};
 use crate::tab::Tab;
@@ -40,13 +40,9 @@ pub struct Home {
 }
 
 impl Home {
-    pub async fn new(kind: Kind) -> Result<Self> {
-        Self::with(async |folder| Browser::start(kind, folder).await).await
-    }
-
-    async fn with(browser: impl AsyncFnOnce(&Path) -> Result<Arc<Browser>>) -> Result<Self> {
+    pub async fn new(purpose: Purpose, kind: Kind) -> Result<Self> {
         let folder = folder()?;
-        let browser = browser(folder.path()).await?;
+        let browser = Browser::start_for(purpose, kind, folder.path()).await?;
         Ok(Self { browser, folder })
     }
 
@@ -76,15 +72,6 @@ pub struct Case {
 }
 
 impl Case {
-    pub async fn start(name: &str, kind: Kind) -> Result<Self> {
-        Self::start_in(Home::new(kind).await?, name).await
-    }
-
-    /// Starts the test in a browser with tracing.
-    pub async fn start_traced(name: &str) -> Result<Self> {
-        Self::start_in(Home::with(Browser::start_traced).await?, name).await
-    }
-
     pub async fn start_in(home: Home, name: &str) -> Result<Self> {
         Ok(Self {
             name: name.to_owned(),

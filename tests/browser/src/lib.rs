@@ -20,7 +20,7 @@
 //! - [`status`]: the type of `tabraft.status()`, and invariants for it
 //! - [`case`]: what each test gets, and what is saved when it fails
 //! - [`chance`]: random numbers from a seed
-//! - [`runner`]: selects tests, runs them and reports the results
+//! - [`runner`]: selects tests, runs them and reports the results; `cores`: gives each its share of the processor
 //! - [`trace`]: records what a browser's threads do
 //! - [`wait`]: waits for conditions, with a timeout
 
@@ -29,6 +29,7 @@ pub mod browser;
 pub mod build;
 pub mod case;
 pub mod chance;
+mod cores;
 pub mod etcd;
 pub mod kind;
 pub mod load;

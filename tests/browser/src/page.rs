@@ -135,8 +135,11 @@ impl Tab {
             .with_context(|| format!("typing into `{name}`"))
     }
 
-    /// Selects an option of a drop-down list by its value.
+    /// Waits until a drop-down list has an option with this value, and selects it.
     pub async fn choose(&self, name: &str, value: &str) -> Result<()> {
+        let option = format!("{} option[value=\"{value}\"]", selector(name));
+        self.until(&format!("document.querySelector({option:?})"))
+            .await?;
         self.rests(name).await?;
         let driver = self.browser.driver_at(&self.window).await?;
         let element = Self::element(&driver, name).await?;

@@ -1,15 +1,15 @@
 //! Selects tests, runs them, and prints the name, result and duration of each.
 //!
 //! ```text
-//! cargo test -p tabraft-browser-tests                          all tests, two at a time, in default browsers
-//! cargo test -p tabraft-browser-tests -- --main                only the most important tests, in Chromium
-//! cargo test -p tabraft-browser-tests -- --rest                all that `--main` leaves out
-//! cargo test -p tabraft-browser-tests -- --everywhere          all tests, in every browser that they support
-//! cargo test -p tabraft-browser-tests -- kill_leader           only tests whose name contains `kill_leader`
-//! cargo test -p tabraft-browser-tests -- firefox/ --jobs 1     only in Firefox, one at a time
-//! cargo test -p tabraft-browser-tests -- crash --repeat 10     each matching test ten times
-//! cargo test -p tabraft-browser-tests -- --list
-//! CASE_SECONDS=3600 KILLS=200 cargo test -p tabraft-browser-tests -- two_long_run
+//! cargo test --test browser                          all tests, two at a time, in default browsers
+//! cargo test --test browser -- --main                only the most important tests, in Chromium
+//! cargo test --test browser -- --rest                all that `--main` leaves out
+//! cargo test --test browser -- --everywhere          all tests, in every browser that they support
+//! cargo test --test browser -- kill_leader           only tests whose name contains `kill_leader`
+//! cargo test --test browser -- firefox/ --jobs 1     only in Firefox, one at a time
+//! cargo test --test browser -- crash --repeat 10     each matching test ten times
+//! cargo test --test browser -- --list
+//! CASE_SECONDS=3600 KILLS=200 cargo test --test browser -- two_long_run
 //! ```
 //!
 //! A failed test doesn't stop the others. The report at the end names it, with the reason and the folder of its
@@ -27,9 +27,9 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, anyhow, bail};
 use tokio::runtime::Runtime;
 
-use crate::browser::Kind;
+use crate::browser::{Kind, Purpose};
 use crate::case::{Case, Home};
-use crate::processes;
+use crate::{cores, processes};
 
 /// The default time limit for a test. `CASE_SECONDS` overrides it. Tests wait for conditions, which have limits of
 /// their own, so this only ends a test that hangs.
@@ -197,13 +197,18 @@ fn run_all(chosen: Vec<Chosen>, skipped: usize, jobs: usize) -> ExitCode {
     println!("\nrunning {total} browser cases, {jobs} at a time");
     let report = Report::of(total);
     let (alone, beside): (Vec<_>, Vec<_>) = chosen.into_iter().partition(|it| it.entry.alone);
+    let jobs = jobs.min(beside.len());
     let queue = Mutex::new(VecDeque::from(beside));
     std::thread::scope(|threads| {
-        for _ in 0..jobs {
-            threads.spawn(|| {
+        for job in 0..jobs {
+            let (queue, report) = (&queue, &report);
+            threads.spawn(move || {
+                if let Err(error) = cores::take(job, jobs) {
+                    eprintln!("the tests share all cores: {error:#}");
+                }
                 let mut worker = Worker::default();
                 loop {
-                    let next = locked(&queue).pop_front();
+                    let next = locked(queue).pop_front();
                     let Some(one) = next else { break };
                     report.run(&one, &mut worker);
                 }
@@ -335,7 +340,7 @@ impl Worker {
             other => {
                 self.kept = other;
                 let runtime = runtime()?;
-                let home = runtime.block_on(Home::new(one.kind))?;
+                let home = runtime.block_on(Home::new(Purpose::Test, one.kind))?;
                 (runtime, home)
             }
         };

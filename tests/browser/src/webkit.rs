@@ -85,6 +85,9 @@ pub async fn start_driver(driver: &Path, display: &Display, log: &Path) -> Resul
     let mut process = Command::new(driver)
         .arg(format!("--port={port}"))
         .env("DISPLAY", &display.name)
+        // Drawing directly is cheaper than imitating a graphics card, and no page lives long enough to need optimizing.
+        .env("WEBKIT_DISABLE_COMPOSITING_MODE", "1")
+        .env("JSC_useOMGJIT", "false")
         .stdout(log.try_clone()?)
         .stderr(log)
         .kill_on_drop(true)

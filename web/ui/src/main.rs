@@ -10,7 +10,7 @@
 //!   [`timeline`] and [`load`] share a place. [`tools`] has everything else: [`settings`], [`files`], the
 //!   [`room`], and so on.
 //!
-//! They don't import each other in a circle: `tests/imports.rs` checks that.
+//! They don't import each other in a circle: `tests/core/imports.rs` checks that.
 
 mod bar;
 mod feed;

@@ -1,7 +1,5 @@
 //! Tests what linearizable reads wait for, and what doesn't wait for them.
 
-mod steer;
-
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
@@ -10,7 +8,7 @@ use tabraft::node::{Config, Input, Limits, Node, Output};
 use tabraft::wal::{Tables, bootstrap, replay};
 use tabraft::wire::Address::Client;
 
-use steer::{Steered, put, settings};
+use crate::steer::{Steered, put, settings};
 use tabraft::wire::{
     Address, Answer, Ask, Body, Envelope, Membership, NodeId, RaftKind, Read, Request,
 };

@@ -7,7 +7,7 @@ use tabraft::wire::{
     Address, Answer, Ask, Body, Envelope, MemberChange, NodeId, RaftKind, RaftMessage,
 };
 
-use crate::often;
+use super::often;
 use crate::steer::{CLUSTER, COMBOS, SOON, Steered, leads, origin, removed, settings};
 
 fn refused(refusal: Refusal) -> Answer {
@@ -153,7 +153,7 @@ fn a_replica_without_data_does_not_vote() {
     assert!(!cluster.node(2).is_leader());
     cluster.world.network.heal();
     cluster.until("3 has installed a leader's snapshot", |world| {
-        crate::catch_up::installed(world, 3)
+        super::catch_up::installed(world, 3)
     });
     cluster.all_is_there();
     // Now node 3 votes like any other.
@@ -235,7 +235,7 @@ fn a_learner_is_promoted_only_when_it_has_most_of_the_log() {
     cluster.isolate(4);
     let writes: Vec<u64> = (0..1_005)
         .map(|_| {
-            let write = cluster.next_write(Some(crate::put("k", "v")));
+            let write = cluster.next_write(Some(super::put("k", "v")));
             cluster.ask(1, write)
         })
         .collect();

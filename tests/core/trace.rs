@@ -259,7 +259,6 @@ proptest! {
 }
 
 /// The simulator's own checks see that a node doesn't store what it promises. The trace shows what comes of it.
-#[cfg(feature = "planted")]
 #[test]
 fn planted_bugs_show_in_their_traces() {
     use tabraft::planted::{Bug, plant};

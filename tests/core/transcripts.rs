@@ -1,5 +1,5 @@
 //! Plays transcripts like those of etcd-io/raft: files of commands, each followed by its output.
-//! They are meant to be read. `REWRITE=1 cargo test --test transcripts` writes the outputs again.
+//! They are meant to be read. `REWRITE=1 cargo test transcripts` writes the outputs again.
 //!
 //! ```text
 //! command arguments
@@ -11,17 +11,16 @@
 //! `stabilize`, which runs until nothing is left to do, or for `deliver`, which handles only what
 //! is in progress now.
 
-#[path = "transcripts/theater.rs"]
 mod theater;
 
 use std::fmt::Write as _;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use theater::Theater;
 
 #[test]
 fn transcripts() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/transcripts");
+    let folder = crate::workspace().join("tests/transcripts");
     let mut files: Vec<PathBuf> = std::fs::read_dir(&folder)
         .expect("can't read the folder")
         .filter_map(|file| Some(file.ok()?.path()))

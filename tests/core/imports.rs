@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 #[test]
 fn modules_import_in_one_direction() {
     for name in ["ui", "client"] {
-        let root = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("web/{name}/src"));
+        let root = crate::workspace().join(format!("web/{name}/src"));
         let mut imports = BTreeSet::new();
         for file in sources(&root) {
             let place = file.strip_prefix(&root).expect("it is in the folder");

@@ -1,6 +1,5 @@
 //! Tests what the disk format guarantees: damage is detected, and everything else can be replayed.
 
-#[path = "wal/writer.rs"]
 mod writer;
 
 use bytes::Bytes;

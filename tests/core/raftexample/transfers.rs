@@ -7,7 +7,7 @@ use tabraft::wire::{
     Address, Body, Envelope, Membership, Part, RaftKind, RaftMessage, SnapshotMessage,
 };
 
-use crate::catch_up::{installed, lagging};
+use super::catch_up::{installed, lagging};
 use crate::steer::{CLUSTER, COMBOS, Steered};
 
 /// Replaces or deletes the newest snapshot on the leader's disk. Returns its index and its original

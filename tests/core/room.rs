@@ -2,15 +2,13 @@
 //! node still runs. It forgets all locks and messages when it restarts. A device may start a node whose old host hasn't
 //! noticed anything yet. And no node can read another's disk.
 
-mod steer;
-
 use fastrand::Rng;
 use tabraft::check::linear::{Initial, Operation, Verdict, check};
 use tabraft::sim::client::{Client, Plan};
 use tabraft::sim::fault::{Fault, Faults};
 use tabraft::sim::origin::Notice;
 
-use steer::{Steered, origin, settings};
+use crate::steer::{Steered, origin, settings};
 
 const DEVICES: u64 = 5;
 const SEEDS: u64 = 150;

@@ -1,7 +1,7 @@
 //! Checks the links in the documents. Every target must exist, and a line that is linked to must
 //! contain the link's text.
 //!
-//! After the sources have changed, `REWRITE=1 cargo test --test docs` corrects the line numbers.
+//! After the sources have changed, `REWRITE=1 cargo test docs` corrects the line numbers.
 //! Each becomes that of the nearest line with the text. Check the result, because several lines may
 //! contain the text.
 
@@ -71,7 +71,7 @@ fn links_are_found_in_text_and_not_in_code() {
 
 #[test]
 fn broken_links_are_found() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let root = crate::workspace();
     let check = |document: &str| check(root, &links(document)[0]);
     let fine = [
         "[the page's address](https://example.org/nothing#L1)",
@@ -100,7 +100,7 @@ fn broken_links_are_found() {
 }
 
 fn documents() -> Vec<PathBuf> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let root = crate::workspace();
     let docs = std::fs::read_dir(root.join("docs")).expect("can't read the folder");
     let docs = docs.map(|file| file.expect("can't read the folder").path());
     let is_markdown = |path: &PathBuf| path.extension().is_some_and(|it| it == "md");

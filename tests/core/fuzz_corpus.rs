@@ -1,18 +1,15 @@
 //! Replays the fuzzers' corpus in `tests/fuzz/corpus/<target>/`. Its files were either made from
 //! real values, by [`seeds`], or found by a fuzzer. After a change of a format, write the former
-//! again with `TABRAFT_WRITE_CORPUS=1 cargo test --test fuzz_corpus`.
+//! again with `TABRAFT_WRITE_CORPUS=1 cargo test fuzz_corpus`.
 
-#[path = "fuzz/src/lib.rs"]
+#[path = "../fuzz/src/lib.rs"]
 mod fuzz;
-#[path = "fuzz_corpus/seeds.rs"]
 mod seeds;
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 fn corpus(target: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR"))
-        .join("tests/fuzz/corpus")
-        .join(target)
+    crate::workspace().join("tests/fuzz/corpus").join(target)
 }
 
 fn files(target: &str) -> Vec<(PathBuf, Vec<u8>)> {

@@ -4,7 +4,7 @@
 use tabraft::node::Input;
 use tabraft::wal::{Record, replay};
 
-use crate::of;
+use super::of;
 use crate::steer::{CLUSTER, COMBOS, Steered, leads, put};
 
 #[test]

@@ -7,7 +7,7 @@ use tabraft::sim::client::{Client, Plan};
 use tabraft::sim::network::Weather;
 use tabraft::wal::{Record, replay};
 
-use crate::often;
+use super::often;
 use crate::steer::{CLUSTER, Steered, settings};
 
 /// A client that writes constantly.

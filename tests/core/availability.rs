@@ -1,12 +1,10 @@
 //! Tests that a cluster stays available whenever it can have a leader: with slow or hanging disks,
 //! and when members are removed at a bad moment.
 
-mod steer;
-
 use tabraft::node::INFLIGHT_MAX;
 use tabraft::wire::{Ask, MemberChange};
 
-use steer::{Steered, leads, removed, settings};
+use crate::steer::{Steered, leads, removed, settings};
 
 /// The removed node applies its removal first. The other one crashes before it has stored that
 /// the removal is committed, so it restarts as one of two voters.

@@ -3,7 +3,7 @@
 
 use tabraft::wire::Answer;
 
-use crate::of;
+use super::of;
 use crate::steer::{COMBOS, SOON, Steered, put};
 
 /// A node's last log index, commit index and applied index.

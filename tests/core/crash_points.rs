@@ -3,15 +3,13 @@
 //! and successions. After each crash, the node restarts, must keep its promises, and the cluster
 //! must continue.
 
-mod steer;
-
 use tabraft::node::{Event, Input, Limits};
 use tabraft::sim::agenda::Happening;
 use tabraft::sim::fault::Fault;
 use tabraft::sim::{CrashPoint, Moment, Settings, World};
 use tabraft::wire::{MemberChange, NodeId};
 
-use steer::{COMBOS, Steered, origin, put, settings};
+use crate::steer::{COMBOS, Steered, origin, put, settings};
 
 fn run_settings(founders: u64, combo: (bool, bool)) -> Settings {
     let mut settings = Settings {

@@ -2,11 +2,8 @@
 //! the simulator, and with random ones, for which it must agree with a checker that tries every
 //! order.
 
-#[path = "linear/every_order.rs"]
 mod every_order;
-#[path = "linear/made_up.rs"]
 mod made_up;
-#[path = "linear/simulated.rs"]
 mod simulated;
 
 use std::time::{Duration, Instant};

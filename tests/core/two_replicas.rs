@@ -2,14 +2,9 @@
 //! leader dies, and to a cluster of two if one node dies, or both, or if two hosts run the same
 //! one.
 
-#[path = "two_replicas/commit_lag.rs"]
 mod commit_lag;
-#[path = "two_replicas/long_run.rs"]
 mod long_run;
-#[path = "two_replicas/not_salvaged.rs"]
 mod not_salvaged;
-mod steer;
-#[path = "two_replicas/zombies.rs"]
 mod zombies;
 
 use tabraft::node::Event;
@@ -17,7 +12,7 @@ use tabraft::sim::{Settings, World};
 use tabraft::wal::Record;
 use tabraft::wire::{Answer, Ask, MemberChange, NodeId};
 
-use steer::{COMBOS, Steered, leads, origin, put, settings};
+use crate::steer::{COMBOS, Steered, leads, origin, put, settings};
 
 fn of(combo: (bool, bool), revive: bool) -> Settings {
     let mut settings = settings(1);
@@ -94,7 +89,7 @@ fn e4_e5_with_salvage_are_on_the_next_leader_and_committed() {
         } = e4_e5(of((succession, true), false));
         cluster.until("a follower has salvaged the writes", |world| {
             [2, 3].iter().any(|id| {
-                steer::told(world, *id, |event| {
+                crate::steer::told(world, *id, |event| {
                     matches!(event, Event::Salvaged { entries: 2, .. })
                 })
             })
@@ -268,7 +263,9 @@ fn a_new_replica_without_the_old_storage() {
         );
         cluster.changed(&[MemberChange::AddVoter(3)]);
         cluster.changed(&[MemberChange::Remove(2)]);
-        cluster.until("2 knows it was removed", |world| steer::removed(world, 2));
+        cluster.until("2 knows it was removed", |world| {
+            crate::steer::removed(world, 2)
+        });
         cluster.put("and", "on");
         // There are two nodes again, and either may die.
         for victim in [1, 3] {

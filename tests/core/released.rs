@@ -22,7 +22,7 @@ fn json(path: &Path) -> Value {
 }
 
 fn all() -> Vec<Released> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released");
+    let folder = crate::workspace().join("tests/released");
     let folders = fs::read_dir(folder).expect("there are no released builds");
     let folders = folders.map(|it| it.expect("an unreadable folder").path());
     let all: Vec<Released> = folders

@@ -4,7 +4,7 @@
 use tabraft::node::{Event, Input};
 use tabraft::wire::{Address, Body, Envelope, RaftKind, RaftMessage};
 
-use crate::of;
+use super::of;
 use crate::steer::{CLUSTER, COMBOS, Steered, leads, put};
 
 /// Node 1 has two entries of its own term that no other node has. It was deposed, and knows

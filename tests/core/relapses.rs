@@ -1,8 +1,6 @@
 //! Sequences of events that the first released builds handled badly: nothing was lost, but a cluster stood
-//! still, or an answer was wrong. With the feature `planted`, each test also checks that those builds fail
-//! it. Their simulated runs still need the old behaviour.
-
-mod steer;
+//! still, or an answer was wrong. Each test also checks that those builds fail it. Their simulated
+//! runs still need the old behaviour.
 
 use bytes::Bytes;
 use tabraft::kv::Refusal;
@@ -14,18 +12,15 @@ use tabraft::wire::{
     Read,
 };
 
-use steer::{CLUSTER, Steered, TICK_MS, origin, put, settings};
+use crate::steer::{CLUSTER, Steered, TICK_MS, origin, put, settings};
 
 /// Runs a sequence, which fails by a panic.
 fn holds(sequence: impl Fn()) {
     sequence();
-    #[cfg(feature = "planted")]
-    {
-        tabraft::planted::go_back_to_first_edition(true);
-        let before = std::panic::catch_unwind(std::panic::AssertUnwindSafe(&sequence));
-        tabraft::planted::go_back_to_first_edition(false);
-        assert!(before.is_err(), "the first builds pass this test, too");
-    }
+    tabraft::planted::go_back_to_first_edition(true);
+    let before = std::panic::catch_unwind(std::panic::AssertUnwindSafe(&sequence));
+    tabraft::planted::go_back_to_first_edition(false);
+    assert!(before.is_err(), "the first builds pass this test, too");
 }
 
 fn plain(seed: u64, nodes: u64) -> Steered {
@@ -264,7 +259,6 @@ fn a_successor_does_not_wait_for_its_next_tick() {
 }
 
 /// Runs of the first edition end with the same bytes as in the builds that saved them.
-#[cfg(feature = "planted")]
 #[test]
 fn runs_of_the_first_edition_are_unchanged() {
     tabraft::planted::go_back_to_first_edition(true);

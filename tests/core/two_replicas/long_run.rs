@@ -6,7 +6,7 @@ use tabraft::sim::World;
 use tabraft::sim::client::{Client, Plan};
 use tabraft::sim::host::Host;
 
-use crate::of;
+use super::of;
 use crate::steer::{COMBOS, Steered, leader};
 
 const KILLS: usize = 200;

@@ -2,8 +2,6 @@
 //! expects of a storage. Where the log behaves differently on purpose, a comment says why. What is
 //! recovered from a disk is tested with a whole node.
 
-mod steer;
-
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use bytes::Bytes;
@@ -16,7 +14,7 @@ use tabraft::wire::{
     Address, Body, Envelope, NodeId, Part, RaftKind, RaftMessage, SnapshotMessage,
 };
 
-use steer::{Steered, leads, put};
+use crate::steer::{Steered, leads, put};
 
 /// `MemStorage` keeps the last compacted entry, because it takes terms only from entries. Our log
 /// stores the index and term of that entry separately, so the same log begins one entry later.
@@ -292,7 +290,7 @@ fn a_snapshot_out_of_date() {
         ..message(leader, term)
     };
     let envelope = Envelope {
-        cluster: steer::CLUSTER,
+        cluster: crate::steer::CLUSTER,
         from: Address::Node(leader),
         body: Body::Snapshot {
             message: Box::new(message),
@@ -330,7 +328,7 @@ fn message(from: NodeId, term: u64) -> RaftMessage {
 /// A cluster of three. Node 3 missed more than the others' logs still have, and caught up by
 /// snapshot.
 fn behind_and_back() -> Steered {
-    let mut settings = steer::settings(1);
+    let mut settings = crate::steer::settings(1);
     settings.limits = Limits {
         snapshot_entries: 10,
         catchup_entries: 3,
@@ -379,7 +377,8 @@ fn the_log_is_recovered_from_the_disk() {
 
     for (id, host) in &cluster.world.hosts {
         let node = host.node().expect("not running");
-        let found = wal::replay(steer::CLUSTER, *id, &host.disk.tables).expect("damaged disk");
+        let found =
+            wal::replay(crate::steer::CLUSTER, *id, &host.disk.tables).expect("damaged disk");
         let on_disk: Vec<_> = found.entries.iter().map(|it| (it.index, it.term)).collect();
         let in_memory = terms_of(node);
         // The disk has entries back to the older of two snapshots. The log in memory has only those

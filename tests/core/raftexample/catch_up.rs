@@ -6,7 +6,7 @@ use tabraft::node::transfer::CHUNK_BYTES;
 use tabraft::sim::network::Weather;
 use tabraft::sim::{CrashPoint, Moment, World};
 
-use crate::often;
+use super::often;
 use crate::steer::{COMBOS, Steered, leads, origin, told};
 
 /// A cluster whose third node misses entries that the others no longer have. Its snapshot takes

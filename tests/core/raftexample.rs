@@ -1,16 +1,10 @@
 //! Ports the eight tests of etcd's raftexample, and adds cases that it doesn't test. The comment of
 //! each ported test has its original name.
 
-#[path = "raftexample/bounds.rs"]
 mod bounds;
-#[path = "raftexample/catch_up.rs"]
 mod catch_up;
-#[path = "raftexample/crashes.rs"]
 mod crashes;
-#[path = "raftexample/membership.rs"]
 mod membership;
-mod steer;
-#[path = "raftexample/transfers.rs"]
 mod transfers;
 
 use std::collections::BTreeMap;
@@ -21,7 +15,7 @@ use tabraft::sim::{Settings, World};
 use tabraft::wal::{Snapshot, replay};
 use tabraft::wire::{Answer, Ask, MemberChange, Membership, NodeId, Read};
 
-use steer::{CLUSTER, Steered, put, settings};
+use crate::steer::{CLUSTER, Steered, put, settings};
 
 /// Settings with frequent snapshots, so that a few writes cause several.
 fn often(seed: u64, entries: u64) -> Settings {
@@ -242,7 +236,7 @@ fn a_sent_snapshot_has_the_membership_of_its_index() {
         cluster.put("after", "6");
         cluster.world.network.heal();
         cluster.until("3 has caught up by snapshot", |world| {
-            steer::told(world, 3, |event| {
+            crate::steer::told(world, 3, |event| {
                 matches!(event, tabraft::node::Event::SnapshotInstalled { .. })
             })
         });

@@ -2,8 +2,6 @@
 //! request at a time, as a person would. It remembers which writes were acknowledged, so that a
 //! test can check that none is lost.
 
-#![allow(dead_code)] // Not every test program uses everything in here.
-
 use std::collections::BTreeMap;
 
 use tabraft::kv::{Applied, Op, Refusal};

@@ -1,9 +1,7 @@
 //! Whatever a node receives, it must not panic, which would end it in WebAssembly. It must also
 //! not write anything that it couldn't start from again.
 
-#[path = "hostile/messages.rs"]
 mod messages;
-#[path = "hostile/single.rs"]
 mod single;
 
 use messages::Happening;

@@ -1,0 +1,33 @@
+//! The native tests of the core. They are one program, because each program would compile and link much of the core
+//! again. `cargo test reads::` runs one module.
+
+mod availability;
+mod crash_points;
+mod docs;
+mod edn;
+mod fuzz_corpus;
+mod hostile_bytes;
+mod imports;
+mod journal;
+mod linear;
+mod mem_storage;
+mod raftexample;
+mod reads;
+mod relapses;
+mod released;
+mod released_items;
+mod replay;
+mod room;
+mod steer;
+mod trace;
+mod transcripts;
+mod two_replicas;
+mod wal_format;
+
+use std::path::Path;
+
+/// The workspace's root folder.
+fn workspace() -> &'static Path {
+    let package = Path::new(env!("CARGO_MANIFEST_DIR"));
+    package.ancestors().nth(2).expect("no workspace")
+}
