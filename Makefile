@@ -18,26 +18,34 @@ endif
 
 PORT ?= 8080
 WASM := --target wasm32-unknown-unknown
-, := ,
 # These crates are only for browsers.
 WEB := browser shared storage host simulation client ui
 
-# These tests wait for browsers, so the core needn't be optimized for them.
-BROWSER_TESTS := cargo test --profile dev -p tabraft-browser-tests
+BROWSER_TESTS := cargo test --test browser
 
 # $(call stage,format) prints the stage and the time since the start.
 START := $(shell date +%s)
 minutes = $$(( ($$(date +%s) - $(START)) / 60 )) min $$(( ($$(date +%s) - $(START)) % 60 )) s
 stage = @echo "== $(1)  [$(minutes)]"
 
-# A release build of the page. With wasm-split and a browser, visitors download half of the program later.
-# Optimizing a program keeps one core busy, so the two largest are built at once. Trunk would build them in turn.
-define page
-	@cargo build --quiet --release $(WASM) -p ui -p host --bin app --bin worker
-	@trunk build --release
-	@if command -v wasm-split >/dev/null && [ -n "$${CHROMEDRIVER:-$$(command -v chromedriver)}" ]; then cargo run --quiet -p tabraft-split; \
-	  else echo "== the page's program stays in one file: run 'make setup' to split it"; fi
+# $(call both,first,second) runs two commands at once, and fails if one fails. The second gets what the first leaves of the
+# processor. Unlike `&`, a pipe lets Ctrl-C end both.
+both = { $(1); } >&2 | nice -n 19 $(2)
+
+# $(call compile,serve) installs these tools and compiles the page for development. The last crates keep only one core busy,
+# so the other builds wasm-bindgen, if that is necessary. Trunk reports errors in the code.
+define compile
+	@web/setup.sh $(1) --no-wasm-bindgen
+	@$(call both,cargo build $(WASM) -p ui --bin app || true,web/setup.sh serve)
 endef
+
+# A release build of the page. Optimizing a program keeps one core busy, so the two largest are built at once. Trunk would
+# build them in turn.
+release = cargo build --quiet --release $(WASM) -p ui -p host --bin app --bin worker && trunk build --release
+
+# With wasm-split and a browser, visitors download half of the program later.
+split = if command -v wasm-split >/dev/null && [ -n "$${CHROMEDRIVER:-$$(command -v chromedriver)}" ]; \
+  then cargo run --quiet --bin tabraft-split; else echo "== the page's program stays in one file: run 'make setup' to split it"; fi
 
 .PHONY: help
 help: ## List these commands
@@ -57,47 +65,43 @@ setup-build:
 serve: ## Build the page, serve it on http://127.0.0.1:8080 and rebuild on changes (PORT=9000, PROFILE=release)
 	@if (exec 3<>/dev/tcp/127.0.0.1/$(PORT)) 2>/dev/null; then \
 	  echo "Port $(PORT) is taken. Choose another one: make serve PORT=$$(( $(PORT) + 1 ))"; exit 1; fi
-	@web/setup.sh serve
 	@echo "== http://127.0.0.1:$(PORT) once it is built; Ctrl-C ends it"
+	$(if $(PROFILE),@web/setup.sh serve,$(call compile,serve))
 	@trunk serve $(if $(PROFILE),--cargo-profile $(PROFILE)) --port $(PORT) --dist target/page
 
 .PHONY: build
 build: setup-build ## Put a release build into dist/, for any static file server
-	$(page)
+	@$(release)
+	@$(split)
 	@echo "== dist/ is ready: $$(du -sh dist | cut -f1)"
-
-.PHONY: release-page
-release-page:
-	$(page)
 
 .PHONY: package
 package: build ## Make a package of the program `tabraft` that includes the page: target/package/tabraft-<version>.tar.gz
 	@web/package.sh target/package
 
 .PHONY: test
-test: ## Test that tabraft works: native tests, and the main cases in Chromium
-	$(call stage,tools)
-	@web/setup.sh test
-	$(call stage,native tests)
-	@cargo test
-	$(call stage,page)
+test: ## Test that tabraft works: native tests, planted bugs, and the main cases in Chromium
+	$(call stage,tools and page)
+	$(call compile,test)
 	@trunk build --dist target/page
+	$(call stage,native tests and planted bugs)
+	@cargo test
 	$(call stage,main browser tests)
 	@TABRAFT_DIST=$(CURDIR)/target/page $(BROWSER_TESTS) -- --main
 	$(call stage,make test passed)
 
 .PHONY: test-all
-test-all: test ## Test everything: also lints, planted bugs, all browsers, a release build and its installation
+test-all: test ## Test everything: also lints, all browsers, a release build and its installation
 	$(call stage,more tools)
 	@web/setup.sh test-all
-	$(call stage,release build; meanwhile lints$(,) planted bugs and unit tests in Chromium)
-	@$(MAKE) release-page & page=$$!; \
-	  $(MAKE) lint sim-mutants test-wasm || { kill $$page; exit 1; }; wait $$page
+	$(call stage,release build; meanwhile lints and unit tests in Chromium)
+	@$(call both,$(release),$(MAKE) lint test-wasm)
+	@$(split)
 	$(call stage,all other browser tests)
 	@$(BROWSER_TESTS) -- --rest
 	$(call stage,installation)
 	@web/package.sh target/package
-	@$(BROWSER_TESTS) --test install
+	@cargo test --test install
 	$(call stage,make test-all passed)
 
 # The test runner comes with wasm-bindgen-cli and reads web/webdriver.json. The profile is that of the page, whose crates
@@ -126,13 +130,12 @@ sim: setup-rust ## Simulate clusters with faults until you press Enter (SEEDS=10
 
 .PHONY: sim-mutants
 sim-mutants: setup-rust ## Plant one bug at a time and check that the simulated clusters find it
-	@cargo test --quiet -p tabraft --no-default-features --features planted,prost --test mutants --test relapses --test trace
+	@cargo test --quiet --test mutants
 
 .PHONY: nemesis
-nemesis: setup-build ## Crash nodes and cut links in a browser for an hour, then check linearizability (NEMESIS_SECONDS, NEMESIS_SEED)
-	$(page)
+nemesis: build ## Crash nodes and cut links in a browser for an hour, then check linearizability (NEMESIS_SECONDS, NEMESIS_SEED)
 	@NEMESIS_SECONDS=$${NEMESIS_SECONDS:-3600} CASE_SECONDS=$$(( $${NEMESIS_SECONDS:-3600} + 900 )) \
-	  cargo test -p tabraft-browser-tests -- nemesis
+	  $(BROWSER_TESTS) -- nemesis
 
 .PHONY: room-nemesis
 room-nemesis: build ## Kill, freeze and cut off five browsers of a room and its server for ten minutes (ROOM_SECONDS, ROOM_SEED)
@@ -168,4 +171,4 @@ bench: ## Measure tabraft, etcd, Dexie and plain IndexedDB (QUICK=1, PARTS="floo
 
 .PHONY: bench-core
 bench-core: setup-rust ## Measure the parts of the core natively
-	@cargo bench --bench core
+	@cargo bench -p tabraft-bench-core

@@ -10,6 +10,8 @@
 #   web/setup.sh test-all  everything: also Firefox, WebKit, axe-core and etcd
 #   web/setup.sh bench     also Dexie, which the benchmark compares with tabraft
 #
+# `--no-wasm-bindgen` after the part leaves out the only tool that may take minutes.
+#
 # Programs go where `cargo install` puts them, so `trunk serve` and `cargo test` then work without make.
 
 set -euo pipefail
@@ -26,6 +28,7 @@ DEXIE=4.4.7
 WASM_BINDGEN=$(awk '$0 == "name = \"wasm-bindgen\"" { getline; gsub(/[^0-9.]/, ""); print }' Cargo.lock)
 RUST=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
 
+option=${2:-}
 bin=${CARGO_HOME:-$HOME/.cargo}/bin
 share=${XDG_DATA_HOME:-$HOME/.local/share}/tabraft
 export PATH="$bin:$PATH"
@@ -66,7 +69,7 @@ from_conda() {
 from_crate() {
   local crate=$1@$2
   shift 2
-  say "building $crate, which takes 2 minutes"
+  say "building $crate, which takes some minutes"
   local install=(env CARGO_PROFILE_RELEASE_OPT_LEVEL=0 CARGO_PROFILE_RELEASE_LTO=off CARGO_PROFILE_RELEASE_CODEGEN_UNITS=16
     cargo install --quiet --force "$crate" "$@")
   # Some registries lack the newest versions that the crate's own lock file names.
@@ -130,12 +133,13 @@ machine() {
 }
 
 get_wasm_bindgen() {
+  [ "$option" != --no-wasm-bindgen ] || return 0
   [ "$(version wasm-bindgen)" != "$WASM_BINDGEN" ] || [ "$(version wasm-bindgen-test-runner)" != "$WASM_BINDGEN" ] || return 0
   say "wasm-bindgen $WASM_BINDGEN"
   local name crate optimized=()
-  # These read and write the page's program after each change.
-  for crate in wasm-bindgen-cli-support walrus wasmparser wasm-encoder rustc-demangle; do
-    optimized+=(--config "profile.release.package.$crate.opt-level=1")
+  # These read and write the page's program after each change. At level 1, they would use unoptimized hash maps.
+  for crate in wasm-bindgen-cli-support walrus wasmparser wasm-encoder rustc-demangle leb128fmt; do
+    optimized+=(--config "profile.release.package.$crate.opt-level=2")
   done
   name=wasm-bindgen-$WASM_BINDGEN-$(machine musl).tar.gz
   from_github "wasm-bindgen/wasm-bindgen/releases/download/$WASM_BINDGEN/$name" wasm-bindgen wasm-bindgen-test-runner ||
