@@ -146,7 +146,13 @@ pub async fn large_values_and_heartbeats(case: &Case) -> Result<()> {
     load.reaches(200).await?;
     let term = tab.status().await?.term;
     tab.call("crash", json!([follower])).await?;
-    load.reaches(1_200).await?;
+    // The follower's last status may be old, but it has no more than its leader.
+    let status = tab.status().await?;
+    let last = status.node(status.leader)?.last_index;
+    tab.sees("the leader to drop what the follower needs", |status| {
+        Ok(status.node(status.leader)?.first_index > last + 1)
+    })
+    .await?;
     let installed = format!("Node {follower} installed the leader's snapshot");
     tab.call("start", json!([follower])).await?;
     tab.hears_of(&installed).await?;
