@@ -99,7 +99,6 @@ const MAIN: &[Entry] = &[
 
 /// All other tests. Long ones come first, because two run at a time.
 const CASES: &[Entry] = &[
-    entry!(CHROMIUM, nemesis::nemesis),
     entry!(CHROMIUM of BOTH, experiments::experiments_run),
     entry!(CHROMIUM of BOTH, experiments::experiments_run_on),
     entry!(CHROMIUM, accessible::axe_finds_nothing),
@@ -222,6 +221,11 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, etcd_pages::etcd_pages),
     entry!(CHROMIUM, page_states::page_states),
     entry!(CHROMIUM, page_states::every_view),
+    // Its six tabs answer too few operations on one core.
+    Entry {
+        alone: true,
+        ..entry!(CHROMIUM, nemesis::nemesis)
+    },
     // It has five browsers of its own.
     Entry {
         alone: true,

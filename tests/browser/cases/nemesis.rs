@@ -102,7 +102,7 @@ pub async fn nemesis(case: &Case) -> Result<()> {
     }
     run.operator.healthy(NODES as usize).await?;
     run.operator.agreement(NODES as usize).await?;
-    run.report(took)
+    run.report(period, took)
 }
 
 impl<'a> Run<'a> {
@@ -333,7 +333,7 @@ impl<'a> Run<'a> {
         }
     }
 
-    fn report(&self, took: Duration) -> Result<()> {
+    fn report(&self, period: Duration, took: Duration) -> Result<()> {
         let history = history(&self.case.server)?;
         let answered = history.iter().filter(|it| it.returned.is_some()).count();
         let began = Instant::now();
@@ -373,7 +373,8 @@ impl<'a> Run<'a> {
             answered as u64 >= least,
             "only {answered} operations were answered"
         );
-        if took >= Duration::from_secs(110) {
+        // One fault can prevent another, so this takes several tries of each.
+        if period >= Duration::from_secs(110) {
             let all = FAULTS.iter().all(|fault| self.counts.contains_key(fault));
             ensure!(all, "not every kind of fault happened");
         }
