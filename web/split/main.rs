@@ -43,6 +43,9 @@ const VISITS: [&str; 7] = [
     "?cluster=tab&nodes=3&host=auto&revive=manual",
     "?cluster=tab&host=none",
 ];
+/// Some work is done only once per origin, and what it calls depends on the order of events. So this many more visits
+/// each get a new origin.
+const FIRST_VISITS: usize = 4;
 /// start.js loads the rest after two seconds.
 const IDLE: Duration = Duration::from_secs(3);
 /// Writes a key as early as possible, and returns the counts as `wasm-split` wants them. Browsers load nothing for a page that
@@ -188,8 +191,13 @@ async fn count(program: &Program, scratch: &Path, counted: &Path) -> Result<()> 
     let browsers = [Kind::Chromium, Kind::Firefox, Kind::WebKit];
     let installed = browsers.into_iter().filter(|it| it.is_installed());
     let visits = installed.map(|kind| visit(kind, &counting.folder, scratch.join(kind.name())));
+    let mut visits = join_all(visits).await;
+    // Together, the browsers keep the machine busy. On an idle one, things happen in another order.
+    if Kind::Chromium.is_installed() {
+        visits.push(first_visits(&counting.folder, scratch.join("idle")).await);
+    }
     let mut counts = vec![];
-    for visited in join_all(visits).await {
+    for visited in visits {
         // The other browsers call nearly the same functions.
         match visited {
             Ok(more) => counts.extend(more),
@@ -215,20 +223,40 @@ async fn visit(kind: Kind, page: &Path, scratch: PathBuf) -> Result<Vec<PathBuf>
         tokio::time::sleep(IDLE).await;
     }
     for tab in &tabs {
-        tab.press("put").await?;
-        tab.shows("result", "a write", |it| it.contains("Written at index"))
-            .await?;
+        tab.press_put().await?;
         tab.put("key", "value").await?;
         tab.get("key").await?;
     }
     let mut counts = vec![];
     for (n, tab) in tabs.iter().enumerate() {
-        let bytes: Vec<u8> = tab.eval("return await countedCalls()", Value::Null).await?;
-        counts.push(scratch.join(format!("visit-{n}")));
-        fs::write(&counts[n], bytes)?;
+        counts.push(save_counts(tab, &scratch, n).await?);
     }
     browser.kill().await?;
     Ok(counts)
+}
+
+/// Does the same as new visitors who write at once.
+async fn first_visits(page: &Path, scratch: PathBuf) -> Result<Vec<PathBuf>> {
+    let browser = Browser::start(Kind::Chromium, &scratch).await?;
+    let tab = Tab::open_blank(&browser).await?;
+    let mut counts = vec![];
+    for n in 0..FIRST_VISITS {
+        let server = Server::start(page, MOUNT).await?;
+        tab.go_to(&server.page("")).await?;
+        tab.allow_replays().await?;
+        tab.press_put().await?;
+        tokio::time::sleep(IDLE).await;
+        counts.push(save_counts(&tab, &scratch, n).await?);
+    }
+    browser.kill().await?;
+    Ok(counts)
+}
+
+async fn save_counts(tab: &Tab, folder: &Path, n: usize) -> Result<PathBuf> {
+    let bytes: Vec<u8> = tab.eval("return await countedCalls()", Value::Null).await?;
+    let file = folder.join(format!("visit-{n}"));
+    fs::write(&file, bytes)?;
+    Ok(file)
 }
 
 fn is_recent() -> Result<bool> {

@@ -127,9 +127,7 @@ async fn panels(tab: &Tab) -> Result<usize> {
     tab.shows("settings-told", "the refusal", |it| it.contains("must be"))
         .await?;
     looks += look(tab, "settings").await?;
-    tab.press("put").await?;
-    tab.shows("result", "a write", |it| it.contains("Written at index"))
-        .await?;
+    tab.press_put().await?;
     tab.press("steps-open").await?;
     tab.shows("entry-steps", "the steps", |it| it.contains("proposed by"))
         .await?;

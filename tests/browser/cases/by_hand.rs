@@ -18,9 +18,7 @@ pub async fn from_the_page(case: &Case) -> Result<()> {
     for key in ["apple", "banana", "cherry"] {
         tab.fill("key", key).await?;
         tab.fill("value", "ripe").await?;
-        tab.press("put").await?;
-        tab.shows("result", "a write", |it| it.contains("Written at index"))
-            .await?;
+        tab.press_put().await?;
     }
     for id in 1..=3 {
         tab.press(&format!("more-{id}")).await?;

@@ -15,9 +15,7 @@ pub async fn first_visit(case: &Case) -> Result<()> {
     let began = Instant::now();
     let tab = case.open("main", "").await?;
     tab.allow_replays().await?;
-    tab.press("put").await?;
-    tab.shows("result", "a write", |it| it.contains("Written at index"))
-        .await?;
+    tab.press_put().await?;
     let first = began.elapsed();
     // The fields contain an example. Typing replaces it.
     for (field, text) in [("key", "mine"), ("value", "1")] {

@@ -191,6 +191,7 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, app::worker_missing),
     entry!(CHROMIUM, released::released_calls),
     // Only a release build is split.
+    entry!(WITHOUT_FIREFOX, parts::program_in_parts),
     entry!(WITHOUT_FIREFOX, parts::undisturbed_loading),
     entry!(CHROMIUM, parts::views_before_the_rest),
     entry!(CHROMIUM, app::installable),
@@ -234,7 +235,7 @@ const CASES: &[Entry] = &[
     // A busy machine makes the page call functions that a first visit doesn't need.
     Entry {
         alone: true,
-        ..entry!(WITHOUT_FIREFOX, parts::program_in_parts)
+        ..entry!(CHROMIUM, parts::first_write_without_the_rest)
     },
     // Beside another load, an election may be right.
     Entry {

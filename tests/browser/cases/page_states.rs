@@ -98,9 +98,7 @@ pub async fn every_view(case: &Case) -> Result<()> {
         it.contains("as Raft promises")
     })
     .await?;
-    tab.press("put").await?;
-    tab.shows("result", "a write", |it| it.contains("Written at index"))
-        .await?;
+    tab.press_put().await?;
     tab.press_at("log-cursor", 0.9).await?;
     tab.shows("entry", "an entry", |it| it.starts_with("Entry "))
         .await?;

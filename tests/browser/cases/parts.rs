@@ -6,10 +6,9 @@ use anyhow::{Context, Result, ensure};
 use axum::http::StatusCode;
 use axum::response::IntoResponse;
 use serde_json::{Value, json};
-use tabraft_browser_tests::browser::Kind;
 use tabraft_browser_tests::build::{Build, numberless};
 use tabraft_browser_tests::case::{Case, dist};
-use tabraft_browser_tests::server::{MOUNT, file, with_collector};
+use tabraft_browser_tests::server::{MOUNT, Server, file, with_collector};
 use tabraft_browser_tests::tab::Tab;
 use tabraft_browser_tests::wait::{SOON, eventually};
 
@@ -23,34 +22,46 @@ const NEVER: &str = "window.waitsForRest = true;
       return new Promise(() => {});
     };";
 
-/// The first write doesn't call a function of the second file. If somebody calls one before the file is there, the page
-/// waits for it. If the file is missing, the page says so.
+/// The first write doesn't need the second file. What a visit calls depends on the order of events, so a rare one calls a
+/// function that no counted visit called. The split is wrong if all visits do.
+pub async fn first_write_without_the_rest(case: &Case) -> Result<()> {
+    const VISITS: usize = 4;
+    if !is_split(case)? {
+        return Ok(());
+    }
+    let mut waited = 0;
+    let tab = Tab::open_blank(&case.browser).await?;
+    case.keep(&tab);
+    for _ in 0..VISITS {
+        // With another port, the browser has stored nothing yet.
+        let server = Server::start(&dist(), MOUNT).await?;
+        serve(&server, true);
+        tab.go_to(&server.page("")).await?;
+        tab.allow_replays().await?;
+        tab.press_put().await?;
+        waited += waits(&tab).await?;
+    }
+    println!("  {}: {waited} of {VISITS} visits waited", case.name);
+    ensure!(waited < VISITS, "each visit waited for the second file");
+    Ok(())
+}
+
+/// If somebody calls a function of the second file before that is there, the page waits for it. If the file is missing, the
+/// page says so.
 pub async fn program_in_parts(case: &Case) -> Result<()> {
     if !is_split(case)? {
         return Ok(());
     }
 
-    let never = case.server.script("never.js", NEVER.to_owned());
-    serve(case, &never, true);
+    serve(&case.server, true);
     let tab = case.open("main", "").await?;
-    tab.allow_replays().await?;
-    tab.press("put").await?;
-    tab.shows("result", "a write", |it| it.contains("Written at index"))
-        .await?;
-    // On a busy machine, WebKit sometimes calls functions that no counted visit called.
-    let is_counted = tab.browser.kind != Kind::WebKit;
-    let has_waited = waits(&tab).await? > 0;
-    ensure!(
-        !has_waited || !is_counted,
-        "the first write waited for the second file"
-    );
-    if !has_waited {
-        eventually("the page to ask for the second file", SOON, async || {
-            ensure!(tab.run("return window.asked", Value::Null).await? == json!(true));
-            Ok(())
-        })
-        .await?;
-    }
+    tab.press_put().await?;
+    eventually("the page to ask for the second file", SOON, async || {
+        let asked = tab.run("return window.asked", Value::Null).await?;
+        ensure!(asked == json!(true) || waits(&tab).await? > 0);
+        Ok(())
+    })
+    .await?;
     let history: String = tab
         .eval("return (await tabraft.exportHistory()).text()", Value::Null)
         .await?;
@@ -62,9 +73,9 @@ pub async fn program_in_parts(case: &Case) -> Result<()> {
         "the page loaded the second file again"
     );
 
-    serve(case, &never, false);
-    let tab = case.open("incomplete", "").await?;
-    tab.put("written", "1").await?;
+    serve(&case.server, false);
+    // In a page that only watches, no election or write happens that could need the file.
+    let tab = case.open("main", "&host=none").await?;
     ensure!(tab.call("exportHistory", json!([])).await.is_err());
     eventually("the page to say what is missing", SOON, async || {
         let look = "return document.querySelector('.halted')?.textContent";
@@ -110,8 +121,7 @@ pub async fn undisturbed_loading(case: &Case) -> Result<()> {
 
 /// Hidden views are in the second file. Whoever opens one before that is there gets it all the same.
 pub async fn views_before_the_rest(case: &Case) -> Result<()> {
-    let never = case.server.script("never.js", NEVER.to_owned());
-    serve(case, &never, true);
+    serve(&case.server, true);
     for (button, view) in [("tab-events", "events"), ("tools", "keys")] {
         let tab = case.open("main", "").await?;
         ensure!(tab.has(view).await? != is_split(case)?, "{view}");
@@ -133,10 +143,10 @@ fn is_split(case: &Case) -> Result<bool> {
     Ok(is_split)
 }
 
-/// Serves the build with one more script in its page, and with or without the second file.
-fn serve(case: &Case, script: &str, complete: bool) {
-    let script = script.to_owned();
-    case.server.behave(move |path, found| {
+/// Serves the build with [`NEVER`] in its page, and with or without the second file.
+fn serve(server: &Server, complete: bool) {
+    let script = server.script("never.js", NEVER.to_owned());
+    server.behave(move |path, found| {
         let found = found?;
         if path.ends_with(REST) && !complete {
             return Some(StatusCode::NOT_FOUND.into_response());

@@ -36,9 +36,7 @@ pub async fn translated(case: &Case) -> Result<()> {
         is_translated(&tab, "nodes-title", "NODES").await?;
 
         // Write a key with the form. The typed text must be stored unchanged.
-        tab.press("put").await?;
-        tab.shows("result", "the write", |it| it.contains("Written at index"))
-            .await?;
+        tab.press_put().await?;
         ensure!(tab.get("greeting").await?.as_deref() == Some("Typed by hand"));
         tab.press("get").await?;
         tab.shows("result", "the unchanged value", |it| {

@@ -236,6 +236,13 @@ impl Tab {
         self.eval(look, json!(key)).await
     }
 
+    /// Writes what the form suggests, and waits for the answer.
+    pub async fn press_put(&self) -> Result<()> {
+        self.press("put").await?;
+        let shown = self.shows("result", "a write", |it| it.contains("Written at index"));
+        shown.await.map(drop)
+    }
+
     /// Lets the page replay the first write and election by itself, as it does for visitors.
     pub async fn allow_replays(&self) -> Result<()> {
         let allow = self.run("harness.replays = true", Value::Null);
