@@ -236,7 +236,7 @@ impl Tab {
         self.eval(look, json!(key)).await
     }
 
-    /// Writes what the form suggests, and waits for the answer.
+    /// Presses Put, and waits until the page shows a successful write.
     pub async fn press_put(&self) -> Result<()> {
         self.press("put").await?;
         let shown = self.shows("result", "a write", |it| it.contains("Written at index"));
