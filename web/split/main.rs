@@ -206,7 +206,7 @@ async fn count(program: &Program, scratch: &Path, counted: &Path) -> Result<()> 
     }
     ensure!(
         !counts.is_empty(),
-        "this needs a browser and its driver: `make setup` installs them"
+        "no visit of the page succeeded. If no browser is installed, run `make setup`"
     );
     let merge = ["--merge-profiles".as_ref(), "-o".as_ref(), counted.as_ref()];
     let counts = counts.iter().map(AsRef::as_ref);
