@@ -59,8 +59,9 @@ fn repository(sources: &Path, scratch: &Path) -> Result<String> {
     let build = compiled_crates(scratch)?;
     // Cargo reuses a crate only if this is the same. The page's build doesn't see the variable.
     let incremental = std::env::var("CARGO_INCREMENTAL").as_deref() != Ok("0");
-    let settings = format!("[build]\nbuild-dir = {build:?}\nincremental = {incremental}\n\n[env]");
-    replace(&copy.join(".cargo/config.toml"), "[env]", &settings)?;
+    let settings =
+        format!("[build]\nbuild-dir = {build:?}\nincremental = {incremental}\n\n[target");
+    replace(&copy.join(".cargo/config.toml"), "[target", &settings)?;
     // Otherwise this would count, and optimizing such a program takes minutes.
     replace(&copy.join("www/index.html"), " data-wasm-opt=\"z\"", "")?;
     let link = "rel=\"rust\"";
@@ -153,6 +154,9 @@ fn library(scratch: &Path, url: &str) -> Result<()> {
     let project = scratch.join("project");
     run(cargo(&["new", "--quiet", "--vcs", "none"], scratch).arg(&project))?;
     run(cargo(&["add", "--quiet", "tabraft", "--git", url], scratch).current_dir(&project))?;
+    let patch =
+        format!("[patch.crates-io]\nprotobuf-build = {{ git = {url:?} }}\n\n[dependencies]");
+    replace(&project.join("Cargo.toml"), "[dependencies]", &patch)?;
     let example = workspace().join("tests/examples/three_replicas.rs");
     fs::copy(example, project.join("src/main.rs"))?;
     let output = cargo(&["run", "--quiet", "--release"], scratch)
@@ -301,6 +305,8 @@ fn cargo(arguments: &[&str], scratch: &Path) -> Command {
     ] {
         command.env(format!("CARGO_PROFILE_RELEASE_{setting}"), value);
     }
+    // A build that wants protoc uses this one, and fails.
+    command.env("PROTOC", scratch.join("no-protoc"));
     command.env("CARGO_TARGET_DIR", scratch.join("target"));
     command.args(arguments);
     command
