@@ -114,7 +114,10 @@ impl RoomFile {
     /// Reads the room, or begins a new one.
     pub fn open(path: &Path) -> Result<Self> {
         let name = path.display();
-        let lock = File::create(path.with_added_extension("lock"));
+        // Windows may refuse to truncate a file that another program has locked.
+        let mut options = File::options();
+        let options = options.write(true).create(true).truncate(false);
+        let lock = options.open(path.with_added_extension("lock"));
         let lock = lock.with_context(|| {
             format!("can't keep the room in {name}: choose another --room-file")
         })?;
@@ -164,6 +167,24 @@ impl RoomFile {
         fs::rename(&new, &self.path)?;
         #[cfg(unix)]
         File::open(self.path.with_file_name("."))?.sync_all()?;
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_released_room_opens_completely() -> Result<()> {
+        let released = include_str!("../../../../tests/released/b642cb9/room.json");
+        let folder = tempfile::tempdir()?;
+        let path = folder.path().join("room.json");
+        fs::write(&path, released)?;
+        RoomFile::open(&path)?.change(|it| it.port = Some(1))?;
+        let mut wanted: Value = serde_json::from_str(released)?;
+        wanted["port"] = 1.into();
+        assert_eq!(serde_json::from_slice::<Value>(&fs::read(path)?)?, wanted);
         Ok(())
     }
 }
