@@ -1,20 +1,15 @@
 # `make help` lists the commands. Each one first installs what it needs and is missing; `make setup` does only
 # that.
 
-SHELL := /bin/bash
-.SHELLFLAGS := -eu -o pipefail -c
+# This must work with macOS's make 3.81, which ignores .SHELLFLAGS.
+SHELL := bash -eu -o pipefail
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-print-directory
 
 # Use the tools that web/setup.sh installs.
 CARGO_HOME ?= $(HOME)/.cargo
+SHARE := $(or $(XDG_DATA_HOME),$(HOME)/.local/share)/tabraft
 export PATH := $(CARGO_HOME)/bin:$(PATH)
-
-# On macOS, browsers aren't on PATH. web/setup.sh uses the same locations.
-ifeq ($(shell uname),Darwin)
-export CHROMIUM ?= /Applications/Google Chrome.app/Contents/MacOS/Google Chrome
-export FIREFOX ?= /Applications/Firefox.app/Contents/MacOS/firefox
-endif
 
 PORT ?= 8080
 WASM := --target wasm32-unknown-unknown
@@ -43,9 +38,8 @@ endef
 # build them in turn.
 release = cargo build --quiet --release $(WASM) -p ui -p host --bin app --bin worker && trunk build --release
 
-# With wasm-split and a browser, visitors download half of the program later.
-split = if command -v wasm-split >/dev/null && [ -n "$${CHROMEDRIVER:-$$(command -v chromedriver)}" ]; \
-  then cargo run --quiet --bin tabraft-split; else echo "== the page's program stays in one file: run 'make setup' to split it"; fi
+# Splits and packages that build.
+TOOL := cargo run --quiet --bin tabraft-release --
 
 .PHONY: help
 help: ## List these commands
@@ -72,12 +66,12 @@ serve: ## Build the page, serve it on http://127.0.0.1:8080 and rebuild on chang
 .PHONY: build
 build: setup-build ## Put a release build into dist/, for any static file server
 	@$(release)
-	@$(split)
+	@$(TOOL) split
 	@echo "== dist/ is ready: $$(du -sh dist | cut -f1)"
 
 .PHONY: package
 package: build ## Make a package of the program `tabraft` that includes the page: target/package/tabraft-<version>.tar.gz
-	@web/package.sh target/package
+	@$(TOOL) package target/package
 
 .PHONY: test
 test: ## Test that tabraft works: native tests, planted bugs, and the main cases in Chromium
@@ -87,7 +81,7 @@ test: ## Test that tabraft works: native tests, planted bugs, and the main cases
 	$(call stage,native tests and planted bugs)
 	@cargo test
 	$(call stage,main browser tests)
-	@TABRAFT_DIST=$(CURDIR)/target/page $(BROWSER_TESTS) -- --main
+	@TABRAFT_DIST="$(CURDIR)/target/page" $(BROWSER_TESTS) -- --main
 	$(call stage,make test passed)
 
 .PHONY: test-all
@@ -96,11 +90,11 @@ test-all: test ## Test everything: also lints, all browsers, a release build and
 	@web/setup.sh test-all
 	$(call stage,release build; meanwhile lints and unit tests in Chromium)
 	@$(call both,$(release),$(MAKE) lint test-wasm)
-	@$(split)
+	@$(TOOL) split
 	$(call stage,all other browser tests)
 	@$(BROWSER_TESTS) -- --rest
 	$(call stage,installation)
-	@web/package.sh target/package
+	@$(TOOL) package target/package
 	@cargo test --test install
 	$(call stage,make test-all passed)
 
@@ -109,15 +103,19 @@ test-all: test ## Test everything: also lints, all browsers, a release build and
 .PHONY: test-wasm
 test-wasm:
 	@export CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER=wasm-bindgen-test-runner \
-	  WASM_BINDGEN_TEST_WEBDRIVER_JSON=$(CURDIR)/web/webdriver.json \
+	  WASM_BINDGEN_TEST_WEBDRIVER_JSON="$(CURDIR)/web/webdriver.json" \
 	  CHROMEDRIVER="$${CHROMEDRIVER:-$$(command -v chromedriver)}" WASM_BINDGEN_TEST_TIMEOUT=120; \
 	  cargo test --profile dev $(addprefix -p ,$(filter-out simulation,$(WEB))) $(WASM); \
 	  cargo test --profile dev -p simulation $(WASM)
 
 .PHONY: lint
-lint: setup-rust ## Check the format and run clippy, for native code and wasm32
+lint: ## Check the format, run clippy for native code and wasm32, and ESLint and tsc for JavaScript
+	@web/setup.sh lint
+	@NODE_PATH="$(SHARE)/eslint/node_modules" "$(SHARE)/eslint/node_modules/.bin/eslint" --config web/eslint.config.cjs www web tests
+	@"$(SHARE)/typescript/node_modules/.bin/tsc" --project web
 	@cargo fmt --all --check
 	@cargo clippy --workspace $(addprefix --exclude ,$(WEB)) --all-targets -- -D warnings
+	@cargo clippy -p protobuf-build --all-features -- -D warnings
 	@cargo clippy $(addprefix -p ,$(WEB)) --all-targets $(WASM) -- -D warnings
 
 .PHONY: fmt

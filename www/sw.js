@@ -6,7 +6,7 @@
 //
 // A page gets stored files only of its own build. A new build waits until no page of the older one is open,
 // or until the user chooses it in one of them.
-// web/finish.sh fills in the next two lines. A build without a number is for development, and deletes what
+// web/release fills in the next two lines. A build without a number is for development, and deletes what
 // earlier builds have kept.
 const BUILD = "";
 const FILES = {};
@@ -60,6 +60,9 @@ addEventListener("fetch", (event) => {
 /// A name with a hash identifies its content.
 const hasHash = (name) => /-[0-9a-f]{12,}[._]/.test(name);
 
+/// `trunk serve` marks its answers. Its builds change all the time, also those with a number.
+const isFromTrunk = (response) => response.headers.has("tabraft-development");
+
 /// Asks the server, but waits only so long for the beginning of its answer. The rest may take longer.
 async function ask(request, patience) {
   const ending = new AbortController();
@@ -80,6 +83,7 @@ async function look(request) {
     const response = await ask(request, LONG_PATIENCE_MS);
     // A proxy answers like this while the server behind it is down. 511 is a network's sign-in page.
     if (response.status >= 500 && response.status !== 511) return {};
+    if (isFromTrunk(response)) return { response, build: DEVELOPMENT };
     return { response, build: response.ok && buildIn(await beginningOf(response.clone())) };
   } catch {
     return {};
@@ -204,6 +208,7 @@ async function keep() {
 /// Returns a file to keep, or nothing if the page can do without it.
 async function get(name, digest) {
   const response = await fetch(asAsked(name), { cache: "no-cache" });
+  if (isFromTrunk(response)) throw new Error("Builds of “trunk serve” change all the time.");
   const runs = name === "./" || /\.(js|wasm|css)$/.test(name);
   if (!response.ok) {
     if (runs) throw new Error(`The server answers ${response.status} for ${name}.`);

@@ -28,7 +28,8 @@ fn main() {
 fn embed() -> Result<()> {
     let here = PathBuf::from(env::var("CARGO_MANIFEST_DIR")?);
     let out = PathBuf::from(env::var("OUT_DIR")?);
-    let top = here.join("../..").canonicalize()?;
+    // On Windows, `canonicalize` would give a path that many tools refuse.
+    let top = here.ancestors().nth(2).ok_or("there is no workspace")?;
     println!("cargo::rerun-if-env-changed=TABRAFT_DIST");
     let chosen = env::var_os("TABRAFT_DIST").map(PathBuf::from);
     let known = chosen
@@ -49,7 +50,7 @@ fn embed() -> Result<()> {
     }
     let folder = match folder {
         Some(folder) => Some(folder),
-        None if env::var("PROFILE")? == "release" => Some(build(&top, &out)?),
+        None if env::var("PROFILE")? == "release" => Some(build(top, &out)?),
         None => None,
     };
     let mut files = Vec::new();
@@ -95,7 +96,7 @@ fn list(folder: &Path, before: &str, files: &mut Vec<(String, PathBuf)>) -> Resu
 
 /// Builds the page with Trunk. Returns its folder.
 fn build(top: &Path, out: &Path) -> Result<PathBuf> {
-    check_tools(top)?;
+    check_tools()?;
     let page = out.join("page");
     let mut trunk = command("trunk");
     trunk.args(["build", "--release", "--dist"]).arg(&page);
@@ -103,13 +104,14 @@ fn build(top: &Path, out: &Path) -> Result<PathBuf> {
         .current_dir(top)
         .env("CARGO_TARGET_DIR", out.join("target"));
     if !trunk.status()?.success() {
-        return Err("Trunk could not build the page: see above.".into());
+        let advice = "If it can't download a tool from GitHub, run `make build` in a clone, and install from there.";
+        return Err(format!("Trunk could not build the page: see above. {advice}").into());
     }
     Ok(page)
 }
 
-/// Names the first missing tool, with the command that installs it.
-fn check_tools(top: &Path) -> Result<()> {
+/// Names the first missing tool, with the command that installs it. Trunk downloads the others.
+fn check_tools() -> Result<()> {
     let libraries = said(
         "rustc",
         &[
@@ -124,17 +126,6 @@ fn check_tools(top: &Path) -> Result<()> {
     }
     if said("trunk", &["--version"]).is_none() {
         return Err("Trunk is missing: run `cargo install --locked trunk`.".into());
-    }
-    let lock = fs::read_to_string(top.join("Cargo.lock"))?;
-    let wanted = lock
-        .split_once("name = \"wasm-bindgen\"\nversion = \"")
-        .and_then(|(_, it)| it.split_once('"'))
-        .ok_or("Cargo.lock doesn't contain wasm-bindgen")?
-        .0;
-    let found = said("wasm-bindgen", &["--version"]).unwrap_or_default();
-    if found.split_whitespace().nth(1) != Some(wanted) {
-        let install = format!("cargo install wasm-bindgen-cli --version {wanted}");
-        return Err(format!("wasm-bindgen {wanted} is missing: run `{install}`.").into());
     }
     Ok(())
 }

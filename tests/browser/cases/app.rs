@@ -5,11 +5,12 @@ use std::time::Duration;
 use anyhow::{Context, Result, ensure};
 use serde::Deserialize;
 use serde_json::{Value, json};
-use tabraft_browser_tests::build::Build;
 use tabraft_browser_tests::case::Case;
 use tabraft_browser_tests::tab::{Tab, error_of};
 use tabraft_browser_tests::wait::{SOON, eventually};
 use thirtyfour::prelude::*;
+
+use crate::builds::Build;
 
 const MARKUP: [&str; 4] = [
     "<img src=x onerror=\"window.ran='an image'\">",

@@ -10,6 +10,7 @@ mod away;
 mod backups;
 mod bad_input;
 mod basics;
+mod builds;
 mod by_hand;
 mod calls;
 mod deaths;

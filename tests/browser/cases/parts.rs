@@ -6,11 +6,14 @@ use anyhow::{Context, Result, ensure};
 use axum::http::StatusCode;
 use axum::response::IntoResponse;
 use serde_json::{Value, json};
-use tabraft_browser_tests::build::{Build, numberless};
+use tabraft_browser_tests::build::numberless;
 use tabraft_browser_tests::case::{Case, dist};
+use tabraft_browser_tests::runner::Missing;
 use tabraft_browser_tests::server::{MOUNT, Server, file, with_collector};
 use tabraft_browser_tests::tab::Tab;
 use tabraft_browser_tests::wait::{SOON, eventually};
+
+use crate::builds::Build;
 
 const REST: &str = "_rest.wasm";
 /// Never answers the page's request for the second file, which it makes when it is idle.
@@ -26,9 +29,7 @@ const NEVER: &str = "window.waitsForRest = true;
 /// function that no counted visit called. The split is wrong if all visits do.
 pub async fn first_write_without_the_rest(case: &Case) -> Result<()> {
     const VISITS: usize = 4;
-    if !is_split(case)? {
-        return Ok(());
-    }
+    needs_split()?;
     let mut waited = 0;
     let tab = Tab::open_blank(&case.browser).await?;
     case.keep(&tab);
@@ -49,10 +50,7 @@ pub async fn first_write_without_the_rest(case: &Case) -> Result<()> {
 /// If somebody calls a function of the second file before that is there, the page waits for it. If the file is missing, the
 /// page says so.
 pub async fn program_in_parts(case: &Case) -> Result<()> {
-    if !is_split(case)? {
-        return Ok(());
-    }
-
+    needs_split()?;
     serve(&case.server, true);
     let tab = case.open("main", "").await?;
     tab.press_put().await?;
@@ -94,9 +92,7 @@ pub async fn program_in_parts(case: &Case) -> Result<()> {
 /// A service worker takes over a page only once its whole program is there. Chromium would never end the request with
 /// which the page waits for its second file.
 pub async fn undisturbed_loading(case: &Case) -> Result<()> {
-    if !is_split(case)? {
-        return Ok(());
-    }
+    needs_split()?;
     let build = Build::first(&case.folder().join("build"))?;
     case.server.serve_build(&build.folder);
     let never = case.server.script("never.js", NEVER.to_owned());
@@ -124,7 +120,7 @@ pub async fn views_before_the_rest(case: &Case) -> Result<()> {
     serve(&case.server, true);
     for (button, view) in [("tab-events", "events"), ("tools", "keys")] {
         let tab = case.open("main", "").await?;
-        ensure!(tab.has(view).await? != is_split(case)?, "{view}");
+        ensure!(tab.has(view).await? != is_split()?, "{view}");
         tab.press(button).await?;
         tab.until(&format!("the('{view}')?.offsetWidth")).await?;
     }
@@ -133,14 +129,15 @@ pub async fn views_before_the_rest(case: &Case) -> Result<()> {
     tab.until("the('keys-dialog')?.open").await
 }
 
-fn is_split(case: &Case) -> Result<bool> {
-    let is_split = fs::read_dir(dist())?
+fn is_split() -> Result<bool> {
+    Ok(fs::read_dir(dist())?
         .filter_map(|it| it.ok()?.file_name().into_string().ok())
-        .any(|it| it.ends_with(REST));
-    if !is_split {
-        println!("  {}: this build isn't split", case.name);
-    }
-    Ok(is_split)
+        .any(|it| it.ends_with(REST)))
+}
+
+fn needs_split() -> Result<()> {
+    let lack = || Missing("this build isn't split: run `make build`".into());
+    Ok(is_split()?.then_some(()).ok_or_else(lack)?)
 }
 
 /// Serves the build with [`NEVER`] in its page, and with or without the second file.

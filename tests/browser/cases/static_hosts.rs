@@ -7,7 +7,6 @@ use axum::http::{HeaderName, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use serde_json::{Value, json};
 use tabraft_browser_tests::browser::Kind;
-use tabraft_browser_tests::build::Build;
 use tabraft_browser_tests::case::Case;
 use tabraft_browser_tests::entry;
 use tabraft_browser_tests::runner::{ALL, BOTH, CHROMIUM, Entry};
@@ -16,6 +15,8 @@ use tabraft_browser_tests::tab::{Tab, error_of};
 use tabraft_browser_tests::wait::{SOON, eventually};
 
 use super::static_hosts;
+
+use crate::builds::Build;
 
 pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, static_hosts::another_project_at_the_address),

@@ -6,6 +6,7 @@ use anyhow::{Context, Result};
 use serde::Deserialize;
 use serde_json::Value;
 
+use crate::runner::Missing;
 use crate::tab::Tab;
 
 /// A rule of axe-core that the page violates.
@@ -33,8 +34,8 @@ fn path() -> Result<PathBuf> {
     let share = match std::env::var_os("XDG_DATA_HOME") {
         Some(share) => PathBuf::from(share),
         None => {
-            let home = std::env::var_os("HOME").context("no HOME")?;
-            PathBuf::from(home).join(".local/share")
+            let home = std::env::home_dir().context("there is no home folder")?;
+            home.join(".local/share")
         }
     };
     Ok(share.join("tabraft/axe-core/node_modules/axe-core/axe.min.js"))
@@ -45,10 +46,10 @@ impl Tab {
     pub async fn bring_axe(&self) -> Result<()> {
         let path = path()?;
         let source = std::fs::read_to_string(&path).with_context(|| {
-            format!(
-                "axe-core is not at {}: `web/setup.sh test-all` installs it",
+            Missing(format!(
+                "axe-core is not at {}: run `make setup`",
                 path.display()
-            )
+            ))
         })?;
         let driver = self.browser.driver_at(&self.window).await?;
         driver

@@ -80,6 +80,7 @@ impl Browser {
     }
 
     pub async fn start_for(purpose: Purpose, kind: Kind, folder: &Path) -> Result<Arc<Self>> {
+        kind.found()?;
         std::fs::create_dir_all(folder.join("profile"))?;
         let browser = Self {
             kind,
@@ -275,14 +276,17 @@ impl Browser {
     /// geckodriver sets a variable that makes all of Firefox exit when one of its processes crashes. This
     /// script starts Firefox without it.
     fn firefox_launcher(&self, binary: &Path) -> Result<PathBuf> {
-        use std::os::unix::fs::PermissionsExt;
+        if cfg!(windows) {
+            return Ok(binary.to_owned());
+        }
         let path = self.folder.join("firefox.sh");
         let script = format!(
             "#!/bin/sh\nunset MOZ_CRASHREPORTER_SHUTDOWN\nexec '{}' \"$@\"\n",
             binary.display()
         );
         std::fs::write(&path, script)?;
-        std::fs::set_permissions(&path, std::fs::Permissions::from_mode(0o755))?;
+        #[cfg(unix)]
+        std::fs::set_permissions(&path, std::os::unix::fs::PermissionsExt::from_mode(0o755))?;
         Ok(path)
     }
 

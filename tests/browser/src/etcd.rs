@@ -13,6 +13,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::process::{Child, Command};
 
+use crate::runner::Missing;
 use crate::wait::eventually;
 
 const SOON: Duration = Duration::from_secs(30);
@@ -48,7 +49,7 @@ impl Trio {
     pub async fn of(count: usize, more: &[&str]) -> Result<Self> {
         ensure!(
             version().is_some(),
-            "there is no etcd on PATH: `web/setup.sh test` installs it"
+            Missing("there is no etcd on PATH: run `make setup`".into())
         );
         let folder = tempfile::Builder::new().prefix("tabraft-etcd-").tempdir()?;
         // Hold all listeners at once, so that the ports are different.
@@ -155,7 +156,9 @@ impl Trio {
             .args(arguments)
             .output()
             .await
-            .context("there is no etcdctl on PATH: `web/setup.sh test` installs it")?;
+            .context(Missing(
+                "there is no etcdctl on PATH: run `make setup`".into(),
+            ))?;
         let error = String::from_utf8_lossy(&output.stderr);
         ensure!(output.status.success(), "etcdctl {arguments:?}: {error}");
         Ok(String::from_utf8_lossy(&output.stdout).into_owned())

@@ -1,10 +1,30 @@
 //! Finds the installed browsers and their drivers.
 
+use std::env::consts::EXE_SUFFIX;
 use std::path::PathBuf;
 
-use anyhow::{Context, Result};
+use anyhow::Result;
 
+use crate::runner::Missing;
 use crate::webkit;
+
+const CHROME_FOR_TESTING: [&str; 2] = [
+    "chrome",
+    "Google Chrome for Testing.app/Contents/MacOS/Google Chrome for Testing",
+];
+const CHROMIUM: [&str; 6] = [
+    "chromium",
+    "chromium-browser",
+    "google-chrome",
+    "google-chrome-stable",
+    "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
+    r"C:\Program Files\Google\Chrome\Application\chrome",
+];
+const FIREFOX: [&str; 3] = [
+    "firefox-esr",
+    "firefox",
+    "/Applications/Firefox.app/Contents/MacOS/firefox",
+];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Kind {
@@ -23,19 +43,11 @@ impl Kind {
         }
     }
 
-    /// Why this browser's tests must be skipped, if so. Only WebKit can be skipped.
-    pub fn left_out(self) -> Option<String> {
-        match self {
-            Kind::WebKit => self.found().err().map(|error| format!("{error:#}")),
-            Kind::Chromium | Kind::Firefox => None,
-        }
-    }
-
     pub fn is_installed(self) -> bool {
         self.found().is_ok()
     }
 
-    fn found(self) -> Result<()> {
+    pub(crate) fn found(self) -> Result<()> {
         self.driver()?;
         self.binary()?;
         match self {
@@ -46,16 +58,15 @@ impl Kind {
 
     pub(crate) fn binary(self) -> Result<PathBuf> {
         match self {
-            Kind::Chromium => program(
-                "CHROMIUM",
-                &[
-                    "chromium",
-                    "chromium-browser",
-                    "google-chrome",
-                    "google-chrome-stable",
-                ],
-            ),
-            Kind::Firefox => program("FIREFOX", &["firefox-esr", "firefox"]),
+            Kind::Chromium => {
+                // `make` puts Chrome for Testing beside its driver, which fits no other version.
+                let driver = self.driver()?.canonicalize().unwrap_or_default();
+                let beside = CHROME_FOR_TESTING.map(|it| driver.with_file_name(it));
+                let beside = beside.iter().filter(|it| it.is_absolute());
+                let names = beside.filter_map(|it| it.to_str()).chain(CHROMIUM);
+                program("CHROMIUM", &names.collect::<Vec<_>>())
+            }
+            Kind::Firefox => program("FIREFOX", &FIREFOX),
             Kind::WebKit => webkit::mini_browser(),
         }
     }
@@ -69,7 +80,7 @@ impl Kind {
     }
 }
 
-/// The path in the environment variable, or else the first of `names` on PATH.
+/// The path in the environment variable, or else the first of `names` that is on PATH or a path of its own.
 pub(crate) fn program(variable: &str, names: &[&str]) -> Result<PathBuf> {
     if let Some(path) = std::env::var_os(variable) {
         return Ok(path.into());
@@ -77,13 +88,10 @@ pub(crate) fn program(variable: &str, names: &[&str]) -> Result<PathBuf> {
     let path = std::env::var_os("PATH").unwrap_or_default();
     let found = names.iter().find_map(|name| {
         std::env::split_paths(&path)
-            .map(|folder| folder.join(name))
+            .map(|folder| folder.join(format!("{name}{EXE_SUFFIX}")))
             .find(|it| it.is_file())
     });
-    found.with_context(|| {
-        format!(
-            "there is no {} on PATH: run `make setup`",
-            names.join(" or ")
-        )
-    })
+    let lack =
+        || format!("{variable} wasn't found: run `make setup`, or set that variable to its path");
+    Ok(found.ok_or_else(|| Missing(lack()))?)
 }

@@ -80,7 +80,8 @@ fn copy_page(case: &Case) -> Result<()> {
 }
 
 fn program() -> Result<PathBuf> {
-    let found = std::env::current_exe()?.with_file_name("../tabraft");
+    let found = std::env::current_exe()?
+        .with_file_name(format!("../tabraft{}", std::env::consts::EXE_SUFFIX));
     found
         .canonicalize()
         .context("the program is missing: run `cargo build` first")

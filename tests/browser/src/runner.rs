@@ -13,7 +13,7 @@
 //! ```
 //!
 //! A failed test doesn't stop the others. The report at the end names it, with the reason and the folder of its
-//! evidence.
+//! evidence. A test that lacks a browser or a tool is reported as skipped, and fails in CI.
 
 use std::collections::VecDeque;
 use std::future::Future;
@@ -52,7 +52,6 @@ pub struct Entry {
 pub const NONE: &[Kind] = &[];
 pub const CHROMIUM: &[Kind] = &[Kind::Chromium];
 pub const BOTH: &[Kind] = &[Kind::Chromium, Kind::Firefox];
-/// Includes WebKit if it is installed.
 pub const ALL: &[Kind] = &[Kind::Chromium, Kind::Firefox, Kind::WebKit];
 
 /// `entry!(BOTH, module::case)` makes an [`Entry`] named after its function. With `entry!(CHROMIUM of BOTH,
@@ -71,6 +70,23 @@ macro_rules! entry {
             body: |case| Box::pin($module::$case(case)),
         }
     };
+}
+
+/// The error of a test that can't run here, with what it lacks.
+#[derive(Debug)]
+pub struct Missing(pub String);
+
+impl std::fmt::Display for Missing {
+    fn fmt(&self, f: &mut std::fmt::Formatter) -> std::fmt::Result {
+        f.write_str(&self.0)
+    }
+}
+
+impl std::error::Error for Missing {}
+
+/// In CI, nothing may be left out.
+pub fn is_ci() -> bool {
+    std::env::var_os("CI").is_some_and(|it| !it.is_empty())
 }
 
 /// A part of the tests. Together, the layers include each test once.
@@ -172,15 +188,7 @@ pub fn run(main: &'static [Entry], rest: &[&'static [Entry]]) -> ExitCode {
         eprintln!("no case is named so");
         return ExitCode::from(2);
     }
-    let mut skipped = chosen.iter().filter(|it| it.kind == Kind::WebKit).count();
-    match Kind::WebKit.left_out() {
-        Some(why) if skipped > 0 => {
-            println!("{skipped} cases in WebKit are skipped: {why}");
-            chosen.retain(|it| it.kind != Kind::WebKit);
-        }
-        _ => skipped = 0,
-    }
-    run_all(chosen, skipped, options.jobs)
+    run_all(chosen, options.jobs)
 }
 
 #[derive(Clone)]
@@ -190,7 +198,7 @@ struct Chosen {
     entry: &'static Entry,
 }
 
-fn run_all(chosen: Vec<Chosen>, skipped: usize, jobs: usize) -> ExitCode {
+fn run_all(chosen: Vec<Chosen>, jobs: usize) -> ExitCode {
     std::thread::spawn(end_browsers_when_interrupted);
     let started = Instant::now();
     let total = chosen.len();
@@ -221,13 +229,14 @@ fn run_all(chosen: Vec<Chosen>, skipped: usize, jobs: usize) -> ExitCode {
         report.run(one, &mut worker);
         worker.end();
     }
-    report.end(started, skipped)
+    report.end(started)
 }
 
 /// The results of all tests.
 struct Report {
     total: usize,
     ended: Mutex<usize>,
+    skipped: Mutex<usize>,
     /// The names of failed tests, with the reasons.
     failed: Mutex<Vec<(String, String)>>,
 }
@@ -237,6 +246,7 @@ impl Report {
         Self {
             total,
             ended: Mutex::new(0),
+            skipped: Mutex::new(0),
             failed: Mutex::default(),
         }
     }
@@ -251,35 +261,40 @@ impl Report {
             *ended += 1;
             *ended
         };
-        let outcome = if result.is_ok() { "ok" } else { "FAILED" };
+        let outcome = match &result {
+            Ok(()) => "ok",
+            Err(error) if error.is::<Missing>() && !is_ci() => "skipped",
+            Err(_) => "FAILED",
+        };
         println!(
-            "[{n:>3}/{}] {name:<42} {outcome:<6} {seconds:>6.1} s",
+            "[{n:>3}/{}] {name:<42} {outcome:<7} {seconds:>6.1} s",
             self.total
         );
         if let Err(error) = result {
             let reason = reason(&error);
             println!("{reason}");
-            locked(&self.failed).push((name.clone(), reason));
+            match outcome {
+                "skipped" => *locked(&self.skipped) += 1,
+                _ => locked(&self.failed).push((name.clone(), reason)),
+            }
         }
     }
 
-    fn end(&self, started: Instant, skipped: usize) -> ExitCode {
+    fn end(&self, started: Instant) -> ExitCode {
+        let skipped = *locked(&self.skipped);
         let failed = locked(&self.failed);
         println!("\n{:.0} s", started.elapsed().as_secs_f64());
         for (name, reason) in failed.iter() {
             println!("failed: {name}\n{reason}");
         }
+        let passed = self.total - failed.len() - skipped;
         let skipped = match skipped {
             0 => String::new(),
             _ => format!(", {skipped} skipped"),
         };
         // Other programs may read this line, so nothing else is on it.
-        println!(
-            "{} passed, {} failed{skipped}",
-            self.total - failed.len(),
-            failed.len()
-        );
-        if failed.is_empty() {
+        println!("{passed} passed, {} failed{skipped}", failed.len());
+        if failed.is_empty() && passed > 0 {
             ExitCode::SUCCESS
         } else {
             ExitCode::FAILURE
@@ -301,8 +316,11 @@ fn reason(error: &anyhow::Error) -> String {
 /// Kills all browsers when the test run is interrupted. Otherwise they would keep running.
 fn end_browsers_when_interrupted() -> Result<()> {
     runtime()?.block_on(async {
-        use tokio::signal::unix::{SignalKind, signal};
-        let mut terminate = signal(SignalKind::terminate())?;
+        #[cfg(unix)]
+        let mut terminate =
+            tokio::signal::unix::signal(tokio::signal::unix::SignalKind::terminate())?;
+        #[cfg(windows)]
+        let mut terminate = tokio::signal::windows::ctrl_close()?;
         tokio::select! {
             _ = tokio::signal::ctrl_c() => {}
             _ = terminate.recv() => {}
@@ -384,7 +402,10 @@ fn run_one(one: &Chosen, case: &Case, runtime: &Runtime) -> Result<()> {
         })
     }));
     let result = ended.unwrap_or_else(|_| Err(anyhow!("the test panicked; see above")));
-    let Err(error) = result else { return Ok(()) };
+    let error = match result {
+        Err(error) if !error.is::<Missing>() => error,
+        other => return other,
+    };
     let evidence = runtime.block_on(case.keep_evidence())?;
     let mut context = format!("see {}", evidence.folder.display());
     for event in evidence.events {

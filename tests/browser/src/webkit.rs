@@ -12,6 +12,7 @@ use tokio::net::TcpStream;
 use tokio::process::{Child, Command};
 
 use crate::kind::program;
+use crate::runner::Missing;
 use crate::wait::eventually;
 
 const STARTED: Duration = Duration::from_secs(20);
@@ -62,9 +63,8 @@ pub fn mini_browser() -> Result<PathBuf> {
         ["webkit2gtk-4.1", "webkit2gtk-4.0", "webkitgtk-6.0"]
             .map(|version| folder.join(version).join("MiniBrowser"))
     });
-    places
-        .find(|it| it.is_file())
-        .context("there is no MiniBrowser of WebKitGTK: install webkit2gtk-driver and xvfb")
+    let lack = "there is no MiniBrowser of WebKitGTK: install webkit2gtk-driver and xvfb";
+    Ok(places.find(|it| it.is_file()).ok_or(Missing(lack.into()))?)
 }
 
 pub fn capabilities(binary: &Path) -> Value {

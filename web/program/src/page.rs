@@ -34,7 +34,9 @@ pub fn read_from(folder: PathBuf) -> Result<()> {
 pub fn in_folder(path: &str) -> Option<Vec<u8>> {
     let mut parts = Path::new(path).components();
     let is_inside = parts.all(|it| matches!(it, Component::Normal(_)));
-    std::fs::read(FOLDER.get().filter(|_| is_inside)?.join(path)).ok()
+    let file = FOLDER.get().filter(|_| is_inside)?.join(path);
+    // On Windows, names such as CON are devices in every folder.
+    file.is_file().then(|| std::fs::read(file).ok())?
 }
 
 pub fn ensure_there() -> Result<()> {

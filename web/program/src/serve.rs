@@ -151,7 +151,15 @@ async fn first_free(address: Ipv4Addr) -> std::io::Result<TcpListener> {
     let mut last = ErrorKind::AddrInUse.into();
     for port in PORT..=PORT + OTHER_PORTS {
         match TcpListener::bind((address, port)).await {
-            Err(error) if error.kind() == ErrorKind::AddrInUse => last = error,
+            // Windows reserves ranges of ports for Hyper-V.
+            Err(error)
+                if matches!(
+                    error.kind(),
+                    ErrorKind::AddrInUse | ErrorKind::PermissionDenied
+                ) =>
+            {
+                last = error
+            }
             other => return other,
         }
     }
@@ -171,6 +179,7 @@ pub fn answer(request: &Request) -> Response {
         return (
             StatusCode::METHOD_NOT_ALLOWED,
             [(header::ALLOW, "GET, HEAD")],
+            "The page's files can only be read. Keys are served only with `tabraft --share`.\n",
         )
             .into_response();
     }

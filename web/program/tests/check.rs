@@ -230,7 +230,7 @@ fn a_seed_is_simulated() {
     assert!(output.status.success(), "{output:?}");
 }
 
-#[cfg(unix)]
+#[cfg_attr(windows, ignore = "Windows can't send Ctrl-C to a single program")]
 #[test]
 fn an_interrupted_simulation_prints_its_results() {
     let mut child = Command::new(env!("CARGO_BIN_EXE_tabraft"))

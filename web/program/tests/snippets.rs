@@ -1,9 +1,12 @@
-//! Runs the functions that docs/runs.md gives people to paste, if their language is installed, and checks what they print.
+//! Runs the functions that docs/runs.md gives people to paste, and checks what they print. A language that isn't installed
+//! is reported as ignored, and fails in CI.
 
 use std::fs;
 use std::io::Write;
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::{Command, ExitCode, Stdio};
+
+use libtest_mimic::{Arguments, Trial};
 
 /// A program around the function of a language. `SNIPPET` stands for the function.
 struct Language {
@@ -14,7 +17,7 @@ struct Language {
     commands: &'static [&'static [&'static str]],
 }
 
-const LANGUAGES: [Language; 5] = [
+static LANGUAGES: [Language; 5] = [
     Language {
         name: "go",
         file: "main.go",
@@ -120,74 +123,74 @@ fn snippet<'a>(docs: &'a str, name: &str) -> &'a str {
     rest.split_once("```").expect("the block has no end").0
 }
 
-/// Runs the program. `None` if the language isn't installed.
-fn output(language: &Language, snippet: &str, folder: &Path) -> Option<Vec<u8>> {
-    fs::write(
-        folder.join(language.file),
-        language.program.replace("SNIPPET", snippet),
-    )
-    .expect("no file");
+/// Some systems have a command that only says how to install the language.
+fn is_installed(language: &Language) -> bool {
+    let compiler = language.commands[0][0];
+    let version = if compiler == "go" {
+        "version"
+    } else {
+        "--version"
+    };
+    let told = Command::new(compiler).arg(version).output();
+    told.is_ok_and(|it| it.status.success())
+}
+
+/// Runs the program.
+fn output(language: &Language, snippet: &str, folder: &Path) -> Vec<u8> {
+    let program = language.program.replace("SNIPPET", snippet);
+    fs::write(folder.join(language.file), program).expect("no file");
     let mut output = Vec::new();
     for command in language.commands {
-        let ran = Command::new(command[0])
+        // Windows wouldn't look for it in the folder.
+        let built = command[0].strip_prefix("./").map(|it| folder.join(it));
+        let ran = Command::new(built.unwrap_or(command[0].into()))
             .args(&command[1..])
             .current_dir(folder)
             .output();
-        // Some systems have a command that only says how to install the language.
-        let version = if command[0] == "go" {
-            "version"
-        } else {
-            "--version"
-        };
-        let is_missing = Command::new(command[0])
-            .arg(version)
-            .output()
-            .map_or(true, |it| !it.status.success());
-        let ran = match ran {
-            Ok(ran) if ran.status.success() => ran,
-            _ if is_missing && command[0] != "./main" => return None,
-            ran => panic!("{}: {ran:?}", language.name),
-        };
-        output = ran.stdout;
+        match ran {
+            Ok(ran) if ran.status.success() => output = ran.stdout,
+            ran => panic!("{command:?}: {ran:?}"),
+        }
     }
-    Some(output)
+    output
 }
 
-#[test]
-fn pasted_functions_print_what_is_read() {
+fn prints_what_is_read(language: &Language) {
     let docs = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/runs.md");
     let docs = fs::read_to_string(docs).expect("no page");
-    let mut run = 0;
-    for language in &LANGUAGES {
-        let folder = tempfile::tempdir().expect("no folder");
-        let Some(output) = output(language, snippet(&docs, language.name), folder.path()) else {
-            println!("{} isn't installed", language.name);
-            continue;
+    let folder = tempfile::tempdir().expect("no folder");
+    let output = output(language, snippet(&docs, language.name), folder.path());
+    let mut check = Command::new(env!("CARGO_BIN_EXE_tabraft"));
+    check
+        .args(["check", "-"])
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped());
+    let mut check = check.spawn().expect("the program doesn't run");
+    check
+        .stdin
+        .take()
+        .expect("no input")
+        .write_all(&output)
+        .expect("it doesn't read");
+    let said = check.wait_with_output().expect("it doesn't end").stdout;
+    let said = String::from_utf8_lossy(&said);
+    let wanted = "standard input: no broken promise (1 node, 2 reports)\n";
+    assert_eq!(said, wanted, "{}", String::from_utf8_lossy(&output));
+}
+
+fn main() -> ExitCode {
+    let is_ci = std::env::var_os("CI").is_some_and(|it| !it.is_empty());
+    let trial = |language: &'static Language| {
+        let name = format!("{}_prints_what_is_read", language.name);
+        let test = move || {
+            prints_what_is_read(language);
+            Ok(())
         };
-        let mut check = Command::new(env!("CARGO_BIN_EXE_tabraft"));
-        check
-            .args(["check", "-"])
-            .stdin(Stdio::piped())
-            .stdout(Stdio::piped());
-        let mut check = check.spawn().expect("the program doesn't run");
-        check
-            .stdin
-            .take()
-            .expect("no input")
-            .write_all(&output)
-            .expect("it doesn't read");
-        let said = check.wait_with_output().expect("it doesn't end").stdout;
-        let said = String::from_utf8_lossy(&said);
-        let wanted = "standard input: no broken promise (1 node, 2 reports)\n";
-        assert_eq!(
-            said,
-            wanted,
-            "{}: {}",
-            language.name,
-            String::from_utf8_lossy(&output)
-        );
-        run += 1;
-    }
-    // Rust compiles this test.
-    assert!(run > 0);
+        Trial::test(name, test).with_ignored_flag(!is_ci && !is_installed(language))
+    };
+    libtest_mimic::run(
+        &Arguments::from_args(),
+        LANGUAGES.iter().map(trial).collect(),
+    )
+    .exit_code()
 }

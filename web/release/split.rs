@@ -15,13 +15,14 @@ use anyhow::{Context, Result, ensure};
 use futures_util::future::join_all;
 use serde_json::Value;
 use tabraft_browser_tests::browser::{Browser, Kind};
-use tabraft_browser_tests::build::{copy, finish};
-use tabraft_browser_tests::case::dist;
+use tabraft_browser_tests::build::copy;
+use tabraft_browser_tests::runner::is_ci;
 use tabraft_browser_tests::server::{MOUNT, Server};
 use tabraft_browser_tests::tab::Tab;
 
 /// Older versions of `wasm-split` damage the program.
 const OLDEST: u32 = 118;
+const BROWSERS: [Kind; 3] = [Kind::Chromium, Kind::Firefox, Kind::WebKit];
 /// What rustc's output uses. `wasm-split` must know.
 const FEATURES: [&str; 7] = [
     "--enable-bulk-memory",
@@ -68,22 +69,49 @@ window.countedCalls = async () => {
 /// The beginning of the line where wasm-bindgen's script lists what the program imports.
 const IMPORTS: &str = "        \"./app_bg.js\": import0,\n";
 
-#[tokio::main]
-async fn main() -> Result<()> {
-    let folder = dist();
+/// Splits the build in this folder, as far as this machine can. Says what the build lacks, which is an error in CI.
+pub async fn run(folder: &Path) -> Result<()> {
     let page = fs::read_to_string(folder.join("index.html"))?;
-    let program = Program::of(&folder, &page)?;
+    let program = Program::of(folder, &page)?;
     if program.rest().exists() {
         println!("{} is already split", folder.display());
         return Ok(());
     }
-    if !is_recent()? {
-        println!("The page's program stays in one file: wasm-split {OLDEST} or later is missing");
-        return Ok(());
+    let missing = BROWSERS.iter().filter(|it| !it.is_installed());
+    let missing: Vec<&str> = missing.map(|it| it.name()).collect();
+    let not_split = "The page's program stays in one file, so visitors download all of it before their first write.";
+    if !has_wasm_split() {
+        return warn(&format!(
+            "wasm-split {OLDEST} or later is missing. {not_split}"
+        ));
     }
+    if missing.len() == BROWSERS.len() {
+        return warn(&format!("No browser with a driver was found. {not_split}"));
+    }
+    split(&program, &page).await?;
+    match missing.is_empty() {
+        true => Ok(()),
+        false => warn(&format!(
+            "The split doesn't know what the page calls in {}. There, the first write may wait for the second file.",
+            missing.join(" and ")
+        )),
+    }
+}
+
+fn warn(lack: &str) -> Result<()> {
+    let advice = "`make setup` installs what this system has packages for.";
+    ensure!(!is_ci(), "{lack} {advice}");
+    eprintln!(
+        "\nWARNING: dist/ works, but differs from a published release.\n  {lack}\n  {advice}\n"
+    );
+    Ok(())
+}
+
+async fn split(program: &Program, page: &str) -> Result<()> {
+    let folder = &program.folder;
     let scratch = tempfile::tempdir()?;
     let counted = scratch.path().join("first-visit");
-    count(&program, scratch.path(), &counted).await?;
+    count(program, scratch.path(), &counted).await?;
 
     let [first, rest] = ["first", "rest"].map(|it| scratch.path().join(it));
     wasm_split(&[
@@ -120,7 +148,7 @@ async fn main() -> Result<()> {
     )?;
     fs::remove_file(program.script())?;
     fs::remove_file(program.wasm())?;
-    finish(&folder)?;
+    tabraft_release::number(folder)?;
     println!(
         "The first visit needs {} KB of the page's program, and {} KB can wait",
         first.len() / 1_000,
@@ -188,8 +216,7 @@ async fn count(program: &Program, scratch: &Path, counted: &Path) -> Result<()> 
         program.script_with(IMPORTS, IMPORTS, COUNTS)?,
     )?;
 
-    let browsers = [Kind::Chromium, Kind::Firefox, Kind::WebKit];
-    let installed = browsers.into_iter().filter(|it| it.is_installed());
+    let installed = BROWSERS.into_iter().filter(|it| it.is_installed());
     let visits = installed.map(|kind| visit(kind, &counting.folder, scratch.join(kind.name())));
     let mut visits = join_all(visits).await;
     // Together, the browsers keep the machine busy. On an idle one, things happen in another order.
@@ -201,13 +228,10 @@ async fn count(program: &Program, scratch: &Path, counted: &Path) -> Result<()> 
         // The other browsers call nearly the same functions.
         match visited {
             Ok(more) => counts.extend(more),
-            Err(error) => eprintln!("A visit failed, so its calls don't count: {error}"),
+            Err(error) => eprintln!("WARNING: a visit failed, so its calls don't count: {error}"),
         }
     }
-    ensure!(
-        !counts.is_empty(),
-        "no visit of the page succeeded. If no browser is installed, run `make setup`"
-    );
+    ensure!(!counts.is_empty(), "no visit of the page succeeded");
     let merge = ["--merge-profiles".as_ref(), "-o".as_ref(), counted.as_ref()];
     let counts = counts.iter().map(AsRef::as_ref);
     wasm_split(&merge.into_iter().chain(counts).collect::<Vec<_>>())
@@ -259,11 +283,13 @@ async fn save_counts(tab: &Tab, folder: &Path, n: usize) -> Result<PathBuf> {
     Ok(file)
 }
 
-fn is_recent() -> Result<bool> {
-    let told = Command::new("wasm-split").arg("--version").output()?;
-    let told = String::from_utf8(told.stdout)?;
+fn has_wasm_split() -> bool {
+    let Ok(told) = Command::new("wasm-split").arg("--version").output() else {
+        return false;
+    };
+    let told = String::from_utf8_lossy(&told.stdout);
     let version: Option<u32> = told.split_whitespace().find_map(|it| it.parse().ok());
-    Ok(version.is_some_and(|it| it >= OLDEST))
+    version.is_some_and(|it| it >= OLDEST)
 }
 
 fn wasm_split(arguments: &[&std::ffi::OsStr]) -> Result<()> {

@@ -1,0 +1,10 @@
+// `make lint` runs ESLint on all JavaScript. It is installed outside the checkout.
+const { recommended } = require("@eslint/js").configs;
+
+module.exports = [
+  // These are no whole scripts: Rust code joins them with others.
+  { ignores: ["tests/browser/bench/", "tests/browser/src/storage.js", "web/release/rest.js"] },
+  recommended,
+  // tsc knows the browser's names better.
+  { rules: { "no-undef": "off" } },
+];
