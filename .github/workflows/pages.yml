@@ -1,4 +1,4 @@
-# Tests every change and builds the page; publishes it from main.
+# Tests every change on Linux, macOS and Windows, and builds the page; publishes it from main.
 #
 # The repository's settings must name GitHub Actions as the source of its Pages. The build has
 # relative URLs (Trunk.toml), so it works under whatever path Pages gives it.
@@ -30,16 +30,9 @@ jobs:
         with:
           persist-credentials: false
 
-      # web/setup.sh finds it there, with all that it would install itself.
-      - name: Install Rust
-        id: rust
-        run: |
-          rustup toolchain install stable --profile minimal --no-self-update \
-            --component clippy,rustfmt --target wasm32-unknown-unknown
-          rustup default stable
-          echo "version=$(rustc --version | cut -d' ' -f2)" >> "$GITHUB_OUTPUT"
+      - uses: ./.github/actions/rust
 
-      # web/setup.sh gets trunk and wasm-split with it.
+      # web/setup.sh gets geckodriver with it.
       - uses: mamba-org/setup-micromamba@v2
 
       # The machine has several Chromiums; its driver fits this one.
@@ -64,8 +57,8 @@ jobs:
             target
             !target/browser-failures
             !target/sim
-          key: cargo-${{ runner.os }}-${{ steps.rust.outputs.version }}-${{ hashFiles('Cargo.lock', 'web/setup.sh') }}
-          restore-keys: cargo-${{ runner.os }}-${{ steps.rust.outputs.version }}-
+          key: cargo-${{ runner.os }}-${{ env.RUST_VERSION }}-${{ hashFiles('Cargo.lock', 'web/setup.sh') }}
+          restore-keys: cargo-${{ runner.os }}-${{ env.RUST_VERSION }}-
 
       - name: Test
         run: make test test-all
@@ -89,9 +82,48 @@ jobs:
         with:
           path: dist
 
+  # As the README says: with make.
+  macos:
+    name: Test on macOS
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, macos-15-intel]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/rust
+      # For the manual's function in Go.
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          cache: false
+      - run: make test
+
+  # As the README says: with Cargo and Trunk alone. Each command is a step, because PowerShell would go on after a failure.
+  windows:
+    name: Test on Windows
+    runs-on: windows-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/rust
+      - run: cargo install --locked trunk
+      - run: trunk build
+      - run: cargo test
+      - name: Write a key and crash the leader in Chrome
+        run: |
+          $env:CHROMEDRIVER = "$env:CHROMEWEBDRIVER\chromedriver.exe"
+          cargo test --test browser -- chromium/open_write_read chromium/crash_leader_worker
+
   deploy:
     name: Publish
-    needs: build
+    needs: [build, macos, windows]
     if: github.event_name == 'push' && github.ref == 'refs/heads/main'
     runs-on: ubuntu-latest
     timeout-minutes: 15

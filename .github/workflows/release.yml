@@ -1,4 +1,5 @@
-# Publishes a version when its tag is pushed, such as v0.1.0: the package of the program, and the built page.
+# Publishes a version when its tag is pushed, such as v0.1.0: the program for each system, its package, and the built
+# page. The page is built once, so all of them contain the same.
 name: release
 
 on:
@@ -6,10 +7,10 @@ on:
     tags: ["v*"]
 
 permissions:
-  contents: write
+  contents: read
 
 jobs:
-  release:
+  page:
     runs-on: ubuntu-latest
     timeout-minutes: 120
     steps:
@@ -17,13 +18,9 @@ jobs:
         with:
           persist-credentials: false
 
-      - name: Install Rust
-        run: |
-          rustup toolchain install stable --profile minimal --no-self-update \
-            --component clippy,rustfmt --target wasm32-unknown-unknown
-          rustup default stable
+      - uses: ./.github/actions/rust
 
-      # web/setup.sh gets trunk and wasm-split with it.
+      # web/setup.sh gets geckodriver with it.
       - uses: mamba-org/setup-micromamba@v2
 
       - name: Name the browser
@@ -41,7 +38,92 @@ jobs:
       - name: Pack the page
         run: tar -czf "target/package/tabraft-page-${GITHUB_REF_NAME#v}.tar.gz" -C dist .
 
+      - uses: actions/upload-artifact@v7
+        with:
+          name: page
+          path: dist
+          if-no-files-found: error
+
+      - uses: actions/upload-artifact@v7
+        with:
+          name: release-package
+          path: target/package/*.tar.gz
+          if-no-files-found: error
+
+  # Each is linked statically as far as its system allows, so that it needs nothing else.
+  program:
+    needs: page
+    strategy:
+      matrix:
+        include:
+          - { system: linux-x86_64, os: ubuntu-latest, target: x86_64-unknown-linux-musl }
+          - { system: macos-apple-silicon, os: macos-latest, target: aarch64-apple-darwin }
+          - { system: macos-intel, os: macos-15-intel, target: x86_64-apple-darwin }
+          - { system: windows, os: windows-latest, target: x86_64-pc-windows-msvc }
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    defaults:
+      run:
+        shell: bash
+    env:
+      SYSTEM: ${{ matrix.system }}
+      TRIPLE: ${{ matrix.target }}
+      CARGO_TARGET_X86_64_PC_WINDOWS_MSVC_RUSTFLAGS: -C target-feature=+crt-static
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+
+      - uses: ./.github/actions/rust
+
+      - uses: actions/download-artifact@v7
+        with:
+          name: page
+          path: dist
+
+      - name: Build the program with the page inside
+        run: |
+          rustup target add "$TRIPLE"
+          cargo install --locked --path web/program --target "$TRIPLE" --root target/installed
+
+      - name: Check that it serves this page
+        run: |
+          target/installed/bin/tabraft --port 8080 &
+          trap 'kill $!' EXIT
+          curl --fail --retry 10 --retry-connrefused --retry-delay 1 --output target/served.html http://127.0.0.1:8080/
+          cmp target/served.html dist/index.html
+
+      - name: Pack it
+        run: |
+          mkdir target/published
+          cp LICENSE-* target/installed/bin
+          cd target/installed/bin
+          if [ "$SYSTEM" = windows ]; then
+            7z a "../../published/tabraft-$SYSTEM.zip" ./*
+          else
+            tar -czf "../../published/tabraft-$SYSTEM.tar.gz" ./*
+          fi
+
+      - uses: actions/upload-artifact@v7
+        with:
+          name: release-${{ matrix.system }}
+          path: target/published
+          if-no-files-found: error
+
+  publish:
+    needs: program
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v7
+        with:
+          pattern: release-*
+          merge-multiple: true
+
       - name: Publish
         env:
           GH_TOKEN: ${{ github.token }}
-        run: gh release create "$GITHUB_REF_NAME" target/package/*.tar.gz --title "$GITHUB_REF_NAME" --generate-notes
+          GH_REPO: ${{ github.repository }}
+        run: gh release create "$GITHUB_REF_NAME" ./* --title "$GITHUB_REF_NAME" --generate-notes
