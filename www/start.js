@@ -5,6 +5,7 @@ const build = meta("build").content;
 const program = meta("program");
 const here = (name) => new URL(name, document.baseURI);
 const room = new URLSearchParams(location.search).get("room");
+const ROOM_PATIENCE_MS = 60_000;
 
 let completed;
 const whole = new Promise((done) => (completed = done));
@@ -36,6 +37,8 @@ function announceWhole() {
 }
 
 async function open() {
+  // A request on a connection that a room's Wi-Fi has dropped never ends. Files that have arrived stay in the cache.
+  const reloading = room && setTimeout(() => location.reload(), ROOM_PATIENCE_MS);
   // Compile it while its JavaScript is loading.
   const compiled = compile(here(program.dataset.wasm));
   const loaded = import(here(program.content));
@@ -61,7 +64,11 @@ async function open() {
       addEventListener("pagehide", release);
     })).catch(() => {});
   }
-  if (room) await (await import(here("room/page.js"))).default(room);
+  if (room) {
+    const { default: enter } = await import(here("room/page.js"));
+    clearTimeout(reloading);
+    await enter(room);
+  }
   if (!loadRest) announceWhole();
   await start({ module_or_path: module });
   return loadRest;

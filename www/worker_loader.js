@@ -6,8 +6,8 @@ const loading = import(`./worker.js${build}`);
 
 const load = async ({ data }) => {
   try {
-    if (data.prelude) await (await import(data.prelude.script)).default(data.prelude);
-    const { default: start } = await loading;
+    const [{ default: start }, prelude] = await Promise.all([loading, data.prelude && import(data.prelude.script)]);
+    await prelude?.default(data.prelude);
     await start({ module_or_path: data.program ?? new URL(`worker_bg.wasm${build}`, location.href) });
   } catch (error) {
     reportError(error);

@@ -1,9 +1,7 @@
-// The WebSocket from a page or a worker to the room's program. web/program/src/room/protocol.rs describes the messages.
+// The connection from a page or a worker to the room's program. web/program/src/room/protocol.rs describes the messages.
 
-const VERSION = 1;
 const MESSAGE_BYTES_MAX = 8 << 20;
-/** The connection ends if more than this waits to be sent, or if nothing has arrived for so long. */
-const WAITING_BYTES_MAX = 32 << 20;
+/** The connection ends if nothing has arrived for so long. */
 const SILENT_SECONDS = 6;
 
 const errorOf = ({ code, message }) => Object.assign(new Error(message), { code });
@@ -11,16 +9,17 @@ const unreachable = () => errorOf({ code: "UNREACHABLE", message: "This device h
 
 /** Has the events `open`, `close` and `bytes`, and one for each message that isn't an answer. */
 export class Connection {
-  #socket;
+  #openStream;
+  #send;
   #watch;
   #number = 0;
   #waiting = new Map();
   #events = new EventTarget();
   isOpen = false;
 
-  /** `query` has the room's code and the device's secret. */
-  constructor(query) {
-    this.address = new URL(`socket?${query}&version=${VERSION}`, import.meta.url).href;
+  /** `openStream` takes a listener for the frames of socket.js, and returns what sends them. */
+  constructor(openStream) {
+    this.#openStream = openStream;
     this.on("beat", () => this.tell("beat"));
   }
 
@@ -41,32 +40,34 @@ export class Connection {
 
   /** Connects, unless that has begun. */
   open() {
-    if (this.#socket) return;
-    const socket = (this.#socket = new WebSocket(this.address.replace(/^http/, "ws")));
+    if (this.#send) return;
     // Count, and don't look at the clock: after a long task, messages may be waiting.
     let silent = 0;
     this.#watch = setInterval(() => ++silent > SILENT_SECONDS && this.close(), 1000);
-    socket.binaryType = "arraybuffer";
-    socket.onclose = () => this.close();
-    socket.onopen = () => {
-      this.isOpen = true;
-      this.#emit("open");
-    };
-    socket.onmessage = ({ data }) => {
+    const send = (this.#send = this.#openStream((frame) => {
       silent = 0;
-      if (typeof data !== "string") return this.#emit("bytes", new Uint8Array(data));
-      const message = JSON.parse(data);
-      if (!message.id) return this.#emit(...Object.entries(message)[0]);
-      this.#settle(message.id, message.error && errorOf(message.error), message.ok);
-    };
+      if (this.#send === send) this.#receive(frame);
+    }));
+  }
+
+  #receive(frame) {
+    if (frame === false) return this.close();
+    if (frame === true) {
+      this.isOpen = true;
+      return this.#emit("open");
+    }
+    if (typeof frame !== "string") return this.#emit("bytes", frame);
+    const message = JSON.parse(frame);
+    if (!message.id) return this.#emit(...Object.entries(message)[0]);
+    this.#settle(message.id, message.error && errorOf(message.error), message.ok);
   }
 
   close() {
-    const socket = this.#socket;
-    if (!socket) return;
-    this.#socket = socket.onopen = socket.onclose = socket.onmessage = null;
+    const send = this.#send;
+    if (!send) return;
+    this.#send = undefined;
     this.isOpen = false;
-    socket.close();
+    send(false);
     clearInterval(this.#watch);
     for (const id of this.#waiting.keys()) this.#settle(id, unreachable());
     this.#emit("close");
@@ -80,10 +81,7 @@ export class Connection {
   /** Without a connection, the message is lost. */
   send(message) {
     if (message.length > MESSAGE_BYTES_MAX) throw new Error("The message is too large for a room.");
-    if (this.#socket?.readyState !== WebSocket.OPEN) return;
-    this.#socket.send(message);
-    // Not at once, because the sender doesn't expect any event now.
-    if (this.#socket.bufferedAmount > WAITING_BYTES_MAX) queueMicrotask(() => this.close());
+    if (this.isOpen) this.#send(message);
   }
 
   tell(ask) {

@@ -6,19 +6,37 @@ import { measureClock, shiftClock } from "./clock.js";
 import { Connection } from "./connection.js";
 import { secret } from "./device.js";
 import { shareLocks } from "./locks.js";
+import { Socket, addressOf } from "./socket.js";
+import { connectWorkers } from "./workers.js";
 
 const RETRY_MS = 500;
+/** How long a request for a file may take, and one that asks why the socket was refused. */
+const FETCH_MS = 20_000;
+const REFUSAL_MS = 3_000;
+
+/** A request on a connection that Wi-Fi has dropped would never end. A `Request` has its own signal. */
+const limitRequests = () => {
+  const { fetch } = globalThis;
+  globalThis.fetch = (what, how) => fetch(what, what instanceof Request ? how : { signal: AbortSignal.timeout(FETCH_MS), ...how });
+};
+
+/** Why the server refuses this page for good, if it does. */
+const refusalOf = async (query) => {
+  const answer = await fetch(addressOf(query), { signal: AbortSignal.timeout(REFUSAL_MS) }).catch(() => {});
+  if (answer?.status === 403) return answer.text().catch(() => {});
+  // A proxy answers with 5xx while the program is away.
+  if (answer && answer.status !== 204 && answer.status < 500) return "This server has no room. Start it as “tabraft --share”.";
+};
 
 /** Connects and measures the clock. Tries again until that works, or the server refuses for good. */
-const enter = async (connection) => {
+const enter = async (connection, query) => {
   for (;;) {
     connection.open();
     await connection.next("room", "close");
     const aheadMs = await measureClock(connection).catch(() => {});
     if (aheadMs !== undefined) return aheadMs;
-    const answer = await fetch(connection.address).catch(() => {});
-    if (answer?.status === 403) throw new Error(await answer.text());
-    if (answer && answer.status !== 204) throw new Error("This server has no room. Start it as “tabraft --share”.");
+    const refusal = await refusalOf(query);
+    if (refusal) throw new Error(refusal);
     document.getElementById("loading-text").textContent =
       "Trying to reach the room. Are you in the teacher's Wi-Fi? If it blocks WebSockets, use a hotspot.";
     await new Promise((over) => setTimeout(over, RETRY_MS));
@@ -43,11 +61,51 @@ const stayConnected = (connection) => {
   addEventListener("online", follow);
 };
 
-/** Makes the calls of other devices and of HTTP's clients. Values travel as lists of bytes. */
+/** The program may have been started again with another version or another code. Says so once. */
+const explainRefusals = (connection, query) => {
+  let wasOpen = true;
+  let told;
+  connection.on("open", () => (wasOpen = true));
+  connection.on("close", async () => {
+    const isRefused = !wasOpen;
+    wasOpen = false;
+    const refusal = isRefused && (await refusalOf(query));
+    if (refusal && refusal !== told) tabraftLoading.notice((told = refusal));
+  });
+};
+
+/** Keeps the screen on while this device has a node or is the teacher's. Browsers allow that only with HTTPS or localhost. */
+const keepScreenOn = (room) => {
+  let held;
+  const follow = () => {
+    const { isTeacher, devices, me, record } = room.state;
+    const hasNode = devices.some(({ name, nodes }) => name === me && nodes.some((id) => record?.members.includes(id)));
+    if ((isTeacher || hasNode) && !document.hidden) return void (held ??= navigator.wakeLock?.request("screen").catch(() => {}));
+    held?.then((lock) => lock?.release());
+    held = undefined;
+  };
+  addEventListener("tabraftroom", follow);
+  document.addEventListener("visibilitychange", follow);
+  follow();
+};
+
+const fromBase64 = (text) => {
+  const letters = atob(text);
+  return new Uint8Array(letters.length).map((_, at) => letters.charCodeAt(at));
+};
+
+const toBase64 = (bytes) => {
+  let letters = "";
+  // A call takes only so many arguments.
+  for (let at = 0; at < bytes.length; at += 8192) letters += String.fromCharCode(...bytes.subarray(at, at + 8192));
+  return btoa(letters);
+};
+
+/** Makes the calls of other devices and of HTTP's clients. Values travel in base64. */
 const serveCalls = (connection, room) => {
   const calls = {
-    put: (key, value) => tabraft.put(key, Uint8Array.from(value)),
-    get: (key) => tabraft.get(key, { bytes: true }).then((value) => value && [...value]),
+    put: (key, value) => tabraft.put(key, fromBase64(value)),
+    get: (key) => tabraft.get(key, { bytes: true }).then((value) => value && toBase64(value)),
     delete: (key) => tabraft.delete(key),
     start: (id) => tabraft.start(id),
     wipe: (id) => tabraft.wipe(id),
@@ -70,7 +128,9 @@ export default async (typed) => {
   // The address may have stood at the end of a sentence.
   const code = typed.toLowerCase().replace(/[^a-z0-9]/g, "");
   const query = `room=${code}&device=${await secret()}`;
-  const connection = new Connection(query);
+  limitRequests();
+  let socket;
+  const connection = new Connection((listener) => (socket = new Socket(query, listener)).send);
   /** `additions` counts the nodes that the teacher is adding here. */
   const room = { additions: 0, ask: (ask) => connection.ask(ask) };
   const update = (news) => {
@@ -84,13 +144,15 @@ export default async (typed) => {
     location.reload();
   });
   serveCalls(connection, room);
-  const aheadMs = await enter(connection);
+  const aheadMs = await enter(connection, query);
   const { cluster, me: device } = room.state;
   shiftClock(aheadMs);
   shareChannels(connection, cluster);
   shareLocks(connection, cluster, device);
+  connectWorkers(() => socket, { cluster, device, aheadMs });
   stayConnected(connection);
+  explainRefusals(connection, query);
+  keepScreenOn(room);
   tidy(code, cluster).catch((error) => console.warn(`tabraft: an old room's data stays: ${error.message}`));
-  room.prelude = { script: new URL("worker.js", import.meta.url).href, query, cluster, device, aheadMs };
   globalThis.tabraftRoom = room;
 };

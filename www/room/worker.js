@@ -1,13 +1,25 @@
-// Runs before the program of a node's worker. A worker has a connection of its own, so that its locks end with it. It never
-// connects a second time: its page starts a new worker, which takes the locks and reads the disk again.
+// Runs before the program of a node's worker. A worker has a stream of its own in the page's socket, so that its locks end
+// with it. It never connects a second time: its page starts a new worker, which takes the locks and reads the disk again.
 
-import { shareChannels } from "./channels.js";
-import { shiftClock } from "./clock.js";
-import { Connection } from "./connection.js";
-import { shareLocks } from "./locks.js";
+// The query is passed on: see workers.js.
+const load = (name) => import(`./${name}.js${new URL(import.meta.url).search}`);
+const loading = Promise.all(["channels", "clock", "connection", "locks"].map(load));
 
-export default async ({ query, cluster, device, aheadMs }) => {
-  const connection = new Connection(`${query}&worker=true`);
+/** workers.js is the other side. */
+const throughPage = (listener) => {
+  addEventListener("message", (event) => {
+    if (event.data?.roomFrame === undefined) return;
+    event.stopImmediatePropagation();
+    listener(event.data.roomFrame);
+  });
+  const send = (roomFrame) => postMessage({ roomFrame });
+  send(true);
+  return send;
+};
+
+export default async ({ cluster, device, aheadMs }) => {
+  const [{ shareChannels }, { shiftClock }, { Connection }, { shareLocks }] = await loading;
+  const connection = new Connection(throughPage);
   shiftClock(aheadMs);
   shareChannels(connection, cluster);
   shareLocks(connection, cluster, device);

@@ -52,6 +52,7 @@ mod pressure;
 mod released;
 mod reset;
 mod room;
+mod room_devices;
 mod room_nemesis;
 mod salvage;
 mod screens;
@@ -105,6 +106,8 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, accessible::axe_finds_nothing),
     entry!(CHROMIUM of ALL, room::room_lesson),
     entry!(CHROMIUM, room::room_mishaps),
+    entry!(CHROMIUM, room_devices::room_with_frozen_device),
+    entry!(CHROMIUM, room_devices::room_after_dropped_connections),
     entry!(CHROMIUM, room::room_experiments),
     entry!(CHROMIUM, room::room_of_thirty),
     entry!(CHROMIUM, room::room_is_closed),
@@ -227,6 +230,11 @@ const CASES: &[Entry] = &[
     Entry {
         alone: true,
         ..entry!(CHROMIUM, nemesis::nemesis)
+    },
+    // It has three browsers, and fills the processor with writes.
+    Entry {
+        alone: true,
+        ..entry!(CHROMIUM, room_devices::room_with_bad_devices)
     },
     // It has five browsers of its own.
     Entry {

@@ -40,7 +40,9 @@ async fn two_devices(case: &Case, room: &mut Room<'_>) -> Result<(Tab, Tab)> {
         .shows("room-told", "the voters", |it| it.contains("vote: A, B"))
         .await?;
     phone
-        .shows("room-me", "its node", |it| it.contains("node 4"))
+        .shows("room-me", "its node", |it| {
+            it.contains("node 4") && it.contains("Keep your screen on")
+        })
         .await?;
     phone.agreement(3).await?;
     ensure!(phone.get_stale("before", 4).await?.as_deref() == Some("1"));
@@ -199,9 +201,11 @@ pub async fn room_of_thirty(case: &Case) -> Result<()> {
         let teacher = case.open_at(&room.teachers_url()).await?;
         let class = room.device(Kind::Chromium, &room.url()).await?;
         let join = "const { Connection } = await import('/room/connection.js');
+            const { Socket } = await import('/room/socket.js');
             const { code, cluster } = tabraftRoom.state;
             await Promise.all(Array.from({ length: 29 }, async (_, n) => {
-                const device = new Connection(`room=${code}&device=${String(n).padStart(32, 'x')}`);
+                const query = `room=${code}&device=${String(n).padStart(32, 'x')}`;
+                const device = new Connection((listener) => new Socket(query, listener).send);
                 device.open();
                 await device.next('room');
                 for (const id of [1, 2, 3]) device.tell({ listen: `tabraft:${cluster}:status:${id}` });
@@ -223,7 +227,7 @@ pub async fn room_is_closed(case: &Case) -> Result<()> {
         let code = room.code.clone();
         let socket = |code: &str| {
             format!(
-                "GET /room/socket?room={code}&version=1&device={}",
+                "GET /room/socket?room={code}&version=2&device={}",
                 "d".repeat(32)
             )
         };
@@ -249,6 +253,26 @@ pub async fn room_is_closed(case: &Case) -> Result<()> {
         ] {
             let (got, _) = room.request(request, host, headers, b"").await?;
             ensure!(got == status, "{request} at {host} with {headers:?}: {got}");
+        }
+        // curl prints only the body.
+        for (request, status, words) in [
+            ("GET /keys/", 400, "The key is missing"),
+            ("PUT /keys", 400, "The key is missing"),
+            ("PUT /my-key", 404, "/keys/my-key"),
+            ("GET /my-key", 404, "/keys/my-key"),
+            ("POST /keys/k", 405, "curl -X PUT"),
+            (
+                &socket(&code).replace("version=2", "version=1"),
+                403,
+                "Reload",
+            ),
+        ] {
+            let (got, body) = room.request(request, LOCAL, "", b"").await?;
+            let body = String::from_utf8(body)?;
+            ensure!(
+                got == status && body.contains(words),
+                "{request}: {got} {body}"
+            );
         }
         let tab = Tab::open_blank(&case.browser).await?;
         let says = async |url: String, words: &str| {

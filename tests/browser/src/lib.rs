@@ -3,7 +3,7 @@
 //! - [`server`]: serves the release build under a sub-path. Browsers send it what must survive when they are
 //!   killed: acknowledged writes and console output
 //! - [`port`]: gives each server a port of its own
-//! - [`build`]: makes other builds to serve
+//! - [`build`]: copies builds, and finds their numbers
 //! - [`browser`]: starts a browser with its own profile and driver, and kills it or parts of it
 //! - `kind`: finds the installed browsers; `webkit`: what only WebKit needs
 //! - [`processes`]: finds and kills a browser's processes
@@ -11,7 +11,7 @@
 //! - [`page`]: clicks, types and reads text like a user
 //! - [`screen`]: emulates screen sizes and dark mode
 //! - [`etcd`]: a local etcd cluster
-//! - [`room`]: `tabraft --share`, and browsers that join it
+//! - [`room`]: `tabraft --share`, and browsers that join it; [`wifi`]: a bad network between them
 //! - [`axe`]: checks accessibility
 //! - [`storage`]: reads the origin's databases without tabraft
 //! - [`load`]: writes while things are killed, then checks that no acknowledged write was lost
@@ -47,3 +47,4 @@ pub mod tab;
 pub mod trace;
 pub mod wait;
 mod webkit;
+pub mod wifi;

@@ -87,6 +87,7 @@ impl Engine {
         identity: u64,
         client: u64,
         directory: Weak<dyn Directory>,
+        flight_bytes_max: usize,
     ) -> Self {
         Self {
             cluster: cluster.into(),
@@ -97,7 +98,7 @@ impl Engine {
             pending: BTreeMap::new(),
             outbox: VecDeque::new(),
             waiting: Default::default(),
-            in_flight: InFlight::default(),
+            in_flight: InFlight::new(flight_bytes_max),
             data_bytes: 0,
             repeated: 0,
             sessions: 0,

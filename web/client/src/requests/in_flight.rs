@@ -6,8 +6,6 @@
 /// How many requests of a lane may be in flight. Nodes keep at least this many answers per session, so a
 /// session's newest write may also be at most this far ahead of its oldest.
 pub const WINDOW: u64 = 2_048;
-/// How many bytes of keys and values may be in flight in a lane. A single request may be larger.
-pub const FLIGHT_BYTES_MAX: usize = 8 << 20;
 /// The minimum and maximum time to wait for an answer before a request is sent again, in milliseconds.
 const RESEND_MS: (f64, f64) = (500.0, 4_000.0);
 /// The assumed size of a read's answer until there has been one, in bytes.
@@ -35,6 +33,8 @@ struct Load {
 #[derive(Debug)]
 pub struct InFlight {
     lanes: [Load; 3],
+    /// How many bytes of keys and values may be in flight in a lane. A single request may be larger.
+    bytes_max: usize,
     /// The size of the largest recent answers to reads, in bytes.
     answer_bytes: usize,
     /// How long answers take, in milliseconds: mean and deviation, as in RFC 6298.
@@ -43,18 +43,17 @@ pub struct InFlight {
     backoff: (f64, f64),
 }
 
-impl Default for InFlight {
-    fn default() -> Self {
+impl InFlight {
+    pub fn new(bytes_max: usize) -> Self {
         Self {
             lanes: Default::default(),
+            bytes_max,
             answer_bytes: ANSWER_BYTES,
             answer_ms: None,
             backoff: (1.0, 0.0),
         }
     }
-}
 
-impl InFlight {
     /// How many bytes a request counts for. For a read, this includes the expected size of the answer.
     pub fn cost(&self, lane: Lane, bytes: usize) -> usize {
         match lane {
@@ -69,7 +68,7 @@ impl InFlight {
             requests,
             bytes: taken,
         } = self.lanes[lane as usize];
-        requests == 0 || (requests < WINDOW && taken + bytes <= FLIGHT_BYTES_MAX)
+        requests == 0 || (requests < WINDOW && taken + bytes <= self.bytes_max)
     }
 
     pub fn begin(&mut self, lane: Lane, bytes: usize) {
@@ -127,9 +126,11 @@ mod tests {
 
     use super::*;
 
+    const FLIGHT_BYTES_MAX: usize = 8 << 20;
+
     #[wasm_bindgen_test]
     fn a_lane_has_room_for_so_many_and_so_much() {
-        let mut in_flight = InFlight::default();
+        let mut in_flight = InFlight::new(FLIGHT_BYTES_MAX);
         for _ in 0..WINDOW {
             assert!(in_flight.has_room(Lane::Writes, 100));
             in_flight.begin(Lane::Writes, 100);
@@ -139,7 +140,7 @@ mod tests {
         in_flight.end(Lane::Writes, 100);
         assert!(in_flight.has_room(Lane::Writes, 100));
 
-        let mut in_flight = InFlight::default();
+        let mut in_flight = InFlight::new(FLIGHT_BYTES_MAX);
         let large = FLIGHT_BYTES_MAX + 1;
         assert!(in_flight.has_room(Lane::Writes, large), "alone it may go");
         in_flight.begin(Lane::Writes, large);
@@ -150,7 +151,7 @@ mod tests {
 
     #[wasm_bindgen_test]
     fn a_request_is_sent_again_when_answers_would_have_come() {
-        let mut in_flight = InFlight::default();
+        let mut in_flight = InFlight::new(FLIGHT_BYTES_MAX);
         assert_eq!(in_flight.resend_ms(), 500.0);
         for _ in 0..50 {
             in_flight.note_ms(5.0);
@@ -166,7 +167,7 @@ mod tests {
 
     #[wasm_bindgen_test]
     fn silence_makes_all_wait_longer_until_there_is_an_answer() {
-        let mut in_flight = InFlight::default();
+        let mut in_flight = InFlight::new(FLIGHT_BYTES_MAX);
         for _ in 0..100 {
             in_flight.note_silence(10_000.0);
         }
@@ -183,7 +184,7 @@ mod tests {
 
     #[wasm_bindgen_test]
     fn reads_are_taken_to_be_like_those_before_them() {
-        let mut in_flight = InFlight::default();
+        let mut in_flight = InFlight::new(FLIGHT_BYTES_MAX);
         in_flight.note_bytes(64 << 10);
         in_flight.note_bytes(10);
         assert!(in_flight.cost(Lane::Stale, 0) > 60_000);

@@ -49,8 +49,9 @@ impl Requests {
         identity: u64,
         client: u64,
         directory: Weak<dyn Directory>,
+        flight_bytes_max: usize,
     ) -> Result<Self, JsValue> {
-        let engine = Engine::new(cluster, identity, client, directory);
+        let engine = Engine::new(cluster, identity, client, directory, flight_bytes_max);
         let engine = Rc::new(RefCell::new(engine));
         let flushing = Rc::new(Cell::new(false));
         let room = Room::default();

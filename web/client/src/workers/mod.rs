@@ -8,8 +8,6 @@ pub mod hosting;
 pub mod spare;
 mod standby;
 
-use std::cell::RefCell;
-
 use js_sys::{Object, Promise, Reflect, WebAssembly};
 use serde::Serialize;
 use wasm_bindgen::prelude::*;
@@ -23,12 +21,6 @@ use shared::protocol::ToWorker;
 thread_local! {
     /// The workers' program, compiled once for all of them.
     static PROGRAM: Promise = compile();
-    static PRELUDE: RefCell<JsValue> = const { RefCell::new(JsValue::UNDEFINED) };
-}
-
-/// Makes all workers run a script before their program: see `www/worker_loader.js`.
-pub fn set_prelude(prelude: JsValue) {
-    PRELUDE.set(prelude);
 }
 
 fn compile() -> Promise {
@@ -78,7 +70,6 @@ pub fn spawn() -> Result<Worker, JsValue> {
             Ok(program) => Reflect::set(&message, &"program".into(), &program),
             Err(_) => Ok(true),
         };
-        let set = set.and(PRELUDE.with_borrow(|it| Reflect::set(&message, &"prelude".into(), it)));
         if let Err(error) = set.and_then(|_| told.post_message(&message)) {
             web_sys::console::warn_2(
                 &"tabraft: could not give a worker its program:".into(),

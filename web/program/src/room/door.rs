@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use anyhow::Result;
 use axum::extract::{Query, Request, State};
-use axum::http::{StatusCode, Uri, header};
+use axum::http::{HeaderValue, Method, StatusCode, Uri, header};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Redirect, Response};
 use axum::{Extension, Router};
@@ -18,6 +18,7 @@ use tokio::net::TcpListener;
 
 use super::Room;
 use super::invitation::PAGE;
+use super::keys::USAGE;
 use crate::serve::{answer, is_local, refusal};
 
 /// The most connections, including WebSockets: from all other machines, and from one. This machine has its own.
@@ -29,7 +30,7 @@ const LONGEST: Duration = Duration::from_secs(300);
 /// The pause if the system can't accept a connection, for example because too many files are open.
 const BUSY: Duration = Duration::from_millis(50);
 
-const NO_CODE: &str = "This address lacks the room's code, or has a wrong one. Scan the QR code, or type the whole address.\n";
+const NO_CODE: &str = "This address lacks the room's code, or has a wrong one. Scan the QR code, or type the whole address. For /keys/, add ?room=<code>.\n";
 
 /// Who is at the other end. The connection counts for the limits as long as this exists.
 #[derive(Clone)]
@@ -128,7 +129,7 @@ async fn check_code(
     // A website's pictures and links have no `Origin`. Programs such as curl don't send this header either.
     let site = request.headers().get("sec-fetch-site");
     let is_foreign = site.is_some_and(|it| it != "none" && it != "same-origin");
-    let needs_none = is_teacher && !is_foreign && request.uri().path().starts_with("/keys/");
+    let needs_none = is_teacher && !is_foreign && request.uri().path().starts_with("/keys");
     match needs_none || room.invitation.has_code(&code.room) {
         true => (
             [(header::CACHE_CONTROL, "no-store")],
@@ -144,6 +145,18 @@ async fn page(
     Extension(IsTeacher(is_teacher)): Extension<IsTeacher>,
     mut request: Request,
 ) -> Response {
+    let mut response = page_or_reason(&room, is_teacher, &mut request);
+    // Wi-Fi can drop an idle connection without a word. The browser's next request on it would never end.
+    let close = HeaderValue::from_static("close");
+    response.headers_mut().insert(header::CONNECTION, close);
+    response
+}
+
+fn page_or_reason(room: &Room, is_teacher: bool, request: &mut Request) -> Response {
+    if !matches!(*request.method(), Method::GET | Method::HEAD) {
+        let reason = format!("There is no key at this address. {USAGE}\n");
+        return (StatusCode::NOT_FOUND, reason).into_response();
+    }
     if request.uri().path().strip_prefix('/') == Some(PAGE) {
         *request.uri_mut() = Uri::from_static("/index.html");
     }
@@ -152,9 +165,17 @@ async fn page(
     if room.invitation.has_code(path) || is_bare && is_teacher {
         return Redirect::temporary(&room.invitation.page()).into_response();
     }
-    match is_bare || !path.is_empty() && !path.contains('.') {
-        true => (StatusCode::FORBIDDEN, NO_CODE).into_response(),
-        false => answer(&request),
+    if !is_bare && (path.is_empty() || path.contains('.')) {
+        return answer(request);
+    }
+    let code = Query::<Code>::try_from_uri(request.uri());
+    match is_teacher || code.is_ok_and(|it| room.invitation.has_code(&it.room)) {
+        true => {
+            let reason =
+                format!("There is nothing at this address. The page is at /<code>. {USAGE}\n");
+            (StatusCode::NOT_FOUND, reason).into_response()
+        }
+        false => (StatusCode::FORBIDDEN, NO_CODE).into_response(),
     }
 }
 

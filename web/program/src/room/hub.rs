@@ -11,7 +11,6 @@ mod tests;
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant, UNIX_EPOCH};
 
-use axum::extract::ws::Message;
 use bytes::Bytes;
 use serde_json::{Value, json};
 
@@ -19,6 +18,7 @@ pub use self::calls::Caller;
 use self::calls::Pending;
 use self::connection::Connection;
 use super::file::{Record, RoomFile};
+use super::frame::Frame;
 use super::locks::{Locks, Mode, News, Ticket};
 use super::protocol::{Ask, Outcome, Refusal, Request, channel_of};
 
@@ -55,7 +55,11 @@ impl Hub {
 
     /// Gives a device a name, unless it has one.
     pub fn register(&mut self, device: &str) -> Result<(), Refusal> {
-        let is_present = |device: &str| self.connections.values().any(|it| it.device == device);
+        let is_present = |device: &str| {
+            self.connections
+                .values()
+                .any(|it| it.device.secret == device)
+        };
         self.file.change(|it| it.register(device, is_present))?;
         require(
             self.file.devices.contains_key(device),
@@ -67,7 +71,7 @@ impl Hub {
     /// Returns the connection's number.
     pub fn join(&mut self, connection: Connection) -> u64 {
         self.number += 1;
-        let is_page = connection.page.is_some();
+        let is_page = connection.is_page();
         self.connections.insert(self.number, connection);
         self.describe(|_| is_page);
         self.number
@@ -80,10 +84,10 @@ impl Hub {
         let news = self.locks.release(|it| it.0 == number);
         self.tell(news);
         self.give_up_calls();
-        self.describe(|_| gone.page.is_some());
+        self.describe(|_| gone.is_page());
     }
 
-    /// Ends the connections that are silent or don't read, and asks the others for a sign of life.
+    /// Ends the connections that are silent, and asks the others for a sign of life.
     pub fn beat(&mut self) {
         let mut over = Vec::new();
         for (number, connection) in &mut self.connections {
@@ -92,25 +96,25 @@ impl Hub {
                 connection.asked = Some(Instant::now());
                 connection.say(&json!({ "beat": true }));
             }
-            if connection.silent_beats > SILENT_BEATS || connection.has_overflowed() {
+            if connection.silent_beats > SILENT_BEATS {
                 over.push(*number);
             }
         }
         over.into_iter().for_each(|it| self.leave(it));
         self.give_up_calls();
         // Only the teacher needs the latest round trips.
-        self.describe(|it| it.is_teacher);
+        self.describe(|it| it.device.is_teacher);
     }
 
-    pub fn hear(&mut self, from: u64, message: Message) {
+    pub fn hear(&mut self, from: u64, frame: Frame) {
         let Some(connection) = self.connections.get_mut(&from) else {
             return;
         };
         connection.silent_beats = 0;
-        let request = match message {
-            Message::Binary(bytes) => return self.pass_on(from, &bytes),
-            Message::Text(text) => serde_json::from_str(&text),
-            _ => return,
+        let request = match frame {
+            Frame::Channel(bytes) => return self.pass_on(from, &bytes),
+            Frame::Json(text) => serde_json::from_str(&text),
+            Frame::Open | Frame::Close => return,
         };
         let Ok(Request { id, ask }) = request else {
             return self.leave(from);
@@ -127,7 +131,7 @@ impl Hub {
         let channel = channel_of(message).unwrap_or_default();
         for (number, connection) in &self.connections {
             if *number != from && connection.channels.contains(channel) {
-                connection.send(Message::Binary(message.clone()));
+                connection.send(Frame::Channel(message.clone()));
             }
         }
     }
@@ -164,7 +168,7 @@ impl Hub {
             }
             Ask::Reset => {
                 require(
-                    me.is_teacher,
+                    me.device.is_teacher,
                     "DENIED",
                     "Only the teacher's page can reset the room.",
                 )?;
@@ -180,7 +184,7 @@ impl Hub {
                 let now = UNIX_EPOCH.elapsed().unwrap_or_default();
                 return Ok(Some(json!(now.as_secs_f64() * 1e3)));
             }
-            Ask::Beat => me.round_trip = me.asked.take().map(|it| it.elapsed()),
+            Ask::Beat => me.answered_after = me.asked.take().map(|it| it.elapsed()),
         }
         Ok(None)
     }
@@ -195,7 +199,7 @@ impl Hub {
         // Any other device would run the node without the votes and entries that it has promised.
         if let Some(id) = name.strip_prefix(&format!("tabraft:{}:node:", self.file.cluster)) {
             let owner = id.parse().ok().and_then(|id| self.file.owners.get(&id));
-            let is_own = owner == Some(&self.connections[&ticket.0].device);
+            let is_own = owner == Some(&self.connections[&ticket.0].device.secret);
             require(
                 is_own,
                 "HOSTED_ELSEWHERE",
@@ -217,13 +221,13 @@ impl Hub {
         )?;
         let is_same = old.is_some_and(|it| it.identity == new.identity);
         require(
-            is_same || me.is_teacher,
+            is_same || me.device.is_teacher,
             "DENIED",
             "Only the teacher's page can begin a cluster.",
         )?;
         let mut owners = self.file.owners.clone();
         for id in new.ids() {
-            owners.entry(id).or_insert_with(|| me.device.clone());
+            owners.entry(id).or_insert_with(|| me.device.secret.clone());
         }
         let fits = owners.len() <= IDS_MAX && json!(new).to_string().len() <= RECORD_BYTES_MAX;
         require(
@@ -256,20 +260,23 @@ impl Hub {
 
     /// The oldest first.
     fn pages(&self) -> impl Iterator<Item = (&u64, &Connection)> {
-        self.connections.iter().filter(|it| it.1.page.is_some())
+        self.connections.iter().filter(|it| it.1.is_page())
     }
 
     /// Tells these pages about the room. No page learns a device's secret.
     fn describe(&self, is_wanted: impl Fn(&Connection) -> bool) {
         let file = &self.file;
         let device = |(secret, name): (&String, &String)| {
-            let page = self.pages().map(|it| it.1).find(|it| it.device == *secret);
+            let page = self
+                .pages()
+                .map(|it| it.1)
+                .find(|it| it.device.secret == *secret);
             let nodes = file.owners.iter().filter(|it| it.1 == secret);
             json!({
                 "name": name,
-                "kind": page.map(|it| &it.page),
-                "isTeacher": page.is_some_and(|it| it.is_teacher),
-                "roundTripMs": page.and_then(|it| it.round_trip).map(|it| it.as_secs_f64() * 1e3),
+                "kind": page.map(|it| it.device.kind),
+                "isTeacher": page.is_some_and(|it| it.device.is_teacher),
+                "roundTripMs": page.and_then(Connection::round_trip).map(|it| it.as_secs_f64() * 1e3),
                 "nodes": nodes.map(|it| it.0).collect::<Vec<_>>(),
             })
         };
@@ -281,10 +288,12 @@ impl Hub {
             "devices": file.devices.iter().map(device).collect::<Vec<_>>(),
         }});
         for (number, page) in self.pages().filter(|it| is_wanted(it.1)) {
-            let first = self.pages().find(|it| it.1.device == page.device);
+            let first = self
+                .pages()
+                .find(|it| it.1.device.secret == page.device.secret);
             message["room"]["isFirst"] = json!(first.is_some_and(|it| it.0 == number));
-            message["room"]["me"] = json!(file.devices.get(&page.device));
-            message["room"]["isTeacher"] = json!(page.is_teacher);
+            message["room"]["me"] = json!(file.devices.get(&page.device.secret));
+            message["room"]["isTeacher"] = json!(page.device.is_teacher);
             page.say(&message);
         }
     }

@@ -1,7 +1,6 @@
 //! The address at which people join, as text and as a QR code.
 
 use std::io::IsTerminal;
-use std::net::IpAddr;
 use std::sync::Arc;
 
 use anyhow::{Context, Result};
@@ -12,23 +11,6 @@ use qrcode::QrCode;
 use qrcode::render::{svg, unicode};
 
 use super::Room;
-
-/// How the names of interfaces begin that lead to containers, virtual machines and VPNs.
-const VIRTUAL: [&str; 13] = [
-    "docker",
-    "br-",
-    "bridge",
-    "veth",
-    "virbr",
-    "vmnet",
-    "vmware",
-    "virtualbox",
-    "vbox",
-    "tun",
-    "utun",
-    "wg",
-    "tailscale",
-];
 
 /// Another name of the page. At `/`, a service worker may answer with a build that knows no rooms.
 pub const PAGE: &str = "room.html";
@@ -50,21 +32,6 @@ pub fn host(text: &str) -> Result<String, &'static str> {
             Err("give a name or an IPv4 address such as 192.168.1.20, without http:// and port")
         }
     }
-}
-
-/// This machine's IPv4 addresses, beginning with those of local networks.
-pub fn own_addresses() -> Result<Vec<String>> {
-    let mut all = if_addrs::get_if_addrs().context("can't list the network interfaces")?;
-    all.retain(|it| it.ip().is_ipv4() && !it.is_loopback());
-    all.sort_by_key(|it| {
-        let name = it.name.to_ascii_lowercase();
-        let is_virtual = VIRTUAL.iter().any(|it| name.starts_with(it));
-        (
-            is_virtual,
-            !matches!(it.ip(), IpAddr::V4(ip) if ip.is_private()),
-        )
-    });
-    Ok(all.iter().map(|it| it.ip().to_string()).collect())
 }
 
 impl Invitation {
@@ -107,7 +74,9 @@ impl Invitation {
 
     pub fn print(&self) {
         // Cameras expect black on white, whatever the terminal's colours are.
-        let (on, off) = match std::io::stdout().is_terminal() {
+        let has_colours = std::io::stdout().is_terminal()
+            && anstyle_query::windows::enable_ansi_colors() != Some(false);
+        let (on, off) = match has_colours {
             true => ("\x1b[30;107m", "\x1b[0m"),
             false => ("", ""),
         };

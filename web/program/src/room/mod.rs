@@ -2,16 +2,20 @@
 //! program runs no node and stores no key. `www/room` is the other side.
 //!
 //! - [`hub`] has the channels, the [`locks`] and the cluster's record. [`file`] keeps what must survive a restart.
-//! - [`socket`] connects a page or a worker with the hub, in the words of [`protocol`].
-//! - [`door`] decides who gets in, and [`invitation`] tells people how.
+//! - [`socket`] connects a device's page and workers with the hub. They speak [`protocol`], in [`frame`]s, which wait in an
+//!   [`outbox`].
+//! - [`door`] decides who gets in, and [`invitation`] tells people how, at one of the machine's [`addresses`].
 //! - [`keys`] reads and writes over HTTP.
 
+mod addresses;
 mod door;
 mod file;
+mod frame;
 mod hub;
 mod invitation;
 mod keys;
 mod locks;
+mod outbox;
 mod protocol;
 mod socket;
 
@@ -57,6 +61,7 @@ pub struct Options {
 struct Room {
     invitation: Invitation,
     hub: Mutex<Hub>,
+    writes: keys::Writes,
 }
 
 impl Room {
@@ -71,7 +76,7 @@ pub fn run(options: &Options, port: Option<u16>, opens: bool) -> Result<()> {
     let mut file = RoomFile::open(&options.room_file)?;
     let (interface, hosts) = match options.loopback {
         true => (Ipv4Addr::LOCALHOST, vec![Ipv4Addr::LOCALHOST.to_string()]),
-        false => (Ipv4Addr::UNSPECIFIED, invitation::own_addresses()?),
+        false => (Ipv4Addr::UNSPECIFIED, addresses::own()?),
     };
     let mut hosts = options.address.clone().map_or(hosts, |it| vec![it]);
     // The devices have their data at the earlier address.
@@ -103,12 +108,16 @@ pub fn run(options: &Options, port: Option<u16>, opens: bool) -> Result<()> {
             serve::open_browser(&invitation.teachers_url())?;
         }
         let hub = Mutex::new(Hub::new(file, options.tick_ms));
-        let room = Arc::new(Room { invitation, hub });
+        let room = Arc::new(Room {
+            invitation,
+            hub,
+            writes: keys::Writes::default(),
+        });
         tokio::spawn(beat(room.clone()));
         let routes = Router::new()
             .route("/room/socket", get(socket::open))
             .route("/room/invitation.svg", get(invitation::picture))
-            .route("/keys/{*key}", keys::routes());
+            .merge(keys::routes());
         door::serve(listener, room, routes).await
     })
 }

@@ -1,7 +1,7 @@
-//! What goes through a WebSocket.
+//! What a page or a worker and the program say to each other.
 //!
-//! A binary message is for a channel: one byte with the length of the channel's name, the name, and what the channel's
-//! ends make of it. A text message is JSON: a [`Request`] to the program, or one of these from it:
+//! A message for a channel has one byte with the length of the channel's name, the name, a byte for its kind, and what the
+//! channel's ends make of it. All else is JSON: a [`Request`] to the program, or one of these from it:
 //!
 //! - `{id, ok}` or `{id, error}`: the [`Outcome`] of a request
 //! - `{stolen}`: the lock that was requested with this id has another holder
@@ -15,8 +15,10 @@ use serde_json::Value;
 use super::file::Record;
 use super::locks::Mode;
 
-/// Raise it when a message changes, also in `www/room/connection.js`.
-pub const VERSION: u32 = 1;
+/// Raise it when a message changes, also in `www/room/socket.js`.
+pub const VERSION: u32 = 2;
+/// The kind of a message that its sender repeats if it is lost. Also in `www/room/channels.js`.
+const LOSSY: u8 = 2;
 
 #[derive(Deserialize)]
 pub struct Request {
@@ -78,7 +80,11 @@ impl From<anyhow::Error> for Refusal {
     }
 }
 
-/// The channel of a binary message.
+pub fn may_be_lost(message: &[u8]) -> bool {
+    channel_of(message).is_some_and(|name| message.get(1 + name.len()) == Some(&LOSSY))
+}
+
+/// The channel that a message is for.
 pub fn channel_of(message: &[u8]) -> Option<&str> {
     let (length, rest) = message.split_first()?;
     str::from_utf8(rest.get(..usize::from(*length))?).ok()

@@ -1,12 +1,13 @@
-//! Connects a WebSocket with the hub.
+//! Connects the streams of a device's WebSocket with the hub.
 
+use std::collections::BTreeMap;
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Extension;
 use axum::extract::ws::rejection::WebSocketUpgradeRejection;
-use axum::extract::ws::{WebSocket, WebSocketUpgrade};
+use axum::extract::ws::{Message, WebSocket, WebSocketUpgrade};
 use axum::extract::{Query, State};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
@@ -17,13 +18,17 @@ use tokio::time::{Instant, sleep_until};
 
 use super::Room;
 use super::door::{IsTeacher, Peer};
-use super::hub::connection::{Connection, Outbox};
+use super::frame::{Frame, PAGE, Stream};
+use super::hub::connection::{Connection, Device};
+use super::outbox::Outbox;
 use super::protocol::VERSION;
 
-/// Also in `www/room/connection.js`.
-const MESSAGE_BYTES_MAX: usize = 8 << 20;
-/// A connection that sends more in a second has to wait for the next.
-const MESSAGES_MAX: usize = 5_000;
+/// `www/room/connection.js` has this limit for what is in a frame.
+const MESSAGE_BYTES_MAX: usize = (8 << 20) + 5;
+/// The page, and a worker for each node.
+const STREAMS_MAX: usize = 32;
+/// A socket that sends more in a second has to wait for the next.
+const MESSAGES_MAX: usize = 10_000;
 /// Most messages are small.
 const BUFFER_BYTES: usize = 8 << 10;
 /// What browsers say of themselves, and what people call that.
@@ -42,8 +47,6 @@ pub struct Hello {
     version: u32,
     /// A secret that the browser keeps with its nodes' data.
     device: String,
-    #[serde(default)]
-    worker: bool,
 }
 
 /// Browsers don't tell a page why its WebSocket was refused. So a plain request gets the same refusals.
@@ -74,40 +77,94 @@ pub async fn open(
     let kind = KINDS
         .iter()
         .find(|it| agent.unwrap_or_default().contains(it.0));
-    let page = (!hello.worker).then_some(kind.map_or("browser", |it| it.1));
+    let device = Device {
+        secret: hello.device,
+        kind: kind.map_or("browser", |it| it.1),
+        is_teacher,
+        outbox: Outbox::default(),
+    };
     let upgrade = upgrade
         .max_message_size(MESSAGE_BYTES_MAX)
         .max_frame_size(MESSAGE_BYTES_MAX);
     upgrade
         .read_buffer_size(BUFFER_BYTES)
         .on_upgrade(async move |socket| {
-            let (connection, outbox) = Connection::new(hello.device, page, is_teacher);
-            let number = room.hub().join(connection);
-            relay(&room, number, socket, outbox).await;
-            room.hub().leave(number);
+            relay(Streams::new(&room, device), socket).await;
             drop(peer);
         })
 }
 
-/// Passes messages on in both directions, until either side ends.
-async fn relay(room: &Room, number: u64, socket: WebSocket, mut outbox: Outbox) {
-    let (mut sink, mut stream) = socket.split();
+/// Passes frames on in both directions, until either side ends.
+async fn relay(mut streams: Streams<'_>, socket: WebSocket) {
+    let (mut sink, mut source) = socket.split();
+    let outbox = streams.device.outbox.clone();
     let write = pin!(async {
-        while let Some((message, _room)) = outbox.messages.recv().await
-            && sink.send(message).await.is_ok()
-        {}
+        loop {
+            let (stream, frame) = outbox.next().await;
+            let message = Message::binary(frame.encode(stream));
+            if sink.send(message).await.is_err() {
+                return;
+            }
+        }
     });
     let read = pin!(async {
         loop {
             let next_second = Instant::now() + Duration::from_secs(1);
             for _ in 0..MESSAGES_MAX {
-                let Some(Ok(message)) = stream.next().await else {
-                    return;
-                };
-                room.hub().hear(number, message);
+                match source.next().await {
+                    Some(Ok(Message::Ping(_) | Message::Pong(_))) => {}
+                    Some(Ok(Message::Binary(it)))
+                        if let Some((stream, frame)) = Frame::decode(&it) =>
+                    {
+                        streams.hear(stream, frame);
+                    }
+                    _ => return,
+                }
             }
             sleep_until(next_second).await;
         }
     });
-    select(select(read, write), outbox.ended).await;
+    select(pin!(outbox.ended()), select(read, write)).await;
+}
+
+/// The hub's connections for one socket. They all end with it.
+struct Streams<'a> {
+    room: &'a Room,
+    device: Device,
+    numbers: BTreeMap<Stream, u64>,
+}
+
+impl<'a> Streams<'a> {
+    fn new(room: &'a Room, device: Device) -> Self {
+        let page = room.hub().join(Connection::new(device.clone(), PAGE));
+        Self {
+            room,
+            device,
+            numbers: [(PAGE, page)].into(),
+        }
+    }
+
+    fn hear(&mut self, stream: Stream, frame: Frame) {
+        let mut hub = self.room.hub();
+        match (frame, self.numbers.get(&stream).copied()) {
+            (Frame::Open, None) if self.numbers.len() < STREAMS_MAX => {
+                let connection = Connection::new(self.device.clone(), stream);
+                self.numbers.insert(stream, hub.join(connection));
+            }
+            (Frame::Open, None) => self.device.outbox.send(stream, Frame::Close),
+            (Frame::Close, Some(number)) => {
+                self.numbers.remove(&stream);
+                hub.leave(number);
+            }
+            (frame, Some(number)) => hub.hear(number, frame),
+            (_, None) => {}
+        }
+    }
+}
+
+impl Drop for Streams<'_> {
+    fn drop(&mut self) {
+        let mut hub = self.room.hub();
+        self.numbers.values().for_each(|it| hub.leave(*it));
+    }
 }

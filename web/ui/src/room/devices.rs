@@ -54,10 +54,21 @@ pub fn Devices(feed: Feed, room: Memo<Room>) -> impl IntoView {
         let devices = room.get().devices.into_iter().filter(matters);
         devices.map(|it| it.name).collect::<Vec<_>>()
     };
+    let failed = StoredValue::new(Vec::new());
     let spread = move |_| {
         action.take(async move {
-            let names = feed.cluster().nodes()?.spread_votes().await?;
-            Ok(format!("These devices vote: {}.", names.join(", ")))
+            let nodes = feed.cluster().nodes()?;
+            let spread = nodes.spread_votes(&failed.get_value()).await?;
+            let mut told = format!("These devices vote: {}.", spread.voters.join(", "));
+            for (name, reason) in spread.skipped {
+                told += &format!(" {reason} It was skipped: reload its page, then press again.");
+                failed.update_value(|it| {
+                    if !it.contains(&name) {
+                        it.push(name);
+                    }
+                });
+            }
+            Ok(told)
         });
     };
     view! {

@@ -36,7 +36,10 @@ pub fn RoomBar(feed: Feed, room: Memo<Room>) -> impl IntoView {
         let name = room.with(|it| it.me.clone());
         match seats.is_empty() {
             true => format!("You are device {name}, a client."),
-            false => format!("You are device {name}, with {}.", seats.join(", ")),
+            false => format!(
+                "You are device {name}, with {}. Keep your screen on.",
+                seats.join(", ")
+            ),
         }
     });
     view! {

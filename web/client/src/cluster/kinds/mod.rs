@@ -68,6 +68,11 @@ pub trait ClusterKind {
         None
     }
 
+    /// How many bytes of keys and values a page may have in flight, for each kind of request. A single one may be larger.
+    fn flight_bytes_max(&self) -> usize {
+        8 << 20
+    }
+
     /// Whether a node's disk is in this browser.
     fn has_disk(&self, _id: u64) -> bool {
         self.offers().disks

@@ -136,7 +136,8 @@ impl Nodes {
         let no_channels =
             |error| ApiError::browser("The browser could not open a BroadcastChannel", &error);
         let client = random_number();
-        let requests = Requests::new(name, record.identity, client, directory);
+        let bytes_max = self.kind().flight_bytes_max();
+        let requests = Requests::new(name, record.identity, client, directory, bytes_max);
         let weak = self.weak();
         let judging = Judging::new(name, record.identity, client, move || {
             if let Some(cluster) = weak.get() {

@@ -21,6 +21,8 @@ pub enum Caller {
 pub struct Pending {
     caller: Caller,
     page: u64,
+    /// The name of the page's device.
+    device: String,
     since: Instant,
 }
 
@@ -32,7 +34,7 @@ impl Hub {
         name: &str,
         args: Value,
     ) -> Result<(), Refusal> {
-        let is_teacher = self.connections[&ticket.0].is_teacher;
+        let is_teacher = self.connections[&ticket.0].device.is_teacher;
         let is_allowed = name == "start" || is_teacher && ["addNode", "wipe"].contains(&name);
         require(
             is_allowed,
@@ -40,7 +42,7 @@ impl Hub {
             "Only the teacher's page can do that on another device.",
         )?;
         let is_meant = |secret| self.file.devices.get(secret).is_some_and(|it| it == device);
-        let page = self.pages().find(|it| is_meant(&it.1.device));
+        let page = self.pages().find(|it| is_meant(&it.1.device.secret));
         let away = || {
             Refusal::new(
                 "UNREACHABLE",
@@ -55,8 +57,13 @@ impl Hub {
     pub fn call_any(&mut self, caller: Caller, name: &str, args: Value) -> Result<(), Refusal> {
         let page = self
             .pages()
-            .min_by_key(|(_, it)| (it.silent_beats > 1, !it.is_teacher));
-        let none = || Refusal::new("UNREACHABLE", "No page of the room is open.");
+            .min_by_key(|(_, it)| (it.silent_beats > 1, !it.device.is_teacher));
+        let none = || {
+            Refusal::new(
+                "UNREACHABLE",
+                "No page of the room is open. Open the teacher's page.",
+            )
+        };
         let page = *page.ok_or_else(none)?.0;
         self.call(caller, page, name, args)
     }
@@ -65,17 +72,20 @@ impl Hub {
         require(
             self.calls.len() < CALLS_MAX,
             "BUSY",
-            "Too many calls are under way.",
+            "Too many calls are under way. Try again.",
         )?;
         self.number += 1;
         let call = json!({ "call": { "id": self.number, "name": name, "args": args } });
-        self.connections[&page].say(&call);
+        let connection = &self.connections[&page];
+        connection.say(&call);
+        let device = self.file.devices.get(&connection.device.secret);
         let since = Instant::now();
         self.calls.insert(
             self.number,
             Pending {
                 caller,
                 page,
+                device: device.cloned().unwrap_or_default(),
                 since,
             },
         );
@@ -83,15 +93,15 @@ impl Hub {
     }
 
     pub(super) fn called(&mut self, page: u64, id: u64, outcome: Outcome) {
-        let pending = self
+        let found = self
             .calls
             .extract_if(id..=id, |_, it| it.page == page)
             .next();
-        match pending.map(|it| it.1.caller) {
-            Some(Caller::Device(ticket)) => self.answer(ticket, &outcome),
+        let Some((_, pending)) = found else { return };
+        match pending.caller {
+            Caller::Device(ticket) => self.answer(ticket, &outcome),
             // The client may have given up.
-            Some(Caller::Http(client)) => _ = client.send(outcome),
-            None => {}
+            Caller::Http(client) => _ = client.send(outcome),
         }
     }
 
@@ -101,12 +111,12 @@ impl Hub {
             !self.connections.contains_key(&it.page) || it.since.elapsed() > PATIENCE
         };
         let lost = self.calls.iter().filter(|it| is_lost(it.1));
-        for (id, page) in lost.map(|(id, it)| (*id, it.page)).collect::<Vec<_>>() {
-            let refusal = Refusal::new(
-                "TIMEOUT",
-                "The device did not answer. The call may have had an effect.",
+        let lost = lost.map(|(id, it)| (*id, it.page, it.device.clone()));
+        for (id, page, device) in lost.collect::<Vec<_>>() {
+            let sentence = format!(
+                "Device {device} did not answer. Wake it, or reload its page. The call may have had an effect."
             );
-            self.called(page, id, Outcome::Error(refusal));
+            self.called(page, id, Outcome::Error(Refusal::new("TIMEOUT", sentence)));
         }
     }
 }

@@ -1,9 +1,11 @@
 use proptest::prelude::*;
 use tempfile::TempDir;
 
-use super::connection::{Outbox, WAITING_BYTES_MAX};
+use super::connection::Device;
 use super::*;
 use crate::room::file::DEVICES_MAX;
+use crate::room::frame::PAGE;
+use crate::room::outbox::Outbox;
 
 fn open(folder: &TempDir) -> Hub {
     Hub::new(
@@ -23,19 +25,26 @@ struct Page(u64, Outbox);
 impl Page {
     fn of(hub: &mut Hub, device: &str) -> Self {
         hub.register(device).expect("there is room");
-        let (connection, outbox) =
-            Connection::new(device.into(), Some("phone"), device == "teacher");
-        Self(hub.join(connection), outbox)
+        let device = Device {
+            secret: device.into(),
+            kind: "phone",
+            is_teacher: device == "teacher",
+            outbox: Outbox::default(),
+        };
+        Self(
+            hub.join(Connection::new(device.clone(), PAGE)),
+            device.outbox,
+        )
     }
 
-    fn heard(&mut self) -> Vec<Message> {
-        std::iter::from_fn(|| Some(self.1.messages.try_recv().ok()?.0)).collect()
+    fn heard(&mut self) -> Vec<Frame> {
+        std::iter::from_fn(|| Some(self.1.try_next()?.1)).collect()
     }
 
     /// The latest answer, or its error's code. "none" if there is none.
     fn answer(&mut self) -> Value {
         let all = self.heard().into_iter().rev();
-        let mut all = all.filter_map(|it| serde_json::from_slice::<Value>(&it.into_data()).ok());
+        let mut all = all.filter_map(|it| serde_json::from_slice::<Value>(it.content()).ok());
         let answer = all.find(|it| it["id"] == 1);
         answer.map_or(json!("none"), |it| {
             it.get("ok").unwrap_or(&it["error"]["code"]).clone()
@@ -45,7 +54,7 @@ impl Page {
     fn ask(&mut self, hub: &mut Hub, ask: Value) -> Value {
         hub.hear(
             self.0,
-            Message::text(json!({ "id": 1, "ask": ask }).to_string()),
+            Frame::Json(json!({ "id": 1, "ask": ask }).to_string().into()),
         );
         self.answer()
     }
@@ -83,7 +92,7 @@ fn who_has_lost_a_lock_by_silence_reaches_nobody() {
     let [mut old, mut new] = ["phone"; 2].map(|it| Page::of(&mut hub, it));
     let (lock, message) = (
         json!({ "lock": ["a", "exclusive"] }),
-        Message::binary(&b"\x01chello"[..]),
+        Frame::Channel("\x01chello".into()),
     );
     assert_eq!(old.ask(&mut hub, lock.clone()), true);
     assert_eq!(new.ask(&mut hub, lock), "none");
@@ -126,13 +135,8 @@ fn only_the_teacher_begins_resets_and_gives_nodes() {
 #[test]
 fn everything_is_limited() {
     let (_folder, mut hub) = room();
-    let [mut slow, mut fast] = ["slow", "fast"].map(|it| Page::of(&mut hub, it));
-    slow.ask(&mut hub, json!({ "listen": "\u{1}" }));
-    let large = Message::binary(vec![1; WAITING_BYTES_MAX / 4]);
-    (0..9).for_each(|_| hub.hear(fast.0, large.clone()));
-    hub.beat();
-    assert!(slow.heard().len() == 4 && !hub.connections.contains_key(&slow.0));
-
+    let [gone, mut fast] = ["gone", "fast"].map(|it| Page::of(&mut hub, it));
+    hub.leave(gone.0);
     for n in 0..=NAMES_MAX {
         for ask in [
             json!({ "listen": n.to_string() }),
@@ -143,8 +147,7 @@ fn everything_is_limited() {
     }
     // The one that has left makes room.
     for device in (1..DEVICES_MAX).map(|n| n.to_string()) {
-        hub.register(&device).expect("there is room");
-        hub.join(Connection::new(device, None, false).0);
+        Page::of(&mut hub, &device);
     }
     assert!(hub.register("late").is_err());
 }
@@ -158,8 +161,8 @@ fn no_message_harms_other_connections() {
     proptest!(|(text in request, bytes in any::<Vec<u8>>())| {
         let hub = &mut *hub.borrow_mut();
         let page = Page::of(hub, "phone");
-        hub.hear(page.0, Message::binary(bytes));
-        hub.hear(page.0, Message::text(text));
+        hub.hear(page.0, Frame::Channel(bytes.into()));
+        hub.hear(page.0, Frame::Json(text.into()));
         hub.leave(page.0);
     });
     assert_eq!(

@@ -3,11 +3,11 @@
 //!
 //! - [`server`]: what the room's program knows and does
 //! - `keeper`: runs this device's nodes while it is connected
-//! - `teacher`: chooses who has a node
+//! - [`teacher`]: chooses who has a node
 
 mod keeper;
 pub mod server;
-mod teacher;
+pub mod teacher;
 
 use std::rc::Rc;
 
@@ -21,13 +21,16 @@ use super::{ClusterKind, Offers, Words, tabs, unsupported};
 use crate::cluster::nodes::{self, Nodes};
 use crate::cluster::notices::Cause;
 use crate::cluster::{Cluster, WeakCluster};
-use crate::workers::{self, hosting::Heard};
+use crate::workers::hosting::Heard;
 use shared::model::{ApiError, Code, FaultyLink, State, Status};
 use shared::settings::Settings;
 use storage::registry::{self, ClusterRecord};
 
 /// How often to look whether the teacher has begun, in milliseconds.
 const BEGUN_LOOK_MS: u32 = 100;
+
+/// With more in flight, heartbeats would wait too long behind it in a Wi-Fi.
+const FLIGHT_BYTES_MAX: usize = 256 << 10;
 
 const OFFERS: Offers = Offers {
     disks: false,
@@ -55,7 +58,6 @@ impl RoomCluster {
         settings.tick_ms = room.tick_ms;
         settings.salvage = false;
         registry::remote::keep_at(Rc::new(Server));
-        workers::set_prelude(server::prelude());
         Self {
             nodes: nodes::Inner::new(cluster),
             keeper,
@@ -96,7 +98,7 @@ impl ClusterKind for RoomCluster {
             {
                 node.problem_code = Code::Unreachable.name().to_owned();
                 node.problem = format!(
-                    "Device {} is away. Node {} returns with it.",
+                    "Device {} is away. Node {} returns when somebody wakes it and shows its page.",
                     device.name, node.id
                 );
             }
@@ -148,6 +150,10 @@ impl ClusterKind for RoomCluster {
             nodes.look_at_locks().await;
             Ok(())
         }))
+    }
+
+    fn flight_bytes_max(&self) -> usize {
+        FLIGHT_BYTES_MAX
     }
 
     fn interpret(&self, heard: Heard) -> Heard {

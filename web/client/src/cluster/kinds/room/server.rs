@@ -99,11 +99,6 @@ pub(super) fn room() -> Option<Rc<Room>> {
     ROOM.with_borrow(Clone::clone)
 }
 
-/// What connects a worker with the room.
-pub(super) fn prelude() -> JsValue {
-    offered("prelude")
-}
-
 /// Whether the teacher is adding a node on this device.
 pub(super) fn is_adding() -> bool {
     offered("additions").is_truthy()
@@ -125,13 +120,19 @@ pub(super) async fn ask(name: &str, arguments: &[JsValue]) -> Result<JsValue, Ap
     })
 }
 
-/// Has a device make a call.
+/// Has a device make a call. The error names the device.
 pub(super) async fn call(device: &str, name: &str, argument: JsValue) -> Result<JsValue, ApiError> {
-    ask(
-        "call",
-        &[device.into(), name.into(), Array::of1(&argument).into()],
-    )
-    .await
+    let call = [device.into(), name.into(), Array::of1(&argument).into()];
+    ask("call", &call).await.map_err(|it| of_device(device, it))
+}
+
+/// Makes an error name the device that has failed, unless this one has lost its connection.
+pub(super) fn of_device(device: &str, mut error: ApiError) -> ApiError {
+    let named = format!("Device {device}");
+    if room().is_some_and(|it| it.is_connected) && !error.message.starts_with(&named) {
+        error.message = format!("{named}: {}", error.message);
+    }
+    error
 }
 
 pub(super) struct Server;

@@ -9,6 +9,7 @@ use super::unfinished::Begun;
 use super::{LOOK_MS, MEMBERS_TIMEOUT_MS, matched};
 use crate::cluster::nodes::Nodes;
 use crate::deadline::Deadline;
+use browser::clock::within;
 use shared::event::Occurrence;
 use shared::model::{ApiError, Code};
 use storage::registry::{self, RegistryError};
@@ -69,7 +70,9 @@ impl Nodes {
             }
         };
         let added = async {
-            self.seat(id, membership.has(id)).await?;
+            // A disk or a network that hangs must not keep the lock from other tabs and devices.
+            let seated = within(self.seat(id, membership.has(id)), MEMBERS_TIMEOUT_MS as u32);
+            seated.await.ok_or_else(|| not_started(id))??;
             let add = [MemberChange::AddLearner(id)];
             self.reach(|conf| conf.has(id), &add, deadline).await?;
             self.note_joined(id).await?;
@@ -232,6 +235,12 @@ impl Nodes {
             Err(error) => Err(error),
         }
     }
+}
+
+fn not_started(id: u64) -> ApiError {
+    let sentence =
+        format!("Node {id} did not start in time, because its disk or its files don't answer.");
+    ApiError::new(Code::Timeout, sentence)
 }
 
 fn already_member(id: u64, is_voter: bool) -> ApiError {
