@@ -5,7 +5,6 @@ const build = meta("build").content;
 const program = meta("program");
 const here = (name) => new URL(name, document.baseURI);
 const room = new URLSearchParams(location.search).get("room");
-const ROOM_PATIENCE_MS = 60_000;
 
 let completed;
 const whole = new Promise((done) => (completed = done));
@@ -36,9 +35,17 @@ function announceWhole() {
   dispatchEvent(new Event("tabraftwhole"));
 }
 
+/// A request on a connection that a room's Wi-Fi has dropped never ends. The network may only be slow, so each try gets more time.
+function reloadLater() {
+  const patienceMs = history.state?.patienceMs ?? 60_000;
+  return setTimeout(() => {
+    history.replaceState({ patienceMs: 2 * patienceMs }, "");
+    location.reload();
+  }, patienceMs);
+}
+
 async function open() {
-  // A request on a connection that a room's Wi-Fi has dropped never ends. Files that have arrived stay in the cache.
-  const reloading = room && setTimeout(() => location.reload(), ROOM_PATIENCE_MS);
+  const reloading = room && reloadLater();
   // Compile it while its JavaScript is loading.
   const compiled = compile(here(program.dataset.wasm));
   const loaded = import(here(program.content));

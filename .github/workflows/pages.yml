@@ -114,6 +114,7 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/rust
       - run: cargo install --locked trunk
+      - run: cargo install --locked --path web/program
       - run: trunk build
       - run: cargo test
       - name: Write a key and crash the leader in Chrome

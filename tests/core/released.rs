@@ -26,6 +26,7 @@ fn all() -> Vec<Released> {
     let folders = fs::read_dir(folder).expect("there are no released builds");
     let folders = folders.map(|it| it.expect("an unreadable folder").path());
     let all: Vec<Released> = folders
+        .filter(|it| it.is_dir())
         .map(|folder| Released {
             origin: json(&folder.join("origin.json")),
             expected: json(&folder.join("expected.json")),

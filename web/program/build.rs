@@ -98,11 +98,11 @@ fn list(folder: &Path, before: &str, files: &mut Vec<(String, PathBuf)>) -> Resu
 fn build(top: &Path, out: &Path) -> Result<PathBuf> {
     check_tools()?;
     let page = out.join("page");
+    // In `out`, paths would come close to the 260 characters that Windows allows.
+    let target = out.ancestors().nth(3).unwrap_or(out).join("page");
     let mut trunk = command("trunk");
     trunk.args(["build", "--release", "--dist"]).arg(&page);
-    trunk
-        .current_dir(top)
-        .env("CARGO_TARGET_DIR", out.join("target"));
+    trunk.current_dir(top).env("CARGO_TARGET_DIR", target);
     if !trunk.status()?.success() {
         let advice = "If it can't download a tool from GitHub, run `make build` in a clone, and install from there.";
         return Err(format!("Trunk could not build the page: see above. {advice}").into());

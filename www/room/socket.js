@@ -1,5 +1,8 @@
 // The one WebSocket from a device to the room's program, with a stream for the page and one for each worker. Safari has had
-// bugs with a second socket, and with sockets in workers. web/program/src/room/frame.rs describes the frames.
+// bugs with a second socket, and with sockets in workers.
+
+import { ACK, CHANNEL, CLOSE, JSON_TEXT, LAST_PART, OPEN, PAGE, PART, decode, encode } from "./frame.js";
+import { Outbox } from "./outbox.js";
 
 /**
  * What goes through a stream: `true` when it opens, `false` when it closes, JSON, or a message for a channel.
@@ -8,14 +11,8 @@
  */
 
 const VERSION = 2;
-const PAGE = 0;
-const [OPEN, CLOSE, JSON_TEXT, CHANNEL] = [0, 1, 2, 3];
-const HEADER_BYTES = 5;
 /** The socket ends if more than this waits to be sent. */
 const WAITING_BYTES_MAX = 32 << 20;
-/** Long before that, messages are dropped, as in web/program/src/room/outbox.rs. */
-const SMALL_BYTES = 1 << 10;
-const LONG_BYTES = 512 << 10;
 /** The kind of message that may be dropped: see channels.js. */
 const LOSSY = 2;
 const encoder = new TextEncoder();
@@ -24,23 +21,11 @@ const decoder = new TextDecoder();
 /** @param {string} query The room's code and the device's secret. */
 export const addressOf = (query) => new URL(`socket?${query}&version=${VERSION}`, import.meta.url).href;
 
-/** @type {(stream: number, frame: Frame) => Uint8Array<ArrayBuffer>} */
-const encode = (stream, frame) => {
-  const kind = frame === true ? OPEN : frame === false ? CLOSE : typeof frame === "string" ? JSON_TEXT : CHANNEL;
-  const content = typeof frame === "boolean" ? [] : typeof frame === "string" ? encoder.encode(frame) : frame;
-  const message = new Uint8Array(HEADER_BYTES + content.length);
-  new DataView(message.buffer).setUint32(0, stream);
-  message[HEADER_BYTES - 1] = kind;
-  message.set(content, HEADER_BYTES);
-  return message;
-};
-
-/** @type {(message: ArrayBuffer) => [number, Frame]} */
-const decode = (message) => {
-  const header = new DataView(message);
-  const kind = header.getUint8(HEADER_BYTES - 1);
-  const content = new Uint8Array(message, HEADER_BYTES);
-  return [header.getUint32(0), kind === CHANNEL ? content : kind === JSON_TEXT ? decoder.decode(content) : kind === OPEN];
+/** @param {Uint8Array[]} parts */
+const join = (parts) => {
+  const whole = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
+  parts.reduce((at, part) => (whole.set(part, at), at + part.length), 0);
+  return whole;
 };
 
 export class Socket {
@@ -48,6 +33,12 @@ export class Socket {
   /** @type {Map<number, Listener>} */
   #streams = new Map();
   #last = PAGE;
+  #outbox = new Outbox((stream, kind, content) => this.#write(stream, kind, content));
+  /**
+   * What has arrived of a large message.
+   * @type {Uint8Array[]}
+   */
+  #parts = [];
 
   /**
    * Connects, and opens the page's stream.
@@ -59,10 +50,7 @@ export class Socket {
     this.#socket = new WebSocket(addressOf(query).replace(/^http/, "ws"));
     this.#socket.binaryType = "arraybuffer";
     this.#socket.onclose = () => this.#close();
-    this.#socket.onmessage = ({ data }) => {
-      const [stream, frame] = decode(data);
-      this.#streams.get(stream)?.(frame);
-    };
+    this.#socket.onmessage = ({ data }) => this.#receive(...decode(data));
   }
 
   /**
@@ -86,16 +74,36 @@ export class Socket {
     };
   }
 
+  /** @type {(stream: number, kind: number, content: Uint8Array) => void} */
+  #receive(stream, kind, content) {
+    const listener = this.#streams.get(stream);
+    if (kind === ACK) return this.#outbox.acknowledge(new DataView(content.buffer).getUint32(content.byteOffset));
+    if (kind === JSON_TEXT) return listener?.(decoder.decode(content));
+    if (kind !== PART && kind !== LAST_PART) return listener?.(kind === CHANNEL ? content : kind === OPEN);
+    const length = new DataView(new ArrayBuffer(4));
+    length.setUint32(0, content.length);
+    this.#write(PAGE, ACK, new Uint8Array(length.buffer));
+    this.#parts.push(content);
+    if (kind === PART) return;
+    const message = join(this.#parts.splice(0));
+    listener?.(message);
+  }
+
   /** @type {(stream: number, frame: Frame) => void} */
   #send(stream, frame) {
-    if (!this.#streams.has(stream) || this.#socket.readyState !== WebSocket.OPEN) return;
-    const waiting = this.#socket.bufferedAmount;
-    if (typeof frame === "object" && frame[1 + frame[0]] === LOSSY) {
-      if (waiting >= (frame.length > SMALL_BYTES ? LONG_BYTES : WAITING_BYTES_MAX / 2)) return;
-    }
-    this.#socket.send(encode(stream, frame));
+    if (!this.#streams.has(stream)) return;
+    if (typeof frame === "boolean") this.#write(stream, frame ? OPEN : CLOSE, new Uint8Array());
+    else if (typeof frame === "string") this.#write(stream, JSON_TEXT, encoder.encode(frame));
+    else if (frame[1 + frame[0]] !== LOSSY) this.#write(stream, CHANNEL, frame);
+    else if (this.#socket.bufferedAmount < WAITING_BYTES_MAX / 2) this.#outbox.send(stream, frame);
+  }
+
+  /** @type {(stream: number, kind: number, content: Uint8Array) => void} */
+  #write(stream, kind, content) {
+    if (this.#socket.readyState !== WebSocket.OPEN) return;
+    this.#socket.send(encode(stream, kind, content));
     // Not at once, because the sender doesn't expect any event now.
-    if (waiting > WAITING_BYTES_MAX) queueMicrotask(() => this.#close());
+    if (this.#socket.bufferedAmount > WAITING_BYTES_MAX) queueMicrotask(() => this.#close());
   }
 
   #close() {

@@ -108,6 +108,7 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, room::room_mishaps),
     entry!(CHROMIUM, room_devices::room_with_frozen_device),
     entry!(CHROMIUM, room_devices::room_after_dropped_connections),
+    entry!(CHROMIUM, room_devices::room_in_slow_network),
     entry!(CHROMIUM, room::room_experiments),
     entry!(CHROMIUM, room::room_of_thirty),
     entry!(CHROMIUM, room::room_is_closed),

@@ -40,7 +40,8 @@ const FILE: &str = "const file = new Blob([Uint8Array.from(args)]);";
 
 fn released() -> Result<Vec<PathBuf>> {
     let folders = fs::read_dir(workspace().join("tests/released"))?;
-    let folders: Vec<PathBuf> = folders.map(|it| Ok(it?.path())).collect::<Result<_>>()?;
+    let mut folders: Vec<PathBuf> = folders.map(|it| Ok(it?.path())).collect::<Result<_>>()?;
+    folders.retain(|it| it.is_dir());
     ensure!(!folders.is_empty(), "there are no released builds");
     Ok(folders)
 }

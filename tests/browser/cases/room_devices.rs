@@ -15,6 +15,8 @@ use crate::room::lock;
 
 /// 20 Mbit/s.
 const SLOW: u32 = 2_500_000;
+/// 1 Mbit/s.
+const VERY_SLOW: u32 = 125_000;
 
 /// A device behind a network of its own. Several pages with views would leave the nodes too little of the processor.
 async fn join(room: &mut Room<'_>, kind: Kind) -> Result<(Tab, Wifi)> {
@@ -98,6 +100,31 @@ pub async fn room_with_bad_devices(case: &Case) -> Result<()> {
     })
     .await?;
     case.forget_errors().await
+}
+
+/// A large value takes longer through this network than a device may be silent. The device's node leads, gets it and passes it
+/// on, and no node stops.
+pub async fn room_in_slow_network(case: &Case) -> Result<()> {
+    with_room(case, async |room| {
+        let teacher = case.open_at(&room.teachers_url()).await?;
+        teacher.healthy(3).await?;
+        let (phone, wifi) = join(room, Kind::Chromium).await?;
+        teacher.until("the('device-B')").await?;
+        spread(&teacher, "A, B").await?;
+        let before = starts(&teacher).await?;
+        wifi.faults().bytes_per_second = Some(VERY_SLOW);
+        let put = "await tabraft.put('large', new Uint8Array(1 << 20), { timeoutMs: 120_000 })";
+        teacher
+            .begin(put, Value::Null)
+            .await?
+            .outcome(3 * SOON)
+            .await?;
+        phone.agreement(3).await?;
+        let after = starts(&teacher).await?;
+        ensure!(after == before, "{before:?} became {after:?}");
+        Ok(())
+    })
+    .await
 }
 
 /// A device that freezes while the votes are spread is named and skipped.

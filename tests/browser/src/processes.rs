@@ -43,7 +43,15 @@ fn family(root: u32, adopted: impl Fn(&sysinfo::Process) -> bool) -> Vec<u32> {
     loop {
         let before = family.len();
         for (pid, process) in system.processes() {
-            let is_child = process.parent().is_some_and(|it| family.contains(&it));
+            // Windows keeps the id of a parent that has ended, and may give it to a later process.
+            let is_earlier = |it| {
+                system
+                    .process(it)
+                    .is_none_or(|it| it.start_time() <= process.start_time())
+            };
+            let is_child = process
+                .parent()
+                .is_some_and(|it| family.contains(&it) && (cfg!(unix) || is_earlier(it)));
             if !family.contains(pid) && (is_child || adopted(process)) {
                 family.insert(*pid);
             }

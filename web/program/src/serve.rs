@@ -11,7 +11,7 @@ use axum::extract::Request;
 use axum::http::{HeaderMap, HeaderName, Method, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::{TcpListener, TcpStream};
+use tokio::net::{TcpListener, TcpSocket, TcpStream};
 
 use crate::page;
 use crate::show::Shown;
@@ -141,16 +141,30 @@ async fn runs_at(port: u16) -> bool {
 /// Listens at this port, or else at the first free one.
 pub async fn listen(address: Ipv4Addr, port: Option<u16>) -> Result<TcpListener> {
     let listener = match port {
-        Some(port) => TcpListener::bind((address, port)).await,
+        Some(port) => bind(address, port).await,
         None => first_free(address).await,
     };
     listener.with_context(|| format!("can't use port {}", port.unwrap_or(PORT)))
 }
 
+/// macOS and Windows would let two programs have a port: one at 127.0.0.1, and one at all addresses. Then the teacher's page
+/// would reach the wrong one.
+async fn bind(address: Ipv4Addr, port: u16) -> std::io::Result<TcpListener> {
+    if cfg!(not(target_os = "linux")) {
+        for address in [Ipv4Addr::LOCALHOST, Ipv4Addr::UNSPECIFIED] {
+            // It doesn't listen, so no firewall asks.
+            let probe = TcpSocket::new_v4()?;
+            probe.set_reuseaddr(cfg!(unix))?;
+            probe.bind((address, port).into())?;
+        }
+    }
+    TcpListener::bind((address, port)).await
+}
+
 async fn first_free(address: Ipv4Addr) -> std::io::Result<TcpListener> {
     let mut last = ErrorKind::AddrInUse.into();
     for port in PORT..=PORT + OTHER_PORTS {
-        match TcpListener::bind((address, port)).await {
+        match bind(address, port).await {
             // Windows reserves ranges of ports for Hyper-V.
             Err(error)
                 if matches!(

@@ -10,6 +10,7 @@ use bytes::Bytes;
 pub type Stream = u32;
 /// This stream begins and ends with the socket.
 pub const PAGE: Stream = 0;
+pub const HEADER_BYTES: usize = 5;
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum Frame {
@@ -19,6 +20,13 @@ pub enum Frame {
     /// See [`protocol`](super::protocol).
     Json(Utf8Bytes),
     Channel(Bytes),
+    /// A part of a large message for a channel. The parts of two messages never mix.
+    Part {
+        bytes: Bytes,
+        is_last: bool,
+    },
+    /// A part of this length has arrived.
+    Ack([u8; 4]),
 }
 
 impl Frame {
@@ -26,7 +34,8 @@ impl Frame {
         match self {
             Self::Open | Self::Close => &[],
             Self::Json(text) => text.as_bytes(),
-            Self::Channel(bytes) => bytes,
+            Self::Channel(bytes) | Self::Part { bytes, .. } => bytes,
+            Self::Ack(length) => length,
         }
     }
 
@@ -36,6 +45,8 @@ impl Frame {
             Self::Close => 1,
             Self::Json(_) => 2,
             Self::Channel(_) => 3,
+            Self::Part { is_last, .. } => 4 + u8::from(*is_last),
+            Self::Ack(_) => 6,
         };
         [&stream.to_be_bytes()[..], &[kind], self.content()].concat()
     }
@@ -49,6 +60,11 @@ impl Frame {
             1 => Self::Close,
             2 => Self::Json(content.try_into().ok()?),
             3 => Self::Channel(content),
+            4 | 5 => Self::Part {
+                bytes: content,
+                is_last: *kind == 5,
+            },
+            6 => Self::Ack(content[..].try_into().ok()?),
             _ => return None,
         };
         Some((Stream::from_be_bytes(*stream), frame))
@@ -63,7 +79,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn any_bytes_are_refused_or_encode_again(bytes in prop::collection::vec(prop_oneof![0..5_u8, any::<u8>()], 0..12)) {
+        fn any_bytes_are_refused_or_encode_again(bytes in prop::collection::vec(prop_oneof![0..8_u8, any::<u8>()], 0..12)) {
             if let Some((stream, frame)) = Frame::decode(&bytes.clone().into()) {
                 let again = frame.encode(stream);
                 prop_assert!(bytes.starts_with(&again));

@@ -114,7 +114,7 @@ impl Hub {
         let request = match frame {
             Frame::Channel(bytes) => return self.pass_on(from, &bytes),
             Frame::Json(text) => serde_json::from_str(&text),
-            Frame::Open | Frame::Close => return,
+            _ => return,
         };
         let Ok(Request { id, ask }) = request else {
             return self.leave(from);

@@ -79,20 +79,17 @@ pub fn run(options: &Options, port: Option<u16>, opens: bool) -> Result<()> {
         false => (Ipv4Addr::UNSPECIFIED, addresses::own()?),
     };
     let mut hosts = options.address.clone().map_or(hosts, |it| vec![it]);
-    // The devices have their data at the earlier address.
-    hosts.sort_by_key(|it| !file.url.starts_with(&format!("http://{it}:")));
+    // If other devices than the teacher's have nodes, these have their data at the earlier address.
+    let is_spread = file.owners.values().min() != file.owners.values().max();
+    hosts.sort_by_key(|it| is_spread && !file.url.starts_with(&format!("http://{it}:")));
     let mut runtime = tokio::runtime::Builder::new_current_thread();
     runtime.enable_all().build()?.block_on(async {
         // Browsers store data by address, so the port must stay the same.
-        // macOS and Windows would give this program a port that another has on 127.0.0.1, where the teacher needs it.
-        let port = serve::listen(Ipv4Addr::LOCALHOST, port.or(file.port))
-            .await?
-            .local_addr()?
-            .port();
-        let listener = serve::listen(interface, Some(port)).await?;
+        let listener = serve::listen(interface, port.or(file.port)).await?;
+        let port = listener.local_addr()?.port();
         let invitation = Invitation::new(hosts, port, &file.code)?;
         let url = invitation.url();
-        if file.record.is_some() && file.url != url {
+        if is_spread && file.url != url {
             say!(
                 "This room was at {} before. Nodes that ran there can't find their data here.",
                 file.url

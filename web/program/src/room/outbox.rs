@@ -1,11 +1,13 @@
 //! The frames that wait for a device's socket.
 //!
-//! Others can send more than a device's network carries. Then messages of Raft and its clients are dropped, the large ones
-//! first, and their senders repeat them. So heartbeats still arrive in time, and the device stays connected.
+//! Others can send more than a device's network carries, but heartbeats must still arrive in time. So large messages of Raft
+//! and its clients travel in parts, a few at a time, and all other frames overtake them. If too many of them wait, they are
+//! dropped, and their senders repeat them. `www/room/outbox.js` does the same in the other direction.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard};
 
+use bytes::Bytes;
 use tokio::sync::Notify;
 
 use super::frame::{Frame, Stream};
@@ -14,9 +16,13 @@ use super::protocol::may_be_lost;
 /// Beyond this, the socket ends.
 const FRAMES_MAX: usize = 10_000;
 const BYTES_MAX: usize = 32 << 20;
-/// A message of more than `SMALL_BYTES` is dropped if `LONG_BYTES` are waiting. Both are also in `www/room/socket.js`.
+/// A longer message is large.
 const SMALL_BYTES: usize = 1 << 10;
-const LONG_BYTES: usize = 512 << 10;
+/// A large message is dropped if so much of others waits for its stream.
+const BACKLOG_BYTES: usize = 512 << 10;
+const PART_BYTES: usize = 16 << 10;
+/// How much of parts may be on its way. Nothing can overtake these.
+const WINDOW_BYTES: usize = 64 << 10;
 
 #[derive(Clone, Default)]
 pub struct Outbox(Arc<Shared>);
@@ -31,17 +37,46 @@ struct Shared {
 #[derive(Default)]
 struct Queue {
     frames: VecDeque<(Stream, Frame)>,
+    /// What is left of the large messages.
+    large: VecDeque<(Stream, Bytes)>,
+    /// Of both.
     bytes: usize,
+    unacknowledged_bytes: usize,
     has_ended: bool,
 }
 
 impl Queue {
-    /// Counts each stream by itself, because all nodes of a device get the same entries at once.
-    fn drops(&self, stream: Stream, message: &[u8]) -> bool {
-        let own = self.frames.iter().filter(|it| it.0 == stream);
-        let is_long = || own.map(|it| it.1.content().len()).sum::<usize>() >= LONG_BYTES;
+    fn add(&mut self, stream: Stream, frame: Frame) {
+        let length = frame.content().len();
         let is_half_full = self.frames.len() >= FRAMES_MAX / 2 || self.bytes >= BYTES_MAX / 2;
-        may_be_lost(message) && (is_half_full || message.len() > SMALL_BYTES && is_long())
+        match frame {
+            Frame::Channel(message) if may_be_lost(&message) && is_half_full => return,
+            Frame::Channel(message) if may_be_lost(&message) && length > SMALL_BYTES => {
+                // Each stream counts by itself, because all nodes of a device get the same entries at once.
+                let own = self.large.iter().filter(|it| it.0 == stream);
+                if own.map(|it| it.1.len()).sum::<usize>() >= BACKLOG_BYTES {
+                    return;
+                }
+                self.large.push_back((stream, message));
+            }
+            other => self.frames.push_back((stream, other)),
+        }
+        self.bytes += length;
+    }
+
+    fn fill_window(&mut self) {
+        while self.unacknowledged_bytes < WINDOW_BYTES
+            && let Some((stream, rest)) = self.large.front_mut()
+        {
+            let bytes = rest.split_to(rest.len().min(PART_BYTES));
+            let is_last = rest.is_empty();
+            self.unacknowledged_bytes += bytes.len();
+            self.frames
+                .push_back((*stream, Frame::Part { bytes, is_last }));
+            if is_last {
+                self.large.pop_front();
+            }
+        }
     }
 }
 
@@ -52,12 +87,21 @@ impl Outbox {
 
     /// A frame that must arrive and doesn't fit ends the socket. So a device knows when it has missed one.
     pub fn send(&self, stream: Stream, frame: Frame) {
+        self.change(|it| it.add(stream, frame));
+    }
+
+    /// The device has got a part of this length.
+    pub fn acknowledge(&self, bytes: usize) {
+        self.change(|it| it.unacknowledged_bytes = it.unacknowledged_bytes.saturating_sub(bytes));
+    }
+
+    fn change(&self, change: impl FnOnce(&mut Queue)) {
         let mut queue = self.queue();
-        if queue.has_ended || matches!(&frame, Frame::Channel(it) if queue.drops(stream, it)) {
+        if queue.has_ended {
             return;
         }
-        queue.bytes += frame.content().len();
-        queue.frames.push_back((stream, frame));
+        change(&mut queue);
+        queue.fill_window();
         let fits = queue.frames.len() <= FRAMES_MAX && queue.bytes <= BYTES_MAX;
         drop(queue);
         match fits {
@@ -115,8 +159,20 @@ mod tests {
         (0..100).for_each(|_| outbox.send(1, entry.clone()));
         outbox.send(1, heartbeat.clone());
         outbox.send(2, entry.clone());
-        let waiting: Vec<_> = std::iter::from_fn(|| outbox.try_next()).collect();
-        assert!(waiting == [(1, entry.clone()), (1, heartbeat.clone()), (2, entry)]);
+        let (mut arrived, mut message) = (vec![], vec![]);
+        while let Some((stream, frame)) = outbox.try_next() {
+            let Frame::Part { bytes, is_last } = frame else {
+                assert_eq!((message.len(), arrived.len()), (WINDOW_BYTES, 0));
+                arrived.push((stream, frame));
+                continue;
+            };
+            outbox.acknowledge(bytes.len());
+            message.extend(bytes);
+            if is_last {
+                arrived.push((stream, Frame::Channel(std::mem::take(&mut message).into())));
+            }
+        }
+        assert!(arrived == [(1, heartbeat.clone()), (1, entry.clone()), (2, entry)]);
         (0..2 * FRAMES_MAX).for_each(|_| outbox.send(1, heartbeat.clone()));
         outbox.send(1, Frame::Close);
         assert!(!has_ended(&outbox));

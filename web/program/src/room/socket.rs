@@ -18,13 +18,13 @@ use tokio::time::{Instant, sleep_until};
 
 use super::Room;
 use super::door::{IsTeacher, Peer};
-use super::frame::{Frame, PAGE, Stream};
+use super::frame::{Frame, HEADER_BYTES, PAGE, Stream};
 use super::hub::connection::{Connection, Device};
 use super::outbox::Outbox;
 use super::protocol::VERSION;
 
-/// `www/room/connection.js` has this limit for what is in a frame.
-const MESSAGE_BYTES_MAX: usize = (8 << 20) + 5;
+/// Also in `www/room/connection.js`.
+const MESSAGE_BYTES_MAX: usize = 8 << 20;
 /// The page, and a worker for each node.
 const STREAMS_MAX: usize = 32;
 /// A socket that sends more in a second has to wait for the next.
@@ -66,7 +66,12 @@ pub async fn open(
             .into_response();
     }
     if let Err(refusal) = room.hub().register(&hello.device) {
-        return (StatusCode::FORBIDDEN, refusal.message).into_response();
+        // A virus scanner may hold the room's file for a moment. After 503, the page tries again.
+        let status = match refusal.code.as_str() {
+            "STORAGE_ERROR" => StatusCode::SERVICE_UNAVAILABLE,
+            _ => StatusCode::FORBIDDEN,
+        };
+        return (status, refusal.message).into_response();
     }
     let Ok(upgrade) = upgrade else {
         return StatusCode::NO_CONTENT.into_response();
@@ -84,8 +89,8 @@ pub async fn open(
         outbox: Outbox::default(),
     };
     let upgrade = upgrade
-        .max_message_size(MESSAGE_BYTES_MAX)
-        .max_frame_size(MESSAGE_BYTES_MAX);
+        .max_message_size(MESSAGE_BYTES_MAX + HEADER_BYTES)
+        .max_frame_size(MESSAGE_BYTES_MAX + HEADER_BYTES);
     upgrade
         .read_buffer_size(BUFFER_BYTES)
         .on_upgrade(async move |socket| {
@@ -132,6 +137,8 @@ struct Streams<'a> {
     room: &'a Room,
     device: Device,
     numbers: BTreeMap<Stream, u64>,
+    /// What has arrived of a large message.
+    parts: Vec<u8>,
 }
 
 impl<'a> Streams<'a> {
@@ -141,10 +148,30 @@ impl<'a> Streams<'a> {
             room,
             device,
             numbers: [(PAGE, page)].into(),
+            parts: Vec::new(),
         }
     }
 
     fn hear(&mut self, stream: Stream, frame: Frame) {
+        let outbox = &self.device.outbox;
+        match frame {
+            Frame::Ack(length) => outbox.acknowledge(u32::from_be_bytes(length) as usize),
+            Frame::Part { bytes, .. } if self.parts.len() + bytes.len() > MESSAGE_BYTES_MAX => {
+                outbox.end()
+            }
+            Frame::Part { bytes, is_last } => {
+                outbox.send(PAGE, Frame::Ack((bytes.len() as u32).to_be_bytes()));
+                self.parts.extend_from_slice(&bytes);
+                if is_last {
+                    let message = std::mem::take(&mut self.parts);
+                    self.pass_on(stream, Frame::Channel(message.into()));
+                }
+            }
+            whole => self.pass_on(stream, whole),
+        }
+    }
+
+    fn pass_on(&mut self, stream: Stream, frame: Frame) {
         let mut hub = self.room.hub();
         match (frame, self.numbers.get(&stream).copied()) {
             (Frame::Open, None) if self.numbers.len() < STREAMS_MAX => {

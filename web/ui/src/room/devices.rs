@@ -8,7 +8,8 @@ use crate::feed::Feed;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::allowed_verbs::Standing;
 use client::cluster::kinds::room::server::{Device, Room};
-use shared::model::Status;
+use client::cluster::kinds::room::teacher::Skipped;
+use shared::model::{ApiError, Status};
 
 /// With a longer round trip, a voter may cause elections. These begin after ten ticks.
 const SLOW_TICKS: f64 = 3.0;
@@ -57,18 +58,26 @@ pub fn Devices(feed: Feed, room: Memo<Room>) -> impl IntoView {
     let failed = StoredValue::new(Vec::new());
     let spread = move |_| {
         action.take(async move {
-            let nodes = feed.cluster().nodes()?;
-            let spread = nodes.spread_votes(&failed.get_value()).await?;
-            let mut told = format!("These devices vote: {}.", spread.voters.join(", "));
-            for (name, reason) in spread.skipped {
-                told += &format!(" {reason} It was skipped: reload its page, then press again.");
+            let (nodes, mut skipped) = (feed.cluster().nodes()?, Vec::new());
+            let voters = nodes.spread_votes(&failed.get_value(), &mut skipped).await;
+            let mut reasons = String::new();
+            for Skipped { device, reason } in skipped {
+                reasons += &format!(" {reason} It was skipped: reload its page, then press again.");
                 failed.update_value(|it| {
-                    if !it.contains(&name) {
-                        it.push(name);
-                    }
+                    it.retain(|it| *it != device);
+                    it.push(device);
                 });
             }
-            Ok(told)
+            match voters {
+                Ok(names) => Ok(format!(
+                    "These devices vote: {}.{reasons}",
+                    names.join(", ")
+                )),
+                Err(error) => Err(ApiError {
+                    message: error.message + &reasons,
+                    ..error
+                }),
+            }
         });
     };
     view! {

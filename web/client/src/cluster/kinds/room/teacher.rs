@@ -15,13 +15,12 @@ const SPREAD_MS: f64 = 60_000.0;
 /// How long a device may take for a step that can be left out, in milliseconds.
 const OPTIONAL_MS: u32 = 5_000;
 
-/// How the votes were spread.
-#[derive(Default)]
-pub struct Spread {
-    /// The names of the devices that vote.
-    pub voters: Vec<String>,
-    /// The names of the devices that could not run a node, each with a sentence that names it and says why.
-    pub skipped: Vec<(String, String)>,
+/// A device that could not run a node.
+#[derive(Clone)]
+pub struct Skipped {
+    pub device: String,
+    /// A sentence that names the device and says why.
+    pub reason: String,
 }
 
 /// The errors are `DENIED` on other pages, `UNREACHABLE`, and those of changing members.
@@ -39,9 +38,14 @@ impl Nodes {
     }
 
     /// Gives one vote each to up to five devices that are present, and takes the other votes away as long as three are
-    /// left. Then another device than the teacher's leads. A device that fails is skipped, and those that have
-    /// `failed_before` are tried last.
-    pub async fn spread_votes(&self, failed_before: &[String]) -> Result<Spread, ApiError> {
+    /// left. Then another device than the teacher's leads. Returns the names of the devices that vote.
+    ///
+    /// A device that fails is added to `skipped`, also if the call fails later. Those that have `failed_before` are tried last.
+    pub async fn spread_votes(
+        &self,
+        failed_before: &[String],
+        skipped: &mut Vec<Skipped>,
+    ) -> Result<Vec<String>, ApiError> {
         self.fresh_status().await?;
         let room = server::room().unwrap_or_default();
         let mut present: Vec<&Device> = room.devices.iter().filter(|it| it.is_present()).collect();
@@ -58,11 +62,12 @@ impl Nodes {
             (!has_vote, failed_before.contains(&it.name), round_trip_ms)
         });
         let deadline = Deadline::after(SPREAD_MS);
-        let (mut spread, mut chosen) = (Spread::default(), Vec::new());
+        let mut chosen = Vec::new();
         for device in present {
             if chosen.len() == VOTERS || deadline.is_over() {
                 break;
             }
+            self.remove_absent_voters().await?;
             match self.give_vote(device).await {
                 Ok(id) => chosen.push(id),
                 Err(error) => {
@@ -70,7 +75,10 @@ impl Nodes {
                     self.check_quorum("to spread the votes")?;
                     let reason = error.message.split_inclusive(". ").next();
                     let reason = reason.unwrap_or_default().trim_end().to_owned();
-                    spread.skipped.push((device.name.clone(), reason));
+                    skipped.push(Skipped {
+                        device: device.name.clone(),
+                        reason,
+                    });
                     self.remove_unfinished(device).await;
                 }
             }
@@ -89,8 +97,7 @@ impl Nodes {
             .devices
             .iter()
             .filter(|it| self.running_on(it, &voters).is_some());
-        spread.voters = voting.map(|it| it.name.clone()).collect();
-        Ok(spread)
+        Ok(voting.map(|it| it.name.clone()).collect())
     }
 
     /// One of these nodes that runs on the device.
@@ -140,10 +147,27 @@ impl Nodes {
         spare.sort_unstable_by_key(|id| self.0.view.borrow().is_running(*id));
         let staying = VOTERS_MIN.saturating_sub(chosen.len());
         for &id in &spare[..spare.len().saturating_sub(staying)] {
-            self.remove_node(id).await?;
-            // A device that doesn't answer keeps its data.
-            drop(within(self.wipe(id), OPTIONAL_MS).await);
+            self.remove_voter(id).await?;
         }
+        Ok(())
+    }
+
+    /// With a voter that doesn't run, one more that fails could cost the majority.
+    async fn remove_absent_voters(&self) -> Result<(), ApiError> {
+        self.fresh_status().await?;
+        let mut voters = self.0.view.borrow().voters();
+        let spare = voters.len().saturating_sub(VOTERS_MIN);
+        voters.retain(|id| !self.0.view.borrow().is_running(*id));
+        for id in voters.into_iter().take(spare) {
+            self.remove_voter(id).await?;
+        }
+        Ok(())
+    }
+
+    async fn remove_voter(&self, id: u64) -> Result<(), ApiError> {
+        self.remove_node(id).await?;
+        // A device that doesn't answer keeps its data.
+        drop(within(self.wipe(id), OPTIONAL_MS).await);
         Ok(())
     }
 

@@ -72,7 +72,10 @@ impl Nodes {
         let added = async {
             // A disk or a network that hangs must not keep the lock from other tabs and devices.
             let seated = within(self.seat(id, membership.has(id)), MEMBERS_TIMEOUT_MS as u32);
-            seated.await.ok_or_else(|| not_started(id))??;
+            seated.await.unwrap_or_else(|| {
+                self.0.hosting.terminate(id);
+                Err(not_started(id))
+            })?;
             let add = [MemberChange::AddLearner(id)];
             self.reach(|conf| conf.has(id), &add, deadline).await?;
             self.note_joined(id).await?;
