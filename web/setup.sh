@@ -221,13 +221,12 @@ get_languages() {
   have g++ || from_apt g++
 }
 
+get_linters() { from_npm eslint "$ESLINT" && from_npm typescript "$TYPESCRIPT"; }
+
 # optional NAME COMMAND...: goes on without a tool. The build and the tests say what that costs, and fail in CI.
 optional() { "${@:2}" || say "$1 could not be installed"; }
 
-for_lint() {
-  get_rust
-  { from_npm eslint "$ESLINT" && from_npm typescript "$TYPESCRIPT"; } || die "ESLint and TypeScript could not be installed."
-}
+for_lint() { get_rust; get_linters || die "ESLint and TypeScript could not be installed."; }
 for_serve() { get_rust; get_trunk; get_wasm_bindgen; }
 for_build() {
   for_serve
@@ -242,7 +241,12 @@ for_test() {
   get_chromium || die "the browser tests need Chrome or Chromium, and its chromedriver: install them, then start again."
   [ -z "${CI:-}" ] || optional "a language" get_languages
 }
-for_all() { for_build; for_lint; optional axe-core from_npm axe-core "$AXE"; optional etcd get_etcd; }
+for_all() {
+  for_build
+  optional "ESLint and TypeScript" get_linters
+  optional axe-core from_npm axe-core "$AXE"
+  optional etcd get_etcd
+}
 
 case ${1:-serve} in
   rust) get_rust ;;

@@ -119,6 +119,7 @@ pub async fn room_in_slow_network(case: &Case) -> Result<()> {
             .await?
             .outcome(3 * SOON)
             .await?;
+        wifi.faults().bytes_per_second = None;
         phone.agreement(3).await?;
         let after = starts(&teacher).await?;
         ensure!(after == before, "{before:?} became {after:?}");
