@@ -7,6 +7,7 @@ use tabraft_browser_tests::browser::Kind;
 use tabraft_browser_tests::case::Case;
 use tabraft_browser_tests::processes;
 use tabraft_browser_tests::room::{Room, with_room};
+use tabraft_browser_tests::status::NodeStatus;
 use tabraft_browser_tests::tab::Tab;
 use tabraft_browser_tests::wait::SOON;
 use tabraft_browser_tests::wifi::Wifi;
@@ -118,6 +119,12 @@ pub async fn room_in_slow_network(case: &Case) -> Result<()> {
             .begin(put, Value::Null)
             .await?
             .outcome(3 * SOON)
+            .await?;
+        let has_it = |it: &NodeStatus| it.keys == 1;
+        teacher
+            .sees("the value on all nodes", |it| {
+                Ok(it.nodes.iter().all(has_it))
+            })
             .await?;
         wifi.faults().bytes_per_second = None;
         phone.agreement(3).await?;
