@@ -29,7 +29,7 @@ use storage::registry::{self, ClusterRecord};
 /// How often to look whether the teacher has begun, in milliseconds.
 const BEGUN_LOOK_MS: u32 = 100;
 
-/// With more in flight, heartbeats would wait too long behind it in a Wi-Fi.
+/// With more in flight, a slow network would drop some of it.
 const FLIGHT_BYTES_MAX: usize = 256 << 10;
 
 const OFFERS: Offers = Offers {
