@@ -26,6 +26,7 @@
 //! [Remarks](remarks) at the beginning say what the operations alone don't.
 
 mod event;
+mod lines;
 mod read;
 mod syntax;
 

@@ -41,49 +41,9 @@ pub struct Event<'a> {
     pub position: Option<Position>,
 }
 
-/// Reads all events of clients: one map per line, all maps in a vector or array, or the lines of
-/// Jepsen's `history.txt`.
-pub fn events_of(text: &str) -> Result<Vec<Event<'_>>, Unreadable> {
-    let mut parser = Parser::new(text);
-    parser.skip()?;
-    let end = parser.enter();
-    let mut events = Vec::new();
-    loop {
-        match (parser.skip()?, end) {
-            (None, None) => return Ok(events),
-            (Some(found), Some(end)) if found == end => return Ok(events),
-            _ => {}
-        }
-        let line = parser.line();
-        let form = match is_of_words(parser.rest_of_line()) {
-            true => from_words(&mut parser)?,
-            false => parser.form(0)?,
-        };
-        if let Some(event) = Event::of(form, line).map_err(|it| Unreadable::At(line, it))? {
-            events.push(event);
-        }
-    }
-}
-
-/// Whether the line is like `0 :invoke :read nil`.
-fn is_of_words(line: &str) -> bool {
-    let kind = line.split_whitespace().nth(1);
-    kind.is_some_and(|it| [":invoke", ":ok", ":fail", ":info"].contains(&it))
-}
-
-fn from_words<'a>(parser: &mut Parser<'a>) -> Result<Form<'a>, Unreadable> {
-    let mut pairs = Vec::new();
-    for name in ["process", "type", "f", "value"] {
-        pairs.push((Form::Keyword(name), parser.form(0)?));
-    }
-    // An error may follow.
-    parser.skip_line();
-    Ok(Form::Map(pairs))
-}
-
 impl<'a> Event<'a> {
     /// `None` for what isn't done by a client.
-    fn of(form: Form<'a>, line: usize) -> Result<Option<Self>, String> {
+    pub fn of(form: Form<'a>, line: usize) -> Result<Option<Self>, String> {
         let Form::Map(_) = &form else {
             let shown: String = form.to_text().chars().take(40).collect();
             return Err(format!(
@@ -115,6 +75,17 @@ impl<'a> Event<'a> {
                 return Err(format!("the operation is {other}: {reason}"));
             }
         };
+        let key = form.get("key").cloned();
+        let may_have_key = function == Function::Cas && key.is_none();
+        let value = match form.get("value").cloned() {
+            // The key, the expected value and the new one.
+            Some(Form::Vector(mut items)) if may_have_key && items.len() == 3 => {
+                let change = Form::Vector(items.split_off(1));
+                items.push(change);
+                Form::Vector(items)
+            }
+            other => other.unwrap_or(Form::Nil),
+        };
         let position = number("log-index").zip(number("log-term"));
         Ok(Some(Self {
             line,
@@ -126,8 +97,8 @@ impl<'a> Event<'a> {
             client: form.get("client").map(Form::to_text),
             existed: form.get("existed").map(|it| *it == Form::Atom("true")),
             position: position.map(|(index, term)| Position { index, term }),
-            key: form.get("key").cloned(),
-            value: form.get("value").cloned().unwrap_or(Form::Nil),
+            key,
+            value,
         }))
     }
 }

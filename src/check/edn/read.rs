@@ -6,7 +6,8 @@ use std::fmt;
 use bytes::Bytes;
 
 use super::super::linear::{Call, Initial, Operation, Return, Returned};
-use super::event::{Event, Kind, Layout, events_of};
+use super::event::{Event, Kind, Layout};
+use super::lines::events_of;
 use super::syntax::{Form, Parser, Wrong};
 
 /// The client whose writes stand for initial values.

@@ -4,6 +4,8 @@ use std::borrow::Cow;
 
 /// How deep collections may be nested. Histories need three levels.
 const DEPTH_MAX: usize = 64;
+/// How many items one operation may have, at all levels together. Each takes many times more memory than text.
+const ITEMS_MAX: usize = 1_000_000;
 
 /// A piece of data. Lists count as vectors, and tags are left out.
 #[derive(Clone, Debug, PartialEq)]
@@ -111,6 +113,8 @@ pub struct Parser<'a> {
     line: usize,
     /// In JSON, colons only separate.
     is_json: bool,
+    /// How many items the outermost form has so far.
+    items: usize,
 }
 
 impl<'a> Parser<'a> {
@@ -120,6 +124,7 @@ impl<'a> Parser<'a> {
             at: 0,
             line: 1,
             is_json: false,
+            items: 0,
         };
         parser.is_json = parser.begins_as_json();
         (parser.at, parser.line) = (0, 1);
@@ -218,6 +223,9 @@ impl<'a> Parser<'a> {
         if depth > DEPTH_MAX {
             return Err(self.wrong("the data is nested too deeply"));
         }
+        if depth == 0 {
+            self.items = 0;
+        }
         let Some(first) = self.skip_within(depth)? else {
             return Err(self.wrong("the text ends in the middle of an operation"));
         };
@@ -276,6 +284,10 @@ impl<'a> Parser<'a> {
             if self.skip_within(depth)? == Some(end) {
                 self.next();
                 return Ok(items);
+            }
+            self.items += 1;
+            if self.items > ITEMS_MAX {
+                return Err(self.wrong(format!("an operation may have at most {ITEMS_MAX} items")));
             }
             items.push(self.form(depth + 1)?);
         }

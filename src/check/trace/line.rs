@@ -86,6 +86,7 @@ fn search(line: &str, depth: usize, hear: &mut dyn FnMut(&Report<'_>)) -> bool {
         rest = &rest[begin..];
         let mut objects = serde_json::Deserializer::from_str(rest).into_iter::<Fields>();
         match objects.next() {
+            Some(Ok(fields)) if fields.is_operation() => rest = &rest[objects.byte_offset()..],
             Some(Ok(fields)) => {
                 let mut report = Report::default();
                 report.take(&fields, depth);
@@ -124,6 +125,18 @@ fn is_wrapper(name: &str) -> bool {
 
 /// The fields of an object, without a look at their values.
 pub struct Fields<'a>(pub Vec<(Cow<'a, str>, &'a RawValue)>);
+
+impl Fields<'_> {
+    /// Whether this is a line of a client's history. It may mention a term or a status, but isn't about a node.
+    fn is_operation(&self) -> bool {
+        let field = |name: &str| self.0.iter().find(|it| it.0 == name);
+        let kind = field("type")
+            .and_then(|it| text_of(it.1))
+            .unwrap_or_default();
+        let is_known = ["invoke", "ok", "fail", "info"].contains(&kind.trim_start_matches(':'));
+        is_known && field("process").is_some() && field("f").is_some()
+    }
+}
 
 impl<'de> Deserialize<'de> for Fields<'de> {
     fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {

@@ -12,9 +12,38 @@ macro_rules! say {
     };
 }
 
-/// Like `println!`. The program continues if nobody reads the output any more, because its exit status matters.
+/// Like `println!`, for lines with text from a file. The program continues if nobody reads the output any more, because its
+/// exit status matters.
 macro_rules! report {
-    ($($text:tt)*) => { _ = $crate::output::line(format_args!($($text)*)) };
+    ($($text:tt)*) => {
+        _ = $crate::output::line(format_args!("{}", $crate::output::printable(&format!($($text)*))))
+    };
+}
+
+/// The longest word and the longest line that are printed in full, in characters. A word may be a file's path.
+const WORD_MAX: usize = 260;
+const LINE_MAX: usize = 2_000;
+
+/// Escapes what a terminal would obey, and shortens what would fill it.
+pub fn printable(text: &str) -> String {
+    let words: Vec<String> = text.split(' ').map(|it| shortened(it, WORD_MAX)).collect();
+    let turns_text = |it| matches!(it, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+    let escaped = |it: char| match it.is_control() || turns_text(it) {
+        true => format!("\\u{:04x}", u32::from(it)),
+        false => it.to_string(),
+    };
+    shortened(&words.join(" "), LINE_MAX)
+        .chars()
+        .map(escaped)
+        .collect()
+}
+
+/// The text with at most so many characters, and a sign if there were more.
+pub fn shortened(text: &str, most: usize) -> String {
+    match text.char_indices().nth(most) {
+        Some((end, _)) => format!("{}…", &text[..end]),
+        None => text.to_owned(),
+    }
 }
 
 /// Returns whether anybody still reads the output.

@@ -109,6 +109,13 @@ fn registers_may_begin_with_any_value() {
     // Strings may lack their quotes, with which shells do as they like.
     let words = FROM_ZERO.replace("[0 1]", "[\"new <b>\" 1]");
     assert_eq!(check_text(&words, &["--initial", "new <b>"]).0, Some(0));
+    assert!(
+        check_text(&words, &[])
+            .1
+            .contains("add --initial '\"new <b>\"'.")
+    );
+    let (_, said) = check_text(&words.replace("<b>", "'; x"), &[]);
+    assert!(said.contains("give that value to --initial."), "{said}");
 }
 
 #[test]
@@ -121,8 +128,134 @@ fn a_contradiction_is_drawn() {
     let svg = fs::read_to_string(folder.path().join("why.svg")).expect("no picture");
     let red = svg.lines().find(|it| it.contains("class=\"impossible\""));
     assert!(
-        red.is_some_and(|it| it.contains("read \"&lt;2>\"")),
+        red.is_some_and(|it| it.contains("read \"&lt;2&gt;\"")),
         "{svg}"
     );
     assert!(svg.contains(">process 1<"), "{svg}");
+}
+
+/// A write and a stale read of each key, in JSON.
+fn stale(keys: &[&str], process: &str, more: &str) -> Vec<String> {
+    let events = [
+        ("invoke", "write", "1"),
+        ("ok", "write", "1"),
+        ("invoke", "read", "null"),
+        ("ok", "read", "null"),
+    ];
+    let line = |key, (kind, f, value)| {
+        format!(
+            r#"{{"process": {process}, "type": "{kind}", "f": "{f}", "key": "{key}", "value": {value}{more}}}"#
+        )
+    };
+    keys.iter()
+        .flat_map(|key| events.map(|it| line(key, it)))
+        .collect()
+}
+
+#[test]
+fn a_history_that_mentions_raft_is_still_a_history() {
+    for more in [
+        r#", "term": 2"#,
+        r#", "role": "leader", "node": 1"#,
+        r#", "status": 0"#,
+    ] {
+        let lines = stale(&["k"], "0", more);
+        for text in [lines.join("\n"), format!("[{}]", lines.join(","))] {
+            let (status, said) = check_text(&text, &[]);
+            assert!(
+                status == Some(1) && said.contains("not linearizable"),
+                "{said}"
+            );
+        }
+    }
+}
+
+#[test]
+fn all_wrong_keys_are_named() {
+    let mut lines = stale(&["a", "b", "c", "d"], "0", "");
+    lines[11] = lines[11].replace("null", "1");
+    let (_, said) = check_text(&lines.join("\n"), &[]);
+    assert!(
+        said.contains("for key \"a\"") && said.ends_with("linearizable: \"b\", \"d\"\n"),
+        "{said}"
+    );
+}
+
+#[test]
+fn a_cas_may_begin_with_its_key() {
+    let text = r#"0 :invoke :write ["k" "old"]
+        0 :ok :write ["k" "old"]
+        0 :invoke :cas ["k" "old" "new"]
+        0 :ok :cas ["k" "old" "new"]
+        0 :invoke :read ["k" nil]
+        0 :ok :read ["k" "READ"]"#;
+    assert_eq!(check_text(&text.replace("READ", "new"), &[]).0, Some(0));
+    assert_eq!(check_text(&text.replace("READ", "old"), &[]).0, Some(1));
+}
+
+#[test]
+fn jepsens_logs_are_read() {
+    for prefix in [
+        "INFO  jepsen.util - ",
+        "INFO [2026-01-02 03:04:05,678] jepsen worker 0 - jepsen.util ",
+        "2026-01-02 03:04:05,678{GMT}\tINFO\t[jepsen worker 0] jepsen.print: ",
+    ] {
+        let events = [
+            "0\t:invoke\t:write\t1",
+            ":nemesis\t:info\t:start\t\"cut",
+            "0\t:ok\t:write\t1",
+            "1 :invoke :read nil",
+            "1 :ok :read READ",
+        ];
+        let events = events.map(|it| format!("{prefix}{it}\n")).concat();
+        let log = format!(
+            "INFO jepsen.core - Running test:\n {{:name \"x\"}}\n{events}INFO jepsen.core - {{:type :ok}}\n"
+        );
+        let check = |read| check_text(&log.replace("READ", read), &[]);
+        assert_eq!(check("1").1, "history.edn: linearizable (2 operations)\n");
+        assert!(
+            check("nil")
+                .1
+                .contains("lines 6 and 7: process 1 read nil  <- impossible")
+        );
+        assert!(check("[1").1.contains("line 7: the text ends"));
+        let (status, said) = check_text(&log.replace("READ", "1").repeat(2), &[]);
+        assert!(
+            status == Some(2) && said.contains("line 9: another test"),
+            "{said}"
+        );
+    }
+}
+
+#[test]
+fn a_huge_operation_is_refused() {
+    let text = format!(
+        "{{:process 0, :type :invoke, :f :write, :value [{}]}}",
+        "[1] ".repeat(600_000)
+    );
+    let (status, said) = check_text(&text, &[]);
+    assert!(
+        status == Some(2) && said.contains("at most 1000000 items"),
+        "{said}"
+    );
+}
+
+#[test]
+fn text_from_a_file_stays_text() {
+    let long = "long ".repeat(10_000);
+    let name = format!("\"\\u001b[2J\\u202e{long}\"");
+    let leader = |id: &str| format!("{{\"id\": {id}, \"state\": \"leader\", \"term\": 1}}\n");
+    for (text, wanted) in [
+        (stale(&[&long], &name, "").join("\n"), 1),
+        (stale(&["k"], &name, "")[1..].join("\n"), 2),
+        (leader(&name) + &leader("2"), 1),
+    ] {
+        let (status, said) = check_text(&text, &[]);
+        assert_eq!(status, Some(wanted), "{said}");
+        assert!(
+            said.contains("\\u001b[2J\\u202e") && !said.contains(['\x1b', '\u{202e}']),
+            "{said}"
+        );
+        assert!(said.len() < 5_000, "{said}");
+    }
 }

@@ -5,19 +5,31 @@ use tabraft::check::edn::Recorded;
 use tabraft::check::linear::{Call, Operation, Return};
 
 use super::found_by;
+use crate::output::shortened;
 
-/// The longest part of a value to show, in characters.
+/// The longest part of a key, a value or a name to show, in characters.
 const SHOWN_MAX: usize = 40;
+
+pub fn key_of(history: &Recorded, key: &str) -> Option<String> {
+    history.shown_key(key).map(|it| shortened(&it, SHOWN_MAX))
+}
+
+pub fn process_of(history: &Recorded, operation: &Operation) -> Option<String> {
+    let process = history.process_of(operation);
+    process.map(|it| shortened(&it, SHOWN_MAX))
+}
+
+pub fn value_of(history: &Recorded, value: Option<&Bytes>) -> String {
+    shortened(&history.shown(value), SHOWN_MAX)
+}
 
 /// Prints the reason and the operations that contradict each other.
 pub fn explain(name: &str, history: &Recorded, key: &str, window: &[Operation]) {
-    let key = history
-        .shown_key(key)
-        .map_or(String::new(), |it| format!(" for key {it}"));
+    let key = key_of(history, key).map_or(String::new(), |it| format!(" for key {it}"));
     let Some(last) = impossible(window) else {
         return report!("{name}: not linearizable{key}");
     };
-    let process = history.process_of(last).unwrap_or_default();
+    let process = process_of(history, last).unwrap_or_default();
     let what = said(history, last);
     let why = reason(history, window, last);
     report!("{name}: not linearizable{key}, because process {process} {what}{why}");
@@ -27,7 +39,7 @@ pub fn explain(name: &str, history: &Recorded, key: &str, window: &[Operation]) 
         } else {
             ""
         };
-        let process = history.process_of(operation);
+        let process = process_of(history, operation);
         let who = process.map_or("at the beginning".to_owned(), |it| format!("process {it}"));
         let what = said(history, operation);
         report!("  {}{who} {what}{mark}", lines(history, operation));
@@ -50,13 +62,7 @@ fn lines(history: &Recorded, operation: &Operation) -> String {
 
 /// What happened, as the file writes values.
 pub fn said(history: &Recorded, operation: &Operation) -> String {
-    let shown = |value: Option<&Bytes>| {
-        let text = history.shown(value);
-        match text.char_indices().nth(SHOWN_MAX) {
-            Some((end, _)) => format!("{}…", &text[..end]),
-            None => text,
-        }
-    };
+    let shown = |value: Option<&Bytes>| value_of(history, value);
     let answer = operation.returned.as_ref().map(|it| &it.answer);
     let outcome = if answer.is_none() {
         ", outcome unknown"
@@ -138,7 +144,7 @@ fn reason(history: &Recorded, window: &[Operation], last: &Operation) -> String 
     let later: Vec<String> = others()
         .filter(is_later)
         .map(|it| {
-            let who = history.process_of(it);
+            let who = process_of(history, it);
             let who = who.map_or("somebody".to_owned(), |it| format!("process {it}"));
             format!("{who} {}", said(history, it))
         })
@@ -149,7 +155,7 @@ fn reason(history: &Recorded, window: &[Operation], last: &Operation) -> String 
     format!(
         ", but before that {}, and nothing can have changed the value to {} since",
         later.join(" and "),
-        history.shown(found)
+        value_of(history, found)
     )
 }
 

@@ -5,6 +5,7 @@ mod picture;
 pub mod source;
 mod trace;
 
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
@@ -14,8 +15,12 @@ use tabraft::check::edn::{Recorded, read};
 use tabraft::check::linear::{Call, Initial, Operation, Return, Verdict, check};
 use tabraft::check::trace::nodes_in;
 
+use crate::output::printable;
+
 /// The maximum number of steps in the search for an order.
 const WORK_MAX: u64 = 100_000_000;
+/// How many more keys that are wrong are named.
+const NAMED_MAX: usize = 10;
 
 pub struct Options {
     pub files: Vec<PathBuf>,
@@ -43,7 +48,7 @@ pub fn run(options: &Options) -> ExitCode {
             Ok(0)
         });
         let status = status.unwrap_or_else(|error| {
-            eprintln!("tabraft: {name}: {error:#}");
+            eprintln!("{}", printable(&format!("tabraft: {name}: {error:#}")));
             2
         });
         worst = worst.max(status);
@@ -78,11 +83,17 @@ fn judge(text: &str, name: &str, options: &Options) -> Result<u8> {
             if options.initial.is_none()
                 && let Some(value) = other_beginning(&history, &window)
             {
-                let value = history.shown(Some(&value));
+                let shown = explain::value_of(&history, Some(&value));
+                // Shells differ in how they quote a quote.
+                let option = match shown == history.shown(Some(&value)) && !shown.contains('\'') {
+                    true => format!("add --initial '{shown}'"),
+                    false => "give that value to --initial".to_owned(),
+                };
                 report!(
-                    "  It is linearizable if registers begin with {value}. If yours do, add --initial '{value}'."
+                    "  It is linearizable if registers begin with {shown}. If yours do, {option}."
                 );
             }
+            name_other_keys(&history, &key);
             if let Some(file) = &options.svg {
                 let picture = picture::draw(&history, &key, &window);
                 std::fs::write(file, picture)
@@ -94,10 +105,41 @@ fn judge(text: &str, name: &str, options: &Options) -> Result<u8> {
         Verdict::TooHard { key, .. } => bail!(
             "too many operations{} overlap to check them in a reasonable time. Use fewer clients for each key, or \
              write each value only once",
-            history
-                .shown_key(&key)
-                .map_or(String::new(), |it| format!(" on key {it}"))
+            explain::key_of(&history, &key).map_or(String::new(), |it| format!(" on key {it}"))
         ),
+    }
+}
+
+/// `check` goes through the keys in order, and ends at the first that is wrong.
+fn name_other_keys(history: &Recorded, first: &str) {
+    let mut later: BTreeMap<&str, Vec<Operation>> = BTreeMap::new();
+    for operation in history.operations.iter().filter(|it| *it.key > *first) {
+        later
+            .entry(&operation.key)
+            .or_default()
+            .push(operation.clone());
+    }
+    let (mut wrong, mut undecided) = (Vec::new(), 0);
+    for (key, operations) in later {
+        let share = WORK_MAX / history.operations.len() as u64 * operations.len() as u64;
+        match check(&operations, history.initial, share) {
+            Verdict::Linearizable { .. } => {}
+            Verdict::NotLinearizable { .. } => wrong.extend(explain::key_of(history, key)),
+            Verdict::TooHard { .. } => undecided += 1,
+        }
+    }
+    if wrong.len() > NAMED_MAX {
+        let more = wrong.split_off(NAMED_MAX).len();
+        wrong.push(format!("and {more} more"));
+    }
+    if !wrong.is_empty() {
+        report!(
+            "  Other keys that are not linearizable: {}",
+            wrong.join(", ")
+        );
+    }
+    if undecided > 0 {
+        report!("  Other keys with too many overlapping operations to check: {undecided}");
     }
 }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use tabraft::check::edn::Recorded;
 use tabraft::check::linear::Operation;
 
-use super::explain::{impossible, said};
+use super::explain::{impossible, key_of, process_of, said};
 
 /// The largest number of operations to draw.
 const DRAWN_MAX: usize = 60;
@@ -43,7 +43,7 @@ pub fn draw(history: &Recorded, key: &str, window: &[Operation]) -> String {
     let mut processes: Vec<u64> = drawn.iter().map(|it| it.client).collect();
     processes.sort_unstable();
     processes.dedup();
-    let name = |it: &Operation| format!("process {}", history.process_of(it).unwrap_or_default());
+    let name = |it: &Operation| format!("process {}", process_of(history, it).unwrap_or_default());
     let widest = drawn.iter().map(|it| name(it).chars().count()).max();
     let left = (widest.unwrap_or(0) + 2) * CHARACTER;
 
@@ -62,7 +62,7 @@ pub fn draw(history: &Recorded, key: &str, window: &[Operation]) -> String {
     let width = places.last().unwrap_or(&left) + 2 * CHARACTER;
     let height = TOP + processes.len() * ROW + CHARACTER;
 
-    let title = match history.shown_key(key) {
+    let title = match key_of(history, key) {
         Some(key) => format!("Not linearizable for key {key}"),
         None => "Not linearizable".to_owned(),
     };
@@ -105,6 +105,7 @@ pub fn draw(history: &Recorded, key: &str, window: &[Operation]) -> String {
 
 fn escaped(text: &str) -> String {
     let text = text.replace('&', "&amp;").replace('<', "&lt;");
-    // XML allows no other control characters, even escaped.
-    text.replace(|it: char| it.is_control(), "\u{fffd}")
+    // XML allows none of these, even escaped.
+    let is_forbidden = |it: char| it.is_control() || matches!(it, '\u{fffe}' | '\u{ffff}');
+    text.replace('>', "&gt;").replace(is_forbidden, "\u{fffd}")
 }
