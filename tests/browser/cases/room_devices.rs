@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use tabraft_browser_tests::browser::Kind;
 use tabraft_browser_tests::case::Case;
 use tabraft_browser_tests::processes;
-use tabraft_browser_tests::room::{Room, with_room};
+use tabraft_browser_tests::room::{HOST, Room, with_room};
 use tabraft_browser_tests::status::NodeStatus;
 use tabraft_browser_tests::tab::Tab;
 use tabraft_browser_tests::wait::SOON;
@@ -22,11 +22,14 @@ const VERY_SLOW: u32 = 125_000;
 /// A device behind a network of its own. Several pages with views would leave the nodes too little of the processor.
 async fn join(room: &mut Room<'_>, kind: Kind) -> Result<(Tab, Wifi)> {
     let wifi = Wifi::to(room.port)?;
-    // WebKit can't be told where the room's name is.
-    let url = format!(
-        "http://127.0.0.1:{}/room.html?room={}&view=none",
-        wifi.port, room.code
-    );
+    // Like a phone, a page at the room's name has no service worker. WebKit can't be told where that name is.
+    let host = if kind == Kind::WebKit {
+        "127.0.0.1"
+    } else {
+        HOST
+    };
+    let (port, code) = (wifi.port, &room.code);
+    let url = format!("http://{host}:{port}/room.html?room={code}&view=none");
     Ok((room.device(kind, &url).await?, wifi))
 }
 
@@ -166,7 +169,7 @@ pub async fn room_after_dropped_connections(case: &Case) -> Result<()> {
         let (phone, wifi) = join(room, Kind::Chromium).await?;
         teacher.until("the('device-B')").await?;
         let count =
-            "window.wakeLocks = 0; navigator.wakeLock.request = async () => void wakeLocks++";
+            "window.wakeLocks = 0; navigator.wakeLock = { request: async () => void wakeLocks++ }";
         phone.run(count, Value::Null).await?;
         spread(&teacher, "A, B").await?;
         phone.until("wakeLocks === 1").await?;
