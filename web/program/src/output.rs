@@ -46,11 +46,15 @@ pub fn shortened(text: &str, most: usize) -> String {
     }
 }
 
+/// What Windows says for some pipes whose reader has ended.
+const PIPE_NOT_CONNECTED: i32 = 233;
+
 /// Returns whether anybody still reads the output.
 pub fn line(line: Arguments) -> bool {
     match writeln!(std::io::stdout(), "{line}") {
         Ok(()) => true,
         Err(error) if error.kind() == ErrorKind::BrokenPipe => false,
+        Err(error) if cfg!(windows) && error.raw_os_error() == Some(PIPE_NOT_CONNECTED) => false,
         Err(error) => {
             eprintln!("tabraft: can't write the output: {error}");
             std::process::exit(2);
