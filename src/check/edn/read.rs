@@ -209,6 +209,11 @@ pub fn read(text: &str) -> Result<Recorded, Unreadable> {
             let reason = format!("process {process} ends an operation that it hasn't begun");
             return Err(wrong(reason));
         };
+        if at(n, event) < operation.invoked {
+            return Err(wrong(format!(
+                "its :time is before that of its invocation in line {line}"
+            )));
+        }
         let lines = (line, Some(event.line));
         let answer = layout.answer(event, &operation.call).map_err(wrong)?;
         operation.returned = answer.map(|answer| Returned {
