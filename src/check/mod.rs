@@ -7,7 +7,7 @@
 //! - [`journal`]: checks a client's recent operations in small steps
 //! - [`edn`]: exports a history for other checkers
 //! - [`text`]: decodes the files of both
-//! - [`trace`]: checks what the nodes of any Raft write about themselves
+//! - [`trace`]: checks the run of any Raft, from its messages or its state
 
 pub mod edn;
 pub mod history;

@@ -8,20 +8,64 @@ use std::borrow::Cow;
 /// # Errors
 /// The name of the encoding.
 pub fn decode(bytes: &[u8], lossy: bool) -> Result<Cow<'_, str>, &'static str> {
-    let utf8 = |bytes| match lossy {
-        true => Ok(String::from_utf8_lossy(bytes)),
-        false => str::from_utf8(bytes)
-            .map(Cow::Borrowed)
-            .map_err(|_| "UTF-8"),
+    let (first, mut rest) = part(bytes, lossy)?;
+    let mut text = first;
+    // PowerShell appends UTF-16 to any file, and other programs append UTF-8.
+    while !rest.is_empty() {
+        let (next, after) = part(rest, lossy)?;
+        text.to_mut().push_str(&next);
+        rest = after;
+    }
+    Ok(text)
+}
+
+/// Reads the lines that have the encoding of the first, and returns the rest.
+fn part(bytes: &[u8], lossy: bool) -> Result<(Cow<'_, str>, &[u8]), &'static str> {
+    let Some((unit, mark)) = utf16_at(bytes) else {
+        let bytes = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes);
+        let lines = bytes.split_inclusive(|it| *it == b'\n');
+        let end = match bytes.contains(&0) {
+            true => lines
+                .take_while(|it| utf16_at(it).is_none())
+                .map(<[u8]>::len)
+                .sum(),
+            false => bytes.len(),
+        };
+        let text = match lossy {
+            true => String::from_utf8_lossy(&bytes[..end]),
+            false => str::from_utf8(&bytes[..end]).map_err(|_| "UTF-8")?.into(),
+        };
+        return Ok((text, &bytes[end..]));
     };
+    let bytes = &bytes[mark..];
+    let units = bytes.as_chunks::<2>().0.iter();
+    let mut line_ends = units
+        .enumerate()
+        .filter(|it| unit(*it.1) == u16::from(b'\n'))
+        .map(|it| 2 * it.0 + 2);
+    let is_other = |rest: &[u8]| {
+        let is_ascii = rest.len() >= 8 && rest[..8].iter().all(|it| it.is_ascii() && *it != 0);
+        is_ascii || utf16_at(rest).is_some_and(|it| it.1 > 0)
+    };
+    let (own, rest) = bytes.split_at(
+        line_ends
+            .find(|it| is_other(&bytes[*it..]))
+            .unwrap_or(bytes.len()),
+    );
+    Ok((utf16(own, unit, lossy)?, rest))
+}
+
+type Unit = fn([u8; 2]) -> u16;
+
+/// The order of UTF-16 that begins here, and the length of its byte order mark.
+fn utf16_at(bytes: &[u8]) -> Option<(Unit, usize)> {
     match bytes {
-        [0xef, 0xbb, 0xbf, rest @ ..] => utf8(rest),
+        [0xff, 0xfe, ..] => Some((u16::from_le_bytes, 2)),
+        [0xfe, 0xff, ..] => Some((u16::from_be_bytes, 2)),
         // Some programs save no byte order mark. Every text that is read here begins with an ASCII character.
-        [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes, lossy),
-        [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes, lossy),
-        [first, 0, ..] if *first != 0 => utf16(bytes, u16::from_le_bytes, lossy),
-        [0, second, ..] if *second != 0 => utf16(bytes, u16::from_be_bytes, lossy),
-        _ => utf8(bytes),
+        [1..=255, 0, ..] => Some((u16::from_le_bytes, 0)),
+        [0, 1..=255, ..] => Some((u16::from_be_bytes, 0)),
+        _ => None,
     }
 }
 

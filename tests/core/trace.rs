@@ -236,6 +236,29 @@ fn each_run_of_a_file_is_checked_on_its_own() {
     assert_eq!(first(&forgot).map(|it| it.0), Some(Promise::ElectionSafety));
 }
 
+/// What real programs print in the middle of a step, or keep in a field without acting on it.
+#[test]
+fn habits_of_real_programs_are_no_findings() {
+    let both = "{'id':1,'state':'leader','term':1,'log':[[1,'x'],[1,'y'],[1,'z']],'lastIncludedIndex':0,'commit':3}\n\
+                {'id':2,'state':'follower','term':1,'log':[[1,'x']],'lastIncludedIndex':0,'commit':1}";
+    for lines in [
+        // It drops its log and commits, and only then notes the snapshot's index.
+        "{'id':2,'state':'follower','term':1,'log':null,'lastIncludedIndex':0,'commit':3}\n\
+         {'id':2,'state':'follower','term':1,'log':null,'lastIncludedIndex':3,'commit':3}",
+        // The same in a new term.
+        "{'id':1,'state':'follower','term':2,'log':[[2,'w']],'lastIncludedIndex':0,'commit':4}\n\
+         {'id':1,'state':'follower','term':2,'log':[[2,'w']],'lastIncludedIndex':4,'commit':4}",
+        // It sets votedFor before it compares the logs, and then refuses.
+        "{'id':2,'state':'candidate','term':2,'votedFor':2}\n{'id':1,'state':'follower','term':2,'votedFor':2}",
+    ] {
+        assert_eq!(
+            first(&format!("{both}\n{lines}").replace('\'', "\"")),
+            None,
+            "{lines}"
+        );
+    }
+}
+
 #[test]
 fn other_texts_are_no_traces() {
     for text in [
@@ -243,7 +266,6 @@ fn other_texts_are_no_traces() {
         "{:process 0, :type :invoke, :f :read, :value nil}",
         r#"{"process":0,"type":"invoke","f":"read","value":null}"#,
         r#"{"id":1,"name":"x"}"#,
-        "{'id': 1, 'state': 'leader'}",
     ] {
         assert!(nodes_in(text).is_empty(), "{text}");
     }

@@ -1,5 +1,7 @@
 //! What a run did that Raft forbids.
 
+use std::collections::HashSet;
+
 use super::Place;
 
 /// A broken promise, and where the file shows it.
@@ -116,6 +118,168 @@ impl Promise {
             Self::OwnTermCounts => {
                 "the leader doesn't compare the entry's term with currentTerm before it advances commitIndex"
             }
+        }
+    }
+}
+
+/// What a check looks for: a promise itself, or one of the rules of figure 2 that keep it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[non_exhaustive]
+pub enum Rule {
+    Keeps(Promise),
+    MajorityVotes,
+    NoVoteForOlderLog,
+    VoteStays,
+    AcknowledgedStays,
+    CutsOnlyConflicts,
+    SnapshotKeepsIndices,
+}
+
+impl From<Promise> for Rule {
+    fn from(promise: Promise) -> Self {
+        Self::Keeps(promise)
+    }
+}
+
+impl Rule {
+    /// The promise that depends on it.
+    pub fn promise(self) -> Promise {
+        match self {
+            Self::Keeps(promise) => promise,
+            Self::MajorityVotes => Promise::ElectionSafety,
+            Self::NoVoteForOlderLog => Promise::LeaderCompleteness,
+            Self::VoteStays => Promise::OneVote,
+            Self::AcknowledgedStays | Self::CutsOnlyConflicts | Self::SnapshotKeepsIndices => {
+                Promise::CommittedStays
+            }
+        }
+    }
+
+    pub fn is_guarantee(self) -> bool {
+        matches!(self, Self::Keeps(promise) if promise.is_guarantee())
+    }
+
+    /// What Raft demands.
+    pub fn demand(self) -> &'static str {
+        match self {
+            Self::Keeps(promise) => promise.demand(),
+            Self::MajorityVotes => {
+                "A candidate leads once a majority has voted for it in its term (figure 2, candidates)."
+            }
+            Self::NoVoteForOlderLog => {
+                "A node votes only for a log that is at least as up to date as its own (section 5.4.1)."
+            }
+            Self::VoteStays => {
+                "A node keeps its vote until the term ends, also when it restarts (figure 2, votedFor is persistent)."
+            }
+            Self::AcknowledgedStays => {
+                "A node keeps what it has acknowledged, unless a later leader replaces it (figure 2, AppendEntries)."
+            }
+            Self::CutsOnlyConflicts => {
+                "A follower deletes entries only if they conflict with new ones (figure 2, AppendEntries)."
+            }
+            Self::SnapshotKeepsIndices => {
+                "A snapshot replaces the entries up to its index. The others keep their indices (section 7)."
+            }
+        }
+    }
+
+    /// The mistakes that usually cause it.
+    pub fn causes(self) -> &'static str {
+        match self {
+            Self::Keeps(promise) => promise.causes(),
+            Self::MajorityVotes => {
+                "a candidate counts a late reply from an earlier term, counts a refusal, or computes the majority wrongly"
+            }
+            Self::NoVoteForOlderLog => {
+                "a voter compares the lengths of the logs before their last terms, or has lost entries that it acknowledged"
+            }
+            Self::VoteStays => {
+                "votedFor isn't written to disk or read from it, or is reset without a new term"
+            }
+            Self::AcknowledgedStays => {
+                "a follower cuts its log for a late AppendEntries or InstallSnapshot, or its log isn't on disk before it answers"
+            }
+            Self::CutsOnlyConflicts => {
+                "a follower cuts its log after prevLogIndex for every AppendEntries, also for a late one"
+            }
+            Self::SnapshotKeepsIndices => {
+                "the log is trimmed by one entry too many or too few, or with the old lastIncludedIndex"
+            }
+        }
+    }
+}
+
+/// A finding, and the rule that it is about.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Violation {
+    pub rule: Rule,
+    pub finding: Finding,
+    /// The first line of its test.
+    pub(super) run: Place,
+}
+
+/// The most findings that are kept. One mistake often leads to many.
+const FINDINGS_MAX: usize = 100;
+
+/// What the checks have found so far.
+#[derive(Debug, Default)]
+pub(super) struct Findings {
+    /// What the lines prove.
+    pub violations: Vec<Violation>,
+    /// What is only suspicious: the first of each kind, the question that it raises, and how often it was seen.
+    pub doubts: Vec<(Violation, &'static str, u64)>,
+    /// How many checks have failed, with repetitions.
+    pub count: u64,
+    /// The first line of the test that is being checked.
+    pub run: Place,
+    told: HashSet<(Rule, Place, u64)>,
+}
+
+/// Where a finding is, and what it is about. Findings with the same rule and `fact` are told once.
+#[derive(Clone, Copy)]
+pub(super) struct About {
+    pub place: Place,
+    pub fact: u64,
+    pub index: Option<u64>,
+}
+
+impl Findings {
+    /// Notes a violation, or a doubt if there is a `question`.
+    pub fn add(
+        &mut self,
+        rule: impl Into<Rule>,
+        about: About,
+        question: Option<&'static str>,
+        what: String,
+    ) {
+        let rule = rule.into();
+        let finding = Finding {
+            promise: rule.promise(),
+            what,
+            place: about.place,
+            index: about.index,
+        };
+        let violation = Violation {
+            rule,
+            finding,
+            run: self.run,
+        };
+        let Some(question) = question else {
+            self.count += 1;
+            // Many broken rules must not take the place of the first broken guarantee.
+            let is_first = self.violations.iter().all(|it| it.rule != rule);
+            if (is_first || self.violations.len() < FINDINGS_MAX)
+                && self.told.insert((rule, self.run, about.fact))
+            {
+                self.violations.push(violation);
+            }
+            return;
+        };
+        match self.doubts.iter_mut().find(|it| it.0.rule == rule) {
+            Some((.., count)) => *count += 1,
+            None => self.doubts.push((violation, question, 1)),
         }
     }
 }

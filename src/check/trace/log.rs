@@ -1,16 +1,9 @@
-//! A node's log, as programs write it: entries, pairs or bare terms, whole or only what has changed.
+//! A node's log, as far as it is known.
 
-use std::borrow::Cow;
-use std::collections::HashMap;
-
-use serde_json::value::RawValue;
-use xxhash_rust::xxh3::xxh3_64;
-
-use super::line::number_of;
-
-/// The longest part of a command to keep, in characters, and how many commands.
-const SHOWN_MAX: usize = 40;
-const COMMANDS_MAX: usize = 1 << 20;
+/// The command of an entry that has none, or whose command isn't printed.
+pub(super) const NO_COMMAND: u64 = 0;
+/// How many places are tried for the beginning of a list.
+const TRIES_MAX: usize = 64;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Entry {
@@ -62,66 +55,83 @@ impl Log {
         }
     }
 
-    /// Takes over what a program has written, and returns the index up to which nothing has changed. `committed` is how
-    /// far this node has committed.
-    pub fn update(&mut self, new: Written, committed: u64) -> u64 {
-        let first = new
-            .first
-            .unwrap_or_else(|| self.begins_now(&new.entries, committed) + 1)
-            .max(1);
+    /// The entry at the end, and its index.
+    pub(super) fn tip(&self) -> Option<(u64, Entry)> {
+        Some((self.last(), *self.entries.last()?))
+    }
+
+    /// Takes over a list whose first entry has index `first`. What came after that before is gone. Returns the index up to
+    /// which nothing has changed.
+    pub(super) fn replace_from(&mut self, first: u64, new: &[Entry]) -> u64 {
+        let first = first.max(1);
         if first > self.last() + 1 || first <= self.before {
-            // It has nothing in common with the log before.
+            let end = self.last();
+            let same = (first..).zip(new).skip_while(|it| it.0 <= self.before);
+            let same = same
+                .take_while(|(index, entry)| self.at(*index) == Some(entry))
+                .count() as u64;
+            let same = end.min(self.before.max(first - 1) + same);
             *self = Self {
                 before: first - 1,
                 ..Self::default()
             };
-        }
-        // A list without indices is the whole log.
-        if new.first.is_none() {
-            self.forget_until(first - 1);
+            new.iter().for_each(|it| self.push(*it));
+            return same;
         }
         let kept = usize::try_from(first - 1 - self.before).unwrap_or(usize::MAX);
-        let both = self.entries[kept..].iter().zip(&new.entries);
+        let both = self.entries[kept..].iter().zip(new);
         let same = both.take_while(|(old, new)| old == new).count();
         self.entries.truncate(kept + same);
         let last = self.last();
         while self.terms.pop_if(|(begins, _)| *begins > last).is_some() {}
-        for entry in new.entries.into_iter().skip(same) {
-            if self
-                .terms
-                .last()
-                .is_none_or(|(_, term)| *term != entry.term)
-            {
-                self.terms.push((self.last() + 1, entry.term));
-            }
-            self.entries.push(entry);
-        }
+        new[same..].iter().for_each(|it| self.push(*it));
         last
     }
 
-    /// The index before the first entry of a list without indices. After a snapshot, many programs only keep the end of
-    /// the log.
-    fn begins_now(&self, new: &[Entry], committed: u64) -> u64 {
+    /// Takes over what a program has written, and returns the index up to which nothing has changed. `committed` is how
+    /// far this node has committed.
+    pub fn update(&mut self, new: Written, committed: u64) -> u64 {
+        let guess = || {
+            self.snapshot_before(&new.entries, committed)
+                .unwrap_or(self.before)
+                + 1
+        };
+        self.replace_from(new.first.unwrap_or_else(guess), &new.entries)
+    }
+
+    fn push(&mut self, entry: Entry) {
+        if self
+            .terms
+            .last()
+            .is_none_or(|(_, term)| *term != entry.term)
+        {
+            self.terms.push((self.last() + 1, entry.term));
+        }
+        self.entries.push(entry);
+    }
+
+    /// The index up to which a snapshot seems to have replaced entries, if this log has become a list without indices.
+    pub(super) fn snapshot_before(&self, new: &[Entry], committed: u64) -> Option<u64> {
         let is_enough = self.before + new.len() as u64 >= committed;
         // Bare terms are often equal, so the first of them says little.
-        let has_command = new.first().is_some_and(|it| it.command != xxh3_64(b""));
+        let has_command = new.first().is_some_and(|it| it.command != NO_COMMAND);
         if new.first() == self.entries.first() && (has_command || is_enough) {
-            return self.before;
+            return None;
         }
-        let Some(first) = new.first() else {
-            return committed;
-        };
-        let droppable = committed.saturating_sub(self.before);
-        let droppable = usize::try_from(droppable)
-            .unwrap_or(usize::MAX)
-            .min(self.entries.len());
-        let continues = |dropped: &usize| {
-            let rest = &self.entries[*dropped..];
-            rest.first().is_none_or(|it| it == first) && new.starts_with(rest)
-        };
-        (1..=droppable)
-            .find(continues)
-            .map_or(self.before, |dropped| self.before + dropped as u64)
+        let droppable =
+            usize::try_from(committed.saturating_sub(self.before)).unwrap_or(usize::MAX);
+        // The first entry may only hold the place of the last one in the snapshot.
+        let found = [0, 1].into_iter().find_map(|skipped| {
+            let new = new.get(skipped..)?;
+            let rests = (1..=droppable.min(self.entries.len()))
+                .map(|dropped| (dropped, &self.entries[dropped..]));
+            let rests = rests.filter(|(_, rest)| rest.is_empty() || rest.first() == new.first());
+            let (dropped, _) = rests
+                .take(TRIES_MAX)
+                .find(|(_, rest)| new.starts_with(rest))?;
+            Some(self.before + (dropped - skipped) as u64)
+        });
+        found.or((!is_enough).then(|| committed - new.len() as u64))
     }
 }
 
@@ -131,135 +141,4 @@ pub struct Written {
     /// The index of the first entry, if it is known. What came after it before is gone.
     pub first: Option<u64>,
     pub entries: Vec<Entry>,
-}
-
-/// How a program writes its logs, and what is in them.
-#[derive(Debug, Default)]
-pub struct Notation {
-    /// Whether the list has an entry of term 0 at the beginning, which only makes the others begin at 1.
-    pub has_dummy: bool,
-    /// In pairs, whether the term comes second.
-    term_is_second: Option<bool>,
-    /// The beginnings of all commands, by their hash.
-    commands: HashMap<u64, Box<str>>,
-}
-
-/// An item of a log: its index as the program counts, its term, and its command.
-type Item<'a> = (Option<i64>, Option<u64>, Cow<'a, str>);
-
-impl Notation {
-    /// Reads a log. `term` is the node's term: entries have no later one. Returns `None` if it isn't one that has terms.
-    pub fn read(&mut self, value: &RawValue, term: u64) -> Option<(Option<i64>, Vec<Entry>)> {
-        let items: Vec<&RawValue> = match value.get() {
-            "null" => Vec::new(),
-            text => serde_json::from_str(text).ok()?,
-        };
-        self.look_at_pairs(&items, term);
-        let mut first = None;
-        let mut entries = Vec::with_capacity(items.len());
-        for (place, item) in items.into_iter().enumerate() {
-            let (index, term, command) = self.item(item)?;
-            let term = term?;
-            if place == 0 {
-                self.has_dummy |= term == 0;
-                first = index;
-            }
-            entries.push(Entry {
-                term,
-                command: self.remember(&command),
-            });
-        }
-        Some((first, entries))
-    }
-
-    /// What an entry contains.
-    pub fn command(&self, entry: &Entry) -> Option<&str> {
-        let text = self.commands.get(&entry.command)?;
-        (!text.is_empty()).then_some(text)
-    }
-
-    fn remember(&mut self, command: &str) -> u64 {
-        let hash = xxh3_64(command.as_bytes());
-        if self.commands.len() < COMMANDS_MAX {
-            self.commands.entry(hash).or_insert_with(|| {
-                let mut text: String = command.chars().take(SHOWN_MAX).collect();
-                if text.len() < command.len() {
-                    text.push('…');
-                }
-                text.into()
-            });
-        }
-        hash
-    }
-
-    fn item<'a>(&self, item: &'a RawValue) -> Option<Item<'a>> {
-        if item.get().starts_with('{') {
-            return Some(of_fields(item));
-        }
-        let Ok(parts) = serde_json::from_str::<Vec<&RawValue>>(item.get()) else {
-            let term = number_of(item).and_then(|it| u64::try_from(it).ok());
-            return Some((None, term, Cow::Borrowed("")));
-        };
-        let (term, command) = match (parts.as_slice(), self.term_is_second) {
-            ([command, term], Some(true)) => (term, command),
-            ([term, command], _) => (term, command),
-            ([term], _) => {
-                return Some((
-                    None,
-                    u64::try_from(number_of(term)?).ok(),
-                    Cow::Borrowed(""),
-                ));
-            }
-            _ => return None,
-        };
-        let term = u64::try_from(number_of(term)?).ok();
-        Some((None, term, Cow::Borrowed(command.get())))
-    }
-
-    /// Decides which part of a pair is the term, as soon as only one can be: terms never decrease along a log.
-    fn look_at_pairs(&mut self, items: &[&RawValue], term: u64) {
-        if self.term_is_second.is_some()
-            || !items.first().is_some_and(|it| it.get().starts_with('['))
-        {
-            return;
-        }
-        let can_be_terms = |part: usize| {
-            let mut last = 0;
-            items.iter().all(|item| {
-                let parts = serde_json::from_str::<Vec<&RawValue>>(item.get()).unwrap_or_default();
-                let number = parts.get(part).and_then(|it| number_of(it)).unwrap_or(-1);
-                let fits = number >= last && number <= i64::try_from(term).unwrap_or(i64::MAX);
-                last = number;
-                fits
-            })
-        };
-        self.term_is_second = match (can_be_terms(0), can_be_terms(1)) {
-            (true, false) => Some(false),
-            (false, true) => Some(true),
-            _ => None,
-        };
-    }
-}
-
-/// Reads an entry that is an object.
-fn of_fields(item: &RawValue) -> Item<'_> {
-    let fields = serde_json::from_str::<super::line::Fields>(item.get());
-    let (mut index, mut term, mut command) = (None, None, Cow::Borrowed(""));
-    for (name, value) in fields.iter().flat_map(|it| &it.0) {
-        match name.to_ascii_lowercase().as_str() {
-            "index" | "idx" | "logindex" | "log_index" => index = number_of(value),
-            "term" | "logterm" | "log_term" | "entryterm" => {
-                term = number_of(value).and_then(|it| u64::try_from(it).ok());
-            }
-            "command" | "cmd" | "data" | "value" | "key" | "op" | "operation" | "payload"
-            | "content" | "entry" => {
-                command = match command.is_empty() {
-                    true => Cow::Borrowed(value.get()),
-                    false => Cow::Owned(format!("{command} {}", value.get())),
-                };
-            }
-            _ => {}
-        }
-    }
-    (index, term, command)
 }

@@ -152,6 +152,21 @@ pub fn all() -> Vec<(&'static str, String, Vec<u8>)> {
             "{\"event\": {\"name\": \"SendAppend\", \"nid\": \"1\", \"state\": {\"term\": 2, \"vote\": \"1\", \"commit\": 3}, \
              \"role\": \"StateLeader\", \"log\": 5, \"conf\": [[\"1\"], []], \"msg\": {\"to\": \"2\", \"term\": 9}}}",
         ),
+        (
+            "labrpc",
+            r#"{"n":1,"net":1,"from":"a","to":1,"method":"Raft.RequestVote","args":{"Term":1,"CandidateId":0,"LastLogIndex":0,"LastLogTerm":0}}
+{"n":1,"reply":{"Term":1,"VoteGranted":true},"handled":2}
+{"n":1,"returned":3,"dropped":false}
+{"n":2,"from":"a","to":1,"method":"AppendEntries","args":{"Term":1,"PrevLogIndex":0,"PrevLogTerm":0,"Entries":[{"Term":1,"Cmd":5}],"LeaderCommit":1},"reply":{"Term":1,"Success":true},"time":4,"handled":5}
+  ... Passed --
+{"n":3,"from":"b","to":0,"method":"InstallSnapshot","args":{"Term":2,"LeaderId":1,"LastIncludedIndex":1,"LastIncludedTerm":1},"dropped":"request"}"#,
+        ),
+        (
+            "maelstrom",
+            r#":send #Message{:src "n1", :dest "n2", :body {:type "append_entries", :term 1, :msg_id 1, :prev_log_index 1, :prev_log_term 0, :entries [{"term" 1}]}}
+{'src': 'n2', 'dest': 'n1',
+ 'body': {'in_reply_to': 1, 'term': 1, 'success': True}}"#,
+        ),
     ];
     for (name, text) in traces {
         add("trace", name, text.as_bytes().to_vec());

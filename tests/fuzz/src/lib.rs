@@ -16,7 +16,7 @@ use std::convert::Infallible;
 use tabraft::check::edn;
 use tabraft::check::linear::check;
 use tabraft::check::text;
-use tabraft::check::trace::{Trace, lines};
+use tabraft::check::trace::{Recording, Trace, lines};
 use tabraft::frame::{self, Kind};
 use tabraft::node::{Config, Input, Limits, Node, Output};
 use tabraft::wal::{self, Record, Snapshot, Tables, WriteBatch};
@@ -309,5 +309,11 @@ pub fn trace(data: &[u8]) {
         assert_eq!(trace.reports, told);
         trace.findings();
         trace.remarks();
+        let recording = Recording::of(vec!["1".to_owned(); texts.len()], texts);
+        let verdict = recording.judge();
+        let mut replay = recording.replay(&verdict);
+        while let Some(told) = replay.next() {
+            assert!(told.node < replay.nodes().len());
+        }
     }
 }

@@ -11,55 +11,103 @@ use libtest_mimic::{Arguments, Trial};
 /// A program around the function of a language. `SNIPPET` stands for the function.
 struct Language {
     name: &'static str,
+    /// The language of the block of code, and which of those blocks it is.
+    block: (&'static str, usize),
     file: &'static str,
     program: &'static str,
     /// The commands that build and run it.
     commands: &'static [&'static [&'static str]],
+    /// What `tabraft check` counts in its output.
+    size: &'static str,
 }
 
-static LANGUAGES: [Language; 5] = [
+static LANGUAGES: [Language; 6] = [
+    Language {
+        name: "labrpc",
+        block: ("go", 0),
+        file: "labrpc_test.go",
+        // As much of a network as the lines use. The entries change after they were sent.
+        program: r#"SNIPPET
+type reqMsg struct { endname interface{}; svcMeth string; argsType reflect.Type; args []byte; replyCh chan replyMsg }
+type replyMsg struct { ok bool }
+type Network struct{}
+type Entry struct { Term int; Command interface{} }
+type Arguments struct { Term, CandidateId, PrevLogIndex, PrevLogTerm int; Entries []Entry }
+func call(rn *Network, method string, args *Arguments, reply interface{}) {
+    var sent bytes.Buffer
+    gob.NewEncoder(&sent).Encode(args)
+    args.Term = 9
+    caller := reqMsg{"random", method, reflect.TypeOf(args), sent.Bytes(), make(chan replyMsg)}
+    req := rn.trace(caller, 1)
+    req.print("handled", fields{"reply": reply})
+    req.replyCh <- replyMsg{true}
+    <-caller.replyCh
+}
+func init() {
+    rn := &Network{}
+    call(rn, "Raft.RequestVote", &Arguments{Term: 1}, fields{"Term": 1, "VoteGranted": true})
+    call(rn, "Raft.AppendEntries", &Arguments{Term: 1, Entries: []Entry{{1, "x=\"1\""}}}, fields{"Term": 1, "Success": true})
+}"#,
+        commands: &[
+            &["go", "mod", "init", "labrpc"],
+            &["go", "mod", "edit", "-go=1.15"],
+            &["go", "test", "-vet=off"],
+        ],
+        size: "2 nodes, 2 calls, ",
+    },
     Language {
         name: "go",
+        block: ("go", 1),
         file: "main.go",
         program: r#"package main
 import ("encoding/json"; "fmt"; "time")
-type Entry struct { Term int; Command any }
-type Raft struct { me, state, currentTerm, votedFor, commitIndex, lastApplied int; log []Entry }
+type Entry struct { Term int; Command interface{} }
+type Raft struct { me, state, currentTerm, votedFor, commitIndex, lastApplied, lastIncludedIndex int; log []Entry }
+const ( Follower = iota; Candidate; Leader )
+func (rf *Raft) killed() bool { return false }
 SNIPPET
 func main() {
-    rf := Raft{me: 1, state: 2, currentTerm: 1, votedFor: 1, log: []Entry{{0, nil}, {1, "x=1"}}}
+    rf := Raft{me: 1, state: 2, currentTerm: 1, votedFor: 1, log: []Entry{{0, nil}, {1, "x=\"1\"\n"}}}
     rf.trace("leads")
     rf.commitIndex = 1
     rf.trace("commits")
 }"#,
-        commands: &[&["go", "run", "main.go"]],
+        commands: &[
+            &["go", "mod", "init", "raft"],
+            &["go", "mod", "edit", "-go=1.15"],
+            &["go", "run", "."],
+        ],
+        size: "1 node, 2 reports)",
     },
     Language {
         name: "rust",
+        block: ("rust", 0),
         file: "main.rs",
         program: r#"#[derive(Debug)] enum State { Leader }
 struct Entry { term: u64, command: String }
-struct Raft { id: u64, state: State, current_term: u64, voted_for: Option<u64>, log: Vec<Entry>, commit_index: u64, last_applied: u64 }
+struct Raft { id: u64, state: State, current_term: u64, voted_for: Option<u64>, log: Vec<Entry>, commit_index: u64, last_applied: u64, last_included_index: u64 }
 impl Raft { SNIPPET }
 fn main() {
-    let log = vec![Entry { term: 1, command: "x=\"1\"".into() }];
-    let mut raft = Raft { id: 1, state: State::Leader, current_term: 1, voted_for: Some(1), log, commit_index: 0, last_applied: 0 };
+    let log = vec![Entry { term: 1, command: "x=\"1\"\n\u{1b}".into() }];
+    let mut raft = Raft { id: 1, state: State::Leader, current_term: 1, voted_for: Some(1), log, commit_index: 0, last_applied: 0, last_included_index: 0 };
     raft.trace("leads");
     raft.commit_index = 1;
     raft.trace("commits");
 }"#,
         commands: &[&["rustc", "--edition", "2021", "main.rs"], &["./main"]],
+        size: "1 node, 2 reports)",
     },
     Language {
         name: "java",
+        block: ("java", 0),
         file: "Main.java",
         program: r#"import java.util.*;
 class Main {
     record Entry(int term, String command) {}
     enum State { LEADER }
-    int id = 1, currentTerm = 1, votedFor = 1, commitIndex = 0, lastApplied = 0;
+    int id = 1, currentTerm = 1, votedFor = 1, commitIndex = 0, lastApplied = 0, lastIncludedIndex = 0;
     State state = State.LEADER;
-    List<Entry> log = List.of(new Entry(1, "x=1"));
+    List<Entry> log = List.of(new Entry(1, "x=\"1\"\n\\"));
     SNIPPET
     public static void main(String[] arguments) {
         var raft = new Main();
@@ -69,9 +117,11 @@ class Main {
     }
 }"#,
         commands: &[&["java", "Main.java"]],
+        size: "1 node, 2 reports)",
     },
     Language {
         name: "python",
+        block: ("python", 0),
         file: "main.py",
         program: r#"import json, sys, time
 from collections import namedtuple
@@ -80,25 +130,27 @@ SNIPPET
 class Raft: pass
 Raft.trace = trace
 raft = Raft()
-raft.id, raft.state, raft.current_term, raft.voted_for, raft.log = 1, "leader", 1, 1, [Entry(1, "x=1")]
-raft.commit_index = raft.last_applied = 0
+raft.id, raft.state, raft.current_term, raft.voted_for, raft.log = 1, "leader", 1, 1, [Entry(1, b"x=1")]
+raft.commit_index = raft.last_applied = raft.last_included_index = 0
 raft.trace("leads")
 raft.commit_index = 1
 raft.trace("commits")
 "#,
         commands: &[&["python3", "main.py"]],
+        size: "1 node, 2 reports)",
     },
     Language {
         name: "cpp",
+        block: ("cpp", 0),
         file: "main.cpp",
         program: r#"#include <iostream>
 #include <sstream>
 #include <vector>
 struct Entry { int term; std::string command; };
 struct Raft {
-    int id = 1, currentTerm = 1, votedFor = 1, commitIndex = 0, lastApplied = 0;
+    int id = 1, currentTerm = 1, votedFor = 1, commitIndex = 0, lastApplied = 0, lastIncludedIndex = 0;
     std::string state = "leader";
-    std::vector<Entry> log = {{1, "x=1"}};
+    std::vector<Entry> log = {{1, "x=\"1\"\n\\"}};
     SNIPPET
 };
 int main() {
@@ -111,15 +163,14 @@ int main() {
             &["g++", "-std=c++17", "main.cpp", "-o", "main"],
             &["./main"],
         ],
+        size: "1 node, 2 reports)",
     },
 ];
 
-/// The first block of code in a language.
-fn snippet<'a>(docs: &'a str, name: &str) -> &'a str {
+fn snippet<'a>(docs: &'a str, (name, number): (&str, usize)) -> &'a str {
     let begin = format!("```{name}\n");
-    let (_, rest) = docs
-        .split_once(&begin)
-        .unwrap_or_else(|| panic!("no {begin}"));
+    let rest = docs.split(&begin).nth(number + 1);
+    let rest = rest.unwrap_or_else(|| panic!("no {begin}"));
     rest.split_once("```").expect("the block has no end").0
 }
 
@@ -159,7 +210,7 @@ fn prints_what_is_read(language: &Language) {
     let docs = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/runs.md");
     let docs = fs::read_to_string(docs).expect("no page");
     let folder = tempfile::tempdir().expect("no folder");
-    let output = output(language, snippet(&docs, language.name), folder.path());
+    let output = output(language, snippet(&docs, language.block), folder.path());
     let mut check = Command::new(env!("CARGO_BIN_EXE_tabraft"));
     check
         .args(["check", "-"])
@@ -174,8 +225,10 @@ fn prints_what_is_read(language: &Language) {
         .expect("it doesn't read");
     let said = check.wait_with_output().expect("it doesn't end").stdout;
     let said = String::from_utf8_lossy(&said);
-    let wanted = "standard input: no broken promise (1 node, 2 reports)\n";
-    assert_eq!(said, wanted, "{}", String::from_utf8_lossy(&output));
+    let wanted = format!("standard input: no broken promise ({}", language.size);
+    let is_right =
+        said.starts_with(&wanted) && said.lines().count() == 1 && !said.contains("no log");
+    assert!(is_right, "{said}{}", String::from_utf8_lossy(&output));
 }
 
 fn main() -> ExitCode {

@@ -13,7 +13,7 @@ use anyhow::{Context, Result, bail};
 use bytes::Bytes;
 use tabraft::check::edn::{Recorded, read};
 use tabraft::check::linear::{Call, Initial, Operation, Return, Verdict, check};
-use tabraft::check::trace::nodes_in;
+use tabraft::check::trace::Recording;
 
 use crate::output::printable;
 
@@ -39,12 +39,16 @@ pub fn run(options: &Options) -> ExitCode {
             _ => path.to_string_lossy(),
         };
         let status = source::text_of(path).and_then(|text| {
-            let nodes = nodes_in(&text);
-            if nodes.is_empty() {
+            let beginning = Recording::beginning_of(&text);
+            if !beginning.is_run() {
                 return judge(&text, &name, options);
             }
             let name = name.clone().into_owned();
-            traces.push(trace::File { name, text, nodes });
+            traces.push(trace::File {
+                name,
+                text,
+                beginning,
+            });
             Ok(0)
         });
         let status = status.unwrap_or_else(|error| {

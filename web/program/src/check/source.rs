@@ -1,5 +1,6 @@
 //! Finds and reads the text of a history.
 
+use std::borrow::Cow;
 use std::fs::File;
 use std::io::{Read, stdin};
 use std::path::{Path, PathBuf};
@@ -7,7 +8,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, Result, bail, ensure};
 use flate2::read::MultiGzDecoder;
 use tabraft::check::text::decode;
-use tabraft::check::trace::nodes_in;
+use tabraft::check::trace::Recording;
 
 /// The largest text, in bytes. A million operations take about 250 MB.
 const BYTES_MAX: u64 = 1 << 30;
@@ -33,11 +34,15 @@ pub fn text_of(path: &Path) -> Result<String> {
         bytes = read_all(&mut MultiGzDecoder::new(&*bytes))?;
     }
     match decode(&bytes, false) {
+        Ok(Cow::Borrowed(text)) if text.len() == bytes.len() => Ok(String::from_utf8(bytes)?),
         Ok(text) => Ok(text.into_owned()),
         Err(encoding) => {
             // A trace of a program may contain anything between its objects.
             let text = decode(&bytes, true).unwrap_or_default();
-            ensure!(!nodes_in(&text).is_empty(), "it isn't text in {encoding}");
+            ensure!(
+                Recording::beginning_of(&text).is_run(),
+                "it isn't text in {encoding}"
+            );
             Ok(text.into_owned())
         }
     }

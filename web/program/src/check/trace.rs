@@ -2,94 +2,101 @@
 
 use std::collections::BTreeSet;
 
-use tabraft::check::trace::{Finding, Promise, Trace, lines};
+use tabraft::check::trace::{Recording, Rule, Verdict, Violation};
 
 pub struct File {
     pub name: String,
     pub text: String,
-    /// The nodes that it is about.
-    pub nodes: BTreeSet<String>,
+    pub beginning: Recording,
 }
 
-/// Judges each run, and returns the exit status. Files about different nodes belong to one run.
-pub fn judge(mut files: Vec<File>) -> u8 {
-    let mut worst = 0;
-    while !files.is_empty() {
-        let first = files.remove(0);
-        let (mut nodes, mut run) = (first.nodes.clone(), vec![first]);
-        files.retain_mut(|file| {
-            let is_other = !file.nodes.contains("") && !nodes.is_disjoint(&file.nodes);
-            if !is_other {
-                nodes.append(&mut file.nodes);
-                run.push(File {
-                    name: std::mem::take(&mut file.name),
-                    text: std::mem::take(&mut file.text),
-                    nodes: BTreeSet::new(),
-                });
+/// Judges each run, and returns the exit status. Files about different nodes of a cluster belong to one run.
+pub fn judge(files: Vec<File>) -> u8 {
+    let mut runs: Vec<(BTreeSet<String>, Vec<File>)> = Vec::new();
+    for file in files {
+        let own = file.beginning.authors();
+        let belongs = |(nodes, files): &&mut (BTreeSet<String>, Vec<File>)| {
+            let is_voted_for = files.iter().any(|it| it.beginning.votes_for(&own));
+            let is_related = own.len() == 1
+                || files.len() >= nodes.len()
+                || is_voted_for
+                || file.beginning.votes_for(nodes);
+            own.contains("") || nodes.is_disjoint(&own) && is_related
+        };
+        match runs.iter_mut().find(belongs) {
+            Some((nodes, files)) => {
+                nodes.extend(own);
+                files.push(file);
             }
-            is_other
-        });
-        worst = worst.max(judge_run(&run));
+            None => runs.push((own, vec![file])),
+        }
     }
-    worst
+    runs.iter().map(|it| judge_run(&it.1)).max().unwrap_or(0)
 }
 
 fn judge_run(files: &[File]) -> u8 {
     let names: Vec<String> = files.iter().map(|it| it.name.clone()).collect();
     let name = names.join(", ");
     let texts: Vec<&str> = files.iter().map(|it| it.text.as_str()).collect();
-    let mut trace = Trace::new(names);
-    for (place, line) in lines(&texts) {
-        trace.read(place, line, &mut |_, _| {});
-    }
-    let findings = trace.findings();
-    match findings.first() {
-        Some(first) => explain(&name, first, &trace),
-        None => {
-            let (nodes, reports) = (trace.nodes.len(), trace.reports);
-            let checked = match trace.has_logs() {
-                true => "",
-                false => ". It has no log entries, so only elections were checked",
-            };
-            let nodes = if nodes == 1 {
-                "1 node".to_owned()
-            } else {
-                format!("{nodes} nodes")
-            };
-            report!("{name}: no broken promise ({nodes}, {reports} reports){checked}");
-        }
-    }
-    for remark in trace.remarks() {
-        report!("  Remark: {remark}");
-    }
-    for note in trace.notes() {
-        report!("  Note: {note}.");
-    }
-    u8::from(!findings.is_empty())
+    let verdict = Recording::of(names, &texts).judge();
+    let mut questions = verdict.questions.iter();
+    let status = if let Some(first) = verdict.violations.first() {
+        explain(&name, first, &verdict);
+        1
+    } else if let Some(question) = questions.next() {
+        report!("{name}: no verdict, because {question}.");
+        2
+    } else {
+        let checked = match verdict.has_logs {
+            true => "",
+            false => ". It has no log entries, so only elections were checked",
+        };
+        report!("{name}: no broken promise ({}){checked}", verdict.size());
+        0
+    };
+    questions.for_each(|it| report!("  Not checked: {it}."));
+    verdict
+        .failures
+        .iter()
+        .for_each(|it| report!("  The test says: {it}"));
+    verdict
+        .remarks
+        .iter()
+        .for_each(|it| report!("  Remark: {it}"));
+    verdict.notes.iter().for_each(|it| report!("  Note: {it}."));
+    status
 }
 
 /// Names the most important finding, what came before it, and one of each other kind.
-fn explain(name: &str, first: &Finding, trace: &Trace) {
-    report!("{name}: {}", first.what);
-    report!("  Raft's promise: {}", first.promise.demand());
-    report!("  Usual causes: {}.", first.promise.causes());
-    let began = trace.beginning();
+fn explain(name: &str, first: &Violation, verdict: &Verdict) {
+    let began = verdict.beginning.as_ref();
+    let cause = began.map_or(String::new(), |it| {
+        format!(". It began with this: {}", it.finding.what)
+    });
+    report!("{name}: {}{cause}", first.finding.what);
+    if let Some(test) = &verdict.test {
+        report!("  In: {test}");
+    }
+    report!("  Raft's promise: {}", first.rule.demand());
     if let Some(began) = began {
-        report!("  It began with this: {}", began.what);
-        if began.promise != first.promise {
-            report!("  Usual causes of that: {}.", began.promise.causes());
+        report!("  The rule that broke before: {}", began.rule.demand());
+    }
+    report!("  Usual causes: {}.", began.unwrap_or(first).rule.causes());
+    let mut told: Vec<Rule> = began.into_iter().chain([first]).map(|it| it.rule).collect();
+    let mut more = 0;
+    for other in verdict
+        .violations
+        .iter()
+        .skip(1)
+        .filter(|it| Some(*it) != began)
+    {
+        if told.contains(&other.rule) {
+            more += 1;
+        } else {
+            told.push(other.rule);
+            report!("  Also: {}", other.finding.what);
         }
     }
-    let mut told: Vec<Promise> = began.iter().map(|it| it.promise).collect();
-    told.push(first.promise);
-    let findings = trace.findings();
-    for other in &findings {
-        if !told.contains(&other.promise) {
-            told.push(other.promise);
-            report!("  Also: {}", other.what);
-        }
-    }
-    let more = findings.len().saturating_sub(told.len());
     if more > 0 {
         report!("  … and {more} more of these kinds");
     }

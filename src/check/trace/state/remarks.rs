@@ -1,7 +1,9 @@
 //! What isn't wrong in a run, but worth a look.
 
-use super::line::Role;
-use super::{Place, Trace};
+use super::super::Place;
+use super::super::node::{Node, Role, named};
+use super::super::read::Recording;
+use super::cluster::Cluster;
 
 /// How many elections in a row may fail before that is worth a remark.
 const ELECTIONS_MAX: u64 = 5;
@@ -12,8 +14,8 @@ const LINES_MAX: u64 = 100;
 pub struct Remarks {
     /// The newest term with a leader, and who leads it.
     led: Option<(u64, usize, Place)>,
-    /// The first election after that, and the newest term.
-    elections: Option<(Place, u64)>,
+    /// The first election after that, the newest term, and how many elections there were.
+    elections: Option<(Place, u64, u64)>,
     /// The longest time without a leader: how many elections, and from where to where.
     longest: Option<(u64, Place, Place)>,
     /// How many lines each node has written since it last committed something.
@@ -23,48 +25,48 @@ pub struct Remarks {
 
 impl Remarks {
     /// Looks at a node after a line.
-    pub fn look(trace: &mut Trace, who: usize) {
-        let node = &trace.nodes[who];
-        let remarks = &mut trace.remarks;
+    pub fn look(&mut self, nodes: &[Node], who: usize) {
+        let node = &nodes[who];
         if node.role == Some(Role::Down) {
             return;
         }
-        remarks.idle.resize(trace.nodes.len(), 0);
-        remarks.commits.resize(trace.nodes.len(), None);
-        remarks.idle[who] += 1;
-        if remarks.commits[who] != node.commit {
-            (remarks.commits[who], remarks.idle[who]) = (node.commit, 0);
+        self.idle.resize(nodes.len(), 0);
+        self.commits.resize(nodes.len(), None);
+        self.idle[who] += 1;
+        if self.commits[who] != node.commit {
+            (self.commits[who], self.idle[who]) = (node.commit, 0);
         }
         let (Some(term), place) = (node.term, node.place) else {
             return;
         };
-        let led = remarks.led.map_or(0, |(led, ..)| led);
+        let led = self.led.map_or(0, |(led, ..)| led);
         if node.role == Some(Role::Leader) && term > led {
-            (remarks.led, remarks.elections) = (Some((term, who, place)), None);
+            (self.led, self.elections) = (Some((term, who, place)), None);
         } else if node.role == Some(Role::Candidate) && term > led {
-            let (since, newest) = remarks.elections.get_or_insert((place, term));
+            let (since, newest, failed) = self.elections.get_or_insert((place, led, 0));
+            *failed += u64::from(term > *newest);
             *newest = term.max(*newest);
-            let failed = *newest - led;
-            if remarks.longest.is_none_or(|(most, ..)| failed > most) {
-                remarks.longest = Some((failed, *since, place));
+            let failed = *failed;
+            if self.longest.is_none_or(|(most, ..)| failed > most) {
+                self.longest = Some((failed, *since, place));
             }
         }
     }
 
-    pub fn all(&self, trace: &Trace) -> Vec<String> {
+    pub fn all(&self, recording: &Recording, cluster: &Cluster) -> Vec<String> {
         let mut all = Vec::new();
         if let Some((failed, from, to)) = self.longest
             && failed > ELECTIONS_MAX
         {
             all.push(format!(
                 "{failed} elections in a row had no winner ({} to {}). If a majority could talk: are the timeouts random, and longer than a round trip?",
-                trace.line(from),
-                trace.line(to)
+                recording.line(from),
+                recording.line(to)
             ));
         }
-        let newest = trace.nodes.iter().max_by_key(|it| it.commit);
+        let newest = cluster.nodes.iter().max_by_key(|it| it.commit);
         let (newest, members) = newest.map_or((None, None), |it| (it.commit, it.voters.as_ref()));
-        for (who, node) in trace.nodes.iter().enumerate() {
+        for (who, node) in cluster.nodes.iter().enumerate() {
             let idle = self.idle.get(who).copied().unwrap_or(0);
             let was_removed = members.is_some_and(|it| !it.contains(&node.name));
             if node.role == Some(Role::Down) || was_removed || idle < LINES_MAX {
@@ -73,15 +75,15 @@ impl Remarks {
             match (self.led, node.role, node.term) {
                 (Some((led, leader, since)), Some(Role::Leader), Some(term)) if term < led => all.push(format!(
                     "{} still leads term {term}, although {} leads term {led} since {}. Does it hear of the new term?",
-                    trace.name(who),
-                    trace.name(leader),
-                    trace.line(since)
+                    named(&node.name),
+                    named(&cluster.nodes[leader].name),
+                    recording.line(since)
                 )),
                 _ if node.commit.is_some() && node.commit < newest => all.push(format!(
                     "{} has committed only up to index {}, others up to {}. Does the leader send it what it lacks?",
-                    trace.name(who),
-                    trace.shown(node.commit.unwrap_or(0)),
-                    trace.shown(newest.unwrap_or(0))
+                    named(&node.name),
+                    cluster.reading.shown(node.commit.unwrap_or(0)),
+                    cluster.reading.shown(newest.unwrap_or(0))
                 )),
                 _ => {}
             }

@@ -1,0 +1,142 @@
+//! Judges a run by its messages alone. Requests show terms and logs; replies show what a node has promised.
+//!
+//! - [`runs`]: which calls belong together, and who sent them
+//! - [`entries`]: the logs of the leaders
+//! - [`elections`]: leaders and their votes
+//! - [`commits`]: what leaders announce as committed
+//! - [`followers`]: what a node has acknowledged, and whether it stands by that
+//! - [`nodes`]: the state of each node, as far as it can be inferred. It is only shown, not judged
+
+mod commits;
+mod elections;
+mod entries;
+mod followers;
+pub mod nodes;
+pub mod runs;
+
+use std::collections::{BTreeMap, HashSet};
+
+use self::entries::Entries;
+use self::runs::{Rpc, Run};
+use super::Place;
+use super::finding::{About, Findings};
+use super::node::named;
+use super::read::Recording;
+use super::read::rpc::Kind;
+use super::state::UNREAD;
+use super::verdict::{Verdict, counted};
+
+const PARTIAL: &str = "Are the messages of all nodes there, from the beginning?";
+
+/// The calls of each term, in order of their lines.
+type Terms<'a> = BTreeMap<u64, Vec<Rpc<'a>>>;
+
+/// Everything that the checks of a run look at, and where they put what they find.
+struct Checks<'a> {
+    recording: &'a Recording,
+    run: &'a Run<'a>,
+    entries: Entries<'a>,
+    /// Why a message that isn't there proves nothing, if it doesn't.
+    gaps: Option<&'static str>,
+    findings: &'a mut Findings,
+}
+
+/// Judges the calls, adds what there is to say to the verdict, and returns what was found.
+pub fn judge(recording: &Recording, verdict: &mut Verdict) -> Findings {
+    let mut findings = Findings::default();
+    let runs = Run::all(recording);
+    let question = question(recording, &runs);
+    let unread = (!recording.unread.is_empty()).then_some(UNREAD);
+    let gaps = unread.or(question.as_ref().map(|_| PARTIAL));
+    verdict.questions.extend(question);
+    for run in &runs {
+        let mut terms = Terms::new();
+        for rpc in run
+            .calls
+            .iter()
+            .filter(|it| !matches!(it.request.kind, Kind::PreVote))
+        {
+            terms.entry(rpc.request.term).or_default().push(*rpc);
+        }
+        findings.run = run
+            .calls
+            .first()
+            .map(|it| it.sent.place)
+            .unwrap_or_default();
+        let mut checks = Checks {
+            recording,
+            run,
+            entries: Entries::of(run),
+            gaps,
+            findings: &mut findings,
+        };
+        checks.check_elections(&terms);
+        checks.check_commits(&terms);
+        checks.check_followers(&terms);
+        verdict.nodes = verdict.nodes.max(run.names.len());
+        verdict.has_logs |= run.calls.iter().any(|it| it.request.leads());
+    }
+    verdict.calls = recording.calls.all.len() as u64;
+    verdict.tests = verdict.tests.max(runs.len());
+    if let (0, Some(run)) = (verdict.reports, runs.iter().find(|it| it.base != 0)) {
+        verdict.reading.shift = -run.base;
+    }
+    findings
+}
+
+/// What is missing to judge the calls.
+fn question(recording: &Recording, runs: &[Run]) -> Option<String> {
+    let calls = &recording.calls;
+    if let Some(place) = runs.iter().find_map(|it| it.unknown) {
+        return Some(format!(
+            "{} doesn't say which node sent it. Set `CandidateId` and `LeaderId`",
+            recording.line(place)
+        ));
+    }
+    if let Some((first, count)) = calls.unanswered() {
+        let (messages, at) = (counted(count as u64, "message"), recording.line(first));
+        return Some(format!(
+            "{messages} answer requests that are missing, from {at} on. Name the logs of all nodes"
+        ));
+    }
+    if !calls.all.is_empty() && calls.all.iter().all(|it| it.handled.is_none()) {
+        return Some("no request has a reply. Print the replies, too".to_owned());
+    }
+    // Each node's log has only its own calls.
+    let started = &calls.started;
+    let mut names = runs.iter().flat_map(|it| &it.names);
+    let missing = names.find(|it| !started.is_empty() && !started.contains(**it))?;
+    Some(format!(
+        "the messages of {} are missing. Name the logs of all nodes",
+        named(missing)
+    ))
+}
+
+impl Checks<'_> {
+    fn name(&self, node: usize) -> String {
+        named(self.run.names[node])
+    }
+
+    fn line(&self, place: Place) -> String {
+        self.recording.line(place)
+    }
+
+    /// For a finding that is told once for each `fact`. `index` is as the program counts.
+    fn about(&self, place: Place, fact: u64, index: Option<i64>) -> About {
+        About {
+            place,
+            fact,
+            index: index.map(|it| self.run.index(it)),
+        }
+    }
+}
+
+/// The first call of each node that leads a term.
+fn leaders<'a>(calls: &[Rpc<'a>]) -> Vec<Rpc<'a>> {
+    let mut known = HashSet::new();
+    let leading = calls.iter().filter(|it| it.request.leads());
+    leading
+        .filter(|it| known.insert(it.sender))
+        .copied()
+        .collect()
+}

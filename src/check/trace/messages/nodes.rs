@@ -1,0 +1,285 @@
+//! Infers the state of the nodes from their calls, to show it.
+
+use super::super::log::Log;
+use super::super::node::{Fate, Message, Node, Role, Told, Vote};
+use super::super::read::calls::Moment;
+use super::super::read::rpc::{Kind, Position, Reply};
+use super::entries::Entries;
+use super::runs::{Rpc, Run};
+
+/// How many entries of a log are filled in beyond those that a call has.
+const FILLED_MAX: usize = 1_024;
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Phase {
+    Sent,
+    Handled,
+    Returned,
+}
+
+/// Something that happens to a call.
+#[derive(Clone, Copy)]
+pub struct Step<'a> {
+    pub moment: Moment,
+    phase: Phase,
+    rpc: Rpc<'a>,
+}
+
+/// The nodes of a run, step by step.
+pub struct Nodes<'a> {
+    pub run: Run<'a>,
+    entries: Entries<'a>,
+    pub nodes: Vec<Node>,
+    /// The index up to which the latest step has left its node's log as it was.
+    pub unchanged: u64,
+}
+
+impl<'a> Nodes<'a> {
+    pub fn new(run: Run<'a>) -> Self {
+        let node = |name: &&str| Node {
+            name: (*name).to_owned(),
+            ..Node::default()
+        };
+        Self {
+            entries: Entries::of(&run),
+            nodes: run.names.iter().map(node).collect(),
+            unchanged: 0,
+            run,
+        }
+    }
+
+    /// In order of time, or else of the lines.
+    pub fn steps(&self) -> Vec<Step<'a>> {
+        let of = |rpc: &Rpc<'a>| {
+            let returned = rpc
+                .returned
+                .filter(|_| rpc.handled.is_some())
+                .map(|it| (it.0, Phase::Returned));
+            let moments = [
+                Some((rpc.sent, Phase::Sent)),
+                rpc.handled.map(|it| (it.0, Phase::Handled)),
+                returned,
+            ];
+            moments.map(|it| {
+                it.map(|(moment, phase)| Step {
+                    moment,
+                    phase,
+                    rpc: *rpc,
+                })
+            })
+        };
+        let mut steps: Vec<Step> = self.run.calls.iter().flat_map(of).flatten().collect();
+        steps.sort_by_key(|it| (it.moment.place, it.phase));
+        if steps.iter().all(|it| it.moment.time_ms.is_some()) {
+            steps.sort_by(|a, b| {
+                a.moment
+                    .time_ms
+                    .unwrap_or(0.0)
+                    .total_cmp(&b.moment.time_ms.unwrap_or(0.0))
+            });
+        }
+        steps
+    }
+
+    pub fn take(&mut self, step: Step) -> Told {
+        let (rpc, reply) = (step.rpc, step.rpc.reply());
+        let is_lost = rpc.returned.is_some_and(|it| !it.1);
+        let (sender, receiver) = (rpc.sender, rpc.receiver);
+        let (who, from, to, fate) = match step.phase {
+            Phase::Sent if reply.is_none() && (is_lost || !rpc.is_labrpc) => {
+                (sender, sender, receiver, Fate::Lost)
+            }
+            Phase::Sent => (sender, sender, receiver, Fate::Sent),
+            Phase::Handled => (receiver, receiver, sender, Fate::Sent),
+            Phase::Returned => (
+                sender,
+                receiver,
+                sender,
+                if is_lost { Fate::Lost } else { Fate::Received },
+            ),
+        };
+        self.unchanged = self.nodes[who].last.unwrap_or(0);
+        match (step.phase, reply) {
+            (Phase::Sent, _) => self.send(&rpc),
+            (Phase::Handled, Some(reply)) => self.handle(&rpc, reply),
+            (
+                _,
+                Some(Reply {
+                    term: Some(term), ..
+                }),
+            ) if !is_lost && Some(term) > self.nodes[who].term => {
+                self.enter(who, term, Role::Follower)
+            }
+            _ => {}
+        }
+        self.nodes[who].place = step.moment.place;
+        let kind = match (
+            reply.filter(|_| step.phase != Phase::Sent),
+            rpc.request.leads(),
+        ) {
+            (None, _) => rpc.request.name(),
+            (Some(reply), true) if reply.agrees => "accepted",
+            (Some(reply), false) if reply.agrees => "vote granted",
+            _ => "refused",
+        };
+        let [from, to] = [from, to].map(|it| Some(self.run.names[it].to_owned()));
+        Told {
+            node: who,
+            place: step.moment.place,
+            time_ms: step.moment.time_ms,
+            event: Some(describe(&rpc)),
+            message: Some(Message {
+                from,
+                to,
+                kind: kind.to_owned(),
+                fate,
+            }),
+        }
+    }
+
+    fn enter(&mut self, who: usize, term: u64, role: Role) {
+        let node = &mut self.nodes[who];
+        if node.term.replace(term) != Some(term) {
+            node.vote = None;
+        }
+        node.role = Some(role);
+    }
+
+    fn send(&mut self, rpc: &Rpc) {
+        let (who, term) = (rpc.sender, rpc.request.term);
+        let node = &self.nodes[who];
+        // A killed node may go on sending, and a request may be repeated after the election.
+        let is_settled = node.term == Some(term)
+            && node.role.is_some_and(|it| it != Role::Follower)
+            && !rpc.request.leads();
+        if node.term > Some(term) && rpc.handled.is_none()
+            || is_settled
+            || matches!(rpc.request.kind, Kind::PreVote)
+        {
+            return;
+        }
+        self.enter(
+            who,
+            term,
+            if rpc.request.leads() {
+                Role::Leader
+            } else {
+                Role::Candidate
+            },
+        );
+        self.nodes[who].vote = Some(Vote::Node(self.run.names[who].to_owned()));
+        match &rpc.request.kind {
+            Kind::Vote(Some(end)) | Kind::Snapshot(Some(end)) => self.extend(who, *end, 0),
+            Kind::Append(append) => {
+                append
+                    .end()
+                    .into_iter()
+                    .for_each(|it| self.extend(who, it, append.list.entries.len()));
+                self.commit(who, append.commit);
+            }
+            _ => {}
+        }
+    }
+
+    fn handle(&mut self, rpc: &Rpc, reply: Reply) {
+        let (who, asked) = (rpc.receiver, rpc.request.term);
+        if matches!(rpc.request.kind, Kind::PreVote) {
+            return;
+        }
+        let term = reply.term.unwrap_or(0).max(asked);
+        if self.nodes[who].term != Some(term) || rpc.request.leads() && term == asked {
+            self.enter(who, term, Role::Follower);
+        }
+        match &rpc.request.kind {
+            _ if !reply.agrees => {}
+            Kind::Vote(_) => {
+                self.nodes[who].vote = Some(Vote::Node(self.run.names[rpc.sender].to_owned()))
+            }
+            Kind::Append(append) => {
+                let Some(end) = append.end() else { return };
+                self.extend(who, end, append.list.entries.len());
+                self.commit(who, append.commit.map(|it| it.min(end.index)));
+            }
+            Kind::Snapshot(Some(end)) => {
+                self.extend(who, *end, 0);
+                self.commit(who, Some(end.index));
+                let index = self.run.index(end.index);
+                self.nodes[who]
+                    .log
+                    .get_or_insert_default()
+                    .forget_until(index);
+            }
+            _ => {}
+        }
+    }
+
+    fn commit(&mut self, who: usize, index: Option<i64>) {
+        let index = index.map(|it| self.run.index(it));
+        self.nodes[who].commit = self.nodes[who].commit.max(index);
+    }
+
+    /// Makes a node's log have an entry, and so all before it. The call has the last `sent` of them.
+    fn extend(&mut self, who: usize, end: Position, sent: usize) {
+        let (run, entries, node) = (&self.run, &self.entries, &mut self.nodes[who]);
+        let log: &mut Log = node.log.get_or_insert_default();
+        let mut missing = Vec::new();
+        let mut next = Some(end);
+        while let Some(position) =
+            next.filter(|it| it.term > 0 && missing.len() < sent + FILLED_MAX)
+        {
+            let index = run.index(position.index);
+            if index <= log.before || log.at(index).is_some_and(|it| it.term == position.term) {
+                break;
+            }
+            missing.push(entries.get(position));
+            let index = position.index - 1;
+            next = entries
+                .term_at(position, index)
+                .map(|term| Position { index, term });
+        }
+        if !missing.is_empty() {
+            missing.reverse();
+            self.unchanged =
+                log.replace_from(run.index(end.index) + 1 - missing.len() as u64, &missing);
+        }
+        node.last = Some(log.last());
+        // Only a broken Raft replaces what is committed.
+        node.commit = node.commit.map(|it| {
+            if missing.is_empty() {
+                it
+            } else {
+                it.min(self.unchanged.max(log.before))
+            }
+        });
+    }
+}
+
+/// "AppendEntries of term 2: entries 5 to 7, commit 4".
+fn describe(rpc: &Rpc) -> String {
+    let details = match &rpc.request.kind {
+        Kind::Vote(Some(last)) => format!(": last index {} of term {}", last.index, last.term),
+        Kind::Snapshot(Some(last)) => format!(": up to index {}", last.index),
+        Kind::Append(append) => {
+            let entries = match (append.previous, append.list.entries.len(), append.end()) {
+                (_, 1, Some(end)) => format!("entry {}", end.index),
+                (Some(previous), 2.., Some(end)) => {
+                    format!("entries {} to {}", previous.index + 1, end.index)
+                }
+                (Some(previous), ..) => format!("nothing after index {}", previous.index),
+                _ => "a heartbeat".to_owned(),
+            };
+            format!(
+                ": {entries}{}",
+                append
+                    .commit
+                    .map_or(String::new(), |it| format!(", commit {it}"))
+            )
+        }
+        _ => String::new(),
+    };
+    format!(
+        "{} of term {}{details}",
+        rpc.request.name(),
+        rpc.request.term
+    )
+}

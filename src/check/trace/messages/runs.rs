@@ -1,0 +1,250 @@
+//! Splits calls into runs, one for each test and group, and finds out who sent them.
+
+use std::collections::{BTreeSet, HashMap, HashSet};
+use std::ops::Deref;
+
+use super::super::Place;
+use super::super::read::Recording;
+use super::super::read::calls::{Call, Moment};
+use super::super::read::rpc::{Kind, Position};
+use super::super::read::runner::Boundary;
+use super::super::state::NODES_MAX;
+
+/// The calls of one cluster.
+pub struct Run<'a> {
+    pub names: Vec<&'a str>,
+    pub calls: Vec<Rpc<'a>>,
+    /// The index before the first entry, as the program counts.
+    pub base: i64,
+    /// The first call that was answered but is left out, because its nodes are unknown.
+    pub unknown: Option<Place>,
+    /// Whether the moments of different nodes can be compared.
+    is_ordered: bool,
+}
+
+/// A call between two known nodes.
+#[derive(Clone, Copy)]
+pub struct Rpc<'a> {
+    call: &'a Call,
+    pub sender: usize,
+    pub receiver: usize,
+}
+
+impl Deref for Rpc<'_> {
+    type Target = Call;
+
+    fn deref(&self) -> &Call {
+        self.call
+    }
+}
+
+impl<'a> Run<'a> {
+    pub fn all(recording: &'a Recording) -> Vec<Self> {
+        let calls = &recording.calls;
+        let mut numbers: HashMap<_, usize> = HashMap::new();
+        let mut runs: Vec<Vec<&Call>> = Vec::new();
+        for (call, net) in calls.all.iter().zip(networks(recording)) {
+            let run = *numbers.entry((net, server(call).0)).or_insert(runs.len());
+            runs.resize_with(runs.len().max(run + 1), Vec::new);
+            runs[run].push(call);
+        }
+        let of = |run: Vec<&'a Call>| {
+            let mut run = Self::of(&run);
+            // The logs of single nodes, one after the other, don't tell what came first.
+            let is_one_log = recording.files.len() <= 1
+                && !calls.has_repeats
+                && calls.turns > 2 * run.names.len();
+            run.is_ordered = is_one_log || run.calls.iter().all(|it| it.is_labrpc);
+            run
+        };
+        runs.into_iter().map(of).collect()
+    }
+
+    /// Whether one moment is known to come before the other.
+    pub fn precedes(&self, one: Moment, other: Moment) -> bool {
+        self.order(one)
+            .zip(self.order(other))
+            .is_some_and(|(one, other)| one < other)
+    }
+
+    pub fn order(&self, moment: Moment) -> Option<f64> {
+        moment.order.filter(|_| self.is_ordered)
+    }
+
+    pub fn majority(&self) -> usize {
+        self.names.len() / 2 + 1
+    }
+
+    /// Converts an index of the program to one that begins at 1. 0 if there is none.
+    pub fn index(&self, written: i64) -> u64 {
+        u64::try_from(written - self.base).unwrap_or(0)
+    }
+
+    fn of(calls: &[&'a Call]) -> Self {
+        let receivers = calls.iter().map(|it| server(it).1);
+        let senders = calls
+            .iter()
+            .filter(|it| !it.is_labrpc)
+            .map(|it| it.from.as_str());
+        let mut names: BTreeSet<&str> = receivers.chain(senders).collect();
+        // A node that leads from the beginning to the end may never be called.
+        let candidates = calls
+            .iter()
+            .filter(|it| it.is_labrpc && !it.request.leads());
+        let candidates: BTreeSet<&str> = candidates
+            .filter_map(|it| it.request.sender.as_deref())
+            .collect();
+        if let (Some(only), 1) = (candidates.first(), candidates.len()) {
+            let is_called = calls.iter().any(|it| server(it).1 == *only);
+            names.extend((!is_called).then_some(only));
+        }
+        let names: Vec<&str> = names.into_iter().take(NODES_MAX).collect();
+        let number = |name: &str| names.binary_search(&name).ok();
+        let claims = claims(calls, &names);
+        let claimed = |call: &Call| {
+            claims
+                .get(&(call.request.leads(), call.request.sender.as_deref()?))
+                .copied()
+        };
+        // A candidate must say who it is. Leaders use the same connections, but may leave their id out.
+        let votes = calls.iter().filter(|it| !it.request.leads());
+        let mut connections: HashMap<&str, usize> = votes
+            .filter_map(|it| Some((it.from.as_str(), claimed(it)?)))
+            .collect();
+        connections.remove("");
+        let sender = |call: &Call| {
+            let connection = || connections.get(call.from.as_str()).copied();
+            number(&call.from)
+                .or_else(connection)
+                .or_else(|| claimed(call))
+        };
+        let leading = calls.iter().filter(|it| it.request.leads());
+        let leaders: HashMap<u64, usize> = leading
+            .filter_map(|it| Some((it.request.term, sender(it)?)))
+            .collect();
+        let (mut known, mut unknown) = (Vec::with_capacity(calls.len()), None);
+        for call in calls {
+            let leader = || {
+                leaders
+                    .get(&call.request.term)
+                    .copied()
+                    .filter(|_| call.request.leads())
+            };
+            match sender(call).or_else(leader).zip(number(server(call).1)) {
+                Some((sender, receiver)) => known.push(Rpc {
+                    call,
+                    sender,
+                    receiver,
+                }),
+                None => unknown = unknown.or(call.handled.map(|_| call.sent.place)),
+            }
+        }
+        // Programs don't always fill in a heartbeat, so a call with entries says more.
+        let bases = calls.iter().filter_map(|call| match &call.request.kind {
+            Kind::Append(append) => Some((!append.list.entries.is_empty(), append.previous?)),
+            _ => None,
+        });
+        let base = bases
+            .filter(|it| it.1.term == 0 && it.1.index <= 1)
+            .min_by_key(|it| !it.0);
+        Self {
+            names,
+            calls: known,
+            base: base.map_or(0, |it| it.1.index),
+            unknown,
+            is_ordered: true,
+        }
+    }
+}
+
+/// The group and the name of a call's receiver. MIT's tester calls it `2` or `server-0-2`.
+fn server(call: &Call) -> (&str, &str) {
+    let parts = call
+        .to
+        .rsplit_once('-')
+        .filter(|it| call.is_labrpc && it.1.parse::<u32>().is_ok());
+    parts.unwrap_or(("", &call.to))
+}
+
+/// The node behind each id that candidates (`false`) and leaders (`true`) give. A node calls all others, so an id that
+/// calls itself belongs to the one that it never calls: programs count from 1, or never set the field.
+fn claims<'a>(calls: &[&'a Call], names: &[&str]) -> HashMap<(bool, &'a str), usize> {
+    let mut called: HashMap<(bool, &str), HashSet<&str>> = HashMap::new();
+    for call in calls.iter().filter(|it| it.is_labrpc) {
+        if let Some(id) = &call.request.sender {
+            called
+                .entry((call.request.leads(), id))
+                .or_default()
+                .insert(server(call).1);
+        }
+    }
+    let counted_from = |first: u32, id: &str| match first {
+        0 => names.binary_search(&id).ok(),
+        _ => names
+            .binary_search(&&*id.parse::<u32>().ok()?.checked_sub(first)?.to_string())
+            .ok(),
+    };
+    let fits = |first: &u32| {
+        let mut candidates = called.iter().filter(|it| !it.0.0);
+        candidates.all(|((_, id), called)| {
+            counted_from(*first, id).is_some_and(|it| !called.contains(names[it]))
+        })
+    };
+    let first = [0, 1].into_iter().find(fits).unwrap_or(0);
+    let node = |(&(leads, id), called): (&(bool, &'a str), &HashSet<&str>)| {
+        let named = counted_from(first, id).filter(|it| !leads || !called.contains(names[*it]));
+        let other = (called.len() + 1 == names.len())
+            .then(|| names.iter().position(|it| !called.contains(it)));
+        Some(((leads, id), other.flatten().or(named)?))
+    };
+    called.iter().filter_map(node).collect()
+}
+
+/// The network of each call. If lines don't say it, a network begins when a candidate with an empty log uses a new
+/// connection: after a test has ended or, without a test runner, if it gets a vote for term 1 that nobody could give any more.
+fn networks(recording: &Recording) -> Vec<u64> {
+    let ends = recording
+        .runner
+        .marks
+        .iter()
+        .filter(|it| it.boundary != Boundary::Began);
+    let mut ends = ends.map(|it| it.calls).peekable();
+    let mut connections: HashMap<&str, u64> = HashMap::new();
+    // The nodes that can't vote in term 1 any more.
+    let mut voters: HashSet<&str> = HashSet::new();
+    let (mut net, mut has_ended, mut began_ms) = (0, false, None);
+    let has_runner = !recording.runner.marks.is_empty();
+    let all = recording.calls.all.iter().enumerate();
+    all.map(|(at, call)| {
+        call.net.unwrap_or_else(|| {
+            while ends.next_if(|it| *it <= at).is_some() {
+                has_ended = true;
+            }
+            let agrees = call.reply().is_some_and(|it| it.agrees);
+            let known = *connections.entry(&call.from).or_insert_with(|| {
+                let is_empty = !matches!(
+                    call.request.kind,
+                    Kind::Vote(Some(Position { term: 1.., .. }))
+                );
+                let is_again = call.request.term == 1
+                    && agrees
+                    && !has_runner
+                    && voters.contains(call.to.as_str());
+                if is_empty && !call.request.leads() && (has_ended || is_again) {
+                    (net, has_ended, began_ms) = (net + 1, false, call.sent.time_ms);
+                    voters.clear();
+                }
+                // Lost requests are printed late.
+                net - u64::from(
+                    !is_empty && call.sent.time_ms < began_ms
+                        || call.is_stale && call.request.leads() && call.sent.time_ms < began_ms,
+                )
+            });
+            if known == net && agrees && (call.request.term > 1 || !call.request.leads()) {
+                voters.insert(&call.to);
+            }
+            known
+        })
+    })
+    .collect()
+}

@@ -1,0 +1,291 @@
+//! Joins the lines about a call: those of the test network of MIT's course, `labrpc`, and Maelstrom's messages.
+
+use std::collections::{BTreeSet, HashMap};
+
+use serde_json::value::RawValue;
+use xxhash_rust::xxh3::xxh3_64;
+
+use super::super::Place;
+use super::clock::time_ms;
+use super::entries::Entries;
+use super::fields::Fields;
+use super::report::words_of;
+use super::rpc::{Reply, Request};
+
+/// When something happened.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Moment {
+    pub place: Place,
+    /// Grows with the time. `None` if the line doesn't say when.
+    pub order: Option<f64>,
+    pub time_ms: Option<f64>,
+}
+
+#[derive(Debug)]
+pub struct Call {
+    /// The hash of its network's id.
+    pub net: Option<u64>,
+    /// The sender's name. In labrpc, it is a random name for each connection.
+    pub from: String,
+    pub is_labrpc: bool,
+    pub to: String,
+    pub request: Request,
+    /// Whether it was printed long after it was sent. Its entries may point into a log that has changed since.
+    pub is_stale: bool,
+    /// The receiver has handled it between these two moments.
+    pub sent: Moment,
+    pub handled: Option<(Moment, Reply)>,
+    /// When the sender got the reply or gave up, and whether it got it.
+    pub returned: Option<(Moment, bool)>,
+}
+
+impl Call {
+    pub fn reply(&self) -> Option<Reply> {
+        self.handled.map(|it| it.1)
+    }
+
+    /// The reply, if the receiver must stand by it. A node that has been killed may still answer without storing
+    /// anything; labrpc drops those replies.
+    pub fn promise(&self) -> Option<Reply> {
+        self.reply()
+            .filter(|_| !self.is_labrpc || self.returned.is_some_and(|it| it.1))
+    }
+
+    /// The line with the reply, or else that with the request.
+    pub fn place(&self) -> Place {
+        self.handled.map_or(self.sent, |it| it.0).place
+    }
+}
+
+#[derive(Default)]
+pub struct Calls {
+    pub all: Vec<Call>,
+    /// By the hash of their id. `None` for a call that isn't Raft's.
+    ids: HashMap<u64, Option<usize>>,
+    /// Replies that came before their requests, as they do in the logs of single nodes.
+    early: HashMap<u64, (Moment, Box<RawValue>)>,
+    /// The nodes that Maelstrom has started.
+    pub started: BTreeSet<String>,
+    /// How often Maelstrom's lines went from one sender to another, and whether one was repeated.
+    pub turns: usize,
+    pub has_repeats: bool,
+    last_sender: String,
+    count: f64,
+}
+
+/// Whether the object was a message. The error says why it wasn't read.
+type Read = Result<bool, &'static str>;
+
+impl Calls {
+    /// `before` is the text before the object.
+    pub fn read(
+        &mut self,
+        place: Place,
+        before: &str,
+        fields: &Fields,
+        entries: &mut Entries,
+    ) -> Read {
+        self.count += 1.0;
+        let moment = Moment {
+            place,
+            order: Some(self.count),
+            time_ms: None,
+        };
+        if let [Some(from), Some(to), Some(body)] =
+            ["src", "dest", "body"].map(|it| fields.get(&[it]))
+        {
+            let time = fields.text(&["time"]).or_else(|| date_in(before));
+            let moment = Moment {
+                time_ms: time.and_then(|it| time_ms(&it)),
+                ..moment
+            };
+            let [from, to] = [from, to].map(|it| words_of(it).unwrap_or_default());
+            // Maelstrom's own log can have a second line for each message.
+            let is_second = before.contains(":recv");
+            return self.read_message(moment, from, to, body, is_second, entries);
+        }
+        let id = fields.get(&["n"]).map(|it| xxh3_64(it.get().as_bytes()));
+        let at = |name: &str| {
+            let time_ms = fields.text(&[name]).and_then(|it| time_ms(&it));
+            Moment { time_ms, ..moment }
+        };
+        let reply = fields.get(&["reply"]);
+        let is_dropped = fields
+            .get(&["dropped"])
+            .is_some_and(|it| !matches!(it.get(), "false" | "null"));
+        let (Some(method), Some(arguments)) = (fields.text(&["method"]), fields.get(&["args"]))
+        else {
+            let (Some(id), Some(_)) = (id, fields.get(&["reply", "returned"])) else {
+                return Ok(false);
+            };
+            let call = self
+                .ids
+                .get(&id)
+                .ok_or("the line with its request is missing")?;
+            match (call.map(|it| &mut self.all[it]), reply) {
+                (Some(call), Some(reply)) => {
+                    call.handled = Some((at("handled"), reply_to(call, reply)?))
+                }
+                (Some(call), None) => {
+                    let returned = at("returned");
+                    // It must be comparable with the moments of the request.
+                    let order = if call.sent.order == call.sent.time_ms {
+                        returned.time_ms
+                    } else {
+                        returned.order
+                    };
+                    call.returned = Some((Moment { order, ..returned }, !is_dropped));
+                }
+                (None, _) => {}
+            }
+            return Ok(true);
+        };
+        self.ids.extend(id.map(|it| (it, None)));
+        let arguments = Fields::of(arguments).map(Fields::flattened);
+        let request = arguments.map(|it| Request::read(&method, &it, entries));
+        let Some(request) = request.transpose()?.flatten() else {
+            return Ok(true);
+        };
+        // A line that is printed at the end of a call is out of order, so only its times count.
+        let is_late = reply.is_some() || is_dropped;
+        let timed = |it: Moment| Moment {
+            order: if is_late { it.time_ms } else { it.order },
+            ..it
+        };
+        let name = |name| fields.get(&[name]).and_then(words_of);
+        let mut call = Call {
+            net: fields.get(&["net"]).map(|it| xxh3_64(it.get().as_bytes())),
+            from: name("from").unwrap_or_default(),
+            is_labrpc: true,
+            to: name("to").unwrap_or_default(),
+            request,
+            is_stale: is_dropped && reply.is_none(),
+            sent: timed(at("time")),
+            handled: None,
+            returned: is_dropped.then(|| (at("time"), false)),
+        };
+        if let Some(reply) = reply.filter(|it| it.get() != "null") {
+            call.handled = Some((timed(at("handled")), reply_to(&call, reply)?));
+        }
+        // A connection may lead nowhere yet.
+        if !call.to.is_empty() {
+            self.ids.extend(id.map(|it| (it, Some(self.all.len()))));
+            self.all.push(call);
+        }
+        Ok(true)
+    }
+
+    fn read_message(
+        &mut self,
+        moment: Moment,
+        from: String,
+        to: String,
+        body: &RawValue,
+        is_second: bool,
+        entries: &mut Entries,
+    ) -> Read {
+        let fields = Fields::of(body)
+            .ok_or("its body isn't an object")?
+            .flattened();
+        let kind = fields.text(&["type"]).unwrap_or_default();
+        let key =
+            |from: &str, to: &str, id: &RawValue| xxh3_64(format!("{from} {to} {id}").as_bytes());
+        if kind == "init" {
+            // The next test counts its messages from the beginning.
+            if !is_second && !self.started.insert(to.clone()) && !self.all.is_empty() {
+                return Err("another test begins: check each test's log by itself");
+            }
+            self.started.insert(to);
+            return Ok(true);
+        }
+        if let Some(id) = fields.get(&["inreplyto"]).filter(|it| it.get() != "null") {
+            let id = key(&to, &from, id);
+            match self.ids.get(&id) {
+                _ if kind == "error" => {}
+                Some(Some(call)) => self.answer(*call, moment, body, is_second)?,
+                None if fields.get(&["term"]).is_some() => {
+                    _ = self.early.entry(id).or_insert((moment, body.to_owned()))
+                }
+                _ => {}
+            }
+            return Ok(true);
+        }
+        let Some(request) = Request::read(&kind, &fields, entries)? else {
+            return Ok(true);
+        };
+        let id = fields
+            .get(&["msgid"])
+            .ok_or("it has no `msg_id` or `in_reply_to`")?;
+        let id = key(&from, &to, id);
+        if self.ids.contains_key(&id) {
+            self.has_repeats |= !is_second;
+            return Ok(true);
+        }
+        self.note_sender(&from);
+        self.ids.insert(id, Some(self.all.len()));
+        self.all.push(Call {
+            net: Some(0),
+            from,
+            is_labrpc: false,
+            to,
+            request,
+            is_stale: false,
+            sent: moment,
+            handled: None,
+            returned: None,
+        });
+        if let Some((moment, body)) = self.early.remove(&id) {
+            self.has_repeats = true;
+            self.answer(self.all.len() - 1, moment, &body, false)?;
+        }
+        Ok(true)
+    }
+
+    fn answer(
+        &mut self,
+        call: usize,
+        moment: Moment,
+        body: &RawValue,
+        is_second: bool,
+    ) -> Result<(), &'static str> {
+        let sender = self.all[call].to.clone();
+        let call = &mut self.all[call];
+        if call.handled.is_some() {
+            self.has_repeats |= !is_second;
+            // Only Maelstrom's own log says when it arrived.
+            call.returned = call.returned.or(is_second.then_some((moment, true)));
+        } else {
+            call.handled = Some((moment, reply_to(call, body)?));
+            self.note_sender(&sender);
+        }
+        Ok(())
+    }
+
+    fn note_sender(&mut self, sender: &str) {
+        if self.last_sender != sender {
+            self.turns += 1;
+            sender.clone_into(&mut self.last_sender);
+        }
+    }
+
+    /// The first reply whose request is missing, and how many there are.
+    pub fn unanswered(&self) -> Option<(Place, usize)> {
+        let first = self.early.values().map(|it| it.0.place).min()?;
+        Some((first, self.early.len()))
+    }
+
+    pub fn len(&self) -> usize {
+        self.ids.len().max(self.all.len()) + self.early.len() + self.started.len()
+    }
+}
+
+fn reply_to(call: &Call, reply: &RawValue) -> Result<Reply, &'static str> {
+    let fields = Fields::of(reply).ok_or("its reply isn't an object")?;
+    call.request.reply(&fields.flattened())
+}
+
+/// The time with which a line of Maelstrom's log begins: "2026-01-31 12:00:00,500".
+fn date_in(before: &str) -> Option<String> {
+    let begin = before.find(|it: char| it.is_ascii_digit())?;
+    Some(before.get(begin..begin + 23)?.replace(',', "."))
+}

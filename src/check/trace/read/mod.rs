@@ -1,0 +1,417 @@
+//! Reads the lines of a run, and accounts for each: it is read, it is other text, or it looks like a report and wasn't read.
+//! Nothing is judged here.
+//!
+//! - [`objects`] finds the objects in a line, [`literal`] those that are nearly JSON, [`fields`] their fields
+//! - [`report`]: what a node says about itself. [`entries`] reads its log, [`clock`] its time
+//! - [`calls`]: the messages between nodes. [`rpc`] reads their contents
+//! - [`runner`]: where tests begin and end
+
+pub mod calls;
+mod clock;
+pub mod entries;
+mod fields;
+mod literal;
+mod objects;
+pub mod report;
+pub mod rpc;
+pub mod runner;
+
+use std::collections::{BTreeSet, HashMap};
+
+use self::calls::Calls;
+use self::entries::Entries;
+use self::fields::{Fields, text_of};
+use self::objects::{OBJECT_MAX, Part};
+use self::report::{DEPTH_MAX, Report};
+use self::runner::Runner;
+use super::Place;
+use super::log::Entry;
+use super::node::Vote;
+
+/// The most reports and calls of a recording, and the most entries in its different lists. Each takes up to 1 GB.
+const OBJECTS_MAX: usize = 1 << 22;
+const ENTRIES_MAX: usize = 1 << 26;
+/// How many lines show what a text is, from the first report on.
+const BEGINNING: usize = 2_000;
+
+const NO_JSON: &str = "print one JSON object per line, with one call that writes the whole line";
+const TOO_LONG: &str = "an object may have at most 32 MiB";
+const TOO_MANY: &str = "a run may have at most 4 million reports and calls, and 67 million entries; check fewer tests at once";
+
+/// What the files of a run say, as far as they have been read.
+#[derive(Default)]
+pub struct Recording {
+    pub(super) files: Vec<String>,
+    pub(super) reports: Vec<Report>,
+    pub(super) calls: Calls,
+    pub(super) entries: Entries,
+    pub(super) runner: Runner,
+    /// How many lines had no report and no message.
+    pub(super) other_lines: u64,
+    /// For each reason why lines weren't read: the first of them, and how many.
+    pub(super) unread: Vec<(&'static str, Place, u64)>,
+    /// Whether there is a line of a client's history.
+    has_operations: bool,
+    /// Whether a report or a message was in JSON.
+    has_json: bool,
+    /// By file: the pieces of a line, and the lines of an object, whose ends are still to come.
+    pieces: HashMap<u32, (Place, String)>,
+    open: HashMap<u32, Open>,
+}
+
+struct Open {
+    place: Place,
+    text: String,
+    depth: usize,
+}
+
+/// What came of a line.
+#[derive(Default)]
+struct Outcome {
+    is_read: bool,
+    unread: Option<&'static str>,
+}
+
+impl Recording {
+    /// `files` are the names of the files. If their lines name no nodes, each file is about the node with its name.
+    pub fn new(files: Vec<String>) -> Self {
+        Self {
+            files,
+            ..Self::default()
+        }
+    }
+
+    /// Reads whole files.
+    pub fn of(files: Vec<String>, texts: &[&str]) -> Self {
+        let mut recording = Self::new(files);
+        super::lines(texts).for_each(|(place, line)| recording.read(place, line));
+        recording.finish();
+        recording
+    }
+
+    /// Reads as much of a text as it takes to tell what it is.
+    pub fn beginning_of(text: &str) -> Self {
+        let mut recording = Self::new(vec![String::new()]);
+        let mut seen = 0;
+        for (line, text) in (1..).zip(text.lines()) {
+            // A history in EDN isn't worth converting.
+            let is_edn = text.contains(":process ") && !text.contains(":src ");
+            if !is_edn {
+                recording.read(Place { line, file: 0 }, text);
+            }
+            seen += usize::from(recording.has_operations || recording.is_run());
+            if seen > BEGINNING {
+                break;
+            }
+        }
+        recording.finish();
+        recording
+    }
+
+    /// Whether the lines are those of a run, even if they can't be read.
+    pub fn is_run(&self) -> bool {
+        let has_state = self.reports.last().is_some_and(Report::has_state)
+            || self.reports.first().is_some_and(Report::has_state);
+        has_state || !self.calls.all.is_empty() || !self.unread.is_empty() && !self.has_operations
+    }
+
+    /// Whether a node here votes for one of these.
+    pub fn votes_for(&self, names: &BTreeSet<String>) -> bool {
+        self.reports
+            .iter()
+            .any(|it| matches!(&it.vote, Some(Vote::Node(it)) if names.contains(it)))
+    }
+
+    /// The nodes whose own lines these are. An empty name stands for lines that don't name their node.
+    pub fn authors(&self) -> BTreeSet<String> {
+        let reports = self.reports.iter().filter(|it| it.has_state());
+        let calls = self
+            .calls
+            .all
+            .iter()
+            .filter(|_| self.calls.started.is_empty());
+        let calls = calls.map(|it| if it.is_labrpc { &it.to } else { &it.from });
+        let names = calls.chain(&self.calls.started).map(String::as_str);
+        reports
+            .map(Report::name)
+            .chain(names)
+            .map(str::to_owned)
+            .collect()
+    }
+
+    /// Reads the next line.
+    pub fn read(&mut self, place: Place, line: &str) {
+        let Some(piece) = piece_in(line) else {
+            return self.read_line(place, line);
+        };
+        let (place, mut text) = self
+            .pieces
+            .remove(&place.file)
+            .unwrap_or((place, String::new()));
+        text.push_str(&piece);
+        if text.ends_with('\n') || text.len() > OBJECT_MAX {
+            text.lines().for_each(|it| self.read_line(place, it));
+        } else {
+            self.pieces.insert(place.file, (place, text));
+        }
+    }
+
+    /// Reads what is left when the files have ended. A program that was killed leaves half a line, which stays.
+    pub fn finish(&mut self) {
+        for (place, text) in std::mem::take(&mut self.pieces).into_values() {
+            self.read_line(place, &text);
+        }
+        let open: Vec<Open> = self
+            .open
+            .extract_if(|_, it| it.text.contains('\n'))
+            .map(|it| it.1)
+            .collect();
+        open.into_iter().for_each(|it| self.give_up(&it));
+    }
+
+    /// "Line 28", with the file if there are several.
+    pub fn line(&self, place: Place) -> String {
+        match self.files.get(place.file as usize) {
+            Some(file) if self.files.len() > 1 => format!("{file} line {}", place.line),
+            _ => format!("line {}", place.line),
+        }
+    }
+
+    /// The beginning of an entry's command.
+    pub fn command(&self, entry: &Entry) -> Option<&str> {
+        self.entries.command(entry)
+    }
+
+    /// "`x=1`", or "the entry".
+    pub(super) fn quoted(&self, entry: &Entry) -> String {
+        self.command(entry)
+            .map_or("the entry".to_owned(), |it| format!("`{it}`"))
+    }
+
+    /// Where the files end in the middle of an object.
+    pub(super) fn cut_lines(&self) -> BTreeSet<Place> {
+        let pieces = self.pieces.values().map(|it| it.0);
+        pieces
+            .chain(self.open.values().map(|it| it.place))
+            .collect()
+    }
+
+    fn read_line(&mut self, place: Place, line: &str) {
+        if let Some(mut open) = self.open.remove(&place.file) {
+            let continues =
+                line.starts_with([' ', '\t', '}', ']', '"', '\'']) && open.text.len() <= OBJECT_MAX;
+            if continues {
+                open.text.extend(["\n", line]);
+                if objects::end_of(line, &mut open.depth).is_none() {
+                    self.open.insert(place.file, open);
+                } else if !self.read_lines_of(&open) {
+                    self.give_up(&open);
+                }
+                return;
+            }
+            self.give_up(&open);
+        }
+        let mut outcome = Outcome::default();
+        match self.search(place, line, DEPTH_MAX, &mut outcome) {
+            Some(rest) if rest.len() > OBJECT_MAX => outcome.unread = Some(TOO_LONG),
+            Some(rest) => {
+                self.keep_open(place, rest);
+                outcome.is_read = true;
+            }
+            None => {}
+        }
+        self.account(place, line, &outcome);
+    }
+
+    fn keep_open(&mut self, place: Place, text: &str) {
+        let mut depth = 0;
+        objects::end_of(text, &mut depth);
+        self.open.insert(
+            place.file,
+            Open {
+                place,
+                text: text.to_owned(),
+                depth,
+            },
+        );
+    }
+
+    /// Reads an object of several lines. Returns whether it was a report or a message.
+    fn read_lines_of(&mut self, open: &Open) -> bool {
+        let mut outcome = Outcome::default();
+        let rest = self.search(open.place, &open.text, DEPTH_MAX, &mut outcome);
+        if outcome.is_read {
+            self.account(open.place, "", &outcome);
+            if let Some(rest) = rest {
+                let lines = u32::try_from(open.text.matches('\n').count()).unwrap_or(0);
+                let line = open.place.line.saturating_add(lines);
+                self.keep_open(Place { line, ..open.place }, rest);
+            }
+        }
+        outcome.is_read
+    }
+
+    /// Reads the lines one by one that turned out not to be an object.
+    fn give_up(&mut self, open: &Open) {
+        let mut is_accounted_for = false;
+        for (after, line) in (0..).zip(open.text.lines()) {
+            let place = Place {
+                line: open.place.line.saturating_add(after),
+                ..open.place
+            };
+            let mut outcome = Outcome::default();
+            let rest = self.search(place, line, DEPTH_MAX, &mut outcome);
+            if rest.is_some_and(objects::looks_like_report) {
+                outcome.unread = Some(NO_JSON);
+            }
+            is_accounted_for |= outcome.is_read || outcome.unread.is_some();
+            self.account(place, line, &outcome);
+        }
+        if !is_accounted_for && objects::looks_like_report(&open.text) {
+            self.leave_unread(open.place, NO_JSON);
+        }
+    }
+
+    fn account(&mut self, place: Place, line: &str, outcome: &Outcome) {
+        match outcome.unread {
+            Some(why) => self.leave_unread(place, why),
+            None if outcome.is_read => {}
+            None => {
+                self.other_lines += 1;
+                self.runner
+                    .read(place, line, self.reports.len(), self.calls.all.len());
+            }
+        }
+    }
+
+    fn leave_unread(&mut self, place: Place, why: &'static str) {
+        match self.unread.iter_mut().find(|it| it.0 == why) {
+            Some((.., count)) => *count += 1,
+            None => self.unread.push((why, place, 1)),
+        }
+    }
+
+    /// Reads the objects in a text. Returns its rest if that begins an object that doesn't end.
+    fn search<'a>(
+        &mut self,
+        place: Place,
+        text: &'a str,
+        depth: usize,
+        outcome: &mut Outcome,
+    ) -> Option<&'a str> {
+        let before = &text[..text.floor_char_boundary(200)];
+        let before = before.split('{').next().unwrap_or_default();
+        // Maelstrom's log has the thread's name in braces.
+        let before = text.find("Message{").map_or(before, |end| {
+            &text[..end.min(text.floor_char_boundary(400))]
+        });
+        objects::split(text, &mut |part| {
+            let unread = match part {
+                Part::TooLong => Some(TOO_LONG),
+                Part::Text(text) => objects::looks_like_report(text).then_some(NO_JSON),
+                // Among reports in JSON, these are what a program prints for people.
+                Part::Literal(fields, _)
+                    if self.has_json && fields.get(&["state", "role", "body"]).is_none() =>
+                {
+                    None
+                }
+                Part::Json(fields, text) | Part::Literal(fields, text) => match self
+                    .read_object(place, before, fields, depth, outcome)
+                {
+                    Ok(true) => {
+                        self.has_json |= matches!(part, Part::Json(..));
+                        outcome.is_read = true;
+                        None
+                    }
+                    Ok(false) if is_operation(fields) || fields.get(&["term"]).is_some() => None,
+                    Ok(false) => objects::looks_like_report(text)
+                        .then_some("put `id`, `state` and `currentTerm` at the top of the object"),
+                    Err(why) => Some(why),
+                },
+            };
+            outcome.unread = outcome.unread.or(unread);
+        })
+    }
+
+    /// Returns whether the object had a report or a message.
+    fn read_object(
+        &mut self,
+        place: Place,
+        before: &str,
+        fields: &Fields,
+        depth: usize,
+        outcome: &mut Outcome,
+    ) -> Result<bool, &'static str> {
+        if self.reports.len() + self.calls.len() >= OBJECTS_MAX || self.entries.count >= ENTRIES_MAX
+        {
+            return Err(TOO_MANY);
+        }
+        if is_operation(fields) {
+            self.has_operations = true;
+            return Ok(false);
+        }
+        if self.calls.read(place, before, fields, &mut self.entries)? {
+            return Ok(true);
+        }
+        let report = Report::read(place, fields, &mut self.entries);
+        if depth > 0 && !report.as_ref().is_some_and(Report::has_state) {
+            // A logger may have put the line into a string.
+            let mut inner = Outcome::default();
+            let wrappers = fields
+                .iter()
+                .filter(|it| ["output", "log", "message", "msg", "line", "text"].contains(&it.0));
+            for text in wrappers
+                .filter(|it| it.1.get().starts_with('"'))
+                .filter_map(|it| text_of(it.1))
+            {
+                if self
+                    .search(place, &text, depth - 1, &mut inner)
+                    .is_some_and(objects::looks_like_report)
+                {
+                    inner.unread = Some(NO_JSON);
+                }
+            }
+            outcome.unread = outcome.unread.or(inner.unread);
+            if inner.is_read {
+                return Ok(true);
+            }
+        }
+        let is_report = report.is_some();
+        self.reports.extend(report);
+        Ok(is_report)
+    }
+}
+
+/// The time in a line.
+pub fn time_in(line: &str) -> Option<f64> {
+    let mut recording = Recording::default();
+    recording.read(Place::default(), line);
+    let call = recording.calls.all.last().and_then(|it| it.sent.time_ms);
+    recording
+        .reports
+        .iter()
+        .rev()
+        .find_map(|it| it.time_ms)
+        .or(call)
+}
+
+/// `go test -json` and Docker wrap what a program prints, and cut long lines into pieces.
+fn piece_in(line: &str) -> Option<String> {
+    let is_wrapped = ["{\"Time\":", "{\"Action\":", "{\"log\":\""]
+        .iter()
+        .any(|it| line.starts_with(it));
+    let fields: Fields =
+        serde_json::from_str(Some(line).filter(|it| is_wrapped && it.len() <= OBJECT_MAX)?).ok()?;
+    fields
+        .get(&["action", "stream"])
+        .and(fields.text(&["output", "log"]))
+}
+
+/// Whether this is a line of a client's history. It may mention a term or a status, but isn't about a node.
+fn is_operation(fields: &Fields) -> bool {
+    let is_known =
+        |kind: String| ["invoke", "ok", "fail", "info"].contains(&kind.trim_start_matches(':'));
+    fields.get(&["process"]).is_some()
+        && fields.get(&["f"]).is_some()
+        && fields.text(&["type"]).is_some_and(is_known)
+}

@@ -1,0 +1,295 @@
+//! Reads what a line says about a node. Programs write the same things under many names.
+
+use std::sync::Arc;
+
+use serde_json::value::RawValue;
+use xxhash_rust::xxh3::xxh3_64;
+
+use super::super::Place;
+use super::super::node::{Fate, Message, Role, Vote};
+use super::clock::time_ms;
+use super::entries::{Entries, List};
+use super::fields::{Fields, number_of, shortened, term_of, text_of};
+
+/// How deep the objects may be nested that loggers put around what a program writes.
+pub const DEPTH_MAX: usize = 4;
+/// The longest name and event to keep, in characters.
+pub const WORDS_MAX: usize = 200;
+/// The most members that a line may list.
+const VOTERS_MAX: usize = 1_000;
+/// The names of the field that says which node a line is about, the surest first.
+const NODE_NAMES: [&str; 12] = [
+    "nodeid",
+    "nid",
+    "serverid",
+    "replicaid",
+    "raftid",
+    "id",
+    "node",
+    "server",
+    "replica",
+    "me",
+    "self",
+    "name",
+];
+
+/// What a line says about a node. What it doesn't mention is `None`. Indices are as the program counts.
+#[derive(Debug, Default)]
+pub struct Report {
+    pub place: Place,
+    pub node: Option<String>,
+    /// Which of [`NODE_NAMES`] names the node.
+    named_by: usize,
+    /// The hashes of what tells it from other nodes with its name: its cluster, and its process or object.
+    pub group: Option<u64>,
+    pub instance: Option<u64>,
+    pub role: Option<Role>,
+    /// A role that is written as a number.
+    pub role_number: Option<u8>,
+    pub term: Option<u64>,
+    pub vote: Option<Vote>,
+    pub log: Option<Arc<List>>,
+    /// Whether it has a log whose entries have no terms.
+    pub has_other_log: bool,
+    /// The index of the last entry, and of the one before the first that is left.
+    pub last: Option<i64>,
+    pub before: Option<i64>,
+    /// -1 if there is none yet.
+    pub commit: Option<i64>,
+    pub applied: Option<i64>,
+    /// The hash of anything that stands for the state machine after `applied`.
+    pub digest: Option<u64>,
+    pub voters: Option<Vec<String>>,
+    /// In milliseconds.
+    pub time_ms: Option<f64>,
+    pub event: Option<String>,
+    pub message: Option<Box<Message>>,
+}
+
+impl Report {
+    /// `None` if the object isn't about a node.
+    pub fn read(place: Place, fields: &Fields, entries: &mut Entries) -> Option<Self> {
+        let mut report = Self {
+            place,
+            named_by: usize::MAX,
+            ..Self::default()
+        };
+        let mut log = None;
+        report.take(fields, &mut log, DEPTH_MAX);
+        if let Some(log) = log {
+            report.log = entries.read(log, report.term);
+            report.has_other_log = report.log.is_none();
+        }
+        let has_more = report.vote.is_some()
+            || report.commit.or(report.applied).or(report.last).is_some()
+            || report.event.is_some() && !report.has_only_a_name()
+            || report.message.is_some();
+        let is_report = report.has_state() || log.is_some() || report.node.is_some() && has_more;
+        // An entry has a term, too, and so has a message.
+        let is_other = report.node.is_none() && fields.get(&["command", "cmd", "op"]).is_some()
+            || report.role.is_none()
+                && report.role_number.is_none()
+                && fields
+                    .get(&["prevlogindex", "lastlogterm", "success", "votegranted"])
+                    .is_some();
+        (is_report && !is_other).then_some(report)
+    }
+
+    /// Whether it has a role or a term.
+    pub fn has_state(&self) -> bool {
+        self.role.is_some() || self.role_number.is_some() || self.term.is_some()
+    }
+
+    /// Loggers have a `name`, too.
+    pub fn has_only_a_name(&self) -> bool {
+        NODE_NAMES.get(self.named_by) == Some(&"name")
+    }
+
+    /// Whether its event says that the node has just started.
+    pub fn starts(&self) -> bool {
+        let words = [
+            "start",
+            "started",
+            "restart",
+            "restarted",
+            "init",
+            "initstate",
+            "make",
+            "boot",
+        ];
+        let event = self.event.as_deref().unwrap_or_default();
+        words.iter().any(|it| it.eq_ignore_ascii_case(event))
+    }
+
+    pub fn is_down(&self) -> bool {
+        self.role == Some(Role::Down)
+    }
+
+    pub fn name(&self) -> &str {
+        self.node.as_deref().unwrap_or_default()
+    }
+
+    fn take<'a>(&mut self, fields: &Fields<'a>, log: &mut Option<&'a RawValue>, depth: usize) {
+        for (name, value) in fields.iter() {
+            if depth > 0 && self.enter(name, value, log, depth) {
+                continue;
+            }
+            let number = || number_of(value);
+            let hash = || text_of(value).map(|it| xxh3_64(it.as_bytes()));
+            match name {
+                "name" if depth < DEPTH_MAX => self.event = words_of(value),
+                "group" | "gid" | "groupid" => self.group = hash(),
+                "instance" => self.instance = hash(),
+                "state" | "role" | "raftstate" | "nodestate" | "leadershipstate" | "status" => {
+                    let text = words_of(value).unwrap_or_default();
+                    self.role = self.role.or_else(|| role_of(&text));
+                    self.role_number = self.role_number.or(text.parse().ok().filter(|it| *it < 16));
+                }
+                "isleader" => match value.get() {
+                    "true" => self.role = Some(Role::Leader),
+                    _ => self.role = self.role.or(Some(Role::Follower)),
+                },
+                "term" | "currentterm" | "curterm" | "currterm" | "currentview" | "raftterm" => {
+                    self.term = term_of(value)
+                }
+                "vote" | "votedfor" | "votefor" | "votedforid" => self.vote = Some(vote_of(value)),
+                "log" | "logs" | "entries" | "logentries" => match number() {
+                    Some(last) => self.last = Some(last),
+                    // A text is what a logger puts around a line.
+                    None if value.get().starts_with('"') => {}
+                    None => *log = Some(value),
+                },
+                "lastindex" | "lastlogindex" | "lastidx" => self.last = number(),
+                "lastincludedindex" | "lastincludeindex" | "snapshotindex"
+                | "snapshotlastindex" | "lastsnapshotindex" => {
+                    self.before = number();
+                }
+                "firstindex" | "firstlogindex" => self.before = number().map(|it| it - 1),
+                "commit" | "commitindex" | "committed" | "commitidx" | "committedindex" => {
+                    self.commit = number_or_none(value);
+                }
+                "applied" | "lastapplied" | "appliedindex" | "lastappliedindex" | "applyindex" => {
+                    self.applied = number_or_none(value);
+                }
+                "statedigest" | "statehash" => self.digest = hash(),
+                "voters" | "members" | "conf" => self.voters = names_in(value),
+                "time" | "ts" | "timestamp" | "at" => {
+                    self.time_ms = time_ms(&words_of(value).unwrap_or_default())
+                }
+                "event" | "what" | "action" => self.event = words_of(value),
+                "msg" | "message" | "info" | "note" | "function" => {
+                    self.event = self.event.take().or_else(|| words_of(value));
+                }
+                _ => {
+                    let rank = NODE_NAMES.iter().position(|it| *it == name);
+                    if let (Some(rank), Some(node)) = (
+                        rank.filter(|it| *it < self.named_by),
+                        rank.and(words_of(value)),
+                    ) {
+                        (self.named_by, self.node) = (rank, Some(node));
+                    }
+                }
+            }
+        }
+        if let (Some(message), Some(event)) = (&mut self.message, &self.event) {
+            // etcd's events are called SendAppendEntriesRequest, ReceiveRequestVoteResponse and so on.
+            if event.starts_with("Receive") {
+                message.fate = Fate::Received;
+            }
+        }
+    }
+
+    /// Looks into an object. Returns `false` if it isn't one that belongs to the node's state.
+    fn enter<'a>(
+        &mut self,
+        name: &str,
+        value: &'a RawValue,
+        log: &mut Option<&'a RawValue>,
+        depth: usize,
+    ) -> bool {
+        let Some(fields) = Fields::of(value) else {
+            return false;
+        };
+        let fate = match name {
+            "sent" | "send" => Fate::Sent,
+            "received" | "receive" => Fate::Received,
+            "lost" | "dropped" => Fate::Lost,
+            "msg" | "message" if depth < DEPTH_MAX => Fate::Sent,
+            "event" | "state" | "msg" | "message" | "fields" | "data" | "raft" | "hardstate"
+            | "node" => {
+                self.take(&fields, log, depth - 1);
+                return true;
+            }
+            _ => return false,
+        };
+        let found = |names: &[&str]| words_of(fields.get(names)?);
+        self.message = Some(Box::new(Message {
+            from: found(&["from"]),
+            to: found(&["to"]),
+            kind: found(&["type", "kind", "name"]).unwrap_or_default(),
+            fate,
+        }));
+        true
+    }
+}
+
+/// The beginning of a value's text.
+pub fn words_of(value: &RawValue) -> Option<String> {
+    let text = text_of(value)?;
+    Some(if text.len() > WORDS_MAX {
+        shortened(&text, WORDS_MAX)
+    } else {
+        text
+    })
+}
+
+fn number_or_none(value: &RawValue) -> Option<i64> {
+    match value.get() {
+        "null" => Some(-1),
+        _ => number_of(value),
+    }
+}
+
+fn vote_of(value: &RawValue) -> Vote {
+    let text = words_of(value).unwrap_or_default();
+    let is_nobody = ["", "none", "nil", "null", "nobody"]
+        .iter()
+        .any(|it| it.eq_ignore_ascii_case(&text));
+    match is_nobody || number_of(value).is_some_and(|it| it < 0) {
+        true => Vote::Nobody,
+        false => Vote::Node(text),
+    }
+}
+
+/// Names in a list, or in its first list: etcd lists the members before a change after those that it leads to.
+fn names_in(value: &RawValue) -> Option<Vec<String>> {
+    let items = list_in(value)?;
+    let inner = items.first().and_then(|it| list_in(it));
+    inner
+        .unwrap_or(items)
+        .into_iter()
+        .take(VOTERS_MAX)
+        .map(words_of)
+        .collect()
+}
+
+fn list_in(value: &RawValue) -> Option<Vec<&RawValue>> {
+    serde_json::from_str(value.get()).ok()
+}
+
+fn role_of(text: &str) -> Option<Role> {
+    let text = text.to_ascii_lowercase();
+    let has = |word: &str| text.contains(word);
+    Some(match text.as_str() {
+        "f" => Role::Follower,
+        "c" => Role::Candidate,
+        "l" => Role::Leader,
+        _ if has("pre") && has("candidate") => Role::PreCandidate,
+        _ if has("candidate") => Role::Candidate,
+        _ if has("leader") => Role::Leader,
+        _ if has("follower") => Role::Follower,
+        _ if has("learner") || has("nonvoter") || has("observer") => Role::Learner,
+        "dead" | "down" | "stopped" | "crashed" | "killed" | "shutdown" | "offline" => Role::Down,
+        _ => return None,
+    })
+}

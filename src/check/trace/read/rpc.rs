@@ -1,0 +1,221 @@
+//! Reads the arguments and replies of Raft's calls. Every author spells their fields differently.
+
+use std::sync::Arc;
+
+use serde_json::value::RawValue;
+
+use super::entries::{Entries, List};
+use super::fields::{Fields, is_index, number_of, term_of};
+use super::report::words_of;
+
+/// The names under which a request may say who sent it.
+const SENDERS: [&str; 14] = [
+    "candidateid",
+    "leaderid",
+    "candidate",
+    "leader",
+    "candidateindex",
+    "leaderindex",
+    "from",
+    "id",
+    "me",
+    "serverid",
+    "server",
+    "sender",
+    "nodeid",
+    "peerid",
+];
+
+/// The index of an entry as the program counts, and its term.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Position {
+    pub index: i64,
+    pub term: u64,
+}
+
+#[derive(Debug)]
+pub struct Request {
+    pub term: u64,
+    /// Who it says that it is from. Some programs never set that.
+    pub sender: Option<String>,
+    pub kind: Kind,
+}
+
+#[derive(Debug)]
+pub enum Kind {
+    /// RequestVote, with the candidate's last entry.
+    Vote(Option<Position>),
+    /// Asks for a vote that would change nothing.
+    PreVote,
+    Append(Append),
+    /// InstallSnapshot, with the last entry in it.
+    Snapshot(Option<Position>),
+}
+
+#[derive(Debug)]
+pub struct Append {
+    /// The entry before the new ones. A heartbeat may have none.
+    pub previous: Option<Position>,
+    pub list: Arc<List>,
+    pub commit: Option<i64>,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub struct Reply {
+    pub term: Option<u64>,
+    /// Whether the vote was granted, or the entries were accepted.
+    pub agrees: bool,
+}
+
+impl Append {
+    /// The last entry that the receiver has if it agrees.
+    pub fn end(&self) -> Option<Position> {
+        self.positions().last().or(self.previous)
+    }
+
+    /// Where the new entries belong.
+    pub fn positions(&self) -> impl DoubleEndedIterator<Item = Position> {
+        let entries = self.list.entries.iter().enumerate();
+        entries.filter_map(|(at, entry)| {
+            let index = self.previous?.index + 1 + i64::try_from(at).ok()?;
+            Some(Position {
+                index,
+                term: entry.term,
+            })
+        })
+    }
+}
+
+impl Request {
+    /// `Ok(None)` if the call isn't one of Raft's, such as a client's. The error says what is missing.
+    pub fn read(
+        method: &str,
+        fields: &Fields,
+        entries: &mut Entries,
+    ) -> Result<Option<Self>, &'static str> {
+        let method = method.rsplit('.').next().unwrap_or_default();
+        let method = method.replace(['_', '-'], "").to_ascii_lowercase();
+        let is_own = |it: &str| {
+            !["pre", "last", "log", "commit", "snap", "entr"]
+                .iter()
+                .any(|word| it.contains(word))
+        };
+        let term = fields.get(&["term"]);
+        let term = term.or_else(|| fields.find(|it| it.ends_with("term") && is_own(it)));
+        let previous = position(fields, "pre");
+        let last = || position(fields, "last").or_else(|| position(fields, "log"));
+        let is_raft = ["vote", "appendentr", "installsnap", "heartbeat"]
+            .iter()
+            .any(|it| method.contains(it));
+        let Some(term) = term.and_then(term_of) else {
+            return if is_raft {
+                Err("its arguments have no term")
+            } else {
+                Ok(None)
+            };
+        };
+        let kind = if method.contains("vote") || method.contains("elect") {
+            let mut flags = fields.iter().filter(|it| it.1.get() == "true");
+            match method.contains("pre") || flags.any(|it| it.0.contains("pre")) {
+                true => Kind::PreVote,
+                false => Kind::Vote(last()),
+            }
+        } else if method.contains("snap") {
+            Kind::Snapshot(last().or_else(|| position(fields, "snap")))
+        } else if is_raft || method.contains("append") || previous.is_some() {
+            Kind::Append(append(fields, previous.or_else(last), term, entries)?)
+        } else {
+            return Ok(None);
+        };
+        let sender = fields.get(&SENDERS).and_then(words_of);
+        Ok(Some(Self { term, sender, kind }))
+    }
+
+    /// Whether only a leader sends it.
+    pub fn leads(&self) -> bool {
+        matches!(self.kind, Kind::Append(_) | Kind::Snapshot(_))
+    }
+
+    pub fn name(&self) -> &'static str {
+        match self.kind {
+            Kind::Vote(_) => "RequestVote",
+            Kind::PreVote => "PreVote",
+            Kind::Append(_) => "AppendEntries",
+            Kind::Snapshot(_) => "InstallSnapshot",
+        }
+    }
+
+    /// Reads the reply to this request.
+    pub fn reply(&self, fields: &Fields) -> Result<Reply, &'static str> {
+        let term = fields.get(&["term"]);
+        let is_hint = |it: &str| {
+            ["x", "conf", "last", "log", "pre", "first"]
+                .iter()
+                .any(|word| it.starts_with(word))
+        };
+        let term = term.or_else(|| fields.find(|it| it.ends_with("term") && !is_hint(it)));
+        let term = term.and_then(term_of);
+        let flags = || {
+            fields
+                .iter()
+                .filter(|it| matches!(it.1.get(), "true" | "false"))
+        };
+        let flag = |words: &[&str]| {
+            let mut found = words
+                .iter()
+                .filter_map(|word| flags().find(|it| it.0.contains(word)));
+            found.next().map(|it| it.1.get() == "true")
+        };
+        let agrees = flag(&["succ", "grant", "accept", "agree", "vote", "ok", "result"]);
+        let agrees = agrees.or_else(|| flag(&["reject", "refus"]).map(|it| !it));
+        let agrees = match self.kind {
+            Kind::Snapshot(_) => agrees.or(Some(term <= Some(self.term))),
+            Kind::Append(Append { previous: None, .. }) | Kind::PreVote => agrees.or(Some(false)),
+            _ => agrees,
+        };
+        let agrees =
+            agrees.ok_or("its reply has no `Success` or `VoteGranted` that is true or false")?;
+        Ok(Reply { term, agrees })
+    }
+}
+
+fn append(
+    fields: &Fields,
+    previous: Option<Position>,
+    term: u64,
+    entries: &mut Entries,
+) -> Result<Append, &'static str> {
+    let is_list = |it: &(&str, &RawValue)| {
+        it.1.get().starts_with('[') && (it.0.contains("entr") || it.0.contains("log"))
+    };
+    let list = match fields.iter().find(is_list) {
+        Some((_, list)) => entries
+            .read(list, Some(term))
+            .ok_or("its entries have no terms")?,
+        None if fields.iter().any(|it| it.1.get().starts_with("[{")) => {
+            return Err("its list isn't called `Entries`");
+        }
+        None => Arc::default(),
+    };
+    if previous.is_none() && !list.entries.is_empty() {
+        return Err("it has entries, but no `PrevLogIndex` and `PrevLogTerm`");
+    }
+    let commit = fields.get(&["leadercommit"]);
+    let commit = commit.or_else(|| fields.find(|it| it.contains("commit") && !it.contains("term")));
+    Ok(Append {
+        previous,
+        list,
+        commit: commit.and_then(number_of),
+    })
+}
+
+/// The index and the term whose names have this word.
+fn position(fields: &Fields, word: &str) -> Option<Position> {
+    let named = |it: &str| it.contains(word) && !it.contains("commit");
+    let index = fields.find(|it| named(it) && (is_index(it) || it.ends_with("logid")));
+    let term = fields.find(|it| named(it) && it.contains("term"));
+    Some(Position {
+        index: number_of(index?)?,
+        term: term_of(term?)?,
+    })
+}

@@ -1,0 +1,335 @@
+//! Follows the nodes of a run line by line, in one reading.
+
+use std::sync::Arc;
+
+use super::super::Place;
+use super::super::log::{Entry, Log, NO_COMMAND};
+use super::super::node::{Node, Role, Told, Vote};
+use super::super::read::entries::List;
+use super::super::read::report::Report;
+use super::NODES_MAX;
+use super::killed::Killed;
+use super::reading::{Layout, Reading};
+use super::runs::Step;
+
+#[derive(Default)]
+pub struct Cluster {
+    pub reading: Reading,
+    pub nodes: Vec<Node>,
+    /// For each node.
+    pub private: Vec<Private>,
+    killed: Killed,
+    /// From where on logs are unknown in this run, and in any run.
+    is_blind: bool,
+    pub blind_since: Option<Place>,
+    /// The first line that was left out because a killed node may have printed it, and how many.
+    pub left_out: Option<(Place, u64)>,
+    /// The first line with a node too many.
+    pub overflow: Option<Place>,
+}
+
+/// What only the checks need to know about a node.
+#[derive(Clone, Default)]
+pub struct Private {
+    /// Where it ended for the last time.
+    pub ended: Place,
+    instance: Option<u64>,
+    /// The list that its log was made from, and the snapshot before it.
+    list: Option<(Arc<List>, Option<u64>)>,
+    /// The role and vote of an earlier term, while its lines still have them.
+    stale_role: Option<Role>,
+    stale_vote: Option<Vote>,
+    /// Whether its log has moved, so that nothing can be said about its indices.
+    has_moved: bool,
+}
+
+/// What a line has changed about a node, and what was known before.
+#[derive(Default)]
+pub struct Change {
+    pub who: usize,
+    pub place: Place,
+    pub role: Option<Role>,
+    pub term: Option<u64>,
+    pub vote: Option<Vote>,
+    pub commit: Option<u64>,
+    pub applied: Option<u64>,
+    /// The last index of its log, and the index up to which its log is the same as before.
+    pub last: u64,
+    pub same: u64,
+    /// The entry that came after `same`.
+    pub removed: Option<Entry>,
+    /// An entry that a snapshot has moved, and its old and new index.
+    pub moved: Option<(Entry, u64, u64)>,
+    /// Whether the line changes the members. A node may print what it committed before together with that.
+    pub changes_members: bool,
+    pub restarts: bool,
+    /// Whether the line's log was left out, because it may be half changed.
+    pub is_midway: bool,
+}
+
+impl Cluster {
+    pub fn new(reading: Reading) -> Self {
+        Self {
+            reading,
+            ..Self::default()
+        }
+    }
+
+    pub fn begin_run(&mut self) {
+        for node in self.nodes.drain(..) {
+            self.killed.kill(&node.name);
+        }
+        self.private.clear();
+        self.is_blind = false;
+    }
+
+    /// Whether lines under this name may be those of a killed instance.
+    pub fn may_be_killed(&self, who: usize) -> bool {
+        self.reading.killed_print && self.killed.has_killed(&self.nodes[who].name)
+    }
+
+    /// Takes over what a line says about the node `name`. `None` if it was left out.
+    pub fn adopt(&mut self, name: &str, step: &Step) -> Option<Change> {
+        let report = step.report;
+        let role = self.reading.roles.of(report);
+        if self.reading.killed_print && !report.is_down() && self.killed.may_print(report, role) {
+            self.left_out.get_or_insert((report.place, 0)).1 += 1;
+            return None;
+        }
+        let who = self.find(name, report.place)?;
+        let [commit, applied] =
+            [report.commit, report.applied].map(|it| it.map(|it| self.reading.index(it)));
+        let (node, private) = (&mut self.nodes[who], &mut self.private[who]);
+        let is_other = report.instance.is_some()
+            && private.instance.replace(report.instance?) != report.instance;
+        // The commit index isn't stored, so it begins again.
+        let forgets =
+            commit.is_some() && commit < node.commit && report.commit <= report.before.max(Some(0));
+        let was_down = node.role == Some(Role::Down);
+        let has_run = node.place != Place::default();
+        let restarts =
+            has_run && !report.is_down() && (was_down || is_other || forgets || report.starts());
+        if restarts && !was_down || report.is_down() {
+            private.ended = report.place;
+            self.killed.kill(name);
+        }
+        if self.reading.killed_print && !report.is_down() {
+            self.killed.note(report, role);
+        }
+        // It is committed, trimmed and renumbered in any order. A list with only the changes mustn't be left out.
+        let is_midway = self.reading.has_half_steps
+            && step.precedes_snapshot
+            && !restarts
+            && node.term.is_some()
+            && (role != Some(Role::Leader) || (role, report.term) == (node.role, node.term))
+            && self.reading.layout != Layout::Changes;
+        let (commit, applied) = if is_midway {
+            (None, None)
+        } else {
+            (commit, applied)
+        };
+        let last = node.log.as_ref().map_or(0, Log::last);
+        let mut change = Change {
+            who,
+            place: std::mem::replace(&mut node.place, report.place),
+            role: node.role,
+            term: node.term,
+            vote: node.vote.clone(),
+            commit: node.commit,
+            applied: node.applied,
+            last,
+            same: last,
+            changes_members: report.voters.is_some() && report.voters != node.voters,
+            restarts,
+            is_midway,
+            ..Change::default()
+        };
+        // In a new term it has voted for nobody yet, and it can't lead any more.
+        if report.term.is_some() && report.term != node.term {
+            let (role, vote) = (node.role.take(), node.vote.take());
+            if self.reading.has_half_steps {
+                // The line before may have been a killed node's.
+                let was = if role == Some(Role::Candidate)
+                    && self.reading.killed_print
+                    && self.killed.has_killed(name)
+                {
+                    Some(Role::Leader)
+                } else {
+                    role
+                };
+                private.stale_role = was.or(private.stale_role).filter(|it| *it == Role::Leader);
+                private.stale_vote = vote.or(private.stale_vote.take());
+            }
+        } else if was_down {
+            node.role = None;
+        }
+        private
+            .stale_role
+            .take_if(|it| role.is_some_and(|role| role != *it));
+        // A candidate does vote for itself again.
+        let campaigns = matches!(&report.vote, Some(Vote::Node(it)) if it == name)
+            && role == Some(Role::Candidate)
+            && change.role != role;
+        private
+            .stale_vote
+            .take_if(|it| campaigns || report.vote.as_ref().is_some_and(|vote| vote != it));
+        node.role = role.filter(|_| private.stale_role.is_none()).or(node.role);
+        if report.vote.is_some() && private.stale_vote.is_none() {
+            node.vote.clone_from(&report.vote);
+        }
+        node.term = report.term.or(node.term);
+        node.commit = commit.or(node.commit);
+        node.applied = applied.or(node.applied);
+        if change.changes_members {
+            node.voters.clone_from(&report.voters);
+        }
+        if !is_midway {
+            self.adopt_log(report, &mut change);
+        }
+        Some(change)
+    }
+
+    fn find(&mut self, name: &str, place: Place) -> Option<usize> {
+        let known = self.nodes.iter().position(|it| it.name == name);
+        if known.is_none() && self.nodes.len() == NODES_MAX {
+            self.overflow.get_or_insert(place);
+            return None;
+        }
+        known.or_else(|| {
+            self.nodes.push(Node {
+                name: name.to_owned(),
+                ..Node::default()
+            });
+            self.private.push(Private::default());
+            Some(self.nodes.len() - 1)
+        })
+    }
+
+    fn adopt_log(&mut self, report: &Report, change: &mut Change) {
+        let reading = self.reading;
+        let (node, private) = (&mut self.nodes[change.who], &mut self.private[change.who]);
+        node.last = report.last.map(|it| reading.index(it)).or(node.last);
+        let before = report.before.map(|it| reading.index(it));
+        if report.has_other_log || self.is_blind || private.has_moved {
+            node.log = None;
+            return;
+        }
+        let is_same = |list| {
+            private
+                .list
+                .as_ref()
+                .is_some_and(|it| Arc::ptr_eq(&it.0, list) && it.1 == before)
+        };
+        let is_empty =
+            |list: &Arc<List>| list.entries.is_empty() && reading.layout == Layout::Changes;
+        let is_guessed = matches!(reading.layout, Layout::Continues | Layout::Unknown);
+        let Some(list) = report
+            .log
+            .as_ref()
+            .filter(|it| (is_guessed || !is_same(it)) && !is_empty(it))
+        else {
+            if report.log.is_some() {
+                node.log.get_or_insert_default();
+            }
+            if let (Some(log), Some(before)) = (&mut node.log, before) {
+                log.forget_until(before);
+                node.last = Some(log.last());
+            }
+            return;
+        };
+        private.list = Some((Arc::clone(list), before));
+        let is_new = node.log.is_none();
+        let log = node.log.get_or_insert_default();
+        let has_dummy = list.entries.first().is_some_and(|it| it.term == 0);
+        let snapshot = before.unwrap_or(log.before);
+        let indexed = list.first.map(|it| it + reading.shift);
+        // The index of the first entry, and whether that only holds a place.
+        let (first, is_placeholder) =
+            match (reading.layout, indexed.map(|it| it.max(0).unsigned_abs())) {
+                (Layout::Changes, Some(first)) => {
+                    (first, has_dummy || first <= before.unwrap_or(0))
+                }
+                (Layout::Whole, Some(first)) => (
+                    first,
+                    has_dummy || before.map_or(first != 1, |it| first <= it) || first == 0,
+                ),
+                (Layout::Whole, None) if before.is_none() => (
+                    node.commit.max(node.applied).unwrap_or(0).max(log.before) + 1,
+                    false,
+                ),
+                (Layout::Continues | Layout::Unknown, _) => {
+                    let committed = node.commit.max(change.commit).unwrap_or(0);
+                    let guess =
+                        log.snapshot_before(&list.entries[usize::from(has_dummy)..], committed);
+                    let guess = guess.filter(|_| !is_new || !has_dummy);
+                    if guess.is_some() && reading.layout == Layout::Unknown {
+                        self.is_blind = true;
+                        self.blind_since.get_or_insert(report.place);
+                        return self.nodes.iter_mut().for_each(|it| it.log = None);
+                    }
+                    (
+                        guess.unwrap_or(log.before) + u64::from(!has_dummy),
+                        has_dummy,
+                    )
+                }
+                _ if has_dummy || reading.layout == Layout::KeepsLast && snapshot > 0 => {
+                    (snapshot, true)
+                }
+                _ => (snapshot + 1, false),
+            };
+        let skipped = usize::from(is_placeholder).min(list.entries.len());
+        let (first, entries) = (first + u64::from(is_placeholder), &list.entries[skipped..]);
+        if !is_guessed && before > Some(log.before) && !change.restarts {
+            change.moved = moved(first, entries, log);
+        }
+        let differs = (first..)
+            .zip(entries)
+            .find(|(index, entry)| log.at(*index) != Some(entry));
+        change.removed = log
+            .at(differs.map_or(first + entries.len() as u64, |it| it.0))
+            .copied();
+        change.same = log.replace_from(first, entries);
+        let kept = if reading.layout == Layout::Changes {
+            before.unwrap_or(0)
+        } else {
+            first - 1
+        };
+        log.forget_until(kept);
+        node.last = Some(log.last());
+        if change.moved.is_some() {
+            (private.has_moved, node.log) = (true, None);
+        }
+    }
+}
+
+/// The first of the entries, with its old and new index, if all of them were in the log at a neighboring index.
+fn moved(first: u64, entries: &[Entry], old: &Log) -> Option<(Entry, u64, u64)> {
+    let was_at = |first: u64| {
+        let mut both = (first..)
+            .zip(entries)
+            .filter_map(|(index, entry)| Some((old.at(index)?, entry)))
+            .peekable();
+        both.peek()
+            .map(|_| ())
+            .map(|()| both.all(|(old, new)| old == new))
+    };
+    let entry = *entries.first().filter(|it| it.command != NO_COMMAND)?;
+    let old_index = [first - 1, first + 1]
+        .into_iter()
+        .find(|it| was_at(*it) == Some(true) && old.at(*it) == Some(&entry))?;
+    // A client may have repeated a command, so that it is in the log twice.
+    (was_at(first) == Some(false) && entries.len() > 1).then_some((entry, old_index, first))
+}
+
+impl Change {
+    /// What the line said, besides the state.
+    pub fn told(&self, report: &Report) -> Told {
+        Told {
+            node: self.who,
+            place: report.place,
+            time_ms: report.time_ms,
+            event: report.event.clone(),
+            message: report.message.as_deref().cloned(),
+        }
+    }
+}

@@ -1,0 +1,185 @@
+//! Runs `tabraft check` on the runs of other Rafts: no line gets lost, and no shape of a file takes long.
+
+use std::fs;
+use std::process::Command;
+
+const ONE: &str = r#"{"id":1,"state":"leader","currentTerm":1}"#;
+const TWO: &str = r#"{"id":2,"state":"leader","currentTerm":1}"#;
+
+/// Checks files with these contents. Returns the exit status, and the output with the errors.
+fn check(contents: &[&[u8]]) -> (i32, String) {
+    let folder = tempfile::tempdir().expect("no folder");
+    let mut command = Command::new(env!("CARGO_BIN_EXE_tabraft"));
+    command.arg("check").current_dir(folder.path());
+    for (number, content) in (1..).zip(contents) {
+        fs::write(folder.path().join(format!("{number}.txt")), content).expect("no file");
+        command.arg(format!("{number}.txt"));
+    }
+    let output = command.output().expect("the program doesn't run");
+    let said = String::from_utf8([output.stdout, output.stderr].concat()).expect("no text");
+    (output.status.code().expect("it was killed"), said)
+}
+
+fn utf16(text: &str) -> Vec<u8> {
+    text.encode_utf16().flat_map(u16::to_le_bytes).collect()
+}
+
+#[test]
+fn no_way_to_write_a_line_hides_a_second_leader() {
+    let piece = |it: &str| {
+        format!(
+            "{{\"Action\":\"output\",\"Output\":{}}}\n",
+            serde_json::Value::from(it)
+        )
+    };
+    let (begin, end) = TWO.split_at(20);
+    let node = |id, times: [u32; 3]| {
+        let states = [(0, "follower"), (1, "candidate"), (1, "leader")]
+            .into_iter()
+            .zip(times);
+        let line = |((term, state), time)| {
+            format!(
+                "n{id} | {{\"id\":{id},\"state\":\"{state}\",\"term\":{term},\"time\":{time}}}\n"
+            )
+        };
+        states.map(line).collect::<String>()
+    };
+    let named = |it: &str| it.replace("\"id\"", "\"name\":\"raft\",\"node\"");
+    let files: [Vec<u8>; 10] = [
+        format!("{ONE}\n{}{}", piece(begin), piece(&format!("{end}\n"))).into(),
+        format!("{ONE}\n{}", TWO.replace('"', "'")).into(),
+        format!("{ONE}\n{}", TWO.replace('}', ",}")).into(),
+        format!("{ONE}\n{{id: 2, state: 'leader', currentTerm: 1}}").into(),
+        format!("{ONE}\n{}", TWO.replace(',', ",\n  ")).into(),
+        format!("{}{TWO}", ONE.repeat(100)).into(),
+        [format!("{ONE}\r\n").into(), utf16(&format!("{TWO}\r\n"))].concat(),
+        [
+            utf16(&format!("\u{feff}{ONE}\r\n")),
+            format!("{TWO}\n").into(),
+        ]
+        .concat(),
+        format!("{}\n{}", named(ONE), named(TWO)).into(),
+        (node(1, [1, 2, 5]) + &node(2, [1, 3, 4])).into(),
+    ];
+    for file in files {
+        let (status, said) = check(&[&file]);
+        assert!(
+            status == 1 && said.starts_with("1.txt: two leaders in term 1"),
+            "{}: {said}",
+            String::from_utf8_lossy(&file)
+        );
+    }
+}
+
+#[test]
+fn what_is_not_read_gets_no_verdict() {
+    let call = |reply: &str| {
+        format!(
+            r#"{{"n":1,"from":"x","to":1,"method":"Raft.RequestVote","args":{{"Term":1,"CandidateId":0}},"reply":{reply}}}"#
+        )
+    };
+    for (text, why) in [
+        (
+            format!("{ONE}\n{}\n{ONE}", &TWO[..30]),
+            "line 2 looks like a report",
+        ),
+        (
+            format!("{ONE}\n{}", &TWO[9..]),
+            "line 2 looks like a report",
+        ),
+        (
+            format!("{ONE}\n{}", TWO.replace(':', "::")),
+            "one JSON object per line",
+        ),
+        (
+            "{id:1 state:leader currentTerm:1}".to_owned(),
+            "one JSON object per line",
+        ),
+        (
+            format!("{ONE}\n{{\"payload\":{TWO}}}"),
+            "at the top of the object",
+        ),
+        (
+            format!("{ONE}\n{TWO}").replace("id", "who"),
+            "Print the node's number or name as `id`",
+        ),
+        (
+            format!("{ONE}\n{}", TWO.replace("id", "who")),
+            "line 2 doesn't say which node",
+        ),
+        (
+            format!("{ONE}\n{TWO}").replace("\"leader\"", "2"),
+            "which number stands for the leader",
+        ),
+        (
+            call(r#"{"Term":1,"Err":3}"#),
+            "no `Success` or `VoteGranted`",
+        ),
+        (call("null"), "no request has a reply"),
+        (
+            format!("{ONE}\n{{\"id\":2,\"log\":[{}1]}}", "1,".repeat(17 << 20)),
+            "at most 32 MiB",
+        ),
+    ] {
+        let (status, said) = check(&[text.as_bytes()]);
+        assert!(
+            status == 2 && said.starts_with("1.txt: no verdict, because") && said.contains(why),
+            "{why}: {said}"
+        );
+    }
+}
+
+#[test]
+fn other_text_is_counted_and_a_failure_is_repeated() {
+    let text = format!(
+        "=== RUN   TestOne\n{ONE}\nsent {{Term:1 Id:2}} to 2\nid=1 state=leader term=1\n{{'type': 'vote', 'term': 0, 'id': 1}}\n    \
+         config.go:60: one(1) failed \x1b[2J\n--- FAIL: TestOne (1.0s)\n{}",
+        &TWO[..30]
+    );
+    let (status, said) = check(&[text.as_bytes()]);
+    let wanted = "1.txt: no broken promise (1 node, 1 report, 6 lines of other text). It has no log entries, so only elections were checked
+  The test says: config.go:60: one(1) failed \\u001b[2J (line 6)
+  The test says: --- FAIL: TestOne (1.0s) (line 7)
+  Note: The last line ends in the middle of an object (line 8).
+";
+    assert_eq!((status, &*said), (0, wanted));
+}
+
+#[test]
+fn files_are_joined_only_if_they_are_parts_of_a_run() {
+    assert_eq!(check(&[ONE.as_bytes(), TWO.as_bytes()]).0, 1);
+    let run = |a: &str, b: &str| {
+        format!(
+            "{{\"id\":\"{a}\",\"state\":\"leader\",\"term\":1}}\n{{\"id\":\"{b}\",\"term\":1,\"vote\":\"{a}\"}}"
+        )
+    };
+    let (status, said) = check(&[run("a", "b").as_bytes(), run("c", "d").as_bytes()]);
+    assert_eq!((status, said.lines().count()), (0, 2), "{said}");
+}
+
+#[test]
+fn groups_are_checked_one_by_one() {
+    let grouped = |line: &str, group: u32| line.replace('}', &format!(",\"group\":{group}}}\n"));
+    assert_eq!(
+        check(&[(grouped(ONE, 100) + &grouped(TWO, 101)).as_bytes()]).0,
+        0
+    );
+    assert_eq!(
+        check(&[(grouped(ONE, 100) + &grouped(ONE, 101) + &grouped(TWO, 100)).as_bytes()]).0,
+        1
+    );
+}
+
+/// With quadratic time, each of these would take hours.
+#[test]
+fn time_grows_with_the_size_alone() {
+    let many = 300_000;
+    for (text, status) in [
+        (format!("[{}{TWO}]", format!("{ONE},").repeat(many / 10)), 1),
+        (format!("{ONE}\n{}\n{ONE}", "{\"id\":".repeat(many)), 0),
+        (format!("{ONE}\n{}\n{TWO}", "{ {a{b: }".repeat(many)), 1),
+        (format!("{ONE}\n{{\n{}{TWO}", " {\n".repeat(many)), 1),
+    ] {
+        assert_eq!(check(&[text.as_bytes()]).0, status, "{}", &text[..80]);
+    }
+}
