@@ -1,7 +1,7 @@
 //! The runs of other programs: the page checks them and shows them line by line.
 
 use anyhow::{Result, ensure};
-use serde_json::json;
+use serde_json::{Value, json};
 use tabraft_browser_tests::case::Case;
 use tabraft_browser_tests::tab::error_of;
 
@@ -23,7 +23,7 @@ pub async fn run_of_another_raft(case: &Case) -> Result<()> {
     let tab = case.open("main", "&nodes=1&host=auto").await?;
     tab.healthy(1).await?;
     let open = "await tabraft.openRun(new File([args], 'run.txt'))";
-    let wrong = error_of(tab.run(open, json!("{'id': 1, 'state': 'leader'}")).await)?;
+    let wrong = error_of(tab.run(open, json!("{id:1 state:leader term:1}")).await)?;
     ensure!(
         wrong.code == "BAD_FILE" && wrong.message.contains("JSON object"),
         "{wrong}"
@@ -76,6 +76,82 @@ pub async fn run_of_another_raft(case: &Case) -> Result<()> {
     tab.run(drop, json!(RUN)).await?;
     tab.shows("run-about", "the dropped file", |it| {
         it.contains("dropped.txt")
+    })
+    .await?;
+    Ok(())
+}
+
+/// Node 0 commits an entry of term 1 in term 3, and node 2 replaces it, as in figure 8 of the paper.
+fn messages() -> String {
+    let vote = |term, index, last| json!({"type": "request_vote", "term": term, "last_log_index": index, "last_log_term": last});
+    let append = |term, entries: Value, commit| json!({"type": "append_entries", "term": term, "prev_log_index": 0, "prev_log_term": 0, "entries": entries, "leader_commit": commit});
+    let (x, y) = (
+        json!([{"term": 1, "op": {"put": "x"}}]),
+        json!([{"term": 2, "op": {"put": "y"}}]),
+    );
+    let calls = [
+        ("n0", "n1", vote(1, 0, 0)),
+        ("n2", "n1", vote(2, 0, 0)),
+        ("n0", "n1", vote(3, 1, 1)),
+        ("n0", "n1", append(3, x.clone(), 0)),
+        ("n0", "n1", append(3, x, 1)),
+        ("n2", "n1", vote(4, 1, 2)),
+        ("n2", "n1", append(4, y, 0)),
+    ];
+    let lines = (1..).zip(calls).map(|(id, (from, to, mut body))| {
+        let reply = json!({"term": body["term"], "success": true, "in_reply_to": id});
+        body["msg_id"] = id.into();
+        format!(
+            "{}\n{}\n",
+            json!({"src": from, "dest": to, "body": body}),
+            json!({"src": to, "dest": from, "body": reply})
+        )
+    });
+    lines.collect::<String>() + "--- FAIL: TestFigure8\n"
+}
+
+/// Messages alone show terms, votes, logs and commands, what each line changes, and the cause of a finding. A file that
+/// unpacks to too much is refused.
+pub async fn messages_of_another_raft(case: &Case) -> Result<()> {
+    let tab = case.open("main", "&nodes=1&host=auto").await?;
+    tab.healthy(1).await?;
+    let bomb = "const part = new Uint8Array(1 << 20).fill(32); let left = 513;\
+                const text = new ReadableStream({ pull: (to) => (left-- ? to.enqueue(part) : to.close()) });\
+                const packed = await new Response(text.pipeThrough(new CompressionStream('gzip'))).blob();\
+                await tabraft.openRun(new File([packed], 'large.gz'))";
+    let wrong = error_of(tab.run(bomb, json!(null)).await)?;
+    ensure!(
+        wrong.code == "BAD_FILE" && wrong.message.contains("512 MiB"),
+        "{wrong}"
+    );
+
+    let open = "await tabraft.openRun(new File([args], 'run.txt'))";
+    tab.run(open, json!(messages())).await?;
+    tab.shows("trace-headline", "the broken promise", |it| {
+        it.starts_with("Node n2 leads in term 4 (line 13) without")
+    })
+    .await?;
+    tab.shows("trace-verdict", "the test's failure", |it| {
+        it.contains("--- FAIL: TestFigure8 (line 15)")
+    })
+    .await?;
+    tab.until("[...document.querySelectorAll('.logs .command')].map((it) => it.textContent).join() === '1: x,1: x,2: y'")
+        .await?;
+    tab.press("tab-events").await?;
+    tab.until("document.querySelector('.events').textContent.includes('sends “accepted” to node n0; appends entry 1')")
+        .await?;
+
+    tab.run(
+        "document.querySelector('[data-testid=trace-began] button').click()",
+        json!(null),
+    )
+    .await?;
+    tab.shows("trace-causes", "the causes of the first mistake", |it| {
+        it.contains("compare the entry's term")
+    })
+    .await?;
+    tab.shows("sentence", "the leader of that moment", |it| {
+        it.contains("Node n0 leads in term 3.")
     })
     .await?;
     Ok(())

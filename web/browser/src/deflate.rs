@@ -1,13 +1,15 @@
 //! Compression by the browser.
 
-use js_sys::{Array, Uint8Array};
+use js_sys::{Array, Reflect, Uint8Array};
 use wasm_bindgen::prelude::*;
-use wasm_bindgen_futures::JsFuture;
-use web_sys::{Blob, ReadableWritablePair, Response};
+use wasm_bindgen_futures::{JsFuture, spawn_local};
+use web_sys::{Blob, ReadableStreamDefaultReader, ReadableWritablePair, Response};
 
 const FORMAT: &str = "deflate";
 /// How a file begins that gzip has compressed.
 const GZIP: [u8; 2] = [0x1f, 0x8b];
+/// How many bytes are unpacked at a time.
+const PART: usize = 32 << 10;
 
 #[wasm_bindgen]
 extern "C" {
@@ -34,15 +36,48 @@ pub async fn inflate(bytes: &[u8]) -> Result<Vec<u8>, JsValue> {
     through(bytes, DecompressionStream::new(FORMAT)?.into()).await
 }
 
-/// Unpacks a file that gzip has compressed, and returns any other file as it is.
+/// Unpacks a file that gzip has compressed, and returns any other file as it is. `None` if that has more than `most` bytes.
 ///
 /// # Errors
 /// If the file is damaged.
-pub async fn unpacked(file: Vec<u8>) -> Result<Vec<u8>, JsValue> {
-    match file.starts_with(&GZIP) {
-        true => through(&file, DecompressionStream::new("gzip")?.into()).await,
-        false => Ok(file),
+pub async fn unpacked(file: Vec<u8>, most: usize) -> Result<Option<Vec<u8>>, JsValue> {
+    if !file.starts_with(&GZIP) {
+        return Ok(Some(file).filter(|it| it.len() <= most));
     }
+    let unpacking: ReadableWritablePair = DecompressionStream::new("gzip")?.unchecked_into();
+    let reader: ReadableStreamDefaultReader =
+        unpacking.get_readable().get_reader().unchecked_into();
+    // A browser unpacks each part of its input at once, and that may grow a thousandfold.
+    let writer = unpacking.get_writable().get_writer()?;
+    spawn_local(async move {
+        for part in file.chunks(PART) {
+            // The reader gets the error.
+            if JsFuture::from(writer.write_with_chunk(&Uint8Array::from(part)))
+                .await
+                .is_err()
+            {
+                return;
+            }
+        }
+        _ = JsFuture::from(writer.close()).await;
+    });
+    // The browser keeps the parts, because it gives their memory back if there are too many.
+    let (mut parts, mut size) = (Vec::new(), 0);
+    loop {
+        let read = JsFuture::from(reader.read()).await?;
+        let Ok(part) = Reflect::get(&read, &"value".into())?.dyn_into::<Uint8Array>() else {
+            break;
+        };
+        size += part.length() as usize;
+        if size > most {
+            _ = JsFuture::from(reader.cancel()).await;
+            return Ok(None);
+        }
+        parts.push(part);
+    }
+    let mut bytes = Vec::with_capacity(size);
+    parts.into_iter().for_each(|it| bytes.extend(it.to_vec()));
+    Ok(Some(bytes))
 }
 
 async fn through(bytes: &[u8], change: JsValue) -> Result<Vec<u8>, JsValue> {
@@ -78,8 +113,10 @@ mod tests {
             .await
             .expect("no compression");
         let cut = packed[..packed.len() / 2].to_vec();
-        assert_eq!(unpacked(packed).await.expect("damaged"), b"a run");
-        assert!(unpacked(cut).await.is_err());
-        assert_eq!(unpacked(b"a run".to_vec()).await.expect("unread"), b"a run");
+        let run = Some(b"a run".to_vec());
+        assert_eq!(unpacked(packed.clone(), 5).await.expect("damaged"), run);
+        assert_eq!(unpacked(packed, 4).await.expect("damaged"), None);
+        assert!(unpacked(cut, 5).await.is_err());
+        assert_eq!(unpacked(b"a run".to_vec(), 5).await.expect("unread"), run);
     }
 }

@@ -89,10 +89,14 @@ impl Cluster {
     /// # Errors
     /// `BAD_FILE` with what is wrong. Then nothing is changed. `BROWSER`.
     pub async fn open_trace(&self, files: &[Blob]) -> Result<(), ApiError> {
-        let mut read = Vec::new();
+        let (mut read, mut size) = (Vec::new(), 0.0);
         for (place, file) in files.iter().enumerate() {
             let name = file.dyn_ref::<File>().map(File::name);
             let name = name.unwrap_or_else(|| format!("file {}", place + 1));
+            size += file.size();
+            if size > saved_file::TRACE_MAX as f64 {
+                return Err(ApiError::new(Code::BadFile, saved_file::too_large(&name)));
+            }
             read.push((name, saved_file::read_all(file).await?));
         }
         let opened = self.recorder()?.open_trace(read).await;

@@ -5,6 +5,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::Response;
 
+use super::saved_file::{TRACE_MAX, too_large};
 use shared::model::{ApiError, Code};
 
 /// The status with which `tabraft show` answers while more is to come.
@@ -13,7 +14,7 @@ const GOES_ON: u16 = 206;
 /// What a file has after this many bytes, and whether more will follow.
 ///
 /// # Errors
-/// `BROWSER` if there is no such file.
+/// `BROWSER` if there is no such file; `BAD_FILE` if it is too large.
 pub async fn part(path: &str, from: usize) -> Result<(Vec<u8>, bool), ApiError> {
     let failed = |error: JsValue| {
         let what = format!("“{path}”, which the page's address names, could not be read");
@@ -39,6 +40,9 @@ pub async fn part(path: &str, from: usize) -> Result<(Vec<u8>, bool), ApiError> 
         .await
         .map_err(failed)?
         .unchecked_into();
+    if buffer.byte_length() as usize > TRACE_MAX {
+        return Err(ApiError::new(Code::BadFile, too_large(path)));
+    }
     Ok((
         Uint8Array::new(&buffer).to_vec(),
         response.status() == GOES_ON,

@@ -14,6 +14,16 @@ const SLICE: f64 = (4 << 20) as f64;
 /// How many bytes at the beginning show a file's kind and its expected length.
 const HEAD: f64 = 16.0;
 const MAGIC: &[u8] = b"TBRF";
+/// The most bytes of another program's run, unpacked. With what the page makes of them, they must fit into 4 GiB.
+pub const TRACE_MAX: usize = 512 << 20;
+
+/// Why the files of such a run aren't opened.
+pub fn too_large(name: &str) -> String {
+    format!(
+        "With {name}, the run has more than {} MiB, which is the most that the page opens. Run fewer tests at once, or use `tabraft check`.",
+        TRACE_MAX >> 20
+    )
+}
 
 /// Reads a file of a kind. `tell` is called with the progress, from 0 to 1.
 ///

@@ -5,21 +5,22 @@ use std::sync::Arc;
 use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
 use tabraft::check::text;
-use tabraft::check::trace::{Place, lines, nodes_in};
+use tabraft::check::trace::{Place, Recording, lines};
 
 use super::Feed;
 use super::run::Run;
-use super::trace;
+use super::{node_names, trace};
 use browser::{clock, deflate};
 use client::page::linked_file;
+use client::page::saved_file::{TRACE_MAX, too_large};
 
 /// Why a file can't be opened.
 const NO_TRACE: &str = "The file is neither one that tabraft has made, nor the run of another Raft. Each line of such a run has \
-     a JSON object like {\"id\": 1, \"state\": \"leader\", \"currentTerm\": 2}. Nothing was changed.";
+     a message, or a JSON object like {\"id\": 1, \"state\": \"leader\", \"currentTerm\": 2}. Nothing was changed.";
 /// For how many milliseconds a run is read before the page gets a turn, and how many lines are read between two looks at
 /// the clock.
 const TURN_MS: f64 = 100.0;
-const LINES_AT_ONCE: u32 = 64;
+const LINES_AT_ONCE: usize = 64;
 /// How often a program that still runs is asked for more, in milliseconds.
 const FOLLOW_MS: f64 = 300.0;
 
@@ -27,39 +28,75 @@ impl Feed {
     /// Reads the run of another program, and lets the page breathe meanwhile.
     pub(super) async fn read_trace(self, files: Vec<(String, Vec<u8>)>) -> Result<(), String> {
         let (mut names, mut contents) = (Vec::new(), Vec::new());
+        let mut room = TRACE_MAX;
         for (name, bytes) in files {
-            let unpacked = deflate::unpacked(bytes).await;
-            contents
-                .push(unpacked.map_err(|_| format!("{name} is damaged. Nothing was changed."))?);
+            let unpacked = deflate::unpacked(bytes, room).await;
+            let unpacked =
+                unpacked.map_err(|_| format!("{name} is damaged. Nothing was changed."))?;
+            let unpacked = unpacked.ok_or_else(|| too_large(&name))?;
+            room -= unpacked.len();
+            contents.push(unpacked);
             names.push(name);
         }
-        let texts: Vec<_> = contents.iter().map(|it| text::decode(it, true)).collect();
-        let texts: Vec<&str> = texts.iter().flatten().map(AsRef::as_ref).collect();
-        if texts.iter().all(|it| nodes_in(it).is_empty()) {
-            return Err(NO_TRACE.to_owned());
+        let name = names.join(", ");
+        let mut recording = Recording::new(names);
+        {
+            let texts: Vec<_> = contents.iter().map(|it| text::decode(it, true)).collect();
+            let texts: Vec<&str> = texts.iter().flatten().map(AsRef::as_ref).collect();
+            if !texts.iter().any(|it| Recording::beginning_of(it).is_run()) {
+                return Err(NO_TRACE.to_owned());
+            }
+            let all: usize = texts.iter().map(|it| it.len()).sum();
+            let mut done = 0;
+            let read = |(place, line): (Place, &str)| {
+                recording.read(place, line);
+                done += line.len() + 1;
+                done as f64 / all as f64
+            };
+            self.work(&format!("Reading {name}…"), lines(&texts).map(read))
+                .await;
         }
-        let name = format!("Reading {}…", names.join(", "));
-        let mut reader = trace::Reader::new(names);
-        let all: usize = texts.iter().map(|it| it.len()).sum();
-        let mut done = 0;
+        drop(contents);
+        recording.finish();
+        let run = self.run_of(&recording, name, node_names::begin()).await;
+        self.open_run(run?);
+        Ok(())
+    }
+
+    /// Judges a recording, and prepares its moments.
+    async fn run_of(
+        self,
+        recording: &Recording,
+        name: String,
+        first_id: u64,
+    ) -> Result<Run, String> {
+        let verdict = recording.judge();
+        let mut reader = trace::Reader::new(recording, &verdict, first_id);
+        self.work(
+            &format!("Preparing {name}…"),
+            std::iter::from_fn(|| reader.step()),
+        )
+        .await;
+        let why = verdict.questions.first().filter(|_| recording.is_run());
+        let why =
+            why.map(|it| format!("{name} can't be shown, because {it}. Nothing was changed."));
+        reader
+            .finish(name)
+            .ok_or_else(|| why.unwrap_or(NO_TRACE.to_owned()))
+    }
+
+    /// Takes all steps, each of which says which part of the work is done.
+    async fn work(self, what: &str, steps: impl Iterator<Item = f64>) {
         let mut rested_ms = clock::ticking_ms();
-        for (place, line) in lines(&texts) {
-            reader.read(place, line);
-            done += line.len() + 1;
-            if place.line.is_multiple_of(LINES_AT_ONCE) && clock::ticking_ms() - rested_ms > TURN_MS
-            {
-                self.reading.set(Some(format!(
-                    "{name} {} %",
-                    (100.0 * done as f64 / all.max(1) as f64) as u32
-                )));
+        for done in steps.step_by(LINES_AT_ONCE) {
+            if clock::ticking_ms() - rested_ms > TURN_MS {
+                self.reading
+                    .set(Some(format!("{what} {} %", (100.0 * done) as u32)));
                 TimeoutFuture::new(0).await;
                 rested_ms = clock::ticking_ms();
             }
         }
         self.reading.set(None);
-        let run = reader.run().ok_or(NO_TRACE)?;
-        self.open_run(run);
-        Ok(())
     }
 
     /// Shows the run that the page's address names. If its program still runs, follows it.
@@ -87,12 +124,15 @@ impl Feed {
         if !goes_on {
             return self.read_trace(files).await;
         }
-        let mut reader = trace::Reader::new(vec![name(path)]);
+        let (mut recording, first_id) = (Recording::new(vec![name(path)]), node_names::begin());
         let (mut read, mut line, mut rest) = (0, 0, Vec::new());
         let mut is_open = false;
         let mut new = files.pop().map(|(_, bytes)| bytes).unwrap_or_default();
         loop {
             read += new.len();
+            if read > TRACE_MAX {
+                return Err(too_large(&name(path)));
+            }
             rest.append(&mut new);
             // The last line may not be complete yet.
             let end = match goes_on {
@@ -105,29 +145,28 @@ impl Feed {
             let began_ms = clock::ticking_ms();
             for text in String::from_utf8_lossy(&rest[..end]).lines() {
                 line += 1;
-                reader.read(Place { line, file: 0 }, text);
+                recording.read(Place { line, file: 0 }, text);
             }
             rest.drain(..end);
-            // Somebody may have closed it.
-            if is_open && !self.foreign.get_untracked() {
-                return Ok(());
-            }
-            if end > 0
-                && let Some(run) = reader.run()
-            {
-                self.reading.set(None);
-                match is_open {
-                    true => self.continue_run(run),
-                    false => self.open_run(run),
-                }
-                is_open = true;
-            }
             if !goes_on {
-                return if is_open {
-                    Ok(())
-                } else {
-                    Err(NO_TRACE.to_owned())
-                };
+                recording.finish();
+            }
+            if end > 0 || !goes_on {
+                let run = self.run_of(&recording, name(path), first_id).await;
+                match (run, is_open) {
+                    // Somebody may have closed it.
+                    _ if is_open && !self.foreign.get_untracked() => return Ok(()),
+                    (Ok(run), true) => self.continue_run(run),
+                    (Ok(run), false) => {
+                        self.open_run(run);
+                        is_open = true;
+                    }
+                    (Err(why), _) if !goes_on => return Err(why),
+                    (Err(_), _) => self.reading.set(Some("Reading the run…".to_owned())),
+                }
+            }
+            if !goes_on || is_open && !self.foreign.get_untracked() {
+                return Ok(());
             }
             let took_ms = clock::ticking_ms() - began_ms;
             TimeoutFuture::new((took_ms * 5.0).max(FOLLOW_MS) as u32).await;

@@ -88,6 +88,20 @@ impl Feed {
         })
     }
 
+    /// Whether the run of another program is shown, and its entries have commands.
+    pub fn has_commands(self) -> bool {
+        let commands = |run: &Run| Some(!run.verdict.as_ref()?.commands.is_empty());
+        self.run.with(|run| commands(run.as_deref()?)) == Some(true)
+    }
+
+    /// The command of an entry that a node of such a run has at the shown moment.
+    pub fn command(self, node: u64, index: u64) -> Option<Arc<str>> {
+        self.run.with(|run| {
+            let commands = &run.as_deref()?.verdict.as_ref()?.commands;
+            commands.get(node, self.past_ms().unwrap_or(f64::INFINITY), index)
+        })
+    }
+
     /// The attribute `aria-disabled` for controls that change the live cluster.
     pub fn fixed(self) -> Option<&'static str> {
         self.viewing.get().then_some("true")

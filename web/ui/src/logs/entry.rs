@@ -2,6 +2,8 @@
 //! nodes are asked only when a person chooses an entry. For a moment of the past, no node is asked,
 //! and only what is known about that moment is shown.
 
+use std::sync::Arc;
+
 use leptos::prelude::*;
 
 use super::trace::{self, COLUMNS};
@@ -77,7 +79,8 @@ impl Looked {
 }
 
 /// What the statuses say about an entry, without a request: whether each node has it, and its term.
-fn known(status: &Status, index: u64) -> Vec<EntryAt> {
+/// `command` has it for the nodes of another program.
+fn known(status: &Status, index: u64, command: impl Fn(u64) -> Option<Arc<str>>) -> Vec<EntryAt> {
     let of = |n: &NodeStatus| {
         let is_there = (n.first_index..=n.last_index).contains(&index);
         let begun = n.terms.iter().rev().find(|(from, _)| *from <= index);
@@ -94,7 +97,10 @@ fn known(status: &Status, index: u64) -> Vec<EntryAt> {
             kind: String::new(),
             term: begun.filter(|_| is_there).map_or(0, |(_, term)| *term),
             bytes: 0,
-            text: text.to_owned(),
+            text: match command(n.id).filter(|_| is_there) {
+                Some(command) => format!("{command}, {text}"),
+                None => text.to_owned(),
+            },
             steps: Vec::new(),
             earlier: Vec::new(),
             key: None,
@@ -209,7 +215,7 @@ pub fn Entry(looked: Looked) -> impl IntoView {
             </div>
             {move || shown.with(|s| s.as_ref().map(|(index, told)| match told {
                 Some(told) if live.get() => view! { <Inside told=told.clone() /> }.into_any(),
-                _ => view! { <Known told=looked.feed.shown(|s| known(s, *index)) /> }.into_any(),
+                _ => view! { <Known feed=looked.feed told=looked.feed.shown(|s| known(s, *index, |id| looked.feed.command(id, *index))) /> }.into_any(),
             }))}
         </div>
         <ActionMessage action=looked.action hook="entry-told" />
@@ -218,13 +224,13 @@ pub fn Entry(looked: Looked) -> impl IntoView {
 
 /// What is known without a request.
 #[component]
-fn Known(told: Vec<EntryAt>) -> impl IntoView {
+fn Known(feed: Feed, told: Vec<EntryAt>) -> impl IntoView {
     let sentences = sentences(&told).into_iter();
     view! {
         <div data-testid="entry-is">
             {sentences.map(|it| view! { <p>{visible_text::sentence(&it)}</p> }).collect_view()}
         </div>
-        <p class="hint">
+        <p class="hint" hidden=feed.foreign>
             "You can see the content and steps only of the live cluster's entries."
         </p>
     }
@@ -334,8 +340,8 @@ mod tests {
             "Node 3: not in its log.",
             "Node 4: has not reported its log.",
         ];
-        assert_eq!(sentences(&known(&status, 5)), wanted);
-        let newest = &sentences(&known(&status, 9))[0];
+        assert_eq!(sentences(&known(&status, 5, |_| None)), wanted);
+        let newest = &sentences(&known(&status, 9, |_| None))[0];
         assert_eq!(newest, "Node 1: in its log, not committed. Term 3.");
     }
 

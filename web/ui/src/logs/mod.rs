@@ -41,13 +41,19 @@ pub fn Logs(feed: Feed, looked: Looked) -> impl IntoView {
     let window = scroll.window;
     // The rows have their names on the left, in rem.
     const NAMES: f64 = 1.75;
+    let has_commands = Memo::new(move |_| feed.has_commands());
     let fit = move || {
         let width = rows.get_untracked().map_or(0, |r| r.client_width());
         let rem = rem();
-        scroll.fit(f64::from(width) - NAMES * rem, rem);
+        scroll.fit(
+            f64::from(width) - NAMES * rem,
+            rem,
+            has_commands.get_untracked(),
+        );
     };
     Effect::new(move |_| {
         rows.track();
+        has_commands.track();
         request_animation_frame(fit);
     });
     let resized = window_event_listener(ev::resize, move |_| fit());

@@ -1,16 +1,21 @@
 //! A row: the parts of one node's log, how far it has applied, and what the leader knows about it.
 
+use std::sync::Arc;
+
 use leptos::prelude::*;
 
 use super::segments::{LOOKS, Segment, SegmentKind, known_words, segments, words};
 use super::window::Window;
 use crate::feed::Feed;
+use crate::feed::trace::commands::brief;
 use crate::nodes::followers;
 use crate::parts::figures::{grouped, short_id};
-use shared::model::{Progress, State};
+use shared::model::{NodeStatus, Progress, State};
 
 /// With at most this many entries in the window, each is drawn by itself.
 const CELLS_MAX: u64 = 64;
+/// With at most this many, there is room for their commands.
+const COMMANDS_MAX: u64 = 32;
 
 #[component]
 pub fn Row(feed: Feed, id: u64, window: Memo<Window>, follows: Memo<bool>) -> impl IntoView {
@@ -21,7 +26,16 @@ pub fn Row(feed: Feed, id: u64, window: Memo<Window>, follows: Memo<bool>) -> im
         }
         feed.shown(|s| followers::known(s, id))
     });
-    let parts = Memo::new(move |_| node.with(|n| segments(n, window.get())));
+    let parts = Memo::new(move |_| {
+        let (window, node) = (window.get(), node.get());
+        if window.len() > COMMANDS_MAX || !feed.has_commands() {
+            return segments(&node, window)
+                .into_iter()
+                .map(|it| (it, None))
+                .collect();
+        }
+        with_commands(&node, window, |index| feed.command(id, index))
+    });
     // A mark is on the line after an entry, or before it.
     let mark = move |class: &'static str, line: Option<u64>| {
         let place = window.get().line(line?)?;
@@ -53,7 +67,40 @@ pub fn Row(feed: Feed, id: u64, window: Memo<Window>, follows: Memo<bool>) -> im
     }
 }
 
-fn draw(segment: Segment) -> impl IntoView {
+/// A part of the row, and its command if it is one entry.
+type Part = (Segment, Option<Arc<str>>);
+
+fn with_commands(
+    node: &NodeStatus,
+    window: Window,
+    command: impl Fn(u64) -> Option<Arc<str>>,
+) -> Vec<Part> {
+    let folded = segments(node, window)
+        .into_iter()
+        .filter(|it| matches!(it.kind, SegmentKind::Folded { .. }));
+    let entries = (window.from.max(node.first_index)..=window.to).filter_map(|index| {
+        let entry = segments(
+            node,
+            Window {
+                from: index,
+                to: index,
+            },
+        )
+        .pop()?;
+        let (left, width) = window.place(index, index)?;
+        Some((
+            Segment {
+                left,
+                width,
+                ..entry
+            },
+            command(index),
+        ))
+    });
+    folded.map(|it| (it, None)).chain(entries).collect()
+}
+
+fn draw((segment, command): Part) -> impl IntoView {
     let Segment {
         left,
         width,
@@ -80,6 +127,14 @@ fn draw(segment: Segment) -> impl IntoView {
             term.to_string(),
             format!("Term {term}, not known to be committed"),
         ),
+    };
+    let (class, text, title) = match command {
+        Some(it) => (
+            class + " command",
+            format!("{text}: {}", brief(&it)),
+            format!("{title}: {it}"),
+        ),
+        None => (class, text, title),
     };
     view! {
         <b class=class title=title

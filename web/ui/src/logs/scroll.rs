@@ -8,6 +8,8 @@ use crate::feed::Feed;
 
 /// The width of an entry in pixels, where 1 rem has 16 px: its term must be readable.
 const ENTRY: f64 = 22.0;
+/// How many times as wide an entry is with its command.
+const WITH_COMMAND: f64 = 3.5;
 /// Without a layout yet, as many entries as on a small screen.
 const ENTRIES: u64 = 16;
 /// The height of a line in pixels, for wheels that count in lines.
@@ -50,8 +52,9 @@ impl Scroll {
     }
 
     /// Shows as many entries as fit into rows of this width, in pixels. `rem` is how many pixels 1 rem has.
-    pub fn fit(self, width: f64, rem: f64) {
-        let room = ((width / (ENTRY * rem / 16.0)) as u64).max(1);
+    pub fn fit(self, width: f64, rem: f64, has_commands: bool) {
+        let entry = ENTRY * if has_commands { WITH_COMMAND } else { 1.0 };
+        let room = ((width / (entry * rem / 16.0)) as u64).max(1);
         if width > 0.0 && room != self.room.get_untracked() {
             self.room.set(room);
         }

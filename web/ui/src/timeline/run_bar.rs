@@ -46,8 +46,8 @@ pub fn RunBar(feed: Feed) -> impl IntoView {
 fn words(run: &Run) -> String {
     if let Some(verdict) = &run.verdict {
         return format!(
-            "This is the run in {}: {} nodes, {} lines.",
-            run.about.cluster, verdict.nodes, verdict.reports
+            "This is the run in {}: {}.",
+            run.about.cluster, verdict.size
         );
     }
     let (from, to) = run.span_ms();

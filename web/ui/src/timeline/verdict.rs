@@ -25,75 +25,108 @@ pub fn Findings(feed: Feed, looked: Looked) -> impl IntoView {
             looked.cursor.set(index);
         }
     });
+    let chosen = RwSignal::new(None);
     let verdict = move || {
-        feed.run
-            .with(|run| Some(view(feed, looked, run.as_deref()?.verdict.as_ref()?)))
+        feed.run.with(|run| {
+            Some(view(
+                feed,
+                looked,
+                chosen,
+                run.as_deref()?.verdict.as_ref()?,
+            ))
+        })
     };
     view! {
         <section class="guide verdict" aria-label="What the checks say" data-testid="trace-verdict">{verdict}</section>
     }
 }
 
-fn view(feed: Feed, looked: Looked, verdict: &Verdict) -> impl IntoView + use<> {
-    let why = verdict.findings.first().map(|it| {
-        view! {
-            <p data-testid="trace-why">{it.demand}</p>
-            <p class="hint">"Usual causes: "{it.causes}"."</p>
-        }
-    });
-    let began = verdict.beginning.as_ref().map(|it| line(feed, looked, it));
-    let found: Vec<_> = verdict
+/// The finding that somebody has pressed.
+type Chosen = RwSignal<Option<Found>>;
+
+fn view(feed: Feed, looked: Looked, chosen: Chosen, verdict: &Verdict) -> impl IntoView + use<> {
+    let all: Vec<Found> = verdict
         .findings
         .iter()
-        .take(LISTED_MAX)
-        .map(|it| line(feed, looked, it))
+        .chain(&verdict.beginning)
+        .cloned()
         .collect();
+    let shown = Memo::new(move |_| {
+        chosen
+            .get()
+            .filter(|it| all.contains(it))
+            .or(all.first().cloned())
+    });
+    let otherwise = headline(verdict);
+    let headline = move || {
+        shown
+            .get()
+            .map_or(otherwise.clone(), |it| capital(&it.what))
+    };
+    let why = move || {
+        shown.get().map(|it| {
+            view! {
+                <p data-testid="trace-why">{it.demand}</p>
+                <p class="hint" data-testid="trace-causes">"Usual causes: "{it.causes}"."</p>
+            }
+        })
+    };
+    let line = |it| line(feed, looked, chosen, it);
+    let began = verdict.beginning.as_ref().map(line);
+    let found: Vec<_> = verdict.findings.iter().take(LISTED_MAX).map(line).collect();
     let more = verdict.findings.len().saturating_sub(LISTED_MAX);
-    let remarks: Vec<_> = verdict
-        .remarks
+    let questions: Vec<String> = verdict
+        .questions
         .iter()
-        .map(|it| view! { <li>{capital(it)}</li> })
+        .map(|it| format!("{it}."))
         .collect();
     view! {
-        <h2 data-testid="trace-headline">{headline(verdict)}</h2>
+        <h2 data-testid="trace-headline">{headline}</h2>
         <div class="page">
             {why}
-            {began.map(|it| view! { <h3>"It began here"</h3><ol>{it}</ol> })}
+            {began.map(|it| view! { <h3>"It began here"</h3><ol data-testid="trace-began">{it}</ol> })}
+            {list("Not checked", &questions)}
+            {list("The test says", &verdict.failures)}
             {(!found.is_empty()).then(|| view! {
                 <h3>"All findings"</h3>
                 <ol>{found}</ol>
                 {(more > 0).then(|| view! { <p class="hint">{format!("… and {more} more")}</p> })}
             })}
-            {(!remarks.is_empty()).then(|| view! { <h3>"Remarks"</h3><ol class="remarks">{remarks}</ol> })}
+            {list("Remarks", &verdict.remarks)}
         </div>
     }
 }
 
-fn line(feed: Feed, looked: Looked, found: &Found) -> impl IntoView + use<> {
-    let (at_ms, index) = (found.at_ms, found.index);
+fn list(title: &'static str, sentences: &[String]) -> impl IntoView + use<> {
+    let items: Vec<_> = sentences
+        .iter()
+        .map(|it| view! { <li>{capital(it)}</li> })
+        .collect();
+    (!items.is_empty()).then(|| view! { <h3>{title}</h3><ol class="remarks">{items}</ol> })
+}
+
+fn line(feed: Feed, looked: Looked, chosen: Chosen, found: &Found) -> impl IntoView + use<> {
+    let (what, found) = (capital(&found.what), found.clone());
     let go = move |_| {
-        feed.look_at(at_ms);
-        looked.cursor.set(index);
+        feed.look_at(found.at_ms);
+        looked.cursor.set(found.index);
+        chosen.set(Some(found.clone()));
     };
     view! {
         <li>
-            <button type="button" title="Show this moment" on:click=go>
-                {capital(&found.what)}
-            </button>
+            <button type="button" title="Show this moment" on:click=go>{what}</button>
         </li>
     }
 }
 
-/// The first broken promise, or what was checked.
+/// What was checked, if nothing was found.
 fn headline(verdict: &Verdict) -> String {
-    let Verdict { nodes, reports, .. } = verdict;
-    if let Some(found) = verdict.findings.first() {
-        return capital(&found.what);
-    }
-    match verdict.has_logs {
-        true => format!("No broken promise: {nodes} nodes, {reports} lines."),
-        false => format!(
-            "No broken promise in the elections of {nodes} nodes. Their lines don't say what is in the logs."
+    let size = &verdict.size;
+    match (verdict.questions.is_empty(), verdict.has_logs) {
+        (false, _) => "No verdict: not everything could be checked.".to_owned(),
+        (true, true) => format!("No broken promise: {size}."),
+        (true, false) => format!(
+            "No broken promise in the elections: {size}. The lines don't say what is in the logs."
         ),
     }
 }

@@ -1,11 +1,15 @@
-//! Turns what the nodes of any Raft have written about themselves into a [`Run`], so that all views can show it. Each line
-//! is a moment of its own.
+//! Turns the run of any Raft into a [`Run`], so that all views can show it. Each line is a moment of its own. [`words`] says
+//! what it has changed, and [`commands`] has the contents of the logs.
+
+pub mod commands;
+mod words;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use tabraft::check::trace::{self, Place, Told, Trace};
+use tabraft::check::trace::{self, Place, Recording, Replay, Told, Violation};
 
+use self::commands::Commands;
 use super::history::{History, Sample};
 use super::marks::{Mark, MarkKind, Marks};
 use super::node_names;
@@ -13,6 +17,8 @@ use super::run::{About, Run};
 use browser::clock::{self, Times};
 use shared::model::{Event, NodeStatus, Role, State};
 
+/// The most moments that are shown. Each takes about 1 kB.
+const MOMENTS_MAX: usize = 400_000;
 /// The time between two lines with the same time, in milliseconds.
 const MOMENT_MS: f64 = 0.001;
 /// If a program writes no times, its lines are this far apart.
@@ -27,8 +33,6 @@ const NUMBERS: u64 = 1 << 9;
 const KINDS: usize = 16;
 /// The longest part of a line to show, in characters.
 const SHOWN_MAX: usize = 200;
-const FROM_0: &str =
-    "Your program and the findings count entries from 0. Logs and Nodes count them from 1";
 
 /// What the checks say about a run.
 #[derive(Debug, Default)]
@@ -37,16 +41,21 @@ pub struct Verdict {
     pub findings: Vec<Found>,
     /// What went wrong before the first of them.
     pub beginning: Option<Found>,
+    /// Why the run can't be called right.
+    pub questions: Vec<String>,
+    /// What the program's own test says.
+    pub failures: Vec<String>,
     /// What isn't wrong, but good to know.
     pub remarks: Vec<String>,
-    pub nodes: usize,
-    pub reports: u64,
+    /// How many nodes and lines it has.
+    pub size: String,
     /// Whether the logs were checked, too.
     pub has_logs: bool,
+    pub commands: Commands,
     pub times: Times,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Found {
     pub what: String,
     pub demand: &'static str,
@@ -67,10 +76,16 @@ pub struct Letter {
     pub fate: trace::Fate,
 }
 
-/// Reads a trace line by line.
-pub struct Reader {
-    name: String,
-    trace: Trace,
+/// Goes through a recording line by line.
+pub struct Reader<'a> {
+    recording: &'a Recording,
+    verdict: &'a trace::Verdict,
+    replay: Replay<'a>,
+    /// How many moments the recording has, and how many of them come before those that are shown.
+    count: usize,
+    skipped: usize,
+    /// The run that `nodes` belongs to.
+    run: usize,
     times: Option<Times>,
     at_ms: f64,
     /// The id of the first node.
@@ -80,35 +95,55 @@ pub struct Reader {
     marks: Vec<Mark>,
     events: Vec<Arc<Event>>,
     letters: Vec<Letter>,
+    commands: Commands,
     /// When each line was written.
     moments: Vec<(Place, f64)>,
 }
 
-impl Reader {
-    /// `files` are the names of the files.
-    pub fn new(files: Vec<String>) -> Self {
+impl<'a> Reader<'a> {
+    /// `first_id` is from [`node_names::begin`]. Of a long run, it shows the time around the first finding, or else the end.
+    pub fn new(recording: &'a Recording, verdict: &'a trace::Verdict, first_id: u64) -> Self {
+        let first = verdict.violations.first().map(|it| it.finding.place);
+        let (mut count, mut found) = (0, None);
+        for told in recording.replay(verdict) {
+            count += 1;
+            found = found.or((Some(told.place) == first).then_some(count));
+        }
+        let end: usize = found.map_or(count, |it| count.min(it + MOMENTS_MAX / 10));
+        let skipped = end.saturating_sub(MOMENTS_MAX);
+        let mut replay = recording.replay(verdict);
+        replay.by_ref().take(skipped).for_each(drop);
         Self {
-            name: files.join(", "),
-            trace: Trace::new(files),
+            recording,
+            verdict,
+            replay,
+            count,
+            skipped,
+            run: 0,
             times: None,
             at_ms: 0.0,
-            first_id: node_names::begin(),
+            first_id,
             nodes: Vec::new(),
             samples: VecDeque::new(),
             marks: Vec::new(),
             events: Vec::new(),
             letters: Vec::new(),
+            commands: Commands::default(),
             moments: Vec::new(),
         }
     }
 
-    pub fn read(&mut self, place: Place, line: &str) {
-        let mut trace = std::mem::take(&mut self.trace);
-        trace.read(place, line, &mut |trace, told| self.hear(trace, told, line));
-        self.trace = trace;
+    /// Takes the next line. Returns which part of the work is done, or `None` at the end.
+    pub fn step(&mut self) -> Option<f64> {
+        let told = self
+            .replay
+            .next()
+            .filter(|_| self.moments.len() < MOMENTS_MAX)?;
+        self.take(&told);
+        Some(self.moments.len() as f64 / self.count.min(MOMENTS_MAX) as f64)
     }
 
-    fn hear(&mut self, trace: &Trace, told: Told, line: &str) {
+    fn take(&mut self, told: &Told) {
         let times = *self.times.get_or_insert(match told.time_ms {
             None => Times::Lines,
             Some(ms) if ms < PROGRAM_MS => Times::SinceBeginning,
@@ -122,21 +157,34 @@ impl Reader {
         }
         .max(next_ms);
         self.moments.push((told.place, self.at_ms));
-        self.look_at_node(trace, told.node);
-        let text = told.event.as_deref().unwrap_or_else(|| line.trim());
-        if let Some(message) = &told.message {
-            self.letters.extend(self.letter(trace, told.node, message));
-        }
-        let message = told.message.as_ref().map_or_else(String::new, words);
-        let text = text.chars().chain(message.chars());
-        let text: String = text.take(SHOWN_MAX).collect();
+        let changes = self.look_at_node(told.node).join(", ");
+        self.add_sample();
+        let event = told.event.as_deref().unwrap_or_default();
+        let name = &self.replay.nodes()[told.node].name;
+        let message = told.message.as_ref().map(|it| words::message(it, name));
+        let letter = told
+            .message
+            .as_ref()
+            .and_then(|it| self.letter(told.node, it));
+        self.letters.extend(letter);
+        let parts = [event, message.as_deref().unwrap_or_default(), &changes];
+        let text = parts
+            .into_iter()
+            .filter(|it| !it.is_empty())
+            .collect::<Vec<_>>()
+            .join("; ");
+        let text = if text.is_empty() {
+            "no change".to_owned()
+        } else {
+            text.chars().take(SHOWN_MAX).collect()
+        };
         let node = &self.nodes[told.node];
         self.events.push(Arc::new(Event {
             seq: self.events.len() as u64 + 1,
             at_ms: self.at_ms,
             node: node.id,
             kind: "line".to_owned(),
-            text: format!("{}: {text}", trace.line(told.place)),
+            text: format!("{}: {text}", self.recording.line(told.place)),
             term: node.term,
             code: "",
             recovery: None,
@@ -150,8 +198,8 @@ impl Reader {
     }
 
     /// The id of a node that another one names. 0 if that is nobody.
-    fn id_named(&self, trace: &Trace, name: &str) -> u64 {
-        let place = trace.nodes.iter().position(|it| it.name == name);
+    fn id_named(&self, name: &str) -> u64 {
+        let place = self.replay.nodes().iter().position(|it| it.name == name);
         // It may not have written anything yet. For some programs, 0 means nobody.
         let is_number = name != "0" && name.parse().is_ok_and(|it: u64| it < NUMBERS);
         match place {
@@ -161,9 +209,9 @@ impl Reader {
     }
 
     /// The message that a line of node `who` is about, if it says between whom.
-    fn letter(&self, trace: &Trace, who: usize, message: &trace::Message) -> Option<Letter> {
+    fn letter(&self, who: usize, message: &trace::Message) -> Option<Letter> {
         let id = |name: &Option<String>| match name {
-            Some(name) => self.id_named(trace, name),
+            Some(name) => self.id_named(name),
             None => self.nodes[who].id,
         };
         let (from, to) = (id(&message.from), id(&message.to));
@@ -179,34 +227,57 @@ impl Reader {
         })
     }
 
-    fn look_at_node(&mut self, trace: &Trace, who: usize) {
+    /// Takes over the state of a node, and returns what has changed.
+    fn look_at_node(&mut self, who: usize) -> Vec<String> {
         // A new run in the same file begins with other nodes.
-        let id = self.id_of(&trace.nodes[who].name, who);
-        let is_other = self.nodes.get(who).is_some_and(|it| it.id != id);
-        if is_other || self.nodes.len() > trace.nodes.len() {
+        if std::mem::replace(&mut self.run, self.replay.run) != self.run {
             self.nodes.clear();
         }
-        while self.nodes.len() < trace.nodes.len() {
-            let name = &trace.nodes[self.nodes.len()].name;
-            let id = node_names::add(self.id_of(name, self.nodes.len()), name);
+        let mut first = self.replay.unchanged() + 1;
+        for new in self.nodes.len()..self.replay.nodes().len() {
+            let name = &self.replay.nodes()[new].name;
+            let id = node_names::add(self.id_of(name, new), name);
             self.nodes.push(Arc::new(NodeStatus::unknown(id)));
-        }
-        let id_of = |name: &str| self.id_named(trace, name);
-        let mut now = status(&trace.nodes[who], self.nodes[who].id, id_of);
-        now.member = self.nodes[who].member;
-        if *self.nodes[who] != now {
-            let (was, is) = (self.nodes[who].state, now.state);
-            if was == State::Running && is == State::Stopped {
-                self.marks.push(Mark {
-                    at_ms: self.at_ms,
-                    node: now.id,
-                    kind: MarkKind::Stopped,
-                    text: format!("Node {} ended.", trace.nodes[who].name),
-                });
+            if new == who {
+                first = 1;
+            } else if self.replay.nodes()[new].term.is_some() {
+                self.update(new, 1);
             }
+        }
+        let was = self.update(who, first);
+        let is = &self.nodes[who];
+        // Without entries, only the length of the log is known.
+        if self.replay.nodes()[who].log.is_none() {
+            first = was.last_index.min(is.last_index) + 1;
+        }
+        words::changes(&was, is, first, |it| self.verdict.shown(it))
+    }
+
+    /// Returns the node's status before. Its log has changed from index `first` on.
+    fn update(&mut self, who: usize, first: u64) -> Arc<NodeStatus> {
+        let (node, was) = (&self.replay.nodes()[who], Arc::clone(&self.nodes[who]));
+        let mut now = status(node, was.id, |it| self.id_named(it));
+        now.member = was.member;
+        if let Some(log) = &node.log {
+            self.commands
+                .note(self.recording, now.id, self.at_ms, log, first);
+        }
+        if was.state == State::Running && now.state == State::Stopped {
+            self.marks.push(Mark {
+                at_ms: self.at_ms,
+                node: now.id,
+                kind: MarkKind::Stopped,
+                text: format!("Node {} ended.", node.name),
+            });
+        }
+        if *was != now {
             self.nodes[who] = Arc::new(now);
         }
-        let voters = self.mark_members(trace);
+        was
+    }
+
+    fn add_sample(&mut self) {
+        let voters = self.mark_members();
         let leads = |it: &&Arc<NodeStatus>| it.state == State::Running && it.role == Role::Leader;
         let leader = self.nodes.iter().filter(leads).max_by_key(|it| it.term);
         if let Some(last) = self.samples.back_mut() {
@@ -226,17 +297,14 @@ impl Reader {
     }
 
     /// Notes who is a member, according to the node that has committed most. Returns the number of voters.
-    fn mark_members(&mut self, trace: &Trace) -> usize {
+    fn mark_members(&mut self) -> usize {
+        let nodes = self.replay.nodes();
         let has_voters = |it: &&trace::Node| it.voters.as_ref().is_some_and(|it| !it.is_empty());
-        let newest = trace
-            .nodes
-            .iter()
-            .filter(has_voters)
-            .max_by_key(|it| it.commit);
+        let newest = nodes.iter().filter(has_voters).max_by_key(|it| it.commit);
         let Some(voters) = newest.and_then(|it| it.voters.as_ref()) else {
-            return trace.nodes.len();
+            return nodes.len();
         };
-        for (status, node) in self.nodes.iter_mut().zip(&trace.nodes) {
+        for (status, node) in self.nodes.iter_mut().zip(nodes) {
             let is_member = voters.contains(&node.name) || status.role == Role::Learner;
             if status.member != is_member {
                 Arc::make_mut(status).member = is_member;
@@ -245,70 +313,88 @@ impl Reader {
         voters.len()
     }
 
-    /// The run so far. `None` if no line was about a node.
-    pub fn run(&self) -> Option<Run> {
-        let times = self.times?;
+    /// `None` if no line was about a node.
+    pub fn finish(mut self, name: String) -> Option<Run> {
+        let (times, verdict) = (self.times?, self.verdict);
         let moment = |place: Place| {
-            let found = self.moments.iter().find(|(at, _)| *at == place);
-            found.map_or(self.at_ms, |(_, at_ms)| *at_ms)
+            let nearest = self
+                .moments
+                .iter()
+                .filter(|it| it.0 <= place)
+                .max_by_key(|it| it.0);
+            // A line about a whole call has several moments.
+            nearest
+                .or(self.moments.first())
+                .map_or(self.at_ms, |it| it.1)
         };
-        let found = |it: &trace::Finding| Found {
-            what: it.what.clone(),
-            demand: it.promise.demand(),
-            causes: it.promise.causes(),
-            at_ms: moment(it.place),
-            index: it.index,
+        let found = |it: &Violation| Found {
+            what: it.finding.what.clone(),
+            demand: it.rule.demand(),
+            causes: it.rule.causes(),
+            at_ms: moment(it.finding.place),
+            index: it.finding.index,
         };
-        let findings: Vec<Found> = self.trace.findings().into_iter().map(&found).collect();
-        let mut marks = self.marks.clone();
-        marks.extend(findings.iter().map(|it| Mark {
+        let findings: Vec<Found> = verdict.violations.iter().map(&found).collect();
+        let beginning = verdict.beginning.as_ref().map(found);
+        self.marks.extend(findings.iter().map(|it| Mark {
             at_ms: it.at_ms,
             node: 0,
             kind: MarkKind::Contradiction,
             text: format!("Broken promise: {}.", it.what),
         }));
-        marks.sort_by(|a, b| a.at_ms.total_cmp(&b.at_ms));
+        self.marks.sort_by(|a, b| a.at_ms.total_cmp(&b.at_ms));
+        let notes = verdict
+            .notes
+            .iter()
+            .cloned()
+            .chain(self.notes())
+            .map(|it| it + ".");
+        let remarks = verdict.remarks.iter().cloned().chain(notes).collect();
         Some(Run {
             about: About {
-                cluster: self.name.clone(),
+                cluster: name,
                 saved_ms: clock::wall_ms(),
                 ..About::default()
             },
             history: History {
                 is_over: true,
-                samples: self.samples.clone(),
-                marks: marks.into_iter().collect::<Marks>(),
+                samples: self.samples,
+                marks: self.marks.into_iter().collect::<Marks>(),
                 ..History::default()
             },
-            events: self.events.clone(),
-            letters: self.letters.clone(),
+            events: self.events,
+            letters: self.letters,
             verdict: Some(Verdict {
                 findings,
-                beginning: self.trace.beginning().map(found),
-                remarks: self
-                    .trace
-                    .remarks()
-                    .into_iter()
-                    .chain(self.trace.notes().iter().cloned())
-                    .chain((self.trace.shown(1) == 0).then(|| FROM_0.to_owned()))
-                    .collect(),
-                nodes: self.trace.nodes.len(),
-                reports: self.trace.reports,
-                has_logs: self.trace.has_logs(),
+                beginning,
+                questions: verdict.questions.clone(),
+                failures: verdict.failures.clone(),
+                remarks,
+                size: verdict.size(),
+                has_logs: verdict.has_logs,
+                commands: self.commands,
                 times,
             }),
         })
     }
-}
 
-/// ", MsgApp to node 2".
-fn words(message: &trace::Message) -> String {
-    let whom = |name: &Option<String>| name.as_deref().unwrap_or("?").to_owned();
-    let kind = &message.kind;
-    match message.fate {
-        trace::Fate::Sent => format!(", {kind} to node {}", whom(&message.to)),
-        trace::Fate::Received => format!(", {kind} from node {}", whom(&message.from)),
-        trace::Fate::Lost => format!(", {kind} to node {}, lost", whom(&message.to)),
+    /// Where the page shows less than the lines say, or something else.
+    fn notes(&self) -> impl Iterator<Item = String> {
+        let first = self.verdict.shown(1);
+        let counts = format!(
+            "Your program, the findings and Events count entries from {first}. Logs and Nodes count them from 1"
+        );
+        let part = format!(
+            "All lines were checked, but the page shows only {MOMENTS_MAX} of {} moments, after the first {}",
+            self.count, self.skipped
+        );
+        let inferred = "The nodes are shown as their messages reveal them. They may know more, or have crashed".to_owned();
+        let notes = [
+            (first != 1, counts),
+            (self.count > MOMENTS_MAX, part),
+            (self.verdict.reports == 0, inferred),
+        ];
+        notes.into_iter().filter(|it| it.0).map(|it| it.1)
     }
 }
 
