@@ -248,6 +248,20 @@ fn habits_of_real_programs_are_no_findings() {
         // The same in a new term.
         "{'id':1,'state':'follower','term':2,'log':[[2,'w']],'lastIncludedIndex':0,'commit':4}\n\
          {'id':1,'state':'follower','term':2,'log':[[2,'w']],'lastIncludedIndex':4,'commit':4}",
+        // It notes the snapshot's index, and only then trims its log.
+        "{'id':2,'state':'follower','term':1,'log':[[1,'x'],[1,'y']],'lastIncludedIndex':0,'commit':1}\n\
+         {'id':2,'state':'follower','term':1,'log':[[1,'x'],[1,'y']],'lastIncludedIndex':3,'commit':3}\n\
+         {'id':2,'state':'follower','term':1,'log':[],'lastIncludedIndex':3,'commit':3}\n\
+         {'id':1,'state':'leader','term':1,'log':[[1,'w']],'lastIncludedIndex':3,'commit':3}",
+        // A leader takes the entries of its successor, and only then its term.
+        "{'id':1,'term':1,'log':[[1,'x'],[1,'y'],[1,'z'],[1,'v']]}\n{'id':1,'term':1,'log':[[1,'x'],[1,'y'],[1,'z'],[2,'w']]}\n\
+         {'id':1,'state':'follower','term':2}",
+        // Rust prints the fields of its roles.
+        "{'id':2,'state':'Follower { leader: Some(1) }','term':1}",
+        // A logger's line has the term of a request.
+        "{'id':2,'term':2}\n{'level':'info','msg':'rejects','id':2,'term':1}\n{'id':2,'currentTerm':2,'term':1}",
+        // Java prints the address of an array.
+        "{'id':1,'lastIncludedIndex':3,'log':[[1,'[B@1b6d3586']]}\n{'id':2,'lastIncludedIndex':3,'log':[[1,'[B@4554617c']]}",
         // It sets votedFor before it compares the logs, and then refuses.
         "{'id':2,'state':'candidate','term':2,'votedFor':2}\n{'id':1,'state':'follower','term':2,'votedFor':2}",
     ] {
@@ -256,6 +270,30 @@ fn habits_of_real_programs_are_no_findings() {
             None,
             "{lines}"
         );
+    }
+}
+
+/// Node 1 commits an entry of term 1 together with one of its own, which node 2 has, too.
+#[test]
+fn commit_indices_may_be_written_in_any_way() {
+    for (none, commits, entries) in [
+        ("null", "2", "[1,2,2]"),
+        ("0", "1},{'id':1,'commit':2", "[1,2,2]"),
+        ("-1", "1", "[1,2,2]"),
+        (
+            "0",
+            "2",
+            "[{'index':0,'term':1},{'index':1,'term':2},{'index':2,'term':2}]",
+        ),
+    ] {
+        let stored = entries
+            .replace(",2]", "]")
+            .replace(",{'index':2,'term':2}", "");
+        let text = format!(
+            "{{'id':1,'state':'leader','term':2,'commit':{none},'log':{entries}}}\n{{'id':2,'term':2,'log':{stored}}}\n\
+             {{'id':3,'term':2,'log':[]}}\n{{'id':1,'commit':{commits}}}\n{{'id':2,'log':{stored}}}\n{{'id':3,'log':[]}}"
+        );
+        assert_eq!(first(&text.replace('\'', "\"")), None, "{text}");
     }
 }
 

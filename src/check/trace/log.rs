@@ -1,5 +1,7 @@
 //! A node's log, as far as it is known.
 
+use super::tail::Tail;
+
 /// The command of an entry that has none, or whose command isn't printed.
 pub(super) const NO_COMMAND: u64 = 0;
 /// How many places are tried for the beginning of a list.
@@ -16,9 +18,9 @@ pub struct Entry {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Log {
     pub before: u64,
-    entries: Vec<Entry>,
+    entries: Tail<Entry>,
     /// The first index of each term, and the term.
-    terms: Vec<(u64, u64)>,
+    terms: Tail<(u64, u64)>,
 }
 
 impl Log {
@@ -42,14 +44,14 @@ impl Log {
             return;
         }
         let dropped = usize::try_from(index - self.before).unwrap_or(usize::MAX);
-        self.entries.drain(..dropped.min(self.entries.len()));
+        self.entries.drop_first(dropped);
         self.before = index;
         let begun = self
             .terms
             .partition_point(|(begins, _)| *begins <= index + 1);
-        self.terms.drain(..begun.saturating_sub(1));
+        self.terms.drop_first(begun.saturating_sub(1));
         match self.terms.first_mut() {
-            Some(_) if self.entries.is_empty() => self.terms.clear(),
+            Some(_) if self.entries.is_empty() => self.terms.truncate(0),
             Some((begins, _)) => *begins = index + 1,
             None => {}
         }
@@ -83,7 +85,8 @@ impl Log {
         let same = both.take_while(|(old, new)| old == new).count();
         self.entries.truncate(kept + same);
         let last = self.last();
-        while self.terms.pop_if(|(begins, _)| *begins > last).is_some() {}
+        self.terms
+            .truncate(self.terms.partition_point(|it| it.0 <= last));
         new[same..].iter().for_each(|it| self.push(*it));
         last
     }

@@ -25,6 +25,7 @@ mod read;
 mod replay;
 mod state;
 mod stream;
+mod tail;
 mod verdict;
 
 use std::collections::BTreeSet;

@@ -67,6 +67,7 @@ impl Trace {
                 report,
                 begins: false,
                 precedes_snapshot: false,
+                next_term: None,
             };
             let change = self.cluster.adopt(self.recording.author(report), &step);
             std::mem::swap(&mut self.nodes, &mut self.cluster.nodes);

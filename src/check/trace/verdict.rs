@@ -65,6 +65,12 @@ impl Recording {
                 .questions
                 .push("no line has a report or a message of a Raft".to_owned());
         }
+        if self.operations > 0 {
+            verdict.notes.push(
+                "The operations of clients in it weren't checked. Check their history by itself"
+                    .to_owned(),
+            );
+        }
         let failures = self.runner.failures.iter();
         verdict.failures = failures
             .map(|(place, text)| format!("{text} ({})", self.line(*place)))

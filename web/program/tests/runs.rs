@@ -24,6 +24,76 @@ fn utf16(text: &str) -> Vec<u8> {
     text.encode_utf16().flat_map(u16::to_le_bytes).collect()
 }
 
+fn message(from: &str, to: &str, body: &str) -> String {
+    format!("{{\"src\":\"{from}\",\"dest\":\"{to}\",\"body\":{{{body}}}}}\n")
+}
+
+/// A node gets the other one's vote, and sends a heartbeat. Its ids begin at 1.
+fn election(leader: &str, other: &str, term: u32) -> String {
+    let request = |kind, id| {
+        message(
+            leader,
+            other,
+            &format!(r#""type":"{kind}","term":{term},"msg_id":{id}"#),
+        )
+    };
+    let reply = message(
+        other,
+        leader,
+        &format!(r#""term":{term},"vote_granted":true,"success":false,"in_reply_to":1"#),
+    );
+    request("request_vote", 1) + &reply + &request("append_entries", 2)
+}
+
+#[test]
+fn ids_of_messages_may_begin_again() {
+    let restarted = election("a", "b", 1) + &election("a", "b", 2);
+    assert_eq!(check(&[restarted.as_bytes()]).0, 0);
+    assert_eq!(
+        check(&[(restarted + &election("b", "a", 2)).as_bytes()]).0,
+        1
+    );
+    let tests = election("a", "b", 1) + "=== RUN   TestNext\n" + &election("b", "a", 1);
+    assert_eq!(check(&[tests.as_bytes()]).0, 0);
+}
+
+/// The lines of the manual, with the reply in the first. One request is lost, and a learner is never asked.
+#[test]
+fn calls_may_name_their_nodes() {
+    let call = |n, to, method| {
+        format!(
+            r#"{{"n":{n},"from":"east-1","to":"{to}","method":"{method}","args":{{"Term":1}},"time":{n}"#
+        )
+    };
+    let text = [
+        call(1, "west-1", "RequestVote")
+            + r#","reply":{"Term":1,"PreVote":false,"Reject":false},"handled":1.1}"#,
+        r#"{"n":1,"dropped":false,"returned":1.2}"#.to_owned(),
+        call(2, "north-1", "RequestVote") + "}",
+        call(3, "learner", "AppendEntries") + "}",
+    ];
+    let wanted = "1.txt: no broken promise (4 nodes, 3 calls)\n";
+    assert_eq!(check(&[text.join("\n").as_bytes()]), (0, wanted.to_owned()));
+}
+
+#[test]
+fn a_history_that_mentions_nodes_is_no_run() {
+    let lines = [
+        &format!("db - {ONE}"),
+        "0 :invoke :write 1",
+        "0 :ok :write 1",
+        "1 :invoke :write 2",
+        "1 :fail :write 2 {:node \"n1\", :term 3}",
+        "0 :invoke :read nil",
+        "0 :ok :read 2",
+    ];
+    let (status, said) = check(&[lines
+        .map(|it| format!("INFO jepsen.util - {it}\n"))
+        .concat()
+        .as_bytes()]);
+    assert!(status == 1 && said.contains("not linearizable"), "{said}");
+}
+
 #[test]
 fn no_way_to_write_a_line_hides_a_second_leader() {
     let piece = |it: &str| {
@@ -45,7 +115,13 @@ fn no_way_to_write_a_line_hides_a_second_leader() {
         states.map(line).collect::<String>()
     };
     let named = |it: &str| it.replace("\"id\"", "\"name\":\"raft\",\"node\"");
-    let files: [Vec<u8>; 10] = [
+    let files: [Vec<u8>; 12] = [
+        format!(
+            "{ONE}\n{}",
+            TWO.replace("\"leader\"", "{\"Leader\":{\"next\":[]}}")
+        )
+        .into(),
+        format!("{ONE}\n{{'id': 2, 'isLeader': True, 'currentTerm': 1}}").into(),
         format!("{ONE}\n{}{}", piece(begin), piece(&format!("{end}\n"))).into(),
         format!("{ONE}\n{}", TWO.replace('"', "'")).into(),
         format!("{ONE}\n{}", TWO.replace('}', ",}")).into(),
@@ -115,6 +191,30 @@ fn what_is_not_read_gets_no_verdict() {
             call(r#"{"Term":1,"Err":3}"#),
             "no `Success` or `VoteGranted`",
         ),
+        (
+            format!("{ONE}\n{TWO}").replace("leader", "boss"),
+            "no state that is understood",
+        ),
+        (
+            format!("{ONE}\n{{\"term\":1,\"nodes\":[{TWO}]}}"),
+            "at the top of the object",
+        ),
+        (
+            call("{}").replace("{\"Term\":1,\"CandidateId\":0}", "[1,0]"),
+            "its arguments have no term",
+        ),
+        (
+            message(
+                "1",
+                "2",
+                "\"type\":\"append_entries_res\",\"term\":1,\"msg_id\":1",
+            ),
+            "doesn't say to which request",
+        ),
+        (
+            "{'id':1,'state':'leader','term':2,'log':[1,1,1]}\n{'id':1,'state':'follower','term':3,'log':[1,3,1]}".replace('\'', "\""),
+            "the terms in the log of line 2 decrease",
+        ),
         (call("null"), "no request has a reply"),
         (
             format!("{ONE}\n{{\"id\":2,\"log\":[{}1]}}", "1,".repeat(17 << 20)),
@@ -174,7 +274,16 @@ fn groups_are_checked_one_by_one() {
 #[test]
 fn time_grows_with_the_size_alone() {
     let many = 300_000;
+    let snapshots = (1..many / 3).map(|it| format!("{{\"id\":1,\"lastIncludedIndex\":{it}}}\n"));
     for (text, status) in [
+        (
+            format!(
+                "{ONE}\n{{\"id\":1,\"log\":[{}1]}}\n{}",
+                "1,".repeat(2 * many),
+                snapshots.collect::<String>()
+            ),
+            0,
+        ),
         (format!("[{}{TWO}]", format!("{ONE},").repeat(many / 10)), 1),
         (format!("{ONE}\n{}\n{ONE}", "{\"id\":".repeat(many)), 0),
         (format!("{ONE}\n{}\n{TWO}", "{ {a{b: }".repeat(many)), 1),

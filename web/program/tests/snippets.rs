@@ -21,6 +21,13 @@ struct Language {
     size: &'static str,
 }
 
+/// With the version of the language that MIT's labs ask for.
+const GO: &[&[&str]] = &[
+    &["go", "mod", "init", "lab"],
+    &["go", "mod", "edit", "-go=1.15"],
+    &["go", "test"],
+];
+
 static LANGUAGES: [Language; 6] = [
     Language {
         name: "labrpc",
@@ -48,36 +55,29 @@ func init() {
     call(rn, "Raft.RequestVote", &Arguments{Term: 1}, fields{"Term": 1, "VoteGranted": true})
     call(rn, "Raft.AppendEntries", &Arguments{Term: 1, Entries: []Entry{{1, "x=\"1\""}}}, fields{"Term": 1, "Success": true})
 }"#,
-        commands: &[
-            &["go", "mod", "init", "labrpc"],
-            &["go", "mod", "edit", "-go=1.15"],
-            &["go", "test", "-vet=off"],
-        ],
+        commands: GO,
         size: "2 nodes, 2 calls, ",
     },
     Language {
         name: "go",
         block: ("go", 1),
-        file: "main.go",
-        program: r#"package main
-import ("encoding/json"; "fmt"; "time")
+        file: "raft_test.go",
+        program: r#"SNIPPET
 type Entry struct { Term int; Command interface{} }
-type Raft struct { me, state, currentTerm, votedFor, commitIndex, lastApplied, lastIncludedIndex int; log []Entry }
+type Raft struct { mu tracedMutex; me, state, currentTerm, votedFor, commitIndex, lastApplied, lastIncludedIndex int; log []Entry }
 const ( Follower = iota; Candidate; Leader )
 func (rf *Raft) killed() bool { return false }
-SNIPPET
-func main() {
-    rf := Raft{me: 1, state: 2, currentTerm: 1, votedFor: 1, log: []Entry{{0, nil}, {1, "x=\"1\"\n"}}}
-    rf.trace("leads")
-    rf.commitIndex = 1
-    rf.trace("commits")
+func init() {
+    rf := &Raft{me: 1, state: 2, currentTerm: 1, votedFor: 1, log: []Entry{{0, nil}, {1, "x=\"1\"\n"}}}
+    rf.startTrace()
+    for range []int{1, 2} {
+        rf.mu.Lock()
+        rf.commitIndex = 1
+        rf.mu.Unlock()
+    }
 }"#,
-        commands: &[
-            &["go", "mod", "init", "raft"],
-            &["go", "mod", "edit", "-go=1.15"],
-            &["go", "run", "."],
-        ],
-        size: "1 node, 2 reports)",
+        commands: GO,
+        size: "1 node, 2 reports, ",
     },
     Language {
         name: "rust",

@@ -18,8 +18,17 @@ pub struct Run<'a> {
     pub base: i64,
     /// The first call that was answered but is left out, because its nodes are unknown.
     pub unknown: Option<Place>,
-    /// Whether the moments of different nodes can be compared.
-    is_ordered: bool,
+    /// How many nodes vote. The others are learners.
+    voters: usize,
+    order: Order,
+}
+
+/// What says which of two moments came first.
+#[derive(Clone, Copy)]
+enum Order {
+    Lines,
+    Times,
+    Nothing,
 }
 
 /// A call between two known nodes.
@@ -54,7 +63,12 @@ impl<'a> Run<'a> {
             let is_one_log = recording.files.len() <= 1
                 && !calls.has_repeats
                 && calls.turns > 2 * run.names.len();
-            run.is_ordered = is_one_log || run.calls.iter().all(|it| it.is_labrpc);
+            run.order = match run.calls.iter().all(|it| it.is_labrpc) {
+                true if calls.has_late_lines => Order::Times,
+                true if recording.files.len() <= 1 => Order::Lines,
+                false if is_one_log => Order::Lines,
+                _ => Order::Nothing,
+            };
             run
         };
         runs.into_iter().map(of).collect()
@@ -68,11 +82,15 @@ impl<'a> Run<'a> {
     }
 
     pub fn order(&self, moment: Moment) -> Option<f64> {
-        moment.order.filter(|_| self.is_ordered)
+        match self.order {
+            Order::Lines => Some(moment.count),
+            Order::Times => moment.time_ms,
+            Order::Nothing => None,
+        }
     }
 
     pub fn majority(&self) -> usize {
-        self.names.len() / 2 + 1
+        self.voters / 2 + 1
     }
 
     /// Converts an index of the program to one that begins at 1. 0 if there is none.
@@ -81,10 +99,18 @@ impl<'a> Run<'a> {
     }
 
     fn of(calls: &[&'a Call]) -> Self {
+        // A connection of labrpc has a random name, and leads to one node.
+        let mut ends: HashMap<&str, &str> = HashMap::new();
+        let mut is_named = |it: &'a Call| {
+            let has_other_end = *ends.entry(&it.from).or_insert(&it.to) != it.to;
+            let is_id =
+                it.from.parse::<u32>().is_ok() || it.request.sender.as_ref() == Some(&it.from);
+            !it.from.is_empty() && (!it.is_labrpc || is_id || has_other_end)
+        };
         let receivers = calls.iter().map(|it| server(it).1);
         let senders = calls
             .iter()
-            .filter(|it| !it.is_labrpc)
+            .filter(|it| is_named(it))
             .map(|it| it.from.as_str());
         let mut names: BTreeSet<&str> = receivers.chain(senders).collect();
         // A node that leads from the beginning to the end may never be called.
@@ -139,6 +165,13 @@ impl<'a> Run<'a> {
                 None => unknown = unknown.or(call.handled.map(|_| call.sent.place)),
             }
         }
+        let votes = known.iter().filter(|it| !it.request.leads());
+        let voters: HashSet<usize> = votes.flat_map(|it| [it.sender, it.receiver]).collect();
+        let voters = if voters.is_empty() {
+            names.len()
+        } else {
+            voters.len()
+        };
         // Programs don't always fill in a heartbeat, so a call with entries says more.
         let bases = calls.iter().filter_map(|call| match &call.request.kind {
             Kind::Append(append) => Some((!append.list.entries.is_empty(), append.previous?)),
@@ -152,17 +185,16 @@ impl<'a> Run<'a> {
             calls: known,
             base: base.map_or(0, |it| it.1.index),
             unknown,
-            is_ordered: true,
+            voters,
+            order: Order::Nothing,
         }
     }
 }
 
 /// The group and the name of a call's receiver. MIT's tester calls it `2` or `server-0-2`.
 fn server(call: &Call) -> (&str, &str) {
-    let parts = call
-        .to
-        .rsplit_once('-')
-        .filter(|it| call.is_labrpc && it.1.parse::<u32>().is_ok());
+    let parts = call.to.strip_prefix("server-").filter(|_| call.is_labrpc);
+    let parts = parts.and_then(|it| it.split_once('-'));
     parts.unwrap_or(("", &call.to))
 }
 

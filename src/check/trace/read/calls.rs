@@ -16,12 +16,12 @@ use super::rpc::{Reply, Request};
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Moment {
     pub place: Place,
-    /// Grows with the time. `None` if the line doesn't say when.
-    pub order: Option<f64>,
+    /// How many objects came before it.
+    pub count: f64,
     pub time_ms: Option<f64>,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Call {
     /// The hash of its network's id.
     pub net: Option<u64>,
@@ -69,6 +69,8 @@ pub struct Calls {
     /// How often Maelstrom's lines went from one sender to another, and whether one was repeated.
     pub turns: usize,
     pub has_repeats: bool,
+    /// Whether requests are printed when they have ended. Then only times say what came first.
+    pub has_late_lines: bool,
     last_sender: String,
     count: f64,
 }
@@ -77,18 +79,19 @@ pub struct Calls {
 type Read = Result<bool, &'static str>;
 
 impl Calls {
-    /// `before` is the text before the object.
+    /// `before` is the text before the object, and `test` the number of the test that prints it.
     pub fn read(
         &mut self,
         place: Place,
         before: &str,
+        test: u64,
         fields: &Fields,
         entries: &mut Entries,
     ) -> Read {
         self.count += 1.0;
         let moment = Moment {
             place,
-            order: Some(self.count),
+            count: self.count,
             time_ms: None,
         };
         if let [Some(from), Some(to), Some(body)] =
@@ -102,7 +105,7 @@ impl Calls {
             let [from, to] = [from, to].map(|it| words_of(it).unwrap_or_default());
             // Maelstrom's own log can have a second line for each message.
             let is_second = before.contains(":recv");
-            return self.read_message(moment, from, to, body, is_second, entries);
+            return self.read_message(moment, test, [from, to], body, is_second, entries);
         }
         let id = fields.get(&["n"]).map(|it| xxh3_64(it.get().as_bytes()));
         let at = |name: &str| {
@@ -126,32 +129,17 @@ impl Calls {
                 (Some(call), Some(reply)) => {
                     call.handled = Some((at("handled"), reply_to(call, reply)?))
                 }
-                (Some(call), None) => {
-                    let returned = at("returned");
-                    // It must be comparable with the moments of the request.
-                    let order = if call.sent.order == call.sent.time_ms {
-                        returned.time_ms
-                    } else {
-                        returned.order
-                    };
-                    call.returned = Some((Moment { order, ..returned }, !is_dropped));
-                }
+                (Some(call), None) => call.returned = Some((at("returned"), !is_dropped)),
                 (None, _) => {}
             }
             return Ok(true);
         };
         self.ids.extend(id.map(|it| (it, None)));
-        let arguments = Fields::of(arguments).map(Fields::flattened);
-        let request = arguments.map(|it| Request::read(&method, &it, entries));
-        let Some(request) = request.transpose()?.flatten() else {
+        let arguments = Fields::of(arguments).unwrap_or_default().flattened();
+        let Some(request) = Request::read(&method, &arguments, entries)? else {
             return Ok(true);
         };
-        // A line that is printed at the end of a call is out of order, so only its times count.
-        let is_late = reply.is_some() || is_dropped;
-        let timed = |it: Moment| Moment {
-            order: if is_late { it.time_ms } else { it.order },
-            ..it
-        };
+        self.has_late_lines |= reply.is_some() || is_dropped;
         let name = |name| fields.get(&[name]).and_then(words_of);
         let mut call = Call {
             net: fields.get(&["net"]).map(|it| xxh3_64(it.get().as_bytes())),
@@ -160,12 +148,12 @@ impl Calls {
             to: name("to").unwrap_or_default(),
             request,
             is_stale: is_dropped && reply.is_none(),
-            sent: timed(at("time")),
+            sent: at("time"),
             handled: None,
             returned: is_dropped.then(|| (at("time"), false)),
         };
         if let Some(reply) = reply.filter(|it| it.get() != "null") {
-            call.handled = Some((timed(at("handled")), reply_to(&call, reply)?));
+            call.handled = Some((at("handled"), reply_to(&call, reply)?));
         }
         // A connection may lead nowhere yet.
         if !call.to.is_empty() {
@@ -178,8 +166,8 @@ impl Calls {
     fn read_message(
         &mut self,
         moment: Moment,
-        from: String,
-        to: String,
+        test: u64,
+        [from, to]: [String; 2],
         body: &RawValue,
         is_second: bool,
         entries: &mut Entries,
@@ -188,11 +176,13 @@ impl Calls {
             .ok_or("its body isn't an object")?
             .flattened();
         let kind = fields.text(&["type"]).unwrap_or_default();
-        let key =
-            |from: &str, to: &str, id: &RawValue| xxh3_64(format!("{from} {to} {id}").as_bytes());
+        let key = |from: &str, to: &str, id: &RawValue| {
+            xxh3_64(format!("{test} {from} {to} {id}").as_bytes())
+        };
         if kind == "init" {
             // The next test counts its messages from the beginning.
-            if !is_second && !self.started.insert(to.clone()) && !self.all.is_empty() {
+            let has_calls = self.all.last().is_some_and(|it| it.net == Some(test));
+            if !is_second && self.started.contains(&to) && has_calls {
                 return Err("another test begins: check each test's log by itself");
             }
             self.started.insert(to);
@@ -217,14 +207,21 @@ impl Calls {
             .get(&["msgid"])
             .ok_or("it has no `msg_id` or `in_reply_to`")?;
         let id = key(&from, &to, id);
-        if self.ids.contains_key(&id) {
+        // A process that has restarted counts from the beginning.
+        if self
+            .ids
+            .get(&id)
+            .copied()
+            .flatten()
+            .is_some_and(|it| self.all[it].request == request)
+        {
             self.has_repeats |= !is_second;
             return Ok(true);
         }
         self.note_sender(&from);
         self.ids.insert(id, Some(self.all.len()));
         self.all.push(Call {
-            net: Some(0),
+            net: Some(test),
             from,
             is_labrpc: false,
             to,
@@ -248,15 +245,27 @@ impl Calls {
         body: &RawValue,
         is_second: bool,
     ) -> Result<(), &'static str> {
-        let sender = self.all[call].to.clone();
-        let call = &mut self.all[call];
-        if call.handled.is_some() {
-            self.has_repeats |= !is_second;
-            // Only Maelstrom's own log says when it arrived.
-            call.returned = call.returned.or(is_second.then_some((moment, true)));
-        } else {
-            call.handled = Some((moment, reply_to(call, body)?));
-            self.note_sender(&sender);
+        let known = &mut self.all[call];
+        let (reply, sender) = (reply_to(known, body)?, known.to.clone());
+        match known.reply() {
+            Some(first) if first == reply => {
+                self.has_repeats |= !is_second;
+                // Only Maelstrom's own log says when it arrived.
+                known.returned = known.returned.or(is_second.then_some((moment, true)));
+            }
+            // The request was sent again.
+            Some(_) => {
+                let again = Call {
+                    handled: Some((moment, reply)),
+                    returned: None,
+                    ..known.clone()
+                };
+                self.all.push(again);
+            }
+            None => {
+                known.handled = Some((moment, reply));
+                self.note_sender(&sender);
+            }
         }
         Ok(())
     }

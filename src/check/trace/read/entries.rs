@@ -17,7 +17,7 @@ const COMMANDS_MAX: usize = 1 << 20;
 const PARSED_MAX: usize = 1 << 20;
 
 /// A log or a part of one, as it is written.
-#[derive(Debug, Default)]
+#[derive(Debug, Default, PartialEq)]
 pub struct List {
     /// The index of the first entry as the program counts, if entries have one.
     pub first: Option<i64>,
@@ -97,7 +97,9 @@ impl Entries {
 
     /// The hash of a command, which may have several fields.
     fn remember<'a>(&mut self, parts: impl Iterator<Item = &'a str>) -> u64 {
-        let parts: Vec<&str> = parts.filter(|it| *it != "null").collect();
+        let parts: Vec<&str> = parts
+            .filter(|it| *it != "null" && !is_address(it))
+            .collect();
         let hashes = parts.iter().map(|it| self.hash(it));
         let Some(hash) = hashes.reduce(u64::wrapping_add) else {
             return NO_COMMAND;
@@ -141,6 +143,17 @@ impl Entries {
             _ => None,
         };
     }
+}
+
+/// How Java and Python print an object that has no text: `[B@1b6d3586`, `<Op object at 0x7f3a>`. It differs between nodes.
+fn is_address(text: &str) -> bool {
+    let Some(text) = text.strip_suffix('"') else {
+        return false;
+    };
+    let before = text
+        .trim_end_matches('>')
+        .trim_end_matches(|it: char| it.is_ascii_hexdigit());
+    text.len() > before.len() + 4 && (before.ends_with('@') || before.ends_with(" at 0x"))
 }
 
 fn is_command(name: &str) -> bool {

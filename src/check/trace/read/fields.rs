@@ -9,6 +9,7 @@ use serde_json::value::RawValue;
 const NAME_MAX: usize = 31;
 
 /// The fields of an object, without a look at their values.
+#[derive(Default)]
 pub struct Fields<'a>(Vec<(Name, &'a RawValue)>);
 
 /// The letters and digits of a name, in lowercase: `current_term` and `CurrentTerm` are both `currentterm`.

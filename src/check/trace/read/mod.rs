@@ -50,8 +50,10 @@ pub struct Recording {
     pub(super) other_lines: u64,
     /// For each reason why lines weren't read: the first of them, and how many.
     pub(super) unread: Vec<(&'static str, Place, u64)>,
-    /// Whether there is a line of a client's history.
-    has_operations: bool,
+    /// How many lines of a client's history there are.
+    pub(super) operations: usize,
+    /// Whether a report has called its term `currentTerm`.
+    has_current_term: bool,
     /// Whether a report or a message was in JSON.
     has_json: bool,
     /// By file: the pieces of a line, and the lines of an object, whose ends are still to come.
@@ -94,12 +96,8 @@ impl Recording {
         let mut recording = Self::new(vec![String::new()]);
         let mut seen = 0;
         for (line, text) in (1..).zip(text.lines()) {
-            // A history in EDN isn't worth converting.
-            let is_edn = text.contains(":process ") && !text.contains(":src ");
-            if !is_edn {
-                recording.read(Place { line, file: 0 }, text);
-            }
-            seen += usize::from(recording.has_operations || recording.is_run());
+            recording.read(Place { line, file: 0 }, text);
+            seen += usize::from(recording.operations > 0 || recording.is_run());
             if seen > BEGINNING {
                 break;
             }
@@ -110,9 +108,10 @@ impl Recording {
 
     /// Whether the lines are those of a run, even if they can't be read.
     pub fn is_run(&self) -> bool {
-        let has_state = self.reports.last().is_some_and(Report::has_state)
-            || self.reports.first().is_some_and(Report::has_state);
-        has_state || !self.calls.all.is_empty() || !self.unread.is_empty() && !self.has_operations
+        let ends = self.reports.first().into_iter().chain(self.reports.last());
+        let has_state =
+            ends.into_iter().any(Report::has_state) && self.reports.len() > self.operations;
+        has_state || !self.calls.all.is_empty() || !self.unread.is_empty() && self.operations == 0
     }
 
     /// Whether a node here votes for one of these.
@@ -197,6 +196,15 @@ impl Recording {
     }
 
     fn read_line(&mut self, place: Place, line: &str) {
+        // An operation in EDN, or in Jepsen's log. Its value or error may look like a report.
+        let mut words = line.split([' ', '\t', ',', '}']).take(40);
+        if !line.contains(":src ")
+            && words.any(|it| [":invoke", ":ok", ":fail", ":info"].contains(&it))
+        {
+            self.operations += 1;
+            self.other_lines += 1;
+            return;
+        }
         if let Some(mut open) = self.open.remove(&place.file) {
             let continues =
                 line.starts_with([' ', '\t', '}', ']', '"', '\'']) && open.text.len() <= OBJECT_MAX;
@@ -311,23 +319,32 @@ impl Recording {
                 Part::Text(text) => objects::looks_like_report(text).then_some(NO_JSON),
                 // Among reports in JSON, these are what a program prints for people.
                 Part::Literal(fields, _)
-                    if self.has_json && fields.get(&["state", "role", "body"]).is_none() =>
+                    if self.has_json
+                        && fields
+                            .get(&["state", "role", "isleader", "currentterm", "body"])
+                            .is_none() =>
                 {
                     None
                 }
-                Part::Json(fields, text) | Part::Literal(fields, text) => match self
-                    .read_object(place, before, fields, depth, outcome)
-                {
-                    Ok(true) => {
-                        self.has_json |= matches!(part, Part::Json(..));
-                        outcome.is_read = true;
-                        None
+                Part::Json(fields, text) | Part::Literal(fields, text) => {
+                    match self.read_object(place, before, (fields, text), depth, outcome) {
+                        Ok(true) => {
+                            self.has_json |= matches!(part, Part::Json(..));
+                            outcome.is_read = true;
+                            None
+                        }
+                        Ok(false)
+                            if is_operation(fields)
+                                || fields.get(&["term"]).is_some() && !has_inner_role(text) =>
+                        {
+                            None
+                        }
+                        Ok(false) => objects::looks_like_report(text).then_some(
+                            "put `id`, `state` and `currentTerm` at the top of the object",
+                        ),
+                        Err(why) => Some(why),
                     }
-                    Ok(false) if is_operation(fields) || fields.get(&["term"]).is_some() => None,
-                    Ok(false) => objects::looks_like_report(text)
-                        .then_some("put `id`, `state` and `currentTerm` at the top of the object"),
-                    Err(why) => Some(why),
-                },
+                }
             };
             outcome.unread = outcome.unread.or(unread);
         })
@@ -338,7 +355,7 @@ impl Recording {
         &mut self,
         place: Place,
         before: &str,
-        fields: &Fields,
+        (fields, text): (&Fields, &str),
         depth: usize,
         outcome: &mut Outcome,
     ) -> Result<bool, &'static str> {
@@ -347,13 +364,21 @@ impl Recording {
             return Err(TOO_MANY);
         }
         if is_operation(fields) {
-            self.has_operations = true;
+            self.operations += 1;
             return Ok(false);
         }
-        if self.calls.read(place, before, fields, &mut self.entries)? {
+        if self
+            .calls
+            .read(place, before, self.runner.runs, fields, &mut self.entries)?
+        {
             return Ok(true);
         }
         let report = Report::read(place, fields, &mut self.entries);
+        self.has_current_term |= report.as_ref().is_some_and(|it| it.has_current_term);
+        let is_other = |it: &Report| {
+            it.has_only_a_term() && self.has_current_term || !it.has_role() && has_inner_role(text)
+        };
+        let report = report.filter(|it| !is_other(it));
         if depth > 0 && !report.as_ref().is_some_and(Report::has_state) {
             // A logger may have put the line into a string.
             let mut inner = Outcome::default();
@@ -405,6 +430,12 @@ fn piece_in(line: &str) -> Option<String> {
     fields
         .get(&["action", "stream"])
         .and(fields.text(&["output", "log"]))
+}
+
+/// Whether an object has a role anywhere in it.
+fn has_inner_role(text: &str) -> bool {
+    let has_key = text.contains("\"state\"") || text.contains("\"role\"");
+    has_key && text.to_ascii_lowercase().contains("\"leader\"")
 }
 
 /// Whether this is a line of a client's history. It may mention a term or a status, but isn't about a node.

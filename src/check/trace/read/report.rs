@@ -15,6 +15,8 @@ use super::fields::{Fields, number_of, shortened, term_of, text_of};
 pub const DEPTH_MAX: usize = 4;
 /// The longest name and event to keep, in characters.
 pub const WORDS_MAX: usize = 200;
+/// An index that is `null`. Unlike -1, it doesn't suggest that the first entry has index 0.
+const NONE: i64 = -2;
 /// The most members that a line may list.
 const VOTERS_MAX: usize = 1_000;
 /// The names of the field that says which node a line is about, the surest first.
@@ -46,7 +48,11 @@ pub struct Report {
     pub role: Option<Role>,
     /// A role that is written as a number.
     pub role_number: Option<u8>,
+    /// Whether it has a state that is neither.
+    pub has_other_role: bool,
     pub term: Option<u64>,
+    /// Whether the field with the term says that it is the node's own.
+    pub has_current_term: bool,
     pub vote: Option<Vote>,
     pub log: Option<Arc<List>>,
     /// Whether it has a log whose entries have no terms.
@@ -54,7 +60,7 @@ pub struct Report {
     /// The index of the last entry, and of the one before the first that is left.
     pub last: Option<i64>,
     pub before: Option<i64>,
-    /// -1 if there is none yet.
+    /// Negative if there is none yet.
     pub commit: Option<i64>,
     pub applied: Option<i64>,
     /// The hash of anything that stands for the state machine after `applied`.
@@ -85,19 +91,35 @@ impl Report {
             || report.event.is_some() && !report.has_only_a_name()
             || report.message.is_some();
         let is_report = report.has_state() || log.is_some() || report.node.is_some() && has_more;
-        // An entry has a term, too, and so has a message.
-        let is_other = report.node.is_none() && fields.get(&["command", "cmd", "op"]).is_some()
-            || report.role.is_none()
-                && report.role_number.is_none()
-                && fields
-                    .get(&["prevlogindex", "lastlogterm", "success", "votegranted"])
-                    .is_some();
+        // An entry has a term, too, and so have a message and a logger's line about one.
+        let others = [
+            "command",
+            "cmd",
+            "op",
+            "prevlogindex",
+            "lastlogterm",
+            "success",
+            "votegranted",
+            "level",
+        ];
+        let is_other = report.has_only_a_term() && fields.get(&others).is_some();
         (is_report && !is_other).then_some(report)
     }
 
     /// Whether it has a role or a term.
     pub fn has_state(&self) -> bool {
-        self.role.is_some() || self.role_number.is_some() || self.term.is_some()
+        self.has_role() || self.term.is_some()
+    }
+
+    pub fn has_role(&self) -> bool {
+        self.role.is_some() || self.role_number.is_some()
+    }
+
+    /// Whether it has a `term` and no other state. That may be the term of a request or an entry.
+    pub fn has_only_a_term(&self) -> bool {
+        let has_more =
+            self.has_role() || self.vote.is_some() || self.log.is_some() || self.commit.is_some();
+        self.term.is_some() && !self.has_current_term && !has_more
     }
 
     /// Loggers have a `name`, too.
@@ -144,13 +166,15 @@ impl Report {
                     let text = words_of(value).unwrap_or_default();
                     self.role = self.role.or_else(|| role_of(&text));
                     self.role_number = self.role_number.or(text.parse().ok().filter(|it| *it < 16));
+                    self.has_other_role = !self.has_role();
                 }
                 "isleader" => match value.get() {
                     "true" => self.role = Some(Role::Leader),
                     _ => self.role = self.role.or(Some(Role::Follower)),
                 },
-                "term" | "currentterm" | "curterm" | "currterm" | "currentview" | "raftterm" => {
-                    self.term = term_of(value)
+                "term" if !self.has_current_term => self.term = term_of(value),
+                "currentterm" | "curterm" | "currterm" | "currentview" | "raftterm" => {
+                    (self.term, self.has_current_term) = (term_of(value), true);
                 }
                 "vote" | "votedfor" | "votefor" | "votedforid" => self.vote = Some(vote_of(value)),
                 "log" | "logs" | "entries" | "logentries" => match number() {
@@ -210,6 +234,16 @@ impl Report {
         let Some(fields) = Fields::of(value) else {
             return false;
         };
+        // Rust's enums with fields are written as `{"Leader": {…}}`.
+        let variant = fields
+            .iter()
+            .map(|it| it.0)
+            .next()
+            .filter(|it| ["leader", "candidate", "follower"].contains(it));
+        if let (Some(variant), 1, "state" | "role") = (variant, fields.iter().count(), name) {
+            self.role = role_of(variant);
+            return true;
+        }
         let fate = match name {
             "sent" | "send" => Fate::Sent,
             "received" | "receive" => Fate::Received,
@@ -245,7 +279,7 @@ pub fn words_of(value: &RawValue) -> Option<String> {
 
 fn number_or_none(value: &RawValue) -> Option<i64> {
     match value.get() {
-        "null" => Some(-1),
+        "null" => Some(NONE),
         _ => number_of(value),
     }
 }
@@ -277,19 +311,28 @@ fn list_in(value: &RawValue) -> Option<Vec<&RawValue>> {
     serde_json::from_str(value.get()).ok()
 }
 
+/// The role that a text names first: `Follower { leader: None }` is a follower.
 fn role_of(text: &str) -> Option<Role> {
-    let text = text.to_ascii_lowercase();
-    let has = |word: &str| text.contains(word);
-    Some(match text.as_str() {
-        "f" => Role::Follower,
-        "c" => Role::Candidate,
-        "l" => Role::Leader,
-        _ if has("pre") && has("candidate") => Role::PreCandidate,
-        _ if has("candidate") => Role::Candidate,
-        _ if has("leader") => Role::Leader,
-        _ if has("follower") => Role::Follower,
-        _ if has("learner") || has("nonvoter") || has("observer") => Role::Learner,
-        "dead" | "down" | "stopped" | "crashed" | "killed" | "shutdown" | "offline" => Role::Down,
-        _ => return None,
-    })
+    let text = text.to_ascii_lowercase().replace(['_', '-'], "");
+    let words = [
+        ("precandidate", Role::PreCandidate),
+        ("candidate", Role::Candidate),
+        ("lead", Role::Leader),
+        ("follow", Role::Follower),
+        ("learner", Role::Learner),
+        ("nonvoter", Role::Learner),
+        ("observer", Role::Learner),
+    ];
+    let named = words
+        .into_iter()
+        .filter_map(|(word, role)| Some((text.find(word)?, role)));
+    match text.as_str() {
+        "f" => Some(Role::Follower),
+        "c" => Some(Role::Candidate),
+        "l" => Some(Role::Leader),
+        "dead" | "down" | "stopped" | "crashed" | "killed" | "shutdown" | "offline" => {
+            Some(Role::Down)
+        }
+        _ => named.min_by_key(|it| it.0).map(|it| it.1),
+    }
 }

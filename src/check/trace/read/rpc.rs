@@ -33,7 +33,7 @@ pub struct Position {
     pub term: u64,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Request {
     pub term: u64,
     /// Who it says that it is from. Some programs never set that.
@@ -41,7 +41,7 @@ pub struct Request {
     pub kind: Kind,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug, PartialEq)]
 pub enum Kind {
     /// RequestVote, with the candidate's last entry.
     Vote(Option<Position>),
@@ -52,7 +52,7 @@ pub enum Kind {
     Snapshot(Option<Position>),
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Append {
     /// The entry before the new ones. A heartbeat may have none.
     pub previous: Option<Position>,
@@ -60,7 +60,7 @@ pub struct Append {
     pub commit: Option<i64>,
 }
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Reply {
     pub term: Option<u64>,
     /// Whether the vote was granted, or the entries were accepted.
@@ -114,6 +114,17 @@ impl Request {
                 Ok(None)
             };
         };
+        let is_reply = ["res", "resp", "response", "reply", "ok", "result"]
+            .iter()
+            .any(|it| method.ends_with(it));
+        if is_raft
+            && (is_reply
+                || fields
+                    .get(&["success", "votegranted"])
+                    .is_some_and(|it| it.get() == "true"))
+        {
+            return Err("it is a reply, but doesn't say to which request");
+        }
         let kind = if method.contains("vote") || method.contains("elect") {
             let mut flags = fields.iter().filter(|it| it.1.get() == "true");
             match method.contains("pre") || flags.any(|it| it.0.contains("pre")) {
@@ -158,7 +169,7 @@ impl Request {
         let flags = || {
             fields
                 .iter()
-                .filter(|it| matches!(it.1.get(), "true" | "false"))
+                .filter(|it| matches!(it.1.get(), "true" | "false") && !it.0.contains("pre"))
         };
         let flag = |words: &[&str]| {
             let mut found = words
@@ -166,7 +177,12 @@ impl Request {
                 .filter_map(|word| flags().find(|it| it.0.contains(word)));
             found.next().map(|it| it.1.get() == "true")
         };
-        let agrees = flag(&["succ", "grant", "accept", "agree", "vote", "ok", "result"]);
+        let own = if self.leads() {
+            None
+        } else {
+            flag(&["grant", "vote"])
+        };
+        let agrees = own.or_else(|| flag(&["succ", "accept", "agree", "ok", "result"]));
         let agrees = agrees.or_else(|| flag(&["reject", "refus"]).map(|it| !it));
         let agrees = match self.kind {
             Kind::Snapshot(_) => agrees.or(Some(term <= Some(self.term))),

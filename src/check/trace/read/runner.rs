@@ -33,6 +33,8 @@ pub struct Mark {
 #[derive(Default)]
 pub struct Runner {
     pub marks: Vec<Mark>,
+    /// How often it has said that a test begins, before its nodes start.
+    pub runs: u64,
     pub failures: Vec<(Place, String)>,
     /// The last line that this test has logged. With `-v`, the reason of a failure comes before `--- FAIL`.
     logged: Option<(Place, String)>,
@@ -75,15 +77,13 @@ impl Runner {
             None if line.starts_with("Test") && line.ends_with("...") => {
                 (Boundary::Began, line.trim_end_matches('.'))
             }
-            None if has_failed
-                || line.starts_with("... Passed")
-                || line.starts_with("--- PASS") =>
-            {
+            None if has_failed || line.contains("... Passed") || line.starts_with("--- PASS") => {
                 (Boundary::Ended, "")
             }
             None => return,
         };
         self.logged = None;
+        self.runs += u64::from(boundary == Boundary::Run);
         if self.marks.len() < MARKS_MAX {
             let name = shortened(name.trim(), WORDS_MAX);
             self.marks.push(Mark {

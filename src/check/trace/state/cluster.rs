@@ -24,6 +24,8 @@ pub struct Cluster {
     pub blind_since: Option<Place>,
     /// The first line that was left out because a killed node may have printed it, and how many.
     pub left_out: Option<(Place, u64)>,
+    /// The first line whose list was cut where its terms decrease.
+    pub disorder: Option<Place>,
     /// The first line with a node too many.
     pub overflow: Option<Place>,
 }
@@ -65,6 +67,8 @@ pub struct Change {
     pub restarts: bool,
     /// Whether the line's log was left out, because it may be half changed.
     pub is_midway: bool,
+    /// A later term whose leader it may follow already.
+    pub acts_in: Option<u64>,
 }
 
 impl Cluster {
@@ -117,8 +121,18 @@ impl Cluster {
             self.killed.note(report, role);
         }
         // It is committed, trimmed and renumbered in any order. A list with only the changes mustn't be left out.
+        let is_untrimmed =
+            private
+                .list
+                .as_ref()
+                .zip(report.log.as_ref())
+                .is_some_and(|((old, before), new)| {
+                    Arc::ptr_eq(old, new)
+                        && new.entries.len() > 1
+                        && report.before.map(|it| self.reading.index(it)) > *before
+                });
         let is_midway = self.reading.has_half_steps
-            && step.precedes_snapshot
+            && (step.precedes_snapshot || is_untrimmed)
             && !restarts
             && node.term.is_some()
             && (role != Some(Role::Leader) || (role, report.term) == (node.role, node.term))
@@ -142,6 +156,9 @@ impl Cluster {
             changes_members: report.voters.is_some() && report.voters != node.voters,
             restarts,
             is_midway,
+            acts_in: step
+                .next_term
+                .filter(|it| self.reading.has_half_steps && Some(*it) > report.term),
             ..Change::default()
         };
         // In a new term it has voted for nobody yet, and it can't lead any more.
@@ -163,9 +180,7 @@ impl Cluster {
         } else if was_down {
             node.role = None;
         }
-        private
-            .stale_role
-            .take_if(|it| role.is_some_and(|role| role != *it));
+        private.stale_role.take_if(|it| role != Some(*it));
         // A candidate does vote for itself again.
         let campaigns = matches!(&report.vote, Some(Vote::Node(it)) if it == name)
             && role == Some(Role::Candidate)
@@ -242,7 +257,7 @@ impl Cluster {
         let log = node.log.get_or_insert_default();
         let has_dummy = list.entries.first().is_some_and(|it| it.term == 0);
         let snapshot = before.unwrap_or(log.before);
-        let indexed = list.first.map(|it| it + reading.shift);
+        let indexed = list.first.map(|it| it + i64::from(reading.entries_from_0));
         // The index of the first entry, and whether that only holds a place.
         let (first, is_placeholder) =
             match (reading.layout, indexed.map(|it| it.max(0).unsigned_abs())) {
@@ -279,6 +294,13 @@ impl Cluster {
             };
         let skipped = usize::from(is_placeholder).min(list.entries.len());
         let (first, entries) = (first + u64::from(is_placeholder), &list.entries[skipped..]);
+        let ordered = entries
+            .chunk_by(|a, b| a.term <= b.term)
+            .next()
+            .unwrap_or_default();
+        let is_cut = reading.has_unused_rest && ordered.len() < entries.len();
+        self.disorder = self.disorder.or(is_cut.then_some(report.place));
+        let entries = if is_cut { ordered } else { entries };
         if !is_guessed && before > Some(log.before) && !change.restarts {
             change.moved = moved(first, entries, log);
         }

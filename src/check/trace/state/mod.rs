@@ -21,6 +21,7 @@ use self::reading::{Layout, Reading, Survey};
 use self::remarks::Remarks;
 use self::runs::{Runs, Step};
 use super::finding::Findings;
+use super::node::Role;
 use super::read::Recording;
 use super::read::report::Report;
 use super::verdict::{Verdict, counted};
@@ -81,7 +82,7 @@ pub fn judge(recording: &Recording, verdict: &mut Verdict) -> Findings {
     for (has_half_steps, killed_print) in habits {
         let reading = Reading {
             has_half_steps,
-            killed_print: killed_print && !survey.has_instances,
+            killed_print: killed_print && survey.killed_may_print(),
             ..best.cluster.reading
         };
         if best.findings.count == 0 && best.doubts() > 0 && reading != best.cluster.reading {
@@ -110,12 +111,12 @@ pub fn judge(recording: &Recording, verdict: &mut Verdict) -> Findings {
     // What is left are objects that have a term, but are about no node.
     verdict.other_lines += recording.reports.len() as u64 - verdict.reports - runs.replaced;
     best.explain(recording, likely_reading, accusation, verdict);
-    ask_for_names(recording, &runs, verdict);
+    ask_for_fields(recording, &runs, verdict);
     best.findings
 }
 
-/// Lines without a name can't be told apart.
-fn ask_for_names(recording: &Recording, runs: &Runs, verdict: &mut Verdict) {
+/// Asks for names, roles and terms of entries if the lines lack them.
+fn ask_for_fields(recording: &Recording, runs: &Runs, verdict: &mut Verdict) {
     let ask = "Print the node's number or name as `id`";
     let is_nameless = |it: &&Report| {
         it.node.is_none() && (it.role.is_some() || it.role_number.is_some() && it.term.is_some())
@@ -136,6 +137,16 @@ fn ask_for_names(recording: &Recording, runs: &Runs, verdict: &mut Verdict) {
         verdict.questions.push(format!(
             "{at} doesn't say which node it is about. {ask}, or name a file for each node"
         ));
+    }
+    let reports = || runs.steps.iter().map(|it| it.report);
+    let has_leader = reports().any(|it| verdict.reading.roles.of(it) == Some(Role::Leader))
+        || !recording.calls.all.is_empty();
+    let other = reports().find(|it| it.has_other_role).or(reports()
+        .next()
+        .filter(|_| !reports().any(Report::has_role)));
+    if let Some(report) = other.filter(|_| !has_leader) {
+        let at = recording.line(report.place);
+        verdict.questions.push(format!("{at} has no state that is understood. Print `state` as `follower`, `candidate` or `leader`"));
     }
     if let Some(report) = recording.reports.iter().find(|it| it.has_other_log) {
         let at = recording.line(report.place);
@@ -257,6 +268,12 @@ impl Trial {
         if let Some((first, count)) = self.cluster.left_out {
             let (lines, at) = (counted(count, "line"), recording.line(first));
             notes.push(format!("Left out {lines} that a killed node may have printed, from {at} on. Print `instance` to tell them apart"));
+        }
+        if let Some(at) = self.cluster.disorder.map(|it| recording.line(it)) {
+            questions.push(format!(
+                "the terms in the log of {at} decrease. Either the node keeps entries after a conflict, which is a bug, or the list \
+                 goes on after the log's end. Then print it only up to there"
+            ));
         }
         if let Some(place) = self.cluster.overflow {
             questions.push(format!(

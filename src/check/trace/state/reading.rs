@@ -14,12 +14,16 @@ pub struct Reading {
     pub roles: Roles,
     /// What turns an index of the program into one that begins at 1.
     pub shift: i64,
+    /// Whether the indices in entries begin at 0. The commit index may still be a count.
+    pub entries_from_0: bool,
     pub layout: Layout,
     /// Whether lines are printed in the middle of a step: with a new term but the role or vote of the old one, or with
     /// a log that is trimmed before the snapshot has its index.
     pub has_half_steps: bool,
     /// Whether nodes go on printing after they were killed.
     pub killed_print: bool,
+    /// Whether lists go on after the log's end, with entries that it has deleted.
+    pub has_unused_rest: bool,
 }
 
 /// The roles that numbers stand for. Other numbers are candidates.
@@ -78,7 +82,10 @@ pub struct Survey {
     latest: HashMap<String, Latest>,
     /// Whether a list begins with an entry of term 0, which only holds a place.
     has_dummy: bool,
+    /// Whether a commit index is -1.
     has_minus_one: bool,
+    /// Whether an entry that isn't a dummy has index 0.
+    has_index_0: bool,
     /// Signs for and against a dummy at index 1.
     begins_at_1: bool,
     commits_1: bool,
@@ -89,7 +96,11 @@ pub struct Survey {
     overlapping: u64,
     /// Whether there are steps of several parts: new terms or snapshots.
     has_half_step: bool,
-    pub has_instances: bool,
+    has_instances: bool,
+    /// How many lines have a term and a role, less those that don't.
+    complete: i64,
+    /// Whether the terms in a list decrease.
+    has_disorder: bool,
     /// Whether `lastApplied` is the next entry to apply, as it is ahead before anything has happened.
     pub applied_is_ahead: bool,
 }
@@ -139,11 +150,12 @@ impl Survey {
                 seen.after[usize::from(other)] += 1;
             }
         }
-        let indices = || report.commit.into_iter().chain(report.applied);
+
         let has_dummy = entries.first().is_some_and(|it| it.term == 0);
         let is_blank = report.term == Some(0) && entries.len() <= 1;
         self.has_dummy |= has_dummy;
-        self.has_minus_one |= indices().any(|it| it < 0);
+        self.has_minus_one |= report.commit == Some(-1);
+
         self.begins_at_1 |= has_dummy
             && report.commit.max(report.applied) == Some(1)
             && (is_blank || report.commit == Some(0));
@@ -153,6 +165,12 @@ impl Survey {
         self.applied_is_ahead |=
             is_blank && report.commit.is_some() && report.applied > report.commit;
         self.has_before |= report.before.is_some();
+        self.has_disorder |= !entries.is_sorted_by_key(|it| it.term);
+        self.complete += if report.term.is_some() && report.has_role() || report.is_down() {
+            1
+        } else {
+            -1
+        };
         self.has_instances |= report.instance.is_some();
         self.has_half_step |= !is_in_same_term && before.term.is_some() || report.before > Some(0);
         let first = list.and_then(|it| it.first);
@@ -163,6 +181,7 @@ impl Survey {
             && !self.has_minus_one
             && self.has_dummy
             && report.before <= Some(0);
+        self.has_index_0 |= first == Some(0) && !has_dummy && !self.has_dummy;
         self.indexed += u64::from(first.is_some());
         self.overlapping += u64::from(first.is_some() && first == before.first);
         let latest = Latest {
@@ -183,6 +202,11 @@ impl Survey {
         self.latest.contains_key(name)
     }
 
+    /// Whether lines of killed nodes can be there, and can be left out: later lines don't depend on them.
+    pub fn killed_may_print(&self) -> bool {
+        !self.has_instances && self.complete > 0
+    }
+
     /// All readings that the lines allow, the most likely first.
     pub fn readings(&self) -> Vec<Reading> {
         let both = |is_open: bool| [false, true].into_iter().take(1 + usize::from(is_open));
@@ -200,14 +224,22 @@ impl Survey {
                         let reading = |killed_print| Reading {
                             roles,
                             shift,
+                            entries_from_0: self.has_index_0,
                             layout,
                             has_half_steps,
                             killed_print,
+                            has_unused_rest: false,
                         };
-                        all.extend(both(!self.has_instances).map(reading));
+                        all.extend(both(self.killed_may_print()).map(reading));
                     }
                 }
             }
+        }
+        if self.has_disorder {
+            all.extend(all.clone().into_iter().map(|it| Reading {
+                has_unused_rest: true,
+                ..it
+            }));
         }
         all
     }
@@ -254,7 +286,10 @@ impl Survey {
 
     fn shifts(&self) -> Vec<i64> {
         match (self.has_dummy, self.has_indices()) {
-            (false, _) => vec![i64::from(self.has_minus_one)],
+            (false, true) if !self.has_index_0 => vec![0],
+            (false, _) if self.has_minus_one => vec![1],
+            (false, _) if self.has_index_0 => vec![1, 0],
+            (false, _) => vec![0, 1],
             (true, false) if self.begins_at_1 && !self.commits_1 => vec![-1, 0],
             (true, false) if self.begins_at_1 || !self.commits_1 => vec![0, -1],
             (true, _) => vec![0],

@@ -19,6 +19,8 @@ pub struct Step<'a> {
     pub begins: bool,
     /// Whether one of the node's next two lines has another snapshot. It may have begun to change its log already.
     pub precedes_snapshot: bool,
+    /// The term of the same instance's next line. It may act in that term already.
+    pub next_term: Option<u64>,
 }
 
 pub struct Runs<'a> {
@@ -37,10 +39,10 @@ type Marked<'a> = (&'a Report, Option<Boundary>);
 impl<'a> Runs<'a> {
     pub fn of(recording: &'a Recording) -> Self {
         // Lines without a name are about the node of their file, if nothing else names a node and they have roles.
-        let has_role = |it: &Report| it.role.is_some() || it.role_number.is_some();
+
         let names_nodes =
             recording.reports.iter().any(|it| it.node.is_some()) || !recording.calls.all.is_empty();
-        let files_name_nodes = !names_nodes && recording.reports.iter().any(has_role);
+        let files_name_nodes = !names_nodes && recording.reports.iter().any(Report::has_role);
         let mut marks = recording.runner.marks.iter().peekable();
         let (mut said, mut latest) = (None, None);
         let mut marked: Vec<Marked> = Vec::new();
@@ -132,7 +134,8 @@ impl<'a> Runs<'a> {
                     != (report.role, report.role_number, &report.vote)
             });
             begins |= has_ended
-                && (is_blank(report) && (is_new || report.term == Some(0))
+                && (is_empty(report) && report.instance.is_some() && is_new && !report.is_down()
+                    || is_blank(report) && (is_new || report.term == Some(0))
                     || campaigns && is_other);
             was_guessed &=
                 is_blank(report) || !nodes.contains_key(report.name()) || report.is_down();
@@ -166,10 +169,15 @@ impl<'a> Runs<'a> {
                 .map(|it| marked[it].0);
             let precedes_snapshot =
                 later.any(|it| report.before.is_some() && it.before > report.before);
+            let next = next_of_node[at].map(|it| marked[it].0);
+            let next_term = next
+                .filter(|it| it.instance == report.instance && !it.starts())
+                .and_then(|it| it.term);
             self.steps.push(Step {
                 report,
                 begins: std::mem::take(&mut begins),
                 precedes_snapshot,
+                next_term,
             });
         }
     }

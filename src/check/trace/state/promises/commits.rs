@@ -56,6 +56,14 @@ impl Checks<'_> {
         else {
             return;
         };
+        // It may have heard of a commit from the leader of its next term. Then that has committed it before.
+        let is_heard = self
+            .known
+            .committed
+            .get(&commit)
+            .is_some_and(|it| it.by > term)
+            || log.at(commit).is_some_and(|it| it.term > term);
+        let term = change.acts_in.filter(|_| is_heard).unwrap_or(term);
         // After a restart, it commits again what it has been compared with.
         let compared = self.known.compared.entry(who).or_default();
         let from = (*compared).min(change.same).max(log.before) + 1;
@@ -135,15 +143,24 @@ impl Checks<'_> {
         let (who, node) = (change.who, self.node(change.who));
         let leads =
             node.role == Some(Role::Leader) && (change.role, change.term) == (node.role, node.term);
-        let (Some(&Entry { term, .. }), true) = (log.at(index), leads && !change.changes_members)
-        else {
+        let (Some(&Entry { term, .. }), true) = (
+            log.at(index),
+            leads && !change.changes_members && change.same >= change.last,
+        ) else {
             return;
         };
         let voters = (0..self.cluster.nodes.len()).filter(|it| self.is_voter(*it, who));
         let (stored, open): (Vec<usize>, Vec<usize>) =
             voters.partition(|it| self.has_held(*it, index, term));
-        // What all nodes have can't be lost.
-        if Some(term) != node.term && !open.is_empty() {
+        // What all nodes have can't be lost. A leader may also go up to an entry of its own term step by step.
+        let has_own = |it: &&usize| {
+            self.known
+                .held
+                .contains_key(&(**it, node.term.unwrap_or(0)))
+        };
+        let is_safe = open.is_empty()
+            || 2 * stored.iter().filter(has_own).count() > stored.len() + open.len();
+        if Some(term) < node.term && !is_safe {
             let what = format!(
                 "{} leads term {}, but committed up to index {}, which is of term {term} ({})",
                 self.name(who),

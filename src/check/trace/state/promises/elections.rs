@@ -150,7 +150,9 @@ impl Checks<'_> {
         let (Some(Role::Leader), Some(term), place) = (node.role, node.term, node.place) else {
             return;
         };
-        let is_same = (change.role, change.term) == (node.role, node.term) && !change.restarts;
+        let is_same = (change.role, change.term) == (node.role, node.term)
+            && !change.restarts
+            && change.acts_in.is_none();
         if is_same
             && change.same < change.last
             && node.log.as_ref().is_some_and(|it| it.before < change.last)
