@@ -1,9 +1,9 @@
 //! Checks what leaders announce as committed: that a majority has stored it, and that later leaders have it.
 
-use super::super::finding::Promise;
-use super::super::read::rpc::{Append, Kind, Position};
 use super::runs::Rpc;
 use super::{Checks, PARTIAL, Terms, leaders};
+use crate::check::trace::finding::Promise;
+use crate::check::trace::read::rpc::{Append, Kind, Position};
 
 /// How far each node has accepted a leader's log.
 struct Accepted {

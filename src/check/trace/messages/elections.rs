@@ -2,10 +2,10 @@
 
 use std::collections::{HashMap, HashSet};
 
-use super::super::finding::{Promise, Rule};
-use super::super::read::rpc::Kind;
 use super::runs::Rpc;
 use super::{Checks, PARTIAL, Terms, leaders};
+use crate::check::trace::finding::{Promise, Rule};
+use crate::check::trace::read::rpc::Kind;
 
 const PRE_VOTE: &str = "Its replies have an older term. If they answer a pre-vote, add `PreVote: true` to those requests.";
 

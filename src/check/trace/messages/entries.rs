@@ -4,9 +4,9 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
-use super::super::log::{Entry, NO_COMMAND};
-use super::super::read::rpc::{Kind, Position};
 use super::runs::{Rpc, Run};
+use crate::check::trace::log::{Entry, NO_COMMAND};
+use crate::check::trace::read::rpc::{Kind, Position};
 
 /// How many terms of a log are searched for an index.
 const TERMS_MAX: usize = 256;

@@ -3,11 +3,11 @@
 //! Two calls that overlap may have been handled in either order. So one is before another only if its term is lower, or if
 //! it was answered before the other was sent.
 
-use super::super::finding::{Promise, Rule};
-use super::super::read::rpc::{Kind, Position};
 use super::commits::append_of;
 use super::runs::Rpc;
 use super::{Checks, Terms, leaders};
+use crate::check::trace::finding::{Promise, Rule};
+use crate::check::trace::read::rpc::{Kind, Position};
 
 /// An entry that a node has for sure, and the call that shows it.
 #[derive(Clone, Copy)]

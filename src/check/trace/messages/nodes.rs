@@ -1,11 +1,11 @@
 //! Infers the state of the nodes from their calls, to show it.
 
-use super::super::log::Log;
-use super::super::node::{Fate, Message, Node, Role, Told, Vote};
-use super::super::read::calls::Moment;
-use super::super::read::rpc::{Kind, Position, Reply};
 use super::entries::Entries;
 use super::runs::{Rpc, Run};
+use crate::check::trace::log::Log;
+use crate::check::trace::node::{Fate, Message, Node, Role, Told, Vote};
+use crate::check::trace::read::calls::Moment;
+use crate::check::trace::read::rpc::{Kind, Position, Reply};
 
 /// How many entries of a log are filled in beyond those that a call has.
 const FILLED_MAX: usize = 1_024;

@@ -3,12 +3,12 @@
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::ops::Deref;
 
-use super::super::Place;
-use super::super::read::Recording;
-use super::super::read::calls::{Call, Moment};
-use super::super::read::rpc::{Kind, Position};
-use super::super::read::runner::Boundary;
-use super::super::state::NODES_MAX;
+use crate::check::trace::Place;
+use crate::check::trace::read::Recording;
+use crate::check::trace::read::calls::{Call, Moment};
+use crate::check::trace::read::rpc::{Kind, Position};
+use crate::check::trace::read::runner::Boundary;
+use crate::check::trace::state::NODES_MAX;
 
 /// The calls of one cluster.
 pub struct Run<'a> {

@@ -5,12 +5,12 @@ use std::collections::{BTreeSet, HashMap};
 use serde_json::value::RawValue;
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::super::Place;
 use super::clock::time_ms;
 use super::entries::Entries;
 use super::fields::Fields;
 use super::report::words_of;
 use super::rpc::{Reply, Request};
+use crate::check::trace::Place;
 
 /// When something happened.
 #[derive(Clone, Copy, Debug, Default)]

@@ -1,6 +1,7 @@
 //! Reads the lines of a run, and accounts for each: it is read, it is other text, or it looks like a report and wasn't read.
 //! Nothing is judged here.
 //!
+//! - [`lines`] joins what belongs to one line or object
 //! - [`objects`] finds the objects in a line, [`literal`] those that are nearly JSON, [`fields`] their fields
 //! - [`report`]: what a node says about itself. [`entries`] reads its log, [`clock`] its time
 //! - [`calls`]: the messages between nodes. [`rpc`] reads their contents
@@ -10,6 +11,7 @@ pub mod calls;
 mod clock;
 pub mod entries;
 mod fields;
+mod lines;
 mod literal;
 mod objects;
 pub mod report;
@@ -21,8 +23,9 @@ use std::collections::{BTreeSet, HashMap};
 use self::calls::Calls;
 use self::entries::Entries;
 use self::fields::{Fields, text_of};
-use self::objects::{OBJECT_MAX, Part};
-use self::report::{DEPTH_MAX, Report};
+use self::lines::Open;
+use self::objects::Part;
+use self::report::Report;
 use self::runner::Runner;
 use super::Place;
 use super::log::Entry;
@@ -59,12 +62,6 @@ pub struct Recording {
     /// By file: the pieces of a line, and the lines of an object, whose ends are still to come.
     pieces: HashMap<u32, (Place, String)>,
     open: HashMap<u32, Open>,
-}
-
-struct Open {
-    place: Place,
-    text: String,
-    depth: usize,
 }
 
 /// What came of a line.
@@ -138,36 +135,6 @@ impl Recording {
             .collect()
     }
 
-    /// Reads the next line.
-    pub fn read(&mut self, place: Place, line: &str) {
-        let Some(piece) = piece_in(line) else {
-            return self.read_line(place, line);
-        };
-        let (place, mut text) = self
-            .pieces
-            .remove(&place.file)
-            .unwrap_or((place, String::new()));
-        text.push_str(&piece);
-        if text.ends_with('\n') || text.len() > OBJECT_MAX {
-            text.lines().for_each(|it| self.read_line(place, it));
-        } else {
-            self.pieces.insert(place.file, (place, text));
-        }
-    }
-
-    /// Reads what is left when the files have ended. A program that was killed leaves half a line, which stays.
-    pub fn finish(&mut self) {
-        for (place, text) in std::mem::take(&mut self.pieces).into_values() {
-            self.read_line(place, &text);
-        }
-        let open: Vec<Open> = self
-            .open
-            .extract_if(|_, it| it.text.contains('\n'))
-            .map(|it| it.1)
-            .collect();
-        open.into_iter().for_each(|it| self.give_up(&it));
-    }
-
     /// "Line 28", with the file if there are several.
     pub fn line(&self, place: Place) -> String {
         match self.files.get(place.file as usize) {
@@ -185,99 +152,6 @@ impl Recording {
     pub(super) fn quoted(&self, entry: &Entry) -> String {
         self.command(entry)
             .map_or("the entry".to_owned(), |it| format!("`{it}`"))
-    }
-
-    /// Where the files end in the middle of an object.
-    pub(super) fn cut_lines(&self) -> BTreeSet<Place> {
-        let pieces = self.pieces.values().map(|it| it.0);
-        pieces
-            .chain(self.open.values().map(|it| it.place))
-            .collect()
-    }
-
-    fn read_line(&mut self, place: Place, line: &str) {
-        // An operation in EDN, or in Jepsen's log. Its value or error may look like a report.
-        let mut words = line.split([' ', '\t', ',', '}']).take(40);
-        if !line.contains(":src ")
-            && words.any(|it| [":invoke", ":ok", ":fail", ":info"].contains(&it))
-        {
-            self.operations += 1;
-            self.other_lines += 1;
-            return;
-        }
-        if let Some(mut open) = self.open.remove(&place.file) {
-            let continues =
-                line.starts_with([' ', '\t', '}', ']', '"', '\'']) && open.text.len() <= OBJECT_MAX;
-            if continues {
-                open.text.extend(["\n", line]);
-                if objects::end_of(line, &mut open.depth).is_none() {
-                    self.open.insert(place.file, open);
-                } else if !self.read_lines_of(&open) {
-                    self.give_up(&open);
-                }
-                return;
-            }
-            self.give_up(&open);
-        }
-        let mut outcome = Outcome::default();
-        match self.search(place, line, DEPTH_MAX, &mut outcome) {
-            Some(rest) if rest.len() > OBJECT_MAX => outcome.unread = Some(TOO_LONG),
-            Some(rest) => {
-                self.keep_open(place, rest);
-                outcome.is_read = true;
-            }
-            None => {}
-        }
-        self.account(place, line, &outcome);
-    }
-
-    fn keep_open(&mut self, place: Place, text: &str) {
-        let mut depth = 0;
-        objects::end_of(text, &mut depth);
-        self.open.insert(
-            place.file,
-            Open {
-                place,
-                text: text.to_owned(),
-                depth,
-            },
-        );
-    }
-
-    /// Reads an object of several lines. Returns whether it was a report or a message.
-    fn read_lines_of(&mut self, open: &Open) -> bool {
-        let mut outcome = Outcome::default();
-        let rest = self.search(open.place, &open.text, DEPTH_MAX, &mut outcome);
-        if outcome.is_read {
-            self.account(open.place, "", &outcome);
-            if let Some(rest) = rest {
-                let lines = u32::try_from(open.text.matches('\n').count()).unwrap_or(0);
-                let line = open.place.line.saturating_add(lines);
-                self.keep_open(Place { line, ..open.place }, rest);
-            }
-        }
-        outcome.is_read
-    }
-
-    /// Reads the lines one by one that turned out not to be an object.
-    fn give_up(&mut self, open: &Open) {
-        let mut is_accounted_for = false;
-        for (after, line) in (0..).zip(open.text.lines()) {
-            let place = Place {
-                line: open.place.line.saturating_add(after),
-                ..open.place
-            };
-            let mut outcome = Outcome::default();
-            let rest = self.search(place, line, DEPTH_MAX, &mut outcome);
-            if rest.is_some_and(objects::looks_like_report) {
-                outcome.unread = Some(NO_JSON);
-            }
-            is_accounted_for |= outcome.is_read || outcome.unread.is_some();
-            self.account(place, line, &outcome);
-        }
-        if !is_accounted_for && objects::looks_like_report(&open.text) {
-            self.leave_unread(open.place, NO_JSON);
-        }
     }
 
     fn account(&mut self, place: Place, line: &str, outcome: &Outcome) {
@@ -418,18 +292,6 @@ pub fn time_in(line: &str) -> Option<f64> {
         .rev()
         .find_map(|it| it.time_ms)
         .or(call)
-}
-
-/// `go test -json` and Docker wrap what a program prints, and cut long lines into pieces.
-fn piece_in(line: &str) -> Option<String> {
-    let is_wrapped = ["{\"Time\":", "{\"Action\":", "{\"log\":\""]
-        .iter()
-        .any(|it| line.starts_with(it));
-    let fields: Fields =
-        serde_json::from_str(Some(line).filter(|it| is_wrapped && it.len() <= OBJECT_MAX)?).ok()?;
-    fields
-        .get(&["action", "stream"])
-        .and(fields.text(&["output", "log"]))
 }
 
 /// Whether an object has a role anywhere in it.

@@ -5,11 +5,11 @@ use std::sync::Arc;
 use serde_json::value::RawValue;
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::super::Place;
-use super::super::node::{Fate, Message, Role, Vote};
 use super::clock::time_ms;
 use super::entries::{Entries, List};
 use super::fields::{Fields, number_of, shortened, term_of, text_of};
+use crate::check::trace::Place;
+use crate::check::trace::node::{Fate, Message, Role, Vote};
 
 /// How deep the objects may be nested that loggers put around what a program writes.
 pub const DEPTH_MAX: usize = 4;

@@ -3,9 +3,9 @@
 
 use std::collections::{HashMap, VecDeque};
 
-use super::super::log::{Entry, NO_COMMAND};
-use super::super::node::{Role, Vote};
-use super::super::read::report::Report;
+use crate::check::trace::log::{Entry, NO_COMMAND};
+use crate::check::trace::node::{Role, Vote};
+use crate::check::trace::read::report::Report;
 
 /// How many killed instances of a node are remembered.
 const INSTANCES_MAX: usize = 64;

@@ -2,12 +2,14 @@
 //!
 //! - [`runs`]: which lines belong together, in which order
 //! - [`reading`]: what the lines may mean
-//! - [`cluster`]: the nodes after each line, in one reading. [`killed`] leaves out the lines of killed nodes
+//! - [`cluster`]: the nodes after each line, in one reading. [`lists`] places their logs, and [`killed`] leaves out the
+//!   lines of killed nodes
 //! - [`promises`]: checks Raft's promises after each line
 //! - [`remarks`]: what isn't wrong, but worth a look
 
 pub mod cluster;
 mod killed;
+mod lists;
 mod promises;
 pub mod reading;
 mod remarks;

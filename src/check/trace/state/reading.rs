@@ -2,8 +2,8 @@
 
 use std::collections::HashMap;
 
-use super::super::node::{Role, Vote};
-use super::super::read::report::Report;
+use crate::check::trace::node::{Role, Vote};
+use crate::check::trace::read::report::Report;
 
 /// From this many lists with indices on, it shows whether they are whole logs.
 const LISTS_MIN: u64 = 20;

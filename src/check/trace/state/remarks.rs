@@ -1,9 +1,9 @@
 //! What isn't wrong in a run, but worth a look.
 
-use super::super::Place;
-use super::super::node::{Node, Role, named};
-use super::super::read::Recording;
 use super::cluster::Cluster;
+use crate::check::trace::Place;
+use crate::check::trace::node::{Node, Role, named};
+use crate::check::trace::read::Recording;
 
 /// How many elections in a row may fail before that is worth a remark.
 const ELECTIONS_MAX: u64 = 5;

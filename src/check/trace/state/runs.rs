@@ -2,10 +2,10 @@
 
 use std::collections::{HashMap, HashSet};
 
-use super::super::node::{Role, Vote};
-use super::super::read::Recording;
-use super::super::read::report::Report;
-use super::super::read::runner::Boundary;
+use crate::check::trace::node::{Role, Vote};
+use crate::check::trace::read::Recording;
+use crate::check::trace::read::report::Report;
+use crate::check::trace::read::runner::Boundary;
 
 /// Times from this one on are Unix times, which all nodes share. In milliseconds.
 const UNIX_MS: f64 = 1e11;

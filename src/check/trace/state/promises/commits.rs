@@ -1,9 +1,9 @@
 //! Checks what is committed: that all nodes agree on it, that later leaders have it, and that a majority has stored it.
 
-use super::super::super::finding::{About, Promise};
-use super::super::super::log::{Entry, Log};
-use super::super::super::node::Role;
 use super::{Change, Checks, Committed, WAITING_MAX, Waiting};
+use crate::check::trace::finding::{About, Promise};
+use crate::check::trace::log::{Entry, Log};
+use crate::check::trace::node::Role;
 
 impl Checks<'_> {
     /// Compares a leader with what was committed in earlier terms. The newest entry is enough, because two logs that

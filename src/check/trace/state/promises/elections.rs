@@ -2,12 +2,12 @@
 
 use std::collections::{HashMap, HashSet};
 
-use super::super::super::Place;
-use super::super::super::finding::{About, Promise, Rule};
-use super::super::super::log::Log;
-use super::super::super::node::{Role, Vote, named};
-use super::super::runs::Step;
 use super::{Change, Checks};
+use crate::check::trace::Place;
+use crate::check::trace::finding::{About, Promise, Rule};
+use crate::check::trace::log::Log;
+use crate::check::trace::node::{Role, Vote, named};
+use crate::check::trace::state::runs::Step;
 
 const STEPPED_DOWN: &str = "That does no harm only if it never counts its own vote after that.";
 const NO_VOTES: &str = "Does it count votes of an earlier term? Print a line for each vote to settle it, or check the messages.";

@@ -1,9 +1,9 @@
 //! Compares logs: with those of other nodes, and with what the node had before.
 
-use super::super::super::finding::{Promise, Rule};
-use super::super::super::log::Log;
-use super::super::super::node::{Node, Role};
 use super::{Change, Checks, Stored};
+use crate::check::trace::finding::{Promise, Rule};
+use crate::check::trace::log::Log;
+use crate::check::trace::node::{Node, Role};
 
 const CUT: &str = "Does it cut its log for a late AppendEntries? The messages show whether it had acknowledged the entry.";
 

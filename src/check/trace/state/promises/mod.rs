@@ -13,14 +13,14 @@ mod states;
 
 use std::collections::{BTreeMap, HashMap, VecDeque};
 
-use super::super::Place;
-use super::super::finding::{About, Findings, Rule};
-use super::super::log::Entry;
-use super::super::node::{Node, Role, named};
-use super::super::read::Recording;
-use super::super::read::report::Report;
 use super::cluster::{Change, Cluster};
 use super::reading::Survey;
+use crate::check::trace::Place;
+use crate::check::trace::finding::{About, Findings, Rule};
+use crate::check::trace::log::Entry;
+use crate::check::trace::node::{Node, Role, named};
+use crate::check::trace::read::Recording;
+use crate::check::trace::read::report::Report;
 
 /// How many commits may wait for the nodes' next lines, to see who has stored them.
 const WAITING_MAX: usize = 64;

@@ -1,8 +1,8 @@
 //! Checks that nodes apply only what is committed, and have the same state after the same entry.
 
-use super::super::super::finding::Promise;
-use super::super::super::read::report::Report;
 use super::{Change, Checks};
+use crate::check::trace::finding::Promise;
+use crate::check::trace::read::report::Report;
 
 impl Checks<'_> {
     /// A node may get its state from a snapshot before it raises its commit index. So it is enough that any node has

@@ -1,0 +1,153 @@
+//! Joins the pieces of a line, and the lines of an object.
+
+use std::collections::BTreeSet;
+
+use super::fields::Fields;
+use super::objects::{self, OBJECT_MAX};
+use super::report::DEPTH_MAX;
+use super::{NO_JSON, Outcome, Recording, TOO_LONG};
+use crate::check::trace::Place;
+
+/// An object whose end is still to come, and how many braces are open.
+pub struct Open {
+    place: Place,
+    text: String,
+    depth: usize,
+}
+
+impl Recording {
+    /// Reads the next line.
+    pub fn read(&mut self, place: Place, line: &str) {
+        let Some(piece) = piece_in(line) else {
+            return self.read_line(place, line);
+        };
+        let (place, mut text) = self
+            .pieces
+            .remove(&place.file)
+            .unwrap_or((place, String::new()));
+        text.push_str(&piece);
+        if text.ends_with('\n') || text.len() > OBJECT_MAX {
+            text.lines().for_each(|it| self.read_line(place, it));
+        } else {
+            self.pieces.insert(place.file, (place, text));
+        }
+    }
+
+    /// Reads what is left when the files have ended. A program that was killed leaves half a line, which stays.
+    pub fn finish(&mut self) {
+        for (place, text) in std::mem::take(&mut self.pieces).into_values() {
+            self.read_line(place, &text);
+        }
+        let open: Vec<Open> = self
+            .open
+            .extract_if(|_, it| it.text.contains('\n'))
+            .map(|it| it.1)
+            .collect();
+        open.into_iter().for_each(|it| self.give_up(&it));
+    }
+
+    /// Where the files end in the middle of an object.
+    pub(in crate::check::trace) fn cut_lines(&self) -> BTreeSet<Place> {
+        let pieces = self.pieces.values().map(|it| it.0);
+        pieces
+            .chain(self.open.values().map(|it| it.place))
+            .collect()
+    }
+
+    fn read_line(&mut self, place: Place, line: &str) {
+        // An operation in EDN, or in Jepsen's log. Its value or error may look like a report.
+        let mut words = line.split([' ', '\t', ',', '}']).take(40);
+        if !line.contains(":src ")
+            && words.any(|it| [":invoke", ":ok", ":fail", ":info"].contains(&it))
+        {
+            self.operations += 1;
+            self.other_lines += 1;
+            return;
+        }
+        if let Some(mut open) = self.open.remove(&place.file) {
+            let continues =
+                line.starts_with([' ', '\t', '}', ']', '"', '\'']) && open.text.len() <= OBJECT_MAX;
+            if continues {
+                open.text.extend(["\n", line]);
+                if objects::end_of(line, &mut open.depth).is_none() {
+                    self.open.insert(place.file, open);
+                } else if !self.read_lines_of(&open) {
+                    self.give_up(&open);
+                }
+                return;
+            }
+            self.give_up(&open);
+        }
+        let mut outcome = Outcome::default();
+        match self.search(place, line, DEPTH_MAX, &mut outcome) {
+            Some(rest) if rest.len() > OBJECT_MAX => outcome.unread = Some(TOO_LONG),
+            Some(rest) => {
+                self.keep_open(place, rest);
+                outcome.is_read = true;
+            }
+            None => {}
+        }
+        self.account(place, line, &outcome);
+    }
+
+    fn keep_open(&mut self, place: Place, text: &str) {
+        let mut depth = 0;
+        objects::end_of(text, &mut depth);
+        self.open.insert(
+            place.file,
+            Open {
+                place,
+                text: text.to_owned(),
+                depth,
+            },
+        );
+    }
+
+    /// Reads an object of several lines. Returns whether it was a report or a message.
+    fn read_lines_of(&mut self, open: &Open) -> bool {
+        let mut outcome = Outcome::default();
+        let rest = self.search(open.place, &open.text, DEPTH_MAX, &mut outcome);
+        if outcome.is_read {
+            self.account(open.place, "", &outcome);
+            if let Some(rest) = rest {
+                let lines = u32::try_from(open.text.matches('\n').count()).unwrap_or(0);
+                let line = open.place.line.saturating_add(lines);
+                self.keep_open(Place { line, ..open.place }, rest);
+            }
+        }
+        outcome.is_read
+    }
+
+    /// Reads the lines one by one that turned out not to be an object.
+    fn give_up(&mut self, open: &Open) {
+        let mut is_accounted_for = false;
+        for (after, line) in (0..).zip(open.text.lines()) {
+            let place = Place {
+                line: open.place.line.saturating_add(after),
+                ..open.place
+            };
+            let mut outcome = Outcome::default();
+            let rest = self.search(place, line, DEPTH_MAX, &mut outcome);
+            if rest.is_some_and(objects::looks_like_report) {
+                outcome.unread = Some(NO_JSON);
+            }
+            is_accounted_for |= outcome.is_read || outcome.unread.is_some();
+            self.account(place, line, &outcome);
+        }
+        if !is_accounted_for && objects::looks_like_report(&open.text) {
+            self.leave_unread(open.place, NO_JSON);
+        }
+    }
+}
+
+/// `go test -json` and Docker wrap what a program prints, and cut long lines into pieces.
+fn piece_in(line: &str) -> Option<String> {
+    let is_wrapped = ["{\"Time\":", "{\"Action\":", "{\"log\":\""]
+        .iter()
+        .any(|it| line.starts_with(it));
+    let fields: Fields =
+        serde_json::from_str(Some(line).filter(|it| is_wrapped && it.len() <= OBJECT_MAX)?).ok()?;
+    fields
+        .get(&["action", "stream"])
+        .and(fields.text(&["output", "log"]))
+}
