@@ -76,6 +76,39 @@ fn calls_may_name_their_nodes() {
     assert_eq!(check(&[text.join("\n").as_bytes()]), (0, wanted.to_owned()));
 }
 
+/// Node 1 acknowledges an entry. An instance that it has replaced lacks the entry, and still reaches the others.
+#[test]
+fn a_request_of_a_replaced_instance_is_only_a_remark() {
+    let call = |n, from, method, arguments| {
+        let request = format!(
+            r#"{{"n":{n},"from":{from},"to":{},"method":"{method}","args":{{{arguments}}}}}"#,
+            1 - from
+        );
+        format!(
+            "{request}\n{{\"n\":{n},\"reply\":{{\"Success\":{}}}}}\n{{\"n\":{n},\"returned\":1}}\n",
+            from == 0
+        )
+    };
+    let text = call(1, 0, "RequestVote", r#""Term":1"#)
+        + &call(
+            2,
+            0,
+            "AppendEntries",
+            r#""Term":1,"PrevLogIndex":0,"PrevLogTerm":0,"Entries":[1]"#,
+        )
+        + &call(
+            3,
+            1,
+            "RequestVote",
+            r#""Term":2,"LastLogIndex":0,"LastLogTerm":0"#,
+        );
+    let (status, said) = check(&[text.as_bytes()]);
+    assert!(
+        status == 0 && said.contains("does a replaced instance still send?"),
+        "{said}"
+    );
+}
+
 #[test]
 fn a_history_that_mentions_nodes_is_no_run() {
     let lines = [

@@ -9,6 +9,10 @@ use super::{Checks, Terms, leaders};
 use crate::check::trace::finding::{Promise, Rule};
 use crate::check::trace::read::rpc::{Kind, Position};
 
+/// MIT's tester may restart a node without cutting off the instance before it.
+const REPLACED: &str =
+    "Has it lost entries, or does a replaced instance still send? Its state settles it.";
+
 /// An entry that a node has for sure, and the call that shows it.
 #[derive(Clone, Copy)]
 struct Held<'a> {
@@ -142,8 +146,12 @@ impl<'a> Checks<'a> {
                 self.line(place)
             );
             let about = self.about(place, rpc.sender as u64, Some(own.position.index));
-            self.findings
-                .add(Rule::AcknowledgedStays, about, self.gaps, what);
+            self.findings.add(
+                Rule::AcknowledgedStays,
+                about,
+                self.gaps.or(rpc.is_labrpc.then_some(REPLACED)),
+                what,
+            );
         } else if let Some(own) =
             newer(rpc.receiver).filter(|_| rpc.promise().is_some_and(|it| it.agrees))
         {
