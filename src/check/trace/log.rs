@@ -99,7 +99,13 @@ impl Log {
                 .unwrap_or(self.before)
                 + 1
         };
-        self.replace_from(new.first.unwrap_or_else(guess), &new.entries)
+        let first = new.first.unwrap_or_else(guess);
+        let same = self.replace_from(first, &new.entries);
+        // A list without indices is the whole log.
+        if new.first.is_none() {
+            self.forget_until(first - 1);
+        }
+        same
     }
 
     fn push(&mut self, entry: Entry) {

@@ -303,7 +303,7 @@ fn groups_are_checked_one_by_one() {
     );
 }
 
-/// With quadratic time, each of these would take hours.
+/// These shapes invite quadratic time. Nothing is timed here: such a fault shows as a test that takes minutes or hours.
 #[test]
 fn time_grows_with_the_size_alone() {
     let many = 300_000;
