@@ -14,7 +14,7 @@ export PATH := $(CARGO_HOME)/bin:$(PATH)
 PORT ?= 8080
 WASM := --target wasm32-unknown-unknown
 # These crates are only for browsers.
-WEB := browser shared storage host simulation client ui
+WEB := browser storage host simulation client ui
 
 BROWSER_TESTS := cargo test --test browser
 

@@ -2,11 +2,11 @@
 //! real values, by [`seeds`], or found by a fuzzer. After a change of a format, write the former
 //! again with `TABRAFT_WRITE_CORPUS=1 cargo test fuzz_corpus`.
 
-#[path = "../fuzz/src/lib.rs"]
-mod fuzz;
 mod seeds;
 
 use std::path::PathBuf;
+
+use tabraft_fuzz as fuzz;
 
 fn corpus(target: &str) -> PathBuf {
     crate::workspace().join("tests/fuzz/corpus").join(target)

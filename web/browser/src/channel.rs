@@ -140,3 +140,8 @@ pub fn length_of(message: &JsValue) -> usize {
     let bytes = message.dyn_ref::<Uint8Array>();
     bytes.map_or(0, |bytes| bytes.length() as usize)
 }
+
+/// Encodes messages as plain objects. Bytes stay bytes.
+pub fn serializer() -> serde_wasm_bindgen::Serializer {
+    serde_wasm_bindgen::Serializer::json_compatible().serialize_bytes_as_arrays(false)
+}

@@ -5,6 +5,7 @@
 //! - [`clock`]: the time, and time limits; [`random`]: random numbers
 //! - [`deflate`]: making bytes smaller
 //! - [`engine`]: which browser this is, where browsers differ and a feature can't be tested for
+//! - [`error`]: the message of what JavaScript has thrown
 //! - [`frame`]: whether the page is shown inside another page
 //! - [`next_turn`]: a later turn of the event loop
 //! - [`persistence`]: asking the browser not to delete the site's data
@@ -15,6 +16,7 @@ pub mod channel;
 pub mod clock;
 pub mod deflate;
 pub mod engine;
+pub mod error;
 pub mod frame;
 pub mod lock;
 pub mod next_turn;

@@ -5,7 +5,7 @@ use tabraft::node::Input;
 use super::entry;
 use super::replica::Replica;
 use super::to_page::say;
-use shared::protocol::{CommandResult, FromWorker, NodeCommand};
+use model::protocol::{CommandResult, FromWorker, NodeCommand};
 
 /// The most calls that may wait for a snapshot.
 const AWAITING_MAX: usize = 1_000;

@@ -6,7 +6,7 @@ use tabraft::node::entry::{Content, Slot};
 use tabraft::wire::MemberChange;
 
 use super::steps::Steps;
-use shared::model::EntryAt;
+use model::EntryAt;
 
 /// The most characters of a key or value to show. A value can have a million.
 const TOLD_MAX: usize = 120;

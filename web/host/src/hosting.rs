@@ -14,9 +14,9 @@ use super::replica::Replica;
 use super::to_page::say;
 use browser::clock;
 use browser::lock::{self, Held, LockError, Mode};
-use shared::event::Occurrence;
-use shared::names;
-use shared::protocol::{Assignment, FromWorker};
+use model::event::Occurrence;
+use model::names;
+use model::protocol::{Assignment, FromWorker};
 use storage::disk::{self, Disk, Opened, Peek};
 
 /// What the next host of a node starts with.

@@ -12,7 +12,7 @@ use wasm_bindgen::JsValue;
 use super::budget::Budget;
 use super::links::Links;
 use browser::channel::{Channel, length_of};
-use shared::names;
+use model::names;
 
 /// The most messages to keep while the node is being opened. Further ones are lost, as can happen on any
 /// channel.

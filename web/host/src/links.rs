@@ -18,7 +18,7 @@ use wasm_bindgen::{JsCast, JsValue};
 
 use browser::channel::Channel;
 use browser::clock::ticking_ms;
-use shared::names;
+use model::names;
 
 /// How long after its last message another node is expected to have its end open, in milliseconds. One that is
 /// restarted opens it with the first message that it gets or sends.

@@ -14,9 +14,9 @@ use super::budget::Budget;
 use super::links::{Group, Links};
 use browser::channel::Channel;
 use browser::clock;
-use shared::activity::{Activity, ElectionAct, ElectionStep, Flight, MessageKind};
-use shared::model::{FaultyLink, LinkFault};
-use shared::names;
+use model::activity::{Activity, ElectionAct, ElectionStep, Flight, MessageKind};
+use model::names;
+use model::{FaultyLink, LinkFault};
 
 /// The most channels to clients that are kept open.
 const CLIENTS_MAX: usize = 64;

@@ -13,12 +13,12 @@ use wasm_bindgen::JsValue;
 
 use browser::channel::Channel;
 use browser::clock;
-use shared::activity::Activity;
-use shared::event::Occurrence;
-use shared::model::State;
-use shared::names::{self, TabId};
-use shared::protocol::{Assignment, TAB_PROTOCOL, TabMessage, Word};
-use shared::report::{role_of, status_of};
+use model::State;
+use model::activity::Activity;
+use model::event::Occurrence;
+use model::names::{self, TabId};
+use model::protocol::{Assignment, TAB_PROTOCOL, TabMessage, Word};
+use model::report::{role_of, status_of};
 
 /// Minimum time between two statuses for pages that follow the node, in milliseconds.
 const FOLLOWED_EVERY_MS: f64 = 90.0;

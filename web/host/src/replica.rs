@@ -26,12 +26,12 @@ use browser::channel::{bytes_of, length_of};
 use browser::clock;
 use browser::lock::Held;
 use browser::next_turn::Turn;
-use shared::activity::ElectionAct;
-use shared::change::Live;
-use shared::event::Occurrence;
-use shared::model::State;
-use shared::protocol::{Assignment, FromWorker, ToWorker};
-use shared::report::role_of;
+use model::State;
+use model::activity::ElectionAct;
+use model::change::Live;
+use model::event::Occurrence;
+use model::protocol::{Assignment, FromWorker, ToWorker};
+use model::report::role_of;
 use storage::disk::{self, Disk};
 
 /// How long a write may take before the user is told, in milliseconds.

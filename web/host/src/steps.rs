@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 
 use tabraft::node::Marks;
 
-use shared::model::Step;
+use model::Step;
 
 /// The most points to keep. Older writes are forgotten.
 const POINTS_MAX: usize = 8_192;

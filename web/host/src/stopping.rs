@@ -6,7 +6,7 @@ use tabraft::node::Input;
 use super::replica::Replica;
 use super::to_page::say;
 use browser::clock::ticking_ms;
-use shared::protocol::FromWorker;
+use model::protocol::FromWorker;
 
 /// How long a stopping leader tries to hand over leadership: in ticks, and at most in milliseconds, because the page that
 /// stops it waits only five seconds.

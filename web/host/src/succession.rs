@@ -14,8 +14,8 @@ use wasm_bindgen_futures::spawn_local;
 
 use super::replica::{Replica, Watched};
 use browser::lock::{self, Held, Mode};
-use shared::event::Occurrence;
-use shared::names;
+use model::event::Occurrence;
+use model::names;
 use storage::disk::DiskError;
 use storage::disk::peek::{Peek, Tail};
 

@@ -4,7 +4,7 @@ use serde::Serialize;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::DedicatedWorkerGlobalScope;
 
-use shared::protocol::FromWorker;
+use model::protocol::FromWorker;
 
 pub fn say(word: &FromWorker) {
     let scope: DedicatedWorkerGlobalScope = js_sys::global().unchecked_into();

@@ -13,7 +13,7 @@ use super::hosting::{self, Took};
 use super::replica::Replica;
 use super::spare::Spare;
 use super::to_page::say;
-use shared::protocol::{Assignment, BUILD, FromWorker, ToWorker};
+use model::protocol::{Assignment, BUILD, FromWorker, ToWorker};
 
 /// The node, once it is running.
 type Slot = Rc<RefCell<Option<Replica>>>;

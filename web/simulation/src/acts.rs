@@ -7,9 +7,9 @@ use super::events::{What, change};
 use super::recording::Act;
 use super::stage::{Stage, fault_of, origin_of};
 use browser::channel::bytes_of;
-use shared::change::Live;
-use shared::names;
-use shared::protocol::{TAB_PROTOCOL, TabMessage, Word};
+use model::change::Live;
+use model::names;
+use model::protocol::{TAB_PROTOCOL, TabMessage, Word};
 
 impl Stage {
     /// Handles a message on one of the cluster's channels.

@@ -1,6 +1,6 @@
 //! The bugs that people can plant. Only this program has them.
 
-use shared::simulated::{EDITION, Mistake, Start};
+use model::simulated::{EDITION, Mistake, Start};
 use tabraft::planted::{self, Bug};
 
 fn mistake(bug: &Bug) -> Mistake {

@@ -11,10 +11,10 @@ use super::events::flight;
 use super::recording::Act;
 use super::stage::Stage;
 use host::entry;
-use shared::event::Occurrence;
-use shared::model::DiskFault;
-use shared::names::TabId;
-use shared::protocol::{Action, CommandResult, ErrorParts, NodeCommand, Word};
+use model::DiskFault;
+use model::event::Occurrence;
+use model::names::TabId;
+use model::protocol::{Action, CommandResult, ErrorParts, NodeCommand, Word};
 
 /// A call that waits for its answer.
 pub struct Call {

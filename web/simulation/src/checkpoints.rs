@@ -14,8 +14,8 @@ use super::stage::Stage;
 use super::travel::Repetition;
 use browser::clock;
 use host::steps::Steps;
-use shared::change::Live;
-use shared::model::FaultyLink;
+use model::FaultyLink;
+use model::change::Live;
 
 /// The most checkpoints.
 const KEPT_MAX: u64 = 8;
@@ -173,8 +173,8 @@ mod tests {
     use super::*;
     use crate::recording::Act;
     use crate::stage::tests::{run, stage};
-    use shared::protocol::Action;
-    use shared::simulated::ToSimulation;
+    use model::protocol::Action;
+    use model::simulated::ToSimulation;
 
     fn times(stage: &Stage) -> Vec<u64> {
         let mut times: Vec<_> = stage.checkpoints.all.iter().map(|it| it.ms).collect();

@@ -10,8 +10,8 @@ use tabraft::wire::{
 use super::recording::Place;
 use super::stage::Stage;
 use host::net::kinds_of;
-use shared::activity::Flight;
-use shared::simulated::{Coming, Events, Happened};
+use model::activity::Flight;
+use model::simulated::{Coming, Events, Happened};
 
 /// The most future events to list.
 const COMING_MAX: usize = 40;
@@ -258,7 +258,7 @@ mod tests {
 
     use super::*;
     use crate::stage::tests::stage;
-    use shared::simulated::ToSimulation;
+    use model::simulated::ToSimulation;
 
     #[test]
     fn events_are_told_in_words() {

@@ -1,4 +1,4 @@
-//! What people did in a run. Together with its [`Beginning`](shared::simulated::Beginning), this
+//! What people did in a run. Together with its [`Beginning`](model::simulated::Beginning), this
 //! determines every byte, so going back means running it again.
 
 use serde::{Deserialize, Serialize};
@@ -6,10 +6,10 @@ use tabraft::sim::agenda::EventId;
 use tabraft::sim::meddling::Meddling;
 use tabraft::wire::NodeId;
 
-use shared::change::Live;
-use shared::model::FaultyLink;
-use shared::protocol::Action;
-use shared::simulated::RunName;
+use model::FaultyLink;
+use model::change::Live;
+use model::protocol::Action;
+use model::simulated::RunName;
 
 /// The most runs that are kept. Beyond that, the oldest is dropped.
 const RUNS_MAX: usize = 12;

@@ -12,13 +12,13 @@ use super::worker::{post, send};
 use browser::clock;
 use host::net::{election_act, kinds_of};
 use host::publisher::occurrence_of;
-use shared::activity::{Activity, ElectionAct, ElectionStep, Flight};
-use shared::event::Occurrence;
-use shared::model::{NodeStatus, State};
-use shared::names;
-use shared::protocol::{TAB_PROTOCOL, TabMessage, Word};
-use shared::report::status_of;
-use shared::simulated::{CHANNEL, FromSimulation, IDENTITY, Moment, PLACE};
+use model::activity::{Activity, ElectionAct, ElectionStep, Flight};
+use model::event::Occurrence;
+use model::names;
+use model::protocol::{TAB_PROTOCOL, TabMessage, Word};
+use model::report::status_of;
+use model::simulated::{CHANNEL, FromSimulation, IDENTITY, Moment, PLACE};
+use model::{NodeStatus, State};
 
 /// Minimum time between two routine statuses, in milliseconds.
 const STATUS_EVERY_MS: f64 = 90.0;

@@ -8,11 +8,11 @@ use super::recording::{Act, Place, Runs};
 use super::stage::Stage;
 use super::travel::TOO_LONG;
 use browser::clock;
-use shared::change::{Change, Live};
-use shared::model::FaultyLink;
-use shared::protocol::{Action, NodeCommand};
-use shared::settings::{NODES_MAX, Settings};
-use shared::simulated::{CopiedDisk, EDITION, Start};
+use model::FaultyLink;
+use model::change::{Change, Live};
+use model::protocol::{Action, NodeCommand};
+use model::settings::{NODES_MAX, Settings};
+use model::simulated::{CopiedDisk, EDITION, Start};
 
 /// How long a saved run may take to repeat, in milliseconds.
 const PATIENCE_MS: f64 = 30_000.0;

@@ -25,10 +25,10 @@ use super::reports::Reports;
 use super::travel::Repetition;
 use browser::clock;
 use host::steps::Steps;
-use shared::change::Live;
-use shared::model::FaultyLink;
-use shared::settings::SPEEDS;
-use shared::simulated::{
+use model::FaultyLink;
+use model::change::Live;
+use model::settings::SPEEDS;
+use model::simulated::{
     Beginning, CopiedDisk, FromSimulation, IDENTITY, Moment, Start, ToSimulation,
 };
 
@@ -434,9 +434,9 @@ pub mod tests {
     use wasm_bindgen_test::wasm_bindgen_test as test;
 
     use super::*;
-    use shared::protocol::Action;
-    use shared::settings::Settings;
-    use shared::simulated::EDITION;
+    use model::protocol::Action;
+    use model::settings::Settings;
+    use model::simulated::EDITION;
 
     pub fn stage() -> Stage {
         Stage::new(Beginning {

@@ -12,9 +12,9 @@ use super::reports::status;
 use super::stage::Stage;
 use browser::clock;
 use host::publisher::occurrence_of;
-use shared::model::NodeStatus;
-use shared::protocol::Word;
-use shared::simulated::{FromSimulation, Jump, Start};
+use model::NodeStatus;
+use model::protocol::Word;
+use model::simulated::{FromSimulation, Jump, Start};
 
 /// What is said if a run had too many acts to keep them.
 pub const TOO_LONG: &str = "This run is too long to go back.";

@@ -13,7 +13,7 @@ use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 use super::bugs;
 use super::stage::Stage;
 use browser::clock;
-use shared::simulated::{CHANNEL, FromSimulation, ToSimulation, serializer};
+use model::simulated::{CHANNEL, FromSimulation, ToSimulation};
 
 /// How often time moves on, in milliseconds: about once per frame.
 const FRAME_MS: u32 = 16;
@@ -84,7 +84,7 @@ fn say(word: &FromSimulation) {
 
 /// Sends a message to the page, as if on the channel of this name.
 pub fn send(channel: &str, message: &impl Serialize) {
-    let message = message.serialize(&serializer());
+    let message = message.serialize(&browser::channel::serializer());
     match message {
         Ok(message) => post(channel, &message),
         Err(error) => web_sys::console::error_1(&error.into()),

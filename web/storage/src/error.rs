@@ -1,7 +1,7 @@
 //! Why the browser's storage failed.
 
 use indexed_db_futures::error::{Error, OpenDbError};
-use shared::model::{ApiError, Code};
+use model::{ApiError, Code};
 use thiserror::Error as ThisError;
 use web_sys::DomException;
 

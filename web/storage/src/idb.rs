@@ -18,7 +18,7 @@ use wasm_bindgen::prelude::Closure;
 use wasm_bindgen_futures::spawn_local;
 
 use super::error::{DiskError, unlisted, unopened};
-use shared::settings::Durability;
+use model::settings::Durability;
 
 /// The version of every database that this build creates. A later format raises it.
 const VERSION: u32 = 1;

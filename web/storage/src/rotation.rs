@@ -23,8 +23,8 @@ use wasm_bindgen::JsValue;
 use super::error::DiskError;
 use super::idb::{self, Connection};
 use browser::lock;
-use shared::names::{PAGES_LOCK, ROTATION_DATABASE};
-use shared::settings::Durability;
+use model::names::{PAGES_LOCK, ROTATION_DATABASE};
+use model::settings::Durability;
 
 const STORE: &str = "bytes";
 /// A second store, for a transaction that is independent of those on the first.

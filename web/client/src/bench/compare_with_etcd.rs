@@ -17,7 +17,7 @@ use crate::store::Store;
 use crate::store::judged::Judged;
 use crate::store::judging::Judging;
 use browser::random::random_number;
-use shared::model::{ApiError, Call, Code};
+use model::{ApiError, Call, Code};
 
 /// How many keys it uses. They are deleted at the end.
 const KEYS: u64 = 64;
@@ -48,8 +48,12 @@ impl Nodes {
         self.check_no_load()?;
         let _work = self.work("Asking etcd");
         let etcd = self.open_etcd(it, Deadline::after(TIMEOUT_MS)).await?;
-        let judging = Judging::new(ETCD, etcd.identity(), random_number(), || {})
-            .map_err(|e| ApiError::browser("The browser could not open a BroadcastChannel", &e))?;
+        let judging = Judging::new(ETCD, etcd.identity(), random_number(), || {}).map_err(|e| {
+            ApiError::browser(
+                "The browser could not open a BroadcastChannel",
+                browser::error::message(&e),
+            )
+        })?;
         let etcd = Judged::new(Rc::new(etcd), Rc::new(judging), Rc::new(|_, _| {}));
         let mut sides = Vec::new();
         for (name, store) in [("the tabs", self.store().await?), ("etcd", &etcd)] {

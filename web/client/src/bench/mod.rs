@@ -16,8 +16,8 @@ use super::load::operation::{Operation, perform};
 use super::page::files;
 use super::requests::latencies::Latencies;
 use browser::clock::ticking_ms;
-use shared::model::{ApiError, Update};
-use shared::speed::{Beside, Figures, Kind, Load};
+use model::speed::{Beside, Figures, Kind, Load};
+use model::{ApiError, Update};
 
 /// How many keys it writes: `bench/0` and so on. They stay in the cluster.
 const KEYS: u64 = 1_000;
@@ -115,8 +115,12 @@ impl Cluster {
 
 /// See `www/floor.js`.
 async fn floor(load: Load) -> Result<Beside, ApiError> {
-    let failed =
-        |error: JsValue| ApiError::browser("The browser's own speed could not be measured", &error);
+    let failed = |error: JsValue| {
+        ApiError::browser(
+            "The browser's own speed could not be measured",
+            browser::error::message(&error),
+        )
+    };
     let task = js_sys::Object::new();
     for (name, value) in [
         ("ms", f64::from(PLAIN_MS)),

@@ -9,7 +9,7 @@ use super::Cluster;
 use crate::store::judged::Judged;
 use crate::store::{Pair, Store, Watch};
 use browser::persistence;
-use shared::model::{ApiError, Call, Code, Status, Update, Written};
+use model::{ApiError, Call, Code, Status, Update, Written};
 
 impl Cluster {
     /// The store that this page's clients use. Its operations are checked for linearizability.

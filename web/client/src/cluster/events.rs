@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use super::Cluster;
-use shared::model::{Event, Update};
+use model::{Event, Update};
 
 /// How many events are kept. Older ones are dropped.
 const EVENTS_MAX: usize = 5_000;

@@ -6,7 +6,7 @@ use serde::Deserialize;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 
-use shared::model::{ApiError, Code};
+use model::{ApiError, Code};
 
 /// The event that the library sends when it has changed.
 pub const CHANGED: &str = "tabraftexperiments";

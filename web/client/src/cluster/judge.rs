@@ -10,7 +10,8 @@ use web_sys::Blob;
 
 use super::Cluster;
 use crate::deadline::Deadline;
-use shared::model::{ApiError, HistoryFile, Update};
+use crate::page::download::HistoryFile;
+use model::{ApiError, Update};
 
 impl Cluster {
     /// Checks new operations, if there are any. Called by the timer.
@@ -70,7 +71,12 @@ impl Cluster {
         let shared_keys = self.store().await?.judging.shared_keys();
         let remarks = edn::remarks(self.name(), clock_error_ms, &shared_keys);
         let text = remarks + &edn::write(&operations, 1_000);
-        let failed = |error: JsValue| ApiError::browser("The file could not be created", &error);
+        let failed = |error: JsValue| {
+            ApiError::browser(
+                "The file could not be created",
+                browser::error::message(&error),
+            )
+        };
         let parts = Array::of1(&JsValue::from(&text));
         Ok(HistoryFile {
             blob: Blob::new_with_str_sequence(&parts).map_err(failed)?,

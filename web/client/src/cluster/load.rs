@@ -15,7 +15,7 @@ use crate::load::pacer::Pacer;
 use crate::load::plan::{Operations, Place, Plan};
 use crate::store::judged::Judged;
 use browser::clock::ticking_ms;
-use shared::model::{ApiError, Code};
+use model::{ApiError, Code};
 
 /// The prefix of the keys that it uses. They stay in the cluster.
 const PREFIX: &str = "load/";

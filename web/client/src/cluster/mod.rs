@@ -41,8 +41,8 @@ use self::reset::Resetting;
 use self::runs::Recorder;
 use super::store::Watch;
 use super::store::judged::Judged;
-use shared::model::*;
-use shared::settings::Settings;
+use model::settings::Settings;
+use model::*;
 
 /// A handle to the cluster that is cheap to clone. The page's buttons and `window.tabraft` both call it.
 #[derive(Clone)]

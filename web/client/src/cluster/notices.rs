@@ -1,7 +1,7 @@
 //! Messages that the page must show: a bad URL parameter, no IndexedDB, storage full, ...
 
 use super::Cluster;
-use shared::model::Update;
+use model::Update;
 
 /// Shown until the user dismisses it, or until its cause is gone.
 #[derive(Debug, PartialEq, Eq)]

@@ -10,8 +10,8 @@ use crate::page::address;
 use crate::store::Store;
 use crate::store::judged::Judged;
 use crate::store::judging::Judging;
-use shared::model::{ApiError, Code, Update};
-use shared::settings::{self, Settings};
+use model::settings::{self, Settings};
+use model::{ApiError, Code, Update};
 
 impl Cluster {
     /// Opens the cluster that the page's URL names.

@@ -3,7 +3,7 @@
 use gloo_timers::future::TimeoutFuture;
 
 use super::Cluster;
-use shared::model::{Update, Work};
+use model::{Update, Work};
 
 impl Cluster {
     /// The long-running work in progress, if any.

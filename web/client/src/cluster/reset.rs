@@ -22,8 +22,8 @@ use crate::deadline::Deadline;
 use crate::page::stored_data::{self, Deleted, Kept};
 use browser::channel::Channel;
 use browser::lock::{self, LockState, Mode};
-use shared::model::{ApiError, Code, Update};
-use shared::names::{RESET_CHANNEL, RESET_LOCK, RESETTER_LOCK};
+use model::names::{RESET_CHANNEL, RESET_LOCK, RESETTER_LOCK};
+use model::{ApiError, Code, Update};
 use storage::idb;
 
 /// How long pages may take to release the lock, in milliseconds. A page that isn't frozen does so at once.

@@ -9,9 +9,10 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Blob, File};
 
 use super::Cluster;
+use crate::page::download::RunFile;
 use crate::page::files;
 use crate::page::saved_file::{self, bad_file};
-use shared::model::{ApiError, Code, RunFile};
+use model::{ApiError, Code};
 
 /// Records what the page sees, and shows saved runs.
 pub trait Recorder {
@@ -55,7 +56,12 @@ impl Cluster {
             true => self.simulated_run().await?,
             false => self.recorder()?.export(files::build()).into(),
         };
-        let failed = |error: JsValue| ApiError::browser("The file could not be created", &error);
+        let failed = |error: JsValue| {
+            ApiError::browser(
+                "The file could not be created",
+                browser::error::message(&error),
+            )
+        };
         let parts = Array::of1(&Uint8Array::from(&bytes[..]));
         let day = String::from(js_sys::Date::new_0().to_iso_string());
         let minute: String = day.chars().take(16).filter(|it| *it != ':').collect();

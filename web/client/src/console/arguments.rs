@@ -14,7 +14,7 @@ use wasm_bindgen::{JsCast, JsValue};
 
 pub use self::options::{Options, READ, SCAN, TIMED, WRITE};
 use crate::deadline::Deadline;
-use shared::model::ApiError;
+use model::ApiError;
 
 /// The longest time a call may take, in milliseconds.
 const TIMEOUT_MS_MAX: f64 = 600_000.0;
@@ -166,7 +166,10 @@ impl Arguments {
 }
 
 fn unreadable(error: JsValue) -> ApiError {
-    ApiError::browser("The options could not be read", &error)
+    ApiError::browser(
+        "The options could not be read",
+        browser::error::message(&error),
+    )
 }
 
 fn whole(value: &JsValue, name: &str, least: f64, most: f64) -> Result<f64, ApiError> {

@@ -6,8 +6,8 @@ use wasm_bindgen::JsValue;
 use super::method;
 use super::results::plain;
 use crate::cluster::Cluster;
-use shared::model::ApiError;
-use shared::speed::{Kind, Load};
+use model::ApiError;
+use model::speed::{Kind, Load};
 
 const OPS_MAX: f64 = 10_000_000.0;
 const IN_FLIGHT_MAX: f64 = 4_096.0;

@@ -13,7 +13,7 @@ use super::results::{done, effect, number, placed, plain, raw, settings, shown};
 use super::{Outcome, method, node_method};
 use crate::cluster::Cluster;
 use crate::cluster::kinds::facts::{NodeFacts, Value};
-use shared::model::{ApiError, Event, Recovery};
+use model::{ApiError, Event, Recovery};
 
 /// How many pairs a scan returns by default.
 const SCAN_LIMIT: u32 = 1_000;
@@ -133,7 +133,12 @@ pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
 
 /// Adds the facts that aren't part of a status, in the order of the nodes.
 fn with_facts(status: JsValue, all: &[NodeFacts]) -> Outcome {
-    let failed = |error| ApiError::browser("A result could not be created", &error);
+    let failed = |error| {
+        ApiError::browser(
+            "A result could not be created",
+            browser::error::message(&error),
+        )
+    };
     let nodes = Reflect::get(&status, &"nodes".into()).map_err(failed)?;
     for (node, of_one) in Array::from(&nodes).iter().zip(all) {
         Reflect::set(&node, &"name".into(), &of_one.name.as_str().into()).map_err(failed)?;

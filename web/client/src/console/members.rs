@@ -10,8 +10,8 @@ use crate::cluster::Cluster;
 use crate::cluster::nodes::members::MEMBERS_TIMEOUT_MS;
 use crate::cluster::nodes::snapshots::SNAPSHOT_TIMEOUT_MS;
 use crate::deadline::Deadline;
-use shared::model::ApiError;
-use shared::settings::NODES_MAX;
+use model::ApiError;
+use model::settings::NODES_MAX;
 
 const ADD: Options = Options {
     decisive: &["learner"],

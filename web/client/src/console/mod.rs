@@ -28,7 +28,7 @@ use wasm_bindgen_futures::{JsFuture, future_to_promise, spawn_local};
 use self::arguments::Arguments;
 use super::cluster::Cluster;
 use super::cluster::nodes::Nodes;
-use shared::model::ApiError;
+use model::ApiError;
 
 type Outcome = Result<JsValue, ApiError>;
 

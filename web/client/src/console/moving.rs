@@ -8,8 +8,8 @@ use super::results::{number, object, plain};
 use super::{Outcome, node_method};
 use crate::cluster::Cluster;
 use crate::moving::{Move, Moved, Way};
-use shared::model::ApiError;
-use shared::settings;
+use model::ApiError;
+use model::settings;
 
 /// How long each part may wait for the tabs' leader by default, in milliseconds.
 const TIMEOUT_MS: f64 = 60_000.0;
@@ -74,8 +74,12 @@ fn install_beside(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
                 ("judged", number(side.standing.operations)),
             ];
             for (name, value) in verdict {
-                Reflect::set(&figures, &name.into(), &value)
-                    .map_err(|error| ApiError::browser("A result could not be created", &error))?;
+                Reflect::set(&figures, &name.into(), &value).map_err(|error| {
+                    ApiError::browser(
+                        "A result could not be created",
+                        browser::error::message(&error),
+                    )
+                })?;
             }
             Ok::<_, ApiError>(figures)
         });

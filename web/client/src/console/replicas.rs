@@ -7,7 +7,7 @@ use super::arguments::Options;
 use super::node_method as method;
 use super::results::{done, plain};
 use crate::cluster::Cluster;
-use shared::model::{ApiError, Place, Stored};
+use model::{ApiError, Place, Stored};
 
 const CORRUPT: Options = Options {
     decisive: &["what", "where"],

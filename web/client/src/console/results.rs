@@ -8,8 +8,8 @@ use web_sys::Blob;
 
 use super::Outcome;
 use crate::cluster::Cluster;
-use shared::model::{ApiError, Written};
-use shared::settings::{ALL, Hosting, Values};
+use model::settings::{ALL, Hosting, Values};
+use model::{ApiError, Written};
 
 pub fn done(result: Result<(), ApiError>) -> Outcome {
     result.map(|()| JsValue::UNDEFINED)
@@ -71,7 +71,10 @@ pub fn file(blob: Blob, name: String) -> Outcome {
 }
 
 fn unmade(error: JsValue) -> ApiError {
-    ApiError::browser("A result could not be created", &error)
+    ApiError::browser(
+        "A result could not be created",
+        browser::error::message(&error),
+    )
 }
 
 pub fn plain<T: Serialize>(value: &T) -> Outcome {

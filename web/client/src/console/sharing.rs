@@ -6,7 +6,7 @@ use wasm_bindgen::JsValue;
 use super::method;
 use super::results::{done, file};
 use crate::cluster::Cluster;
-use shared::model::ApiError;
+use model::ApiError;
 
 /// # Errors
 /// The browser's.

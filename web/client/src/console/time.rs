@@ -8,9 +8,9 @@ use super::arguments::WHOLE_MAX;
 use super::node_method as method;
 use super::results::object;
 use crate::cluster::Cluster;
-use shared::model::ApiError;
-use shared::settings::SPEEDS;
-use shared::simulated::{Coming, DELAY_MS, Moment, ToSimulation};
+use model::ApiError;
+use model::settings::SPEEDS;
+use model::simulated::{Coming, DELAY_MS, Moment, ToSimulation};
 
 const OPTIONS: [&str; 10] = [
     "plays", "speed", "step", "stepBack", "to", "run", "event", "action", "delayMs", "expire",

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, VecDeque};
 use serde::Serialize;
 
 use crate::requests::latencies::Latencies;
-use shared::model::Code;
+use model::Code;
 
 /// The length of the slices in which the last seconds are counted, in milliseconds.
 const SLICE_MS: f64 = 500.0;

@@ -1,6 +1,6 @@
 //! The kinds of operations in a load.
 
-use shared::model::ApiError;
+use model::ApiError;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum OperationKind {
@@ -82,7 +82,7 @@ impl Dealer {
 mod tests {
     use wasm_bindgen_test::wasm_bindgen_test as test;
 
-    use shared::model::Code;
+    use model::Code;
 
     use super::*;
 

@@ -5,7 +5,7 @@ use bytes::Bytes;
 
 use super::mix::OperationKind;
 use crate::store::Store;
-use shared::model::{ApiError, Call, Consistency};
+use model::{ApiError, Call, Consistency};
 
 /// An operation on a key.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -4,7 +4,7 @@ use bytes::Bytes;
 
 use super::mix::{Dealer, Mix, OperationKind};
 use super::operation::Operation;
-use shared::model::ApiError;
+use model::ApiError;
 
 pub const RATE_MAX: f64 = 100_000.0;
 /// A session has room for twice as many.
@@ -131,7 +131,7 @@ fn scattered(number: u64) -> u64 {
 mod tests {
     use wasm_bindgen_test::wasm_bindgen_test as test;
 
-    use shared::model::Code;
+    use model::Code;
 
     use super::*;
 

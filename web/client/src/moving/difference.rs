@@ -6,7 +6,7 @@ use bytes::Bytes;
 
 use super::conflict;
 use crate::store::Pair;
-use shared::model::ApiError;
+use model::ApiError;
 
 /// A pair to write if the destination has the value `before` or, with `None`, if it doesn't have the key.
 #[derive(Clone, Debug, PartialEq, Eq)]

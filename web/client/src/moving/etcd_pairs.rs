@@ -3,7 +3,7 @@
 use super::{REQUEST_MS, patiently};
 use crate::cluster::kinds::etcd::gateway::{Etcd, Keys, breathe};
 use crate::store::Pair;
-use shared::model::{ApiError, Call, Code};
+use model::{ApiError, Call, Code};
 
 /// The maximum number of pairs in the first answer, and in any other.
 const PAGE_FIRST: u32 = 8;

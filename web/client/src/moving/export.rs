@@ -10,7 +10,7 @@ use crate::cluster::kinds::etcd::gateway::{Etcd, Keys, compare, put};
 use crate::cluster::nodes::Nodes;
 use crate::deadline::Deadline;
 use crate::store::Pair;
-use shared::model::{ApiError, Call, Code};
+use model::{ApiError, Call, Code};
 
 /// The limits of one transaction. By default, etcd accepts 128 operations and 1.5 MiB.
 const TXN_PAIRS: usize = 100;

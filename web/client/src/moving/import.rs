@@ -11,7 +11,7 @@ use super::{Move, Moved, conflict, etcd_pairs, patiently, stopped, tally, verifi
 use crate::cluster::kinds::etcd::gateway::Etcd;
 use crate::cluster::nodes::Nodes;
 use crate::store::{Pair, Store};
-use shared::model::{ApiError, Call, Code};
+use model::{ApiError, Call, Code};
 
 /// The maximum number of writes in flight, and of bytes in their values.
 const IN_FLIGHT: usize = 256;

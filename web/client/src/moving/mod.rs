@@ -24,7 +24,7 @@ use super::cluster::kinds::etcd::gateway::Etcd;
 use super::cluster::nodes::Nodes;
 use super::deadline::Deadline;
 use super::store::Pair;
-use shared::model::{ApiError, Code};
+use model::{ApiError, Code};
 
 /// How long one request may take before it is retried, in milliseconds.
 const REQUEST_MS: f64 = 5_000.0;

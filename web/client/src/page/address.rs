@@ -1,7 +1,7 @@
 //! Reads the page's URL, and makes URLs for other tabs.
 
 use browser::frame;
-use shared::model::{ApiError, Code};
+use model::{ApiError, Code};
 
 /// What comes before a simulated run in a link. It is after the `#`, so that it isn't sent to the server.
 pub const RUN: &str = "#run=";
@@ -118,5 +118,8 @@ fn page() -> Result<web_sys::Url, ApiError> {
 }
 
 fn unreadable(error: wasm_bindgen::JsValue) -> ApiError {
-    ApiError::browser("The page's address could not be read", &error)
+    ApiError::browser(
+        "The page's address could not be read",
+        browser::error::message(&error),
+    )
 }

@@ -5,7 +5,7 @@ use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Document, Worker};
 
-use shared::protocol::BUILD;
+use model::protocol::BUILD;
 
 #[wasm_bindgen]
 extern "C" {

@@ -6,7 +6,7 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::Response;
 
 use super::saved_file::{TRACE_MAX, too_large};
-use shared::model::{ApiError, Code};
+use model::{ApiError, Code};
 
 /// The status with which `tabraft show` answers while more is to come.
 const GOES_ON: u16 = 206;
@@ -18,7 +18,7 @@ const GOES_ON: u16 = 206;
 pub async fn part(path: &str, from: usize) -> Result<(Vec<u8>, bool), ApiError> {
     let failed = |error: JsValue| {
         let what = format!("“{path}”, which the page's address names, could not be read");
-        ApiError::browser(&what, &error)
+        ApiError::browser(&what, browser::error::message(&error))
     };
     let window =
         web_sys::window().ok_or_else(|| ApiError::new(Code::Browser, "There is no window."))?;

@@ -6,6 +6,7 @@
 //! - [`window`]: its events, and loading the page again
 
 pub mod address;
+pub mod download;
 pub mod files;
 pub mod linked_file;
 pub mod saved_file;

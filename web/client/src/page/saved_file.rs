@@ -7,7 +7,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::Blob;
 
-use shared::model::{ApiError, Code};
+use model::{ApiError, Code};
 
 /// How many bytes are read at a time.
 const SLICE: f64 = (4 << 20) as f64;
@@ -83,7 +83,12 @@ pub async fn is_of(file: &Blob, kind: Kind) -> Result<bool, ApiError> {
 }
 
 async fn slice(file: &Blob, from: f64, to: f64) -> Result<Vec<u8>, ApiError> {
-    let failed = |error: JsValue| ApiError::browser("The file could not be read", &error);
+    let failed = |error: JsValue| {
+        ApiError::browser(
+            "The file could not be read",
+            browser::error::message(&error),
+        )
+    };
     let part = file.slice_with_f64_and_f64(from, to).map_err(failed)?;
     let buffer = JsFuture::from(part.array_buffer()).await.map_err(failed)?;
     Ok(Uint8Array::new(&buffer.unchecked_into::<ArrayBuffer>()).to_vec())

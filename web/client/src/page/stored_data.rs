@@ -10,8 +10,8 @@ use web_sys::Storage;
 use browser::clock::within;
 use browser::lock::{self, Mode};
 use browser::web_storage;
-use shared::model::ApiError;
-use shared::names::{OUR_CACHES, OURS, ROTATION_DATABASE, caches_lock};
+use model::ApiError;
+use model::names::{OUR_CACHES, OURS, ROTATION_DATABASE, caches_lock};
 use storage::idb;
 
 /// How many times to look for databases. Some may have been in creation when the deletion started.
@@ -105,7 +105,10 @@ pub async fn delete_all() -> Deleted {
         for name in names(&storage) {
             match storage.remove_item(&name) {
                 Ok(()) => deleted.stored.push(name),
-                Err(error) => deleted.leave(name, ApiError::browser("It stays", &error).message),
+                Err(error) => deleted.leave(
+                    name,
+                    ApiError::browser("It stays", browser::error::message(&error)).message,
+                ),
             }
         }
     }
@@ -145,14 +148,17 @@ async fn delete_caches(deleted: &mut Deleted) {
         }
         Err(error) => deleted.leave(
             "The service worker",
-            ApiError::browser("It stays", &error).message,
+            ApiError::browser("It stays", browser::error::message(&error)).message,
         ),
     }
     for name in caches().await.unwrap_or_default() {
         let gone = async { JsFuture::from(delete_cache(&name)?).await };
         match gone.await {
             Ok(_) => deleted.caches.push(name),
-            Err(error) => deleted.leave(name, ApiError::browser("It stays", &error).message),
+            Err(error) => deleted.leave(
+                name,
+                ApiError::browser("It stays", browser::error::message(&error)).message,
+            ),
         }
     }
 }

@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use futures_channel::oneshot;
 
-use shared::model::{ApiError, Code};
+use model::{ApiError, Code};
 
 /// How many requests a tab keeps, and how many bytes of keys and values. A single request may be larger.
 const REQUESTS_MAX: usize = 65_536;

@@ -2,7 +2,7 @@
 
 use tabraft::kv::Op;
 
-use shared::model::{ApiError, Code};
+use model::{ApiError, Code};
 
 /// The maximum length of all keys and values. A snapshot of more than 1 GiB couldn't be read back.
 const DATA_BYTES_MAX: u64 = 512 << 20;

@@ -16,8 +16,8 @@ use super::in_flight::{InFlight, Lane, WINDOW};
 use super::pending::{Pending, What, size};
 use browser::channel::Channel;
 use browser::clock::cluster_ms;
-use shared::model::{ApiError, Code, Traffic};
-use shared::names;
+use model::names;
+use model::{ApiError, Code, Traffic};
 
 /// The maximum size of the keys and values in one envelope, in bytes. A single request may be larger.
 const ENVELOPE_BYTES_MAX: usize = 1 << 20;

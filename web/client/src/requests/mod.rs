@@ -26,8 +26,8 @@ use self::engine::{Directory, Engine, RequestTarget};
 use self::pending::{Pending, What};
 use browser::channel::{Channel, bytes_of};
 use browser::clock::cluster_ms;
-use shared::model::{ApiError, Code, Traffic};
-use shared::names;
+use model::names;
+use model::{ApiError, Code, Traffic};
 
 /// How often to check deadlines and retries, in milliseconds.
 const SWEEP_MS: u32 = 25;

@@ -6,7 +6,7 @@ use tabraft::wire::{Answer, Ask, Read};
 
 use super::admission::Place;
 use super::in_flight::Lane;
-use shared::model::ApiError;
+use model::ApiError;
 
 pub enum What {
     /// A write gets its session and sequence number when it is first sent.

@@ -16,7 +16,7 @@ use wasm_bindgen_futures::spawn_local;
 
 use browser::channel::{Channel, bytes_of};
 use browser::clock;
-use shared::names;
+use model::names;
 
 /// The answer to a question names the writes that have returned during this time, in microseconds. A busy tab may
 /// notice the question late.

@@ -10,7 +10,7 @@ use tabraft::kv::command::check_key;
 use super::judging::Judging;
 use super::{Pair, Promised, Store, Watch};
 use browser::clock::ticking_ms;
-use shared::model::{Call, Consistency, Status, Written};
+use model::{Call, Consistency, Status, Written};
 
 /// Called for every call that was answered, with whether it was a write and how long it took, in
 /// milliseconds.

@@ -26,7 +26,7 @@ use wasm_bindgen::JsValue;
 use super::announcing::Announcing;
 use crate::deadline::Deadline;
 use browser::clock;
-use shared::model::{ApiError, Code};
+use model::{ApiError, Code};
 
 /// How often to look for new operations, in milliseconds.
 const EVERY_MS: u32 = 2_000;

@@ -16,7 +16,7 @@ use bytes::Bytes;
 use tabraft::check::linear::Position;
 use tabraft::kv::Op;
 
-use shared::model::{ApiError, Call, Status, Written};
+use model::{ApiError, Call, Status, Written};
 
 /// The future result of a call.
 pub type Promised<T> = Pin<Box<dyn Future<Output = Result<T, ApiError>>>>;

@@ -18,9 +18,9 @@ use wasm_bindgen::JsValue;
 
 use browser::channel::Channel;
 use browser::clock::ticking_ms;
-use shared::model::{ApiError, Code};
-use shared::names::{self, TabId};
-use shared::protocol::{Action, CommandResult, ErrorParts, TAB_PROTOCOL, TabMessage, Word};
+use model::names::{self, TabId};
+use model::protocol::{Action, CommandResult, ErrorParts, TAB_PROTOCOL, TabMessage, Word};
+use model::{ApiError, Code};
 
 /// How long another tab may take to answer a call, in milliseconds.
 const CALL_TIMEOUT_MS: u32 = 5_000;

@@ -5,8 +5,8 @@
 
 use browser::clock::within;
 use browser::lock::{self, Held, LockError, Mode};
-use shared::names::{self, TabId};
-use shared::simulated::PLACE;
+use model::names::{self, TabId};
+use model::simulated::PLACE;
 
 /// The maximum number of names. Further tabs have none.
 const NAMES_MAX: u32 = 26 * 27;

@@ -5,10 +5,10 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use super::tab_name;
 use crate::requests::engine::RequestTarget;
 use browser::clock::ticking_ms;
-use shared::merged::Links;
-use shared::model::{ApiError, Code, NodeStatus, Role, State, Status, is_lost_disk};
-use shared::names::TabId;
-use shared::protocol::ErrorParts;
+use model::merged::Links;
+use model::names::TabId;
+use model::protocol::ErrorParts;
+use model::{ApiError, Code, NodeStatus, Role, State, Status, is_lost_disk};
 use storage::registry::ClusterRecord;
 
 /// A node's last status, and the tab that hosts it.

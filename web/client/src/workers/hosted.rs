@@ -8,8 +8,8 @@ use wasm_bindgen::prelude::*;
 use web_sys::{ErrorEvent, MessageEvent, Worker};
 
 use super::post;
-use shared::model::ApiError;
-use shared::protocol::{Assignment, CommandResult, NodeCommand, ToWorker};
+use model::ApiError;
+use model::protocol::{Assignment, CommandResult, NodeCommand, ToWorker};
 
 pub type Answer = Result<(), ApiError>;
 pub type Done = Result<CommandResult, ApiError>;

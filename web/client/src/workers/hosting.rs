@@ -15,9 +15,9 @@ use web_sys::{ErrorEvent, MessageEvent, Worker};
 use super::hosted::{Answer, Done, Expected, Hosted};
 use super::spare::Spare;
 use super::{post, spawn};
-use shared::change::Live;
-use shared::model::{ApiError, Code, FaultyLink};
-use shared::protocol::{Assignment, BUILD, FromWorker, NodeCommand, ToWorker};
+use model::change::Live;
+use model::protocol::{Assignment, BUILD, FromWorker, NodeCommand, ToWorker};
+use model::{ApiError, Code, FaultyLink};
 
 /// What workers report to the cluster's handle.
 #[derive(Clone, Debug)]
@@ -92,8 +92,12 @@ impl Hosting {
         if self.has(id) {
             return Err(ApiError::already_running(id));
         }
-        let worker =
-            spawn().map_err(|error| ApiError::browser("No worker could be started", &error))?;
+        let worker = spawn().map_err(|error| {
+            ApiError::browser(
+                "No worker could be started",
+                browser::error::message(&error),
+            )
+        })?;
         self.install(worker, assignment, explicit);
         self.started(id).await
     }

@@ -15,8 +15,8 @@ use wasm_bindgen_futures::{JsFuture, future_to_promise, spawn_local};
 use web_sys::{Response, Worker, WorkerOptions, WorkerType};
 
 use super::page::files;
-use shared::model::ApiError;
-use shared::protocol::ToWorker;
+use model::ApiError;
+use model::protocol::ToWorker;
 
 thread_local! {
     /// The workers' program, compiled once for all of them.
@@ -86,5 +86,10 @@ pub fn post(worker: &Worker, word: &ToWorker) -> Result<(), ApiError> {
     word.serialize(&serde_wasm_bindgen::Serializer::json_compatible())
         .map_err(JsValue::from)
         .and_then(|message| worker.post_message(&message))
-        .map_err(|error| ApiError::browser("A worker could not be told", &error))
+        .map_err(|error| {
+            ApiError::browser(
+                "A worker could not be told",
+                browser::error::message(&error),
+            )
+        })
 }

@@ -11,7 +11,7 @@ use wasm_bindgen_futures::spawn_local;
 use web_sys::{ErrorEvent, MessageEvent, Worker};
 
 use super::post;
-use shared::protocol::{BUILD, FromWorker, Order, ToWorker};
+use model::protocol::{BUILD, FromWorker, Order, ToWorker};
 
 pub struct Spare {
     worker: Worker,

@@ -3,7 +3,7 @@
 use super::hosting::{Heard, Hosting};
 use super::spare::Spare;
 use super::spawn;
-use shared::protocol::{Assignment, Order};
+use model::protocol::{Assignment, Order};
 
 impl Hosting {
     pub fn has_spare(&self) -> bool {

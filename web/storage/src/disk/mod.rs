@@ -52,8 +52,8 @@ pub use tools::{corrupt, destroy, wipe};
 
 pub use super::error::DiskError;
 use super::idb::{self, Connection};
-use shared::model::DiskFault;
-pub use shared::settings::Durability;
+use model::DiskFault;
+pub use model::settings::Durability;
 
 const WAL: &str = "wal";
 const SNAPSHOTS: &str = "snapshots";

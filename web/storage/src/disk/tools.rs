@@ -11,7 +11,7 @@ use super::{
     DiskError, Durability, OWNER, SNAPSHOTS, WAL, clear_all, database_name, existing, raise_epoch,
 };
 use crate::idb;
-use shared::model::{Place, Stored};
+use model::{Place, Stored};
 
 /// Empties a node's disk and raises its epoch in one transaction. This fences a host that has it open, so
 /// it can't write into the emptied tables. The database itself stays, because its epoch must not start again.

@@ -18,7 +18,7 @@ use thiserror::Error;
 
 use super::error::DiskError;
 use browser::lock::LockError;
-use shared::model::{ApiError, Code};
+use model::{ApiError, Code};
 
 pub mod create;
 pub mod members;

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use futures_util::future::LocalBoxFuture;
 use wasm_bindgen::JsValue;
 
-use shared::model::ApiError;
+use model::ApiError;
 
 /// Records are plain objects, as in IndexedDB, or `null`.
 pub trait Remote {

@@ -3,7 +3,7 @@
 
 use futures_util::future::join;
 use gloo_timers::future::TimeoutFuture;
-use shared::model::Code;
+use model::Code;
 use storage::disk::{self, DiskError, Durability};
 use wasm_bindgen_test::wasm_bindgen_test;
 

@@ -2,7 +2,7 @@
 
 use futures_util::future::join;
 use gloo_timers::future::TimeoutFuture;
-use shared::model::DiskFault;
+use model::DiskFault;
 use storage::disk::{Disk, DiskError};
 use wasm_bindgen_test::wasm_bindgen_test;
 

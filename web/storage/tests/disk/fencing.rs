@@ -1,7 +1,7 @@
 //! A host that has lost its epoch can't write a byte.
 
 use futures_util::future::join;
-use shared::model::Code;
+use model::Code;
 use storage::disk::DiskError;
 use wasm_bindgen_test::wasm_bindgen_test;
 

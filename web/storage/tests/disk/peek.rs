@@ -1,7 +1,7 @@
 //! Reading a disk without its host.
 
 use futures_util::future::join;
-use shared::model::{Place, Stored};
+use model::{Place, Stored};
 use storage::disk::peek::Tail;
 use storage::disk::{self, DiskError, Durability, Peek, corrupt, read_snapshot, wipe};
 use storage::idb;

@@ -2,7 +2,7 @@
 
 use futures_util::future::join;
 use gloo_timers::future::TimeoutFuture;
-use shared::model::{Code, Place, Stored};
+use model::{Code, Place, Stored};
 use storage::disk::{self, DiskError, corrupt, wipe};
 use storage::idb;
 use tabraft::wal::{Damage, Tables, replay};

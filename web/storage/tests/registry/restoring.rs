@@ -2,7 +2,7 @@
 
 use std::cell::RefCell;
 
-use shared::model::Code;
+use model::Code;
 use storage::disk::{self, DiskError};
 use storage::registry::{self, RegistryError, create_restored, discard_restore};
 use tabraft::kv::{Command, Op, Store};

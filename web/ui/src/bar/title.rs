@@ -5,7 +5,7 @@ use leptos::prelude::*;
 
 use crate::feed::Feed;
 use crate::parts::look::Look;
-use shared::model::{State, Status};
+use model::{State, Status};
 
 pub fn follow(feed: Feed) {
     let title = Memo::new(move |_| feed.status.with(|s| title(&feed.cluster().tab_name(), s)));

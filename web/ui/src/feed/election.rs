@@ -6,8 +6,8 @@ use std::sync::Arc;
 use super::history::History;
 use super::node_names::{nodes, subject};
 use super::scene::{Message, NodeThen, Says, Scene};
-use shared::activity::{ElectionAct, ElectionStep};
-use shared::model::{Event, Role, State, Status};
+use model::activity::{ElectionAct, ElectionStep};
+use model::{Event, Role, State, Status};
 
 /// How many steps are remembered. Older ones are dropped.
 pub const STEPS_MAX: usize = 256;

@@ -4,7 +4,7 @@ use wasm_bindgen_test::wasm_bindgen_test as test;
 
 use super::*;
 use crate::feed::history::tests::led;
-use shared::event::Occurrence;
+use model::event::Occurrence;
 
 fn step(at_ms: f64, node: u64, term: u64, what: ElectionAct) -> ElectionStep {
     ElectionStep {

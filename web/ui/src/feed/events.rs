@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use shared::model::Event;
+use model::Event;
 
 /// How many events the list keeps. Older ones are dropped.
 pub const EVENTS_MAX: usize = 500;

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use super::marks::Marks;
 use super::rates::Rates;
 use super::readings::Readings;
-use shared::model::{FaultyLink, NodeStatus, Role, State, Status};
+use model::{FaultyLink, NodeStatus, Role, State, Status};
 
 /// Maximum number of samples. Beyond that, the older ones are thinned out: samples in which only
 /// counters grew go first, and changes of who leads and who runs go last.

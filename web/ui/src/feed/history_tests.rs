@@ -3,7 +3,7 @@
 use wasm_bindgen_test::wasm_bindgen_test as test;
 
 use super::*;
-use shared::model::{LinkFault, Role, State};
+use model::{LinkFault, Role, State};
 
 /// Three running nodes, one of which leads. None leads if `leader` is 0.
 pub fn led(leader: u64, term: u64) -> Status {

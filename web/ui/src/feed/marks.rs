@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use shared::model::{Event, NodeStatus, State};
+use model::{Event, NodeStatus, State};
 
 /// Maximum number of marks. The oldest are dropped.
 pub const MARKS_MAX: usize = 400;
@@ -209,7 +209,7 @@ mod tests {
 
     use super::*;
     use crate::feed::history::tests::led;
-    use shared::event::Occurrence;
+    use model::event::Occurrence;
 
     fn event(at_ms: f64, node: u64, kind: &str, text: &str) -> Event {
         Event {

@@ -56,11 +56,11 @@ use client::cluster::Cluster;
 use client::cluster::kinds::Offers;
 use client::cluster::kinds::facts::NodeFacts;
 use client::cluster::reset::Stage;
-use shared::activity::Flight;
-use shared::model::{self, Event, FaultyLink, NodeStatus, Status, Work};
-use shared::settings::Settings;
-use shared::simulated;
-use shared::speed::{Figures, Load};
+use model::activity::Flight;
+use model::settings::Settings;
+use model::simulated;
+use model::speed::{Figures, Load};
+use model::{Event, FaultyLink, NodeStatus, Status, Work};
 
 const PACE_EVERY: Duration = Duration::from_millis(500);
 /// Hidden tabs get no animation frames, so they use a timer.

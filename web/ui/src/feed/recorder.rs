@@ -14,7 +14,7 @@ use super::rates::Rate;
 use super::readings::{Pair, Source};
 use super::scene::Scene;
 use browser::clock;
-use shared::model::{Event, FaultyLink, State, Status};
+use model::{Event, FaultyLink, State, Status};
 
 /// A moment less than this many milliseconds ago counts as now.
 const NOW_MS: f64 = 300.0;

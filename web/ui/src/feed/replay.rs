@@ -14,8 +14,8 @@ use super::write;
 use crate::feed::program::is_whole;
 use crate::preference::REPLAYS;
 use browser::clock;
-use shared::model::{NodeStatus, Role, State};
-use shared::simulated::Moment;
+use model::simulated::Moment;
+use model::{NodeStatus, Role, State};
 
 /// Afterwards, wait for what the nodes and the browser report.
 const REPORTED: Duration = Duration::from_millis(600);

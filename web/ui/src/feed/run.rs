@@ -2,7 +2,7 @@
 //!
 //! The file is a frame of kind 5 that contains an [`Image`] in postcard's encoding. Statuses and
 //! sets of faulty links that several samples share are saved once, and samples refer to them by
-//! index. The types of [`shared::model`] in it are part of the format. If you change one of them,
+//! index. The types of [`model::model`] in it are part of the format. If you change one of them,
 //! raise the version of the kind in `src/frame.rs` (a test here reminds you), and keep the old type
 //! next to this file, so that older runs can still be read.
 //!
@@ -21,7 +21,7 @@ use super::marks::{MARKS_MAX, Mark};
 use super::rates::{RATES_MAX, Rate};
 use super::saved_readings::Image as ReadingsImage;
 use super::trace::{Letter, Verdict};
-use shared::model::{Event, FaultyLink, NodeStatus};
+use model::{Event, FaultyLink, NodeStatus};
 
 /// Maximum number of nodes in a sample, members or not.
 const NODES_MAX: usize = 64;

@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use super::run_3;
-use shared::model::{NodeStatus, Progress, Role, State};
+use model::{NodeStatus, Progress, Role, State};
 
 pub const VERSION: u8 = 2;
 

@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 
-use shared::model::{NodeStatus, Progress, Role, State};
+use model::{NodeStatus, Progress, Role, State};
 
 pub const VERSION: u8 = 3;
 

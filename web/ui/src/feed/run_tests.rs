@@ -10,7 +10,7 @@ use crate::feed::readings::{ROWS_MAX, Source, Then};
 use crate::keys::past_remark::words;
 use crate::timeline::axis::{Span, Zoom};
 use crate::timeline::picture::{self, Picture};
-use shared::model::LinkFault;
+use model::LinkFault;
 
 fn about() -> About {
     About {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use shared::model::{Role, State, Status};
+use model::{Role, State, Status};
 
 /// How long each scene is shown, and how much longer for each letter that people read.
 const SCENE_MS: u64 = 1_400;
@@ -138,7 +138,7 @@ mod tests {
     use wasm_bindgen_test::wasm_bindgen_test as test;
 
     use super::*;
-    use shared::model::NodeStatus;
+    use model::NodeStatus;
 
     #[test]
     fn a_leader_that_has_crashed_no_longer_leads() {

@@ -8,8 +8,8 @@ use tabraft::node::Election;
 use super::election::STEPS_MAX;
 use super::events::EVENTS_MAX;
 use super::pace::Meter;
-use shared::activity::{ElectionStep, Flight};
-use shared::model::{Event, Status, Update};
+use model::activity::{ElectionStep, Flight};
+use model::{Event, Status, Update};
 
 /// How long nothing is drawn after a node's death.
 const DEATH_REST_MS: f64 = 120.0;
@@ -222,8 +222,8 @@ mod tests {
     use wasm_bindgen_test::wasm_bindgen_test as test;
 
     use super::*;
-    use shared::activity::{Activity, MessageKind};
-    use shared::model::NodeStatus;
+    use model::NodeStatus;
+    use model::activity::{Activity, MessageKind};
 
     /// What node 1 reports when it sends an entry.
     fn sends() -> Update {

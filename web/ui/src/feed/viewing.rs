@@ -14,7 +14,7 @@ use super::run::{self, About, Run};
 use super::trace::Letter;
 use browser::clock::{self, Times};
 use client::cluster::runs::Recorder;
-use shared::model::{ApiError, Code, Event};
+use model::{ApiError, Code, Event};
 
 /// Why actions are refused while a saved run is shown.
 const REASON: &str =

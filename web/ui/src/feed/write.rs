@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use super::node_names::{nodes, subject};
 use super::scene::{EntryState, Message, Says, Scene};
-use shared::model::{EntryAt, NodeStatus, Role, State, Status};
+use model::{EntryAt, NodeStatus, Role, State, Status};
 
 /// What the page knows about a write.
 #[derive(Clone, Copy)]
@@ -210,7 +210,7 @@ mod tests {
     use wasm_bindgen_test::wasm_bindgen_test as test;
 
     use super::*;
-    use shared::model::{Progress, Step};
+    use model::{Progress, Step};
 
     /// Node 1 leads. All nodes have 5 entries now.
     fn cluster(size: u64) -> Status {

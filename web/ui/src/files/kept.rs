@@ -5,7 +5,7 @@ use leptos::task::spawn_local;
 
 use crate::feed::Feed;
 use browser::persistence::Keeping;
-use shared::model::Update;
+use model::Update;
 
 #[component]
 pub fn Kept(feed: Feed) -> impl IntoView {

@@ -11,7 +11,7 @@ use crate::write::judge;
 use client::bench::compare_with_etcd::Side;
 use client::moving::{Move, Way};
 use client::page::address;
-use shared::settings;
+use model::settings;
 
 /// The load for comparing both.
 const OPS: u64 = 1_000;

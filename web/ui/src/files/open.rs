@@ -8,7 +8,7 @@ use wasm_bindgen_futures::spawn_local;
 
 use crate::feed::Feed;
 use client::cluster::Cluster;
-use shared::model::ApiError;
+use model::ApiError;
 
 /// The files of an input, or of what is dragged.
 pub fn files_of(holder: &JsValue) -> Vec<File> {

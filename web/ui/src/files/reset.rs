@@ -14,7 +14,7 @@ use crate::parts::figures;
 use crate::parts::focus::focus;
 use client::cluster::reset::Stage;
 use client::page::stored_data::{Deleted, Kept};
-use shared::names::{OURS, ROTATION_DATABASE};
+use model::names::{OURS, ROTATION_DATABASE};
 
 #[component]
 pub fn Reset(feed: Feed) -> impl IntoView {

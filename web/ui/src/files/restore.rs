@@ -9,7 +9,7 @@ use crate::feed::Feed;
 use crate::parts::action::{ActionMessage, ActionStatus, Said};
 use crate::parts::figures;
 use crate::parts::number::{self, COUNT};
-use shared::settings::{NODES_MAX, cluster_name};
+use model::settings::{NODES_MAX, cluster_name};
 
 #[component]
 pub fn Restore(feed: Feed) -> impl IntoView {

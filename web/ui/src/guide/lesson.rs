@@ -14,7 +14,7 @@ use crate::parts::action::ActionMessage;
 use crate::parts::copy_link::CopyLink;
 use crate::parts::visible_text::sentence;
 use client::cluster::experiments::{Experiment, Finding, Step, Taker};
-use shared::simulated::Moment;
+use model::simulated::Moment;
 
 /// With `begins`, the experiment starts at once.
 #[component]

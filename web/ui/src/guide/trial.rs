@@ -8,7 +8,7 @@ use super::obstacle::{self, Obstacle};
 use crate::parts::action::ActionStatus;
 use browser::clock;
 use client::cluster::experiments::{self, Experiment, Finding, News, Taker};
-use shared::model::{ApiError, Code};
+use model::{ApiError, Code};
 
 /// How often to look whether the experiment can start.
 const LOOK_EVERY_MS: u32 = 500;

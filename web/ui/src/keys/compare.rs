@@ -14,7 +14,7 @@ use bytes::Bytes;
 use super::cells::pair;
 use super::sentences;
 use crate::feed::readings::{Pair, ROWS_MAX};
-use shared::model::{NodeStatus, State};
+use model::{NodeStatus, State};
 
 /// For each node id, how far the node has applied, and the digest at that index.
 pub type Versions = BTreeMap<u64, (u64, String)>;

@@ -9,7 +9,7 @@ use leptos::prelude::*;
 use super::cells::pair;
 use crate::feed::Feed;
 use crate::feed::readings::Pair;
-use shared::model::Call;
+use model::Call;
 
 /// How many keys are remembered.
 const KEYS_MAX: usize = 8;

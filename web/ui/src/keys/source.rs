@@ -21,7 +21,7 @@ use crate::feed::Feed;
 use crate::feed::readings::{Pair, ROWS_MAX, Source};
 use crate::nodes::machine::hides_leader;
 use crate::write::read_target::Choice;
-use shared::model::{ApiError, Call, Consistency, NodeStatus, State, Status};
+use model::{ApiError, Call, Consistency, NodeStatus, State, Status};
 
 const EVERY: Duration = Duration::from_millis(500);
 /// While the cluster is busy: the first with the table in view, the second with it out of view.

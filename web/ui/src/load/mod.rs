@@ -15,7 +15,7 @@ use super::parts::number::{self, PERCENT};
 use client::load::figures::{Figures, Speed};
 use client::load::mix::{Mix, OperationKind};
 use client::load::plan::Plan;
-use shared::model::ApiError;
+use model::ApiError;
 
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 /// Below this share of the wanted rate, the cluster doesn't keep up.

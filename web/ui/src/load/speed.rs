@@ -7,7 +7,7 @@ use crate::feed::Feed;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::chooser::{chooser, numbers, sizes};
 use crate::parts::figures::{duration, grouped};
-use shared::speed::{Figures, Kind, Load};
+use model::speed::{Figures, Kind, Load};
 
 /// (writes in flight, number of operations): some seconds on most machines.
 const OPS: [(u64, u64); 4] = [(1, 300), (16, 3_000), (64, 10_000), (256, 20_000)];
@@ -172,7 +172,7 @@ mod tests {
     use wasm_bindgen_test::wasm_bindgen_test as test;
 
     use super::*;
-    use shared::speed::{Beside, Floor, Plain};
+    use model::speed::{Beside, Floor, Plain};
 
     #[test]
     fn what_was_measured_is_a_sentence() {

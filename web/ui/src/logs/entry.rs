@@ -14,7 +14,7 @@ use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::figures::{bytes, grouped};
 use crate::parts::visible_text;
 use browser::clock;
-use shared::model::{EntryAt, NodeStatus, Status};
+use model::{EntryAt, NodeStatus, Status};
 
 /// The chosen entry.
 #[derive(Clone, Copy)]
@@ -293,7 +293,7 @@ mod tests {
     use wasm_bindgen_test::wasm_bindgen_test as test;
 
     use super::*;
-    use shared::model::Step;
+    use model::Step;
 
     fn at(node: u64, term: u64, text: &str) -> EntryAt {
         EntryAt {

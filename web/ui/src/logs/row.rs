@@ -10,7 +10,7 @@ use crate::feed::Feed;
 use crate::feed::trace::commands::brief;
 use crate::nodes::followers;
 use crate::parts::figures::{grouped, short_id};
-use shared::model::{NodeStatus, Progress, State};
+use model::{NodeStatus, Progress, State};
 
 /// With at most this many entries in the window, each is drawn by itself.
 const CELLS_MAX: u64 = 64;

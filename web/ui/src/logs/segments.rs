@@ -4,7 +4,7 @@
 use super::window::Window;
 use crate::nodes::facts::is_log_unknown;
 use crate::nodes::followers;
-use shared::model::{NodeStatus, Progress};
+use model::{NodeStatus, Progress};
 
 /// The terms take turns with this many styles.
 pub const LOOKS: u64 = 6;

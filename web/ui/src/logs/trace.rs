@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use shared::model::Step;
+use model::Step;
 
 /// The columns: a letter, the names of the steps that belong there, and an explanation in the terms
 /// of the Raft paper.

@@ -1,7 +1,7 @@
 //! Which indices are in view: all of the logs, or a part that follows the newest entries or stays
 //! in place.
 
-use shared::model::{NodeStatus, Role, State, Status};
+use model::{NodeStatus, Role, State, Status};
 
 /// How many entries to keep between a revealed entry and the window's edge, if possible. Also how
 /// many compacted entries are in view at the beginning of the logs.

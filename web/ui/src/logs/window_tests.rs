@@ -3,7 +3,7 @@
 use wasm_bindgen_test::wasm_bindgen_test as test;
 
 use super::*;
-use shared::model::Progress;
+use model::Progress;
 
 fn kept(logs: &[(u64, u64)]) -> Kept {
     let node = |&(first_index, last_index): &(u64, u64)| NodeStatus {

@@ -6,7 +6,7 @@ use super::selected::Actions;
 use crate::feed::Feed;
 use crate::feed::node_names::nodes;
 use client::cluster::Cluster;
-use shared::model::{ApiError, FaultyLink, LinkFault};
+use model::{ApiError, FaultyLink, LinkFault};
 
 /// One button per node that cuts it off from all others, or reconnects it.
 #[component]

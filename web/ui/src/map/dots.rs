@@ -13,7 +13,7 @@ use super::ring::{Frame, Link};
 use crate::feed::Feed;
 use crate::feed::scene::{Message, Says};
 use crate::feed::trace::Letter;
-use shared::activity::{Flight, MessageKind};
+use model::activity::{Flight, MessageKind};
 use tabraft::check::trace::Fate;
 
 /// How long a dot exists, in milliseconds. The stylesheet animates it for the same time.

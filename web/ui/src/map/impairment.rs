@@ -2,7 +2,7 @@
 //! their words.
 
 use crate::parts::number::{self, MS, PERCENT, Units};
-use shared::model::LinkFault;
+use model::LinkFault;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ImpairmentKind {

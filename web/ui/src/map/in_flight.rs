@@ -6,8 +6,8 @@ use super::dots::way;
 use super::ring::{Frame, Link};
 use super::selected::{Selected, Selection};
 use crate::feed::Feed;
-use shared::activity::Flight;
-use shared::simulated::Coming;
+use model::activity::Flight;
+use model::simulated::Coming;
 
 /// Between which parts of the way a message is drawn, so that it never covers a node.
 const PARTS: (f64, f64) = (0.12, 0.88);

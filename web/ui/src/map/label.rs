@@ -10,7 +10,7 @@ use crate::feed::scene::EntryState;
 use crate::parts::figures::short_id;
 use crate::parts::look::Look;
 use crate::parts::whereabouts;
-use shared::model::{NodeStatus, State};
+use model::{NodeStatus, State};
 
 #[component]
 pub fn NodeLabels(

@@ -1,6 +1,6 @@
 //! Which links the list shows if there are many: those of one node, those with faults, or all.
 
-use shared::model::FaultyLink;
+use model::FaultyLink;
 
 /// Up to this many links, all are listed.
 pub const LISTED_MAX: usize = 10;
@@ -44,7 +44,7 @@ mod tests {
     use wasm_bindgen_test::wasm_bindgen_test as test;
 
     use super::*;
-    use shared::model::LinkFault;
+    use model::LinkFault;
 
     #[test]
     fn many_links_are_listed_by_node_or_by_fault() {

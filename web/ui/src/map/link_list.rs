@@ -13,7 +13,7 @@ use crate::feed::Feed;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus::focus;
 use client::cluster::Cluster;
-use shared::model::{ApiError, FaultyLink, LinkFault};
+use model::{ApiError, FaultyLink, LinkFault};
 
 /// The link in the list whose form is open, if any.
 type Edited = RwSignal<Option<(u64, u64)>>;

@@ -14,7 +14,7 @@ use crate::parts::action::ActionStatus;
 use crate::parts::focus::focus;
 use crate::parts::shortcut_letter::letter;
 use client::cluster::Cluster;
-use shared::model::{ApiError, FaultyLink, LinkFault};
+use model::{ApiError, FaultyLink, LinkFault};
 
 /// Half the gap in the line of a cut link.
 const BREAK: f64 = 11.0;

@@ -20,7 +20,7 @@ use crate::parts::look::Look;
 use crate::parts::reveal::go_to;
 use crate::parts::verb::Verb;
 use crate::parts::verb_button::common_verbs;
-use shared::simulated::Coming;
+use model::simulated::Coming;
 
 /// The menu that is open, if any. It closes when an action has succeeded, and `below` says what was done.
 #[component]

@@ -12,7 +12,7 @@ use crate::feed::node_names::name;
 use crate::parts::figures::short_id;
 use crate::parts::look::{Look, shape};
 use crate::parts::swipe::own_swipes;
-use shared::model::{NodeStatus, Role, State};
+use model::{NodeStatus, Role, State};
 
 /// The longest election timeout, which fills the whole circle.
 const LONGEST_TICKS: u32 = 2 * ELECTION_TICKS as u32;

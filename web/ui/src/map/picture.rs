@@ -5,7 +5,7 @@ use crate::feed::scene::{Message, Scene};
 use crate::logs::segments::LOOKS;
 use crate::parts::figures::short_id;
 use crate::parts::look::Look;
-use shared::model::{NodeStatus, Status};
+use model::{NodeStatus, Status};
 
 const WIDTH: f64 = 480.0;
 /// Where the map, the words below it and the logs begin.
@@ -236,7 +236,7 @@ mod tests {
     use wasm_bindgen_test::wasm_bindgen_test as test;
 
     use super::*;
-    use shared::model::{Role, State};
+    use model::{Role, State};
 
     fn cluster() -> Status {
         let mut status = Status::default();

@@ -10,7 +10,7 @@ use wasm_bindgen::JsCast;
 
 use crate::parts::action::ActionStatus;
 use crate::parts::focus::{focus_first, is_lost};
-use shared::model::ApiError;
+use model::ApiError;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Selection {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use shared::model::{FaultyLink, NodeStatus};
+use model::{FaultyLink, NodeStatus};
 
 /// One side. Each has its own number and shape.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use crate::parts::figures;
-use shared::model::{NodeStatus, State};
+use model::{NodeStatus, State};
 
 /// How many digits of the digest are shown. The tooltip has all of them.
 const DIGEST_SHOWN: usize = 8;

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use crate::parts::figures;
 use crate::parts::look::Look;
-use shared::model::{NodeStatus, Progress, Status};
+use model::{NodeStatus, Progress, Status};
 
 /// Whether a node reports the progress of the others. A stopped leader no longer does.
 pub fn leads(node: &NodeStatus) -> bool {
@@ -98,7 +98,7 @@ mod tests {
     use wasm_bindgen_test::wasm_bindgen_test as test;
 
     use super::*;
-    use shared::model::{Role, State};
+    use model::{Role, State};
 
     #[test]
     fn only_who_leads_knows_the_others() {

@@ -7,7 +7,7 @@ use crate::feed::Feed;
 use crate::parts::figures::{bytes, grouped};
 use crate::parts::look::{Look, RoleMark};
 use client::cluster::kinds::facts::{self, NodeFacts, Value};
-use shared::model::{State, Status};
+use model::{State, Status};
 
 /// Shown instead of what isn't known.
 const UNKNOWN: &str = "–";

@@ -19,7 +19,7 @@ use crate::parts::question::Asked;
 use crate::parts::verb::Verb;
 use crate::parts::verb_button::{VerbButton, common_verbs};
 use crate::parts::whereabouts;
-use shared::model::NodeStatus;
+use model::NodeStatus;
 
 /// The table's heads: name, class of the column, and meaning. The stylesheet hides some columns on narrow
 /// screens.

@@ -11,7 +11,7 @@ use super::verb::Verb;
 use super::visible_text;
 use crate::feed::viewing::Viewing;
 use client::cluster::Cluster;
-use shared::model::ApiError;
+use model::ApiError;
 
 /// The result of an action as a sentence, with an optional link.
 #[derive(Clone, Debug, PartialEq)]

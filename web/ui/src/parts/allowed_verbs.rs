@@ -2,7 +2,7 @@
 //! cluster.
 
 use super::verb::Verb;
-use shared::model::{NodeStatus, Role, State, Status};
+use model::{NodeStatus, Role, State, Status};
 
 /// What the verbs depend on. It is far smaller than a status, so it changes rarely.
 #[derive(Clone, Debug, PartialEq)]

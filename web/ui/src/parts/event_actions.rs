@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use tabraft::sim::meddling::Meddling;
 
 use crate::feed::Feed;
-use shared::simulated::{DELAY_MS, ToSimulation};
+use model::simulated::{DELAY_MS, ToSimulation};
 
 /// Gives the simulation a command. It only fails if the simulation has ended, and then the page says so.
 pub fn direct(feed: Feed, word: &ToSimulation) {

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use shared::model::{NodeStatus, Role, State};
+use model::{NodeStatus, Role, State};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Look {

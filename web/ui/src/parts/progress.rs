@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use crate::feed::Feed;
-use shared::model::Work;
+use model::Work;
 
 #[component]
 pub fn Working(feed: Feed) -> impl IntoView {

@@ -8,7 +8,7 @@ use wasm_bindgen::JsCast;
 
 use super::figures;
 use client::cluster::Cluster;
-use shared::model::ApiError;
+use model::ApiError;
 
 /// How long the browser has to start saving before the file's URL is revoked.
 const KEPT_FOR: Duration = Duration::from_secs(60);
@@ -67,7 +67,12 @@ pub async fn save_run(cluster: &Cluster) -> Result<String, ApiError> {
 /// Why the browser doesn't save the file.
 pub fn save_picture(svg: &str) -> Result<String, ApiError> {
     const NAME: &str = "tabraft.svg";
-    let failed = |error| ApiError::browser("The file could not be saved", &error);
+    let failed = |error| {
+        ApiError::browser(
+            "The file could not be saved",
+            browser::error::message(&error),
+        )
+    };
     let parts = js_sys::Array::of1(&svg.into());
     let blob = Blob::new_with_str_sequence(&parts).map_err(failed)?;
     download(&blob, NAME)?;
@@ -75,7 +80,12 @@ pub fn save_picture(svg: &str) -> Result<String, ApiError> {
 }
 
 fn download(blob: &Blob, file_name: &str) -> Result<(), ApiError> {
-    let failed = |error| ApiError::browser("The file could not be saved", &error);
+    let failed = |error| {
+        ApiError::browser(
+            "The file could not be saved",
+            browser::error::message(&error),
+        )
+    };
     let link = document().create_element("a").map_err(failed)?;
     let link: HtmlAnchorElement = link.unchecked_into();
     let url = Url::create_object_url_with_blob(blob).map_err(failed)?;

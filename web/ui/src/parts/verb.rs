@@ -2,7 +2,7 @@
 
 use super::save;
 use client::cluster::Cluster;
-use shared::model::{ApiError, DiskFault, Place, Stored};
+use model::{ApiError, DiskFault, Place, Stored};
 
 /// How long a slow disk delays each write, in milliseconds.
 const SLOW_MS: f64 = 200.0;

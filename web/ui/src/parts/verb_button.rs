@@ -10,7 +10,7 @@ use super::focus::focus;
 use super::question::{Asked, warning};
 use super::verb::Verb;
 use crate::feed::Feed;
-use shared::model::State;
+use model::State;
 
 #[component]
 pub fn VerbButton(

@@ -1,7 +1,7 @@
 //! Says which tab hosts a node.
 
-use shared::model::{NodeStatus, State};
-use shared::simulated::PLACE;
+use model::simulated::PLACE;
+use model::{NodeStatus, State};
 
 /// `viewing` says whether the node is one of a saved run. This tab hosts none of those.
 pub fn words(node: &NodeStatus, viewing: bool) -> String {

@@ -9,7 +9,7 @@ use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::allowed_verbs::Standing;
 use client::cluster::kinds::room::server::{Device, Room};
 use client::cluster::kinds::room::teacher::Skipped;
-use shared::model::{ApiError, Status};
+use model::{ApiError, Status};
 
 /// With a longer round trip, a voter may cause elections. These begin after ten ticks.
 const SLOW_TICKS: f64 = 3.0;

@@ -9,8 +9,8 @@ use super::feed::Feed;
 use super::parts::action::{ActionMessage, ActionStatus};
 use super::parts::number;
 use super::preference::REPLAYS;
-use shared::model::Change;
-use shared::settings::{ALL, Setting, Values, whole_number};
+use model::Change;
+use model::settings::{ALL, Setting, Values, whole_number};
 
 /// Typed values that aren't in force yet, by the setting's name.
 type Typed = RwSignal<BTreeMap<&'static str, String>>;
@@ -181,7 +181,7 @@ mod tests {
     use wasm_bindgen_test::wasm_bindgen_test as test;
 
     use super::*;
-    use shared::settings::Settings;
+    use model::settings::Settings;
 
     fn typed(name: &str, typed: &str) -> Result<String, String> {
         value_of(typed, Setting::named(name).expect("a setting"))

@@ -5,7 +5,7 @@ use super::axis::Span;
 use crate::feed::history::History;
 use crate::feed::marks::{Mark, MarkKind};
 use browser::clock;
-use shared::model::{FaultyLink, NodeStatus, Role, State};
+use model::{FaultyLink, NodeStatus, Role, State};
 
 /// Bands narrower than this, in percent of the width, are merged into a neighbour.
 const NARROW: f64 = 0.2;

@@ -12,7 +12,7 @@ use crate::feed::node_names::name;
 use crate::feed::visibility::in_sight;
 use crate::parts::figures;
 use browser::clock;
-use shared::model::Event;
+use model::Event;
 
 /// All kinds of events, in the order of the filter.
 const KINDS: [&str; 9] = [

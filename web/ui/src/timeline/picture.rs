@@ -6,7 +6,7 @@ use super::charts::Charts;
 use crate::feed::history::History;
 use crate::feed::node_names::name;
 use crate::parts::figures;
-use shared::model::{Role, State};
+use model::{Role, State};
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Picture {
@@ -73,8 +73,7 @@ pub fn words(history: &History, at_ms: f64) -> String {
     let Some(sample) = history.at(at_ms).filter(|s| s.at_ms <= at_ms) else {
         return "before this page was opened".to_owned();
     };
-    let leads =
-        |n: &&shared::model::NodeStatus| n.state == State::Running && n.role == Role::Leader;
+    let leads = |n: &&model::NodeStatus| n.state == State::Running && n.role == Role::Leader;
     let leaders: Vec<String> = sample
         .nodes
         .iter()

@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use crate::feed::Feed;
 use crate::panes::{Pane, Panes};
 use crate::parts::event_actions::direct;
-use shared::simulated::{RunName, ToSimulation};
+use model::simulated::{RunName, ToSimulation};
 
 /// The speeds to choose from, relative to real time.
 const SPEEDS: [(&str, f64); 6] = [

@@ -5,8 +5,8 @@ use leptos::prelude::*;
 use crate::feed::Feed;
 use crate::panes::{Pane, Panes};
 use crate::parts::event_actions::{EventActions, direct};
-use shared::model::State;
-use shared::simulated::{Coming, Events, Happened, Mistake, ToSimulation};
+use model::State;
+use model::simulated::{Coming, Events, Happened, Mistake, ToSimulation};
 
 #[component]
 pub fn Steps(feed: Feed, panes: Panes) -> impl IntoView {

@@ -17,7 +17,7 @@ use super::parts::action::{ActionMessage, ActionStatus, Said};
 use super::parts::figures;
 use super::parts::focus::focus;
 use browser::clock;
-use shared::model::{ApiError, Consistency, Written};
+use model::{ApiError, Consistency, Written};
 
 /// Maximum length of a value in a result, in characters.
 const VALUE_SHOWN: usize = 200;

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use crate::feed::Feed;
-use shared::model::{Call, Consistency};
+use model::{Call, Consistency};
 
 /// A person's choice, as signals.
 #[derive(Clone, Copy)]

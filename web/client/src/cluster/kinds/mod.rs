@@ -27,8 +27,8 @@ use self::tabs::TabCluster;
 use super::nodes::{self, Nodes};
 use super::{Cluster, WeakCluster};
 use crate::workers::hosting::Heard;
-use shared::model::{ApiError, Code, FaultyLink, Status};
-use shared::settings::{Engine, Settings};
+use model::settings::{Engine, Settings};
+use model::{ApiError, Code, FaultyLink, Status};
 
 /// What is special about a kind of cluster.
 pub trait ClusterKind {

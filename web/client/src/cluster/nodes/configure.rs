@@ -9,12 +9,12 @@ mod saved_settings;
 use super::Nodes;
 use crate::page::address;
 use browser::clock::wall_ms;
-use shared::event::Occurrence;
-use shared::merged::{self, Configured};
-use shared::model::{ApiError, Change, Update};
-use shared::names::TabId;
-use shared::protocol::Word;
-use shared::settings::{NODES_MAX, Settings, cluster_name};
+use model::event::Occurrence;
+use model::merged::{self, Configured};
+use model::names::TabId;
+use model::protocol::Word;
+use model::settings::{NODES_MAX, Settings, cluster_name};
+use model::{ApiError, Change, Update};
 
 /// All changes to the settings.
 #[derive(Default)]

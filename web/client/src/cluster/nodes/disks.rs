@@ -2,10 +2,10 @@
 
 use super::Nodes;
 use browser::lock::{self, Mode};
-use shared::event::Occurrence;
-use shared::model::{ApiError, Code, DiskFault, Place, Stored};
-use shared::names;
-use shared::protocol::{NodeCommand, Word};
+use model::event::Occurrence;
+use model::names;
+use model::protocol::{NodeCommand, Word};
+use model::{ApiError, Code, DiskFault, Place, Stored};
 use storage::{disk, registry};
 
 impl Nodes {

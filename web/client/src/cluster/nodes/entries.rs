@@ -3,8 +3,8 @@
 use futures_util::future::join_all;
 
 use super::Nodes;
-use shared::model::{ApiError, EntryAt, State, Step};
-use shared::protocol::{CommandResult, NodeCommand};
+use model::protocol::{CommandResult, NodeCommand};
+use model::{ApiError, EntryAt, State, Step};
 
 /// How long a node may take to return an entry, in milliseconds.
 const ENTRY_TIMEOUT_MS: f64 = 1_000.0;

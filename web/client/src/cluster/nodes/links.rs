@@ -2,10 +2,10 @@
 
 use super::Nodes;
 use browser::clock::wall_ms;
-use shared::event::Occurrence;
-use shared::merged::{self, Links, Stamp};
-use shared::model::{ApiError, FaultyLink, LinkFault, Update};
-use shared::protocol::Word;
+use model::event::Occurrence;
+use model::merged::{self, Links, Stamp};
+use model::protocol::Word;
+use model::{ApiError, FaultyLink, LinkFault, Update};
 
 impl Nodes {
     /// Cuts all links between nodes of different groups. Nodes in no group are cut off from all others.

@@ -18,7 +18,7 @@ use self::unfinished::Begun;
 pub(super) use self::unfinished::Unfinished;
 use super::Nodes;
 use crate::deadline::Deadline;
-use shared::model::{ApiError, Code};
+use model::{ApiError, Code};
 
 /// The default timeout of a membership change, in milliseconds.
 pub const MEMBERS_TIMEOUT_MS: f64 = 15_000.0;

@@ -12,10 +12,10 @@ use crate::requests::engine::RequestTarget;
 use crate::workers::hosting::Heard;
 use browser::clock::{cluster_ms, within};
 use browser::lock::{self, LockState};
-use shared::event::Occurrence;
-use shared::model::{ApiError, Code, Event, NodeStatus, Update};
-use shared::names;
-use shared::protocol::{Action, CommandResult, Word};
+use model::event::Occurrence;
+use model::names;
+use model::protocol::{Action, CommandResult, Word};
+use model::{ApiError, Code, Event, NodeStatus, Update};
 use storage::registry;
 
 /// Answer another tab's call before its timeout ends, by this fraction of it: a tenth.

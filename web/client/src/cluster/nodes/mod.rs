@@ -39,9 +39,9 @@ use crate::tabs::tab_name::{self, TabName};
 use crate::tabs::view::View;
 use crate::workers::hosting::Hosting;
 use browser::random::random_number;
-use shared::model::{ApiError, Code, FaultyLink, State, Status, Traffic, Update};
-use shared::protocol::Word;
-use shared::report::status_of;
+use model::protocol::Word;
+use model::report::status_of;
+use model::{ApiError, Code, FaultyLink, State, Status, Traffic, Update};
 use storage::registry::ClusterRecord;
 
 /// How often to ask the browser which nodes are hosted, in milliseconds.
@@ -133,8 +133,12 @@ impl Nodes {
         let name = self.name();
         self.0.view.borrow_mut().begin(name, record.clone());
         let directory: Weak<Inner> = Rc::downgrade(&self.0);
-        let no_channels =
-            |error| ApiError::browser("The browser could not open a BroadcastChannel", &error);
+        let no_channels = |error| {
+            ApiError::browser(
+                "The browser could not open a BroadcastChannel",
+                browser::error::message(&error),
+            )
+        };
         let client = random_number();
         let bytes_max = self.kind().flight_bytes_max();
         let requests = Requests::new(name, record.identity, client, directory, bytes_max);

@@ -14,9 +14,9 @@ use wasm_bindgen_futures::spawn_local;
 use super::Nodes;
 use crate::workers::hosting::Heard;
 use browser::clock::wall_ms;
-use shared::event::Occurrence;
-use shared::model::{ApiError, Code, State, Update};
-use shared::protocol::{Action, Assignment, Word};
+use model::event::Occurrence;
+use model::protocol::{Action, Assignment, Word};
+use model::{ApiError, Code, State, Update};
 use storage::registry;
 
 /// How often to check whether a node that is being stopped has ended, in milliseconds.

@@ -22,11 +22,11 @@ use wasm_bindgen_futures::spawn_local;
 use super::Nodes;
 use browser::clock::wall_ms;
 use browser::lock::{self, Mode};
-use shared::event::Occurrence;
-use shared::model::{ApiError, Code, Update};
-use shared::names;
-use shared::protocol::Order;
-use shared::settings::{Hosting, Revive};
+use model::event::Occurrence;
+use model::names;
+use model::protocol::Order;
+use model::settings::{Hosting, Revive};
+use model::{ApiError, Code, Update};
 use storage::registry;
 
 mod restart;

@@ -13,7 +13,8 @@ use web_sys::Blob;
 
 use super::Nodes;
 use crate::deadline::Deadline;
-use shared::model::{ApiError, Exported};
+use crate::page::download::Exported;
+use model::ApiError;
 
 /// The default timeout of a snapshot, in milliseconds.
 pub const SNAPSHOT_TIMEOUT_MS: f64 = 15_000.0;
@@ -66,7 +67,12 @@ impl Nodes {
         };
         self.set_work("Making the file", None).await;
         let bytes = state.encode_backup();
-        let failed = |error: JsValue| ApiError::browser("The file could not be created", &error);
+        let failed = |error: JsValue| {
+            ApiError::browser(
+                "The file could not be created",
+                browser::error::message(&error),
+            )
+        };
         let parts = Array::of1(&Uint8Array::from(&bytes[..]));
         let blob = Blob::new_with_u8_array_sequence(&parts).map_err(failed)?;
         Ok(Exported {

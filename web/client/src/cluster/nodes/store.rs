@@ -11,7 +11,7 @@ use tabraft::wire::{Answer, Ask, Read};
 use super::Nodes;
 use crate::cluster::WeakCluster;
 use crate::store::{Pair, Promised, Store, Watch};
-use shared::model::{ApiError, Call, Code, Consistency, Status, Update, Written};
+use model::{ApiError, Call, Code, Consistency, Status, Update, Written};
 
 pub struct NodeStore(WeakCluster);
 

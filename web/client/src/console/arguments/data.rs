@@ -4,7 +4,7 @@ use wasm_bindgen::prelude::*;
 
 use super::options::{Options, option_count};
 use super::{Arguments, TIMEOUT_MS_MAX, WHOLE_MAX, unreadable, whole};
-use shared::model::{ApiError, Call, Consistency};
+use model::{ApiError, Call, Consistency};
 
 #[wasm_bindgen]
 extern "C" {

@@ -7,8 +7,8 @@ use js_sys::Object;
 use wasm_bindgen::{JsCast, JsValue};
 
 use super::Arguments;
-use shared::model::ApiError;
-use shared::settings::spelling::edits;
+use model::ApiError;
+use model::settings::spelling::edits;
 
 /// The options that a call accepts.
 pub struct Options {

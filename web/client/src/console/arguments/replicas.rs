@@ -4,8 +4,8 @@ use js_sys::Array;
 use wasm_bindgen::JsCast;
 
 use super::{Arguments, Options, WHOLE_MAX, whole};
-use shared::model::{ApiError, Change, DiskFault, LinkFault};
-use shared::settings::{Setting, Values};
+use model::settings::{Setting, Values};
+use model::{ApiError, Change, DiskFault, LinkFault};
 
 impl Arguments {
     pub fn disk_fault(&self, at: u32) -> Result<DiskFault, ApiError> {

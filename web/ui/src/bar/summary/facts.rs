@@ -2,7 +2,7 @@
 
 use crate::feed::recorder::Faults;
 use crate::parts::allowed_verbs::newest;
-use shared::model::{FaultyLink, NodeStatus, Role, State, Status};
+use model::{FaultyLink, NodeStatus, Role, State, Status};
 
 /// A learner that is at most this many entries behind counts as up to date.
 const FAR_BEHIND: u64 = 500;

@@ -4,7 +4,7 @@
 use super::{Badge, Summary};
 use crate::feed::node_names::{nodes, subject};
 use crate::nodes::machine::hides_leader;
-use shared::model::{NodeStatus, State, Status};
+use model::{NodeStatus, State, Status};
 
 /// Describes the state of an etcd cluster.
 pub fn of_machines(status: &Status) -> Summary {

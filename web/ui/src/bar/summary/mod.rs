@@ -10,7 +10,7 @@ use self::facts::Facts;
 pub use self::machines::of_machines;
 use crate::feed::node_names::name;
 use crate::feed::recorder::Faults;
-use shared::model::{Code, NodeStatus, Role, State, Status};
+use model::{Code, NodeStatus, Role, State, Status};
 
 /// The state of the whole cluster in one word.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -5,7 +5,7 @@ use super::words::{are, have_crashed, have_failed, have_lost};
 use super::{Badge, Help, Summary};
 use crate::feed::node_names::{nodes, subject};
 use crate::map::impairment::{ImpairmentKind, deed};
-use shared::model::{NodeStatus, Role, State};
+use model::{NodeStatus, Role, State};
 
 /// The code of a running node whose disk doesn't respond.
 const STUCK: &str = "STORAGE_STUCK";

@@ -3,7 +3,7 @@
 use wasm_bindgen_test::wasm_bindgen_test as test;
 
 use super::*;
-use shared::model::{FaultyLink, LinkFault, NodeStatus, Progress, Role};
+use model::{FaultyLink, LinkFault, NodeStatus, Progress, Role};
 
 /// `count` running voters. Node 2 leads in term 5, or node 1 if it is alone.
 fn cluster(count: u64) -> Status {

@@ -15,7 +15,7 @@ use super::marks::{Mark, MarkKind, Marks};
 use super::node_names;
 use super::run::{About, Run};
 use browser::clock::{self, Times};
-use shared::model::{Event, NodeStatus, Role, State};
+use model::{Event, NodeStatus, Role, State};
 
 /// The most moments that are shown. Each takes about 1 kB.
 const MOMENTS_MAX: usize = 400_000;

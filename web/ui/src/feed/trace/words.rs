@@ -3,7 +3,7 @@
 use tabraft::check::trace::{Fate, Message};
 
 use crate::feed::node_names;
-use shared::model::{NodeStatus, Role, State};
+use model::{NodeStatus, Role, State};
 
 /// "term 3", "candidate", "votes for 2". `first` is the first index at which the log has changed. `shown` turns an index
 /// into one of the program.

@@ -22,8 +22,8 @@ use crate::page::address;
 use crate::store::judging::Judging;
 use browser::clock::wall_ms;
 use browser::random::random_number;
-use shared::event::Occurrence;
-use shared::model::{ApiError, Code, Event, Role, Status, Update};
+use model::event::Occurrence;
+use model::{ApiError, Code, Event, Role, Status, Update};
 
 /// Timeout for signing in, in milliseconds.
 const SIGN_IN_MS: f64 = 5_000.0;
@@ -115,8 +115,12 @@ impl EtcdCluster {
                 cluster.look_for_news();
             }
         });
-        let judging = judging
-            .map_err(|e| ApiError::browser("The browser could not open a BroadcastChannel", &e))?;
+        let judging = judging.map_err(|e| {
+            ApiError::browser(
+                "The browser could not open a BroadcastChannel",
+                browser::error::message(&e),
+            )
+        })?;
         cluster.note_sign_in(etcd.asks_who());
         let (weak, led) = (cluster.weak(), Cell::default());
         etcd.hear(move |news| {

@@ -15,9 +15,9 @@ use crate::cluster::nodes::Nodes;
 use crate::cluster::notices::Cause;
 use crate::workers::hosting::Heard;
 use browser::clock::within;
-use shared::model::{Code, Update};
-use shared::protocol::Word;
-use shared::settings::Hosting;
+use model::protocol::Word;
+use model::settings::Hosting;
+use model::{Code, Update};
 
 /// How often to look whether a node can start, in milliseconds. The room frees the lock of a silent worker only after
 /// some seconds.

@@ -22,8 +22,8 @@ use crate::cluster::nodes::{self, Nodes};
 use crate::cluster::notices::Cause;
 use crate::cluster::{Cluster, WeakCluster};
 use crate::workers::hosting::Heard;
-use shared::model::{ApiError, Code, FaultyLink, State, Status};
-use shared::settings::Settings;
+use model::settings::Settings;
+use model::{ApiError, Code, FaultyLink, State, Status};
 use storage::registry::{self, ClusterRecord};
 
 /// How often to look whether the teacher has begun, in milliseconds.

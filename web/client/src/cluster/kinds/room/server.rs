@@ -9,7 +9,7 @@ use serde::Deserialize;
 use wasm_bindgen::prelude::*;
 
 use crate::page::window;
-use shared::model::{ApiError, Code};
+use model::{ApiError, Code};
 use storage::registry::remote::Remote;
 
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]

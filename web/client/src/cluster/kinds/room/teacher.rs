@@ -4,7 +4,7 @@ use super::server::{self, Device};
 use crate::cluster::nodes::Nodes;
 use crate::deadline::Deadline;
 use browser::clock::within;
-use shared::model::{ApiError, Code};
+use model::{ApiError, Code};
 
 /// With five voters, two devices can be away. More would mostly add traffic.
 const VOTERS: usize = 5;

@@ -5,8 +5,8 @@ use tabraft::wal::Tables;
 
 use crate::cluster::Cluster;
 use crate::page::address;
-use shared::model::{ApiError, Code};
-use shared::simulated::{CopiedDisk, SLOW};
+use model::simulated::{CopiedDisk, SLOW};
+use model::{ApiError, Code};
 use storage::disk::peek::read_tables;
 use storage::registry::record;
 

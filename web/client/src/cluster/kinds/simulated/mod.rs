@@ -19,9 +19,9 @@ use super::{ClusterKind, Offers, Words, tabs};
 use crate::cluster::nodes::{self, Nodes};
 use crate::cluster::{Cluster, WeakCluster};
 use browser::clock;
-use shared::model::{ApiError, Code, FaultyLink, LinkFault, Status, Update};
-use shared::protocol::Action;
-use shared::simulated::{Beginning, EDITION, IDENTITY, Moment, Start, ToSimulation};
+use model::protocol::Action;
+use model::simulated::{Beginning, EDITION, IDENTITY, Moment, Start, ToSimulation};
+use model::{ApiError, Code, FaultyLink, LinkFault, Status, Update};
 use storage::registry::ClusterRecord;
 use storage::registry::record::keep_unstored;
 
@@ -96,7 +96,12 @@ impl SimulatedCluster {
     }
 
     async fn begin(&self, cluster: &Cluster) -> Result<(), ApiError> {
-        let failed = |e: JsValue| ApiError::browser("The simulation could not be started", &e);
+        let failed = |e: JsValue| {
+            ApiError::browser(
+                "The simulation could not be started",
+                browser::error::message(&e),
+            )
+        };
         let (simulation, ready) = Simulation::start(&cluster.weak()).map_err(failed)?;
         let simulation = self.simulation.get_or_init(|| simulation);
         let settings = cluster.named_settings();

@@ -10,8 +10,8 @@ use crate::cluster::Cluster;
 use crate::cluster::nodes::configure::experiment_parameter;
 use crate::page::{address, saved_file, window};
 use browser::{base64, deflate};
-use shared::model::{ApiError, Code};
-use shared::simulated::ToSimulation;
+use model::simulated::ToSimulation;
+use model::{ApiError, Code};
 
 /// The longest link, in characters. Mail programs and chats cut longer ones.
 const LINK_MAX: usize = 8_192;

@@ -15,8 +15,8 @@ use web_sys::{ErrorEvent, MessageEvent, Worker, WorkerOptions, WorkerType};
 use crate::cluster::{Cluster, WeakCluster};
 use crate::page::files;
 use browser::{channel, clock};
-use shared::model::{ApiError, Code};
-use shared::simulated::{CHANNEL, FromSimulation, Mistake, Moment, ToSimulation, serializer};
+use model::simulated::{CHANNEL, FromSimulation, Mistake, Moment, ToSimulation};
+use model::{ApiError, Code};
 
 /// How often, and how many times, to check whether the simulation has carried out a command.
 const SETTLED_LOOK_MS: u32 = 5;
@@ -137,7 +137,7 @@ impl Simulation {
     }
 
     pub fn send(&self, word: &ToSimulation) -> Result<(), JsValue> {
-        let word = word.serialize(&serializer())?;
+        let word = word.serialize(&browser::channel::serializer())?;
         self.worker
             .post_message(&Array::of2(&CHANNEL.into(), &word))
     }
@@ -168,7 +168,12 @@ impl Cluster {
     /// `UNSUPPORTED` if the cluster isn't simulated.
     pub fn direct(&self, word: &ToSimulation) -> Result<(), ApiError> {
         let simulation = self.simulation()?;
-        let failed = |e: JsValue| ApiError::browser("The simulation could not be told", &e);
+        let failed = |e: JsValue| {
+            ApiError::browser(
+                "The simulation could not be told",
+                browser::error::message(&e),
+            )
+        };
         simulation.commands.set(simulation.commands.get() + 1);
         simulation.send(word).map_err(failed)
     }

@@ -2,10 +2,10 @@
 
 use crate::cluster::nodes::Nodes;
 use browser::clock;
-use shared::merged;
-use shared::model::{ApiError, Code, Update};
-use shared::settings::Settings;
-use shared::simulated::{Jump, PLACE};
+use model::merged;
+use model::settings::Settings;
+use model::simulated::{Jump, PLACE};
+use model::{ApiError, Code, Update};
 use storage::registry::ClusterRecord;
 use storage::registry::record::keep_unstored;
 

@@ -7,10 +7,10 @@ use super::reload::{self, Before};
 use crate::cluster::nodes::Nodes;
 use browser::clock::{wall_ms, within};
 use browser::lock::{self, Mode};
-use shared::model::{ApiError, Code, Update};
-use shared::names;
-use shared::protocol::Action;
-use shared::settings::Hosting;
+use model::names;
+use model::protocol::Action;
+use model::settings::Hosting;
+use model::{ApiError, Code, Update};
 use storage::registry::ClusterRecord;
 
 /// How long a reloaded tab waits for its own former workers to release their locks, in milliseconds.

@@ -20,8 +20,8 @@ use crate::page::address;
 use crate::tabs::tab_name;
 use crate::workers;
 use browser::frame;
-use shared::model::{ApiError, Code, FaultyLink, Status};
-use shared::settings::{Hosting, Settings};
+use model::settings::{Hosting, Settings};
+use model::{ApiError, Code, FaultyLink, Status};
 use storage::registry;
 use storage::rotation;
 

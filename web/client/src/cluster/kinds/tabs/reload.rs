@@ -4,7 +4,7 @@
 
 use crate::cluster::nodes::Nodes;
 use browser::web_storage;
-use shared::names::TabId;
+use model::names::TabId;
 
 /// What this tab hosted before it was reloaded, and its number at that time.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -15,8 +15,8 @@ use crate::cluster::nodes::Nodes;
 use crate::page::address;
 use browser::clock::wall_ms;
 use browser::web_storage;
-use shared::model::Change;
-use shared::settings::Settings;
+use model::Change;
+use model::settings::Settings;
 
 impl Nodes {
     /// Applies the settings that were kept for this cluster.

@@ -10,8 +10,8 @@ use super::{LOOK_MS, MEMBERS_TIMEOUT_MS, matched};
 use crate::cluster::nodes::Nodes;
 use crate::deadline::Deadline;
 use browser::clock::within;
-use shared::event::Occurrence;
-use shared::model::{ApiError, Code};
+use model::event::Occurrence;
+use model::{ApiError, Code};
 use storage::registry::{self, RegistryError};
 
 /// How many entries a learner may lack when it is promoted. Nodes accept more, because other clients keep

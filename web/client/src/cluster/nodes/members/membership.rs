@@ -11,8 +11,8 @@ use crate::cluster::nodes::Nodes;
 use crate::deadline::Deadline;
 use browser::clock::within;
 use browser::lock::{self, Held, LockState, Mode};
-use shared::model::{ApiError, Code, State};
-use shared::names;
+use model::names;
+use model::{ApiError, Code, State};
 use storage::registry;
 
 /// A node's status, as the core reports it.

@@ -8,9 +8,9 @@ use super::unfinished::Begun;
 use super::{LOOK_MS, MEMBERS_TIMEOUT_MS, last_voter};
 use crate::cluster::nodes::Nodes;
 use crate::deadline::Deadline;
-use shared::event::Occurrence;
-use shared::model::{ApiError, Code};
-use shared::protocol::Action;
+use model::event::Occurrence;
+use model::protocol::Action;
+use model::{ApiError, Code};
 
 /// How long a removed node may take to end by itself, in milliseconds.
 const FAREWELL_MS: f64 = 2_000.0;

@@ -4,8 +4,8 @@ use super::membership::Report;
 use super::{LOOK_MS, MEMBERS_TIMEOUT_MS, matched};
 use crate::cluster::nodes::Nodes;
 use crate::deadline::Deadline;
-use shared::model::{ApiError, Code};
-use shared::protocol::NodeCommand;
+use model::protocol::NodeCommand;
+use model::{ApiError, Code};
 
 /// How long one attempt to transfer leadership may take, in milliseconds. Raft aborts it after an election
 /// timeout.

@@ -6,7 +6,7 @@
 
 use crate::cluster::nodes::Nodes;
 use browser::clock::wall_ms;
-use shared::model::{ApiError, Code};
+use model::{ApiError, Code};
 
 /// How many are remembered. The oldest is forgotten first.
 const UNFINISHED_MAX: usize = 100;

@@ -11,9 +11,9 @@ use crate::cluster::nodes::Nodes;
 use crate::cluster::nodes::revive::Death;
 use crate::workers::hosting::Heard;
 use browser::clock::{wall_ms, within};
-use shared::event::Occurrence;
-use shared::model::{ApiError, Code};
-use shared::protocol::{Action, CommandResult, NodeCommand};
+use model::event::Occurrence;
+use model::protocol::{Action, CommandResult, NodeCommand};
+use model::{ApiError, Code};
 
 /// How long to wait for a lock to be released, in milliseconds.
 const RELEASE_MS: u32 = 500;

@@ -5,8 +5,8 @@ use wasm_bindgen_futures::spawn_local;
 
 use super::actions::ACT_TIMEOUT_MS;
 use crate::cluster::nodes::Nodes;
-use shared::model::{ApiError, Code};
-use shared::protocol::Action;
+use model::protocol::Action;
+use model::{ApiError, Code};
 
 impl Nodes {
     /// Waits until every running node knows the current links and settings. All tabs must have received

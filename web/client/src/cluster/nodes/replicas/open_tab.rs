@@ -8,8 +8,8 @@ use crate::cluster::nodes::Nodes;
 use crate::page::address;
 use browser::clock::wall_ms;
 use browser::lock::{self, LockState};
-use shared::model::{ApiError, Code};
-use shared::names::{self, TabId};
+use model::names::{self, TabId};
+use model::{ApiError, Code};
 
 /// How long a newly opened tab may take to take over its node, in milliseconds.
 const OPEN_TAB_TIMEOUT_MS: f64 = 5_000.0;
@@ -106,5 +106,10 @@ async fn open_window(url: &str) -> Result<(), ApiError> {
     })
     .forget();
     let opened = receiver.await.unwrap_or(Ok(()));
-    opened.map_err(|error| ApiError::browser("The tab could not be opened", &error))
+    opened.map_err(|error| {
+        ApiError::browser(
+            "The tab could not be opened",
+            browser::error::message(&error),
+        )
+    })
 }

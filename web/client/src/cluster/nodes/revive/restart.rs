@@ -16,9 +16,9 @@ use wasm_bindgen_futures::spawn_local;
 use crate::cluster::nodes::Nodes;
 use crate::workers::hosting::Heard;
 use browser::clock;
-use shared::event::Occurrence;
-use shared::model::{ApiError, Code, State};
-use shared::settings::{Hosting, Revive};
+use model::event::Occurrence;
+use model::settings::{Hosting, Revive};
+use model::{ApiError, Code, State};
 
 /// What Safari says when its process for storage has ended. All new workers of the page then fail, too.
 const DEAD_CONNECTION: &str = "Indexed Database server lost";

@@ -4,8 +4,8 @@ use tabraft::wal::{self, Snapshot};
 
 use crate::cluster::nodes::Nodes;
 use crate::deadline::Deadline;
-use shared::model::{ApiError, Code, State};
-use shared::protocol::{CommandResult, NodeCommand};
+use model::protocol::{CommandResult, NodeCommand};
+use model::{ApiError, Code, State};
 use storage::disk;
 
 /// How many snapshots to try. One may be deleted before it is read, because newer ones were taken.

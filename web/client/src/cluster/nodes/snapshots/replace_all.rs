@@ -7,7 +7,7 @@ use super::SNAPSHOT_TIMEOUT_MS;
 use crate::cluster::kinds::tabs::lost_cluster;
 use crate::cluster::nodes::Nodes;
 use crate::deadline::Deadline;
-use shared::model::{ApiError, Code, Continued};
+use model::{ApiError, Code, Continued};
 use storage::registry;
 
 impl Nodes {

@@ -8,8 +8,8 @@ use crate::cluster::kinds::tabs::lost_cluster;
 use crate::cluster::nodes::Nodes;
 use crate::page::address;
 use crate::page::saved_file::{self, bad_file};
-use shared::model::{ApiError, Restored};
-use shared::settings::{NODES_MAX, cluster_name};
+use model::settings::{NODES_MAX, cluster_name};
+use model::{ApiError, Restored};
 use storage::registry;
 
 impl Nodes {

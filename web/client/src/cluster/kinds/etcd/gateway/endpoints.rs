@@ -2,7 +2,7 @@
 
 use super::probe::{Access, Look};
 use super::twins::Sameness;
-use shared::model::{ApiError, Code};
+use model::{ApiError, Code};
 
 /// Requests for data in flight at one endpoint. Browsers open six connections per server, shared by all tabs.
 /// The rest are for status requests.

@@ -1,6 +1,6 @@
 //! What etcd's errors mean for the caller, and for retries.
 
-use shared::model::{ApiError, Code};
+use model::{ApiError, Code};
 
 /// How to handle an error from etcd.
 #[derive(Clone, Debug, PartialEq)]

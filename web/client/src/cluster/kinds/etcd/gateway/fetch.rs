@@ -12,7 +12,7 @@ use web_sys::{
 };
 
 use super::json::Json;
-use shared::model::{ApiError, Code};
+use model::{ApiError, Code};
 
 /// The size of the largest answer that is read, in bytes.
 const ANSWER_MAX: u32 = 32 << 20;

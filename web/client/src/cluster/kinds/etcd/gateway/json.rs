@@ -8,7 +8,7 @@ use js_sys::{Array, JSON, Reflect};
 use wasm_bindgen::JsValue;
 
 use browser::base64;
-use shared::model::{ApiError, Code};
+use model::{ApiError, Code};
 
 /// Decodes base64.
 ///

@@ -15,7 +15,7 @@ use super::json::{self, Json, Keys};
 use super::news::News;
 use super::request::Request;
 use crate::store::{Pair, Promised, Store, Watch};
-use shared::model::{ApiError, Call, Code, Consistency, Status, Written};
+use model::{ApiError, Call, Code, Consistency, Status, Written};
 
 /// How many of this client's revisions are remembered, and how many keys that have writes with an unknown
 /// outcome. Older ones count as written by others.

@@ -8,7 +8,7 @@ use super::request::Request;
 use super::{Etcd, Json, Keys, json};
 use crate::deadline::Deadline;
 use browser::clock::{wall_ms, within};
-use shared::model::{ApiError, Code};
+use model::{ApiError, Code};
 
 /// How many ranges of keys that a user may read are kept.
 const RANGES_MAX: usize = 16;

@@ -5,7 +5,7 @@ use super::news::News;
 use super::probe::{Access, Look};
 use super::{Etcd, fetch};
 use browser::clock::wall_ms;
-use shared::model::ApiError;
+use model::ApiError;
 
 /// How often to read the list of members, in milliseconds.
 const LIST_EVERY_MS: f64 = 2_000.0;

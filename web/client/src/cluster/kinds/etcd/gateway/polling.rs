@@ -15,7 +15,7 @@ use super::twins::Sameness;
 use super::{Etcd, Inner};
 use crate::deadline::Deadline;
 use browser::clock::wall_ms;
-use shared::model::ApiError;
+use model::ApiError;
 
 /// How often to check whether an endpoint is due, in milliseconds.
 const TICK_MS: u32 = 125;

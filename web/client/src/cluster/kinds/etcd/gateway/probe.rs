@@ -5,7 +5,7 @@ use super::fault::{Fault, is_new_enough};
 use super::fetch::{self, Lost};
 use super::json::{Json, Keys};
 use browser::engine::is_webkit;
-use shared::model::{ApiError, Code};
+use model::{ApiError, Code};
 
 /// How long an endpoint may take to return its status, in milliseconds.
 const LOOK_MS: f64 = 2_500.0;

@@ -13,7 +13,7 @@ use super::fetch::{self, Answer, Lost};
 use super::{Access, Etcd, Json, probe};
 use crate::deadline::Deadline;
 use browser::clock::{wall_ms, within};
-use shared::model::{ApiError, Code};
+use model::{ApiError, Code};
 
 /// How often to check whether an endpoint is free or answers again, in milliseconds.
 const LOOK_MS: u32 = 50;

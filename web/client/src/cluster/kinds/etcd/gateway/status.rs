@@ -2,7 +2,7 @@
 
 use super::members::Member;
 use super::{Access, Etcd};
-use shared::model::{NodeStatus, Role, State, Status};
+use model::{NodeStatus, Role, State, Status};
 
 impl Etcd {
     /// The last known status of the cluster.

@@ -5,7 +5,7 @@
 
 use super::probe::Look;
 use super::{Etcd, fetch};
-use shared::model::{ApiError, Code};
+use model::{ApiError, Code};
 
 /// How long a member that is behind may take to catch up, in milliseconds. After that, it is asked again later.
 const CATCH_UP_MS: f64 = 1_000.0;

@@ -12,7 +12,7 @@ use super::endpoints::RequestKind;
 use super::native_watch::{Following, follow};
 use super::request::Request;
 use crate::store::Watch;
-use shared::model::{ApiError, Code};
+use model::{ApiError, Code};
 
 /// How long to check whether a page may read anything, in milliseconds.
 const CHECK_MS: f64 = 1_000.0;

@@ -5,7 +5,8 @@
 pub struct Written {
     pub index: u64,
     pub term: u64,
-    /// For delete, whether the key existed. For cas, whether the value was swapped. Always true for put.
+    /// For delete, whether the key existed. For cas, whether the value was swapped. Always true for
+    /// put.
     pub effect: bool,
 }
 

@@ -1,13 +1,13 @@
-//! The messages between the page and the worker that simulates a cluster. All others are the same as between
-//! tabs, on channels of the same names.
+//! The messages between the page and the worker that simulates a cluster. All others are the same
+//! as between tabs, on channels of the same names.
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use tabraft::sim::meddling::Meddling;
 
-use super::activity::Flight;
-use super::change::Live;
-use super::model::{FaultyLink, NodeStatus};
+use crate::activity::Flight;
+use crate::change::Live;
+use crate::{FaultyLink, NodeStatus};
 
 /// The name of the channel for these messages.
 pub const CHANNEL: &str = "simulation";
@@ -23,11 +23,6 @@ pub const DELAY_MS: u64 = 100;
 
 /// Up to this speed, people can follow single events, so the simulation lists them.
 pub const SLOW: f64 = 0.05;
-
-/// Encodes the messages. Bytes stay bytes.
-pub fn serializer() -> serde_wasm_bindgen::Serializer {
-    serde_wasm_bindgen::Serializer::json_compatible().serialize_bytes_as_arrays(false)
-}
 
 /// What the page calls the cluster, and when it began. This doesn't influence the run.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -49,8 +44,8 @@ pub struct Start {
     /// Which [`EDITION`] the nodes belong to.
     pub edition: u8,
     pub seed: u64,
-    /// Whether to run the scenario that `make sim` runs with this seed. Then the seed also determines the
-    /// fields below.
+    /// Whether to run the scenario that `make sim` runs with this seed. Then the seed also
+    /// determines the fields below.
     pub is_scenario: bool,
     /// The name of a bug to plant, as in `tabraft::planted`. Empty for none.
     pub bug: String,
@@ -135,7 +130,8 @@ pub struct Moment {
     /// All runs, and the number of the current one.
     pub runs: Vec<RunName>,
     pub run: u32,
-    /// How far the current run has gone, in virtual milliseconds. Larger than `ms` after going back.
+    /// How far the current run has gone, in virtual milliseconds. Larger than `ms` after going
+    /// back.
     pub end_ms: f64,
     /// Empty while time passes too fast to follow single events.
     pub events: Events,
@@ -201,7 +197,8 @@ pub struct Jump {
     pub ms: f64,
     /// What the page knows about the run up to this time is still true.
     pub keeps_ms: f64,
-    /// The nodes' statuses after that, each with its time. Only moments in which something happened.
+    /// The nodes' statuses after that, each with its time. Only moments in which something
+    /// happened.
     pub past: Vec<(f64, Vec<NodeStatus>)>,
     /// The last statuses of the nodes that don't run.
     pub ended: Vec<NodeStatus>,

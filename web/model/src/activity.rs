@@ -1,10 +1,10 @@
-//! What a node reports beside its status, because it changes all the time and isn't saved: the messages it
-//! sends, its election timer, the steps of elections, and the size of its data.
+//! What a node reports beside its status, because it changes all the time and isn't saved: the
+//! messages it sends, its election timer, the steps of elections, and the size of its data.
 
 use serde::{Deserialize, Serialize};
 use tabraft::node::Election;
 
-use super::model::status::Role;
+use crate::status::Role;
 
 /// What a node has done since its last report, and its present state.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -41,8 +41,8 @@ impl MessageKind {
     }
 }
 
-/// One or more messages of a kind that went from one node to another, or were lost because of a link
-/// fault.
+/// One or more messages of a kind that went from one node to another, or were lost because of a
+/// link fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Flight {
     pub from: u64,

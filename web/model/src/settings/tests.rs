@@ -1,9 +1,7 @@
-use wasm_bindgen_test::wasm_bindgen_test as test;
-
 use tabraft::node::Limits;
 
-use super::change::Change;
-use super::settings::*;
+use super::*;
+use crate::Change;
 
 fn read(parameters: &[(&str, &str)]) -> (Settings, Vec<String>) {
     let owned = |(name, value): &(&str, &str)| ((*name).to_owned(), (*value).to_owned());
@@ -297,7 +295,7 @@ fn what_the_address_says_already_is_no_change() {
 
 #[test]
 fn the_manual_has_each_setting_with_its_default() {
-    let manual = include_str!("../../../docs/reference.md");
+    let manual = include_str!("../../../../docs/reference.md");
     let defaults = Settings::default();
     for setting in &ALL {
         let beginning = format!("| `{}` |", setting.name);

@@ -12,12 +12,13 @@ pub enum State {
     Paused,
     /// No worker hosts the node: it has crashed, was stopped, or hasn't started yet.
     Stopped,
-    /// The host gave up because of a damaged disk, a lost epoch or full storage. `NodeStatus::problem` says
-    /// why.
+    /// The host gave up because of a damaged disk, a lost epoch or full storage.
+    /// `NodeStatus::problem` says why.
     Failed,
 }
 
-/// Raft's roles, with learners as a separate one. In raft-rs, a learner is a follower without a vote.
+/// Raft's roles, with learners as a separate one. In raft-rs, a learner is a follower without a
+/// vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Role {
@@ -68,12 +69,12 @@ pub struct NodeStatus {
     pub progress: Vec<Progress>,
     /// What a waiting node is waiting for, or why a failed one has failed. Otherwise empty.
     pub problem: String,
-    /// The name of the tab that hosts it. Empty if there is none or it isn't known. The receivers of a status
-    /// fill this in, not the node.
+    /// The name of the tab that hosts it. Empty if there is none or it isn't known. The receivers
+    /// of a status fill this in, not the node.
     #[serde(default)]
     pub tab: String,
-    /// The error code for `problem` if the host gave up, such as `STORAGE_FULL` or `DAMAGED`. Otherwise
-    /// empty.
+    /// The error code for `problem` if the host gave up, such as `STORAGE_FULL` or `DAMAGED`.
+    /// Otherwise empty.
     #[serde(default)]
     pub problem_code: String,
 }
@@ -122,8 +123,8 @@ impl NodeStatus {
         }
     }
 
-    /// Whether its stored data can't be used any more, so that it can't come back under its id. After any
-    /// other failure, the data is intact.
+    /// Whether its stored data can't be used any more, so that it can't come back under its id.
+    /// After any other failure, the data is intact.
     pub fn has_lost_its_disk(&self) -> bool {
         self.state == State::Failed && is_lost_disk(&self.problem_code)
     }

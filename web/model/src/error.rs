@@ -1,9 +1,8 @@
 //! The errors of the console API. Each has a code and a sentence.
 
 use tabraft::kv::Refusal;
-use wasm_bindgen::JsValue;
 
-use super::Code;
+use crate::Code;
 use crate::protocol::ErrorParts;
 
 /// An error of the console API, with a `code` for programs and a sentence for users.
@@ -91,12 +90,9 @@ impl ApiError {
         )
     }
 
-    pub fn browser(what: &str, error: &JsValue) -> Self {
-        let said = js_sys::Reflect::get(error, &"message".into())
-            .ok()
-            .and_then(|message| message.as_string())
-            .unwrap_or_else(|| format!("{error:?}"));
-        Self::new(Code::Browser, format!("{what}: {said}"))
+    /// A call of the browser's API has failed. `what` is the beginning of the sentence.
+    pub fn browser(what: &str, reason: String) -> Self {
+        Self::new(Code::Browser, format!("{what}: {reason}"))
     }
 
     /// An error from a worker or another tab.

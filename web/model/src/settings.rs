@@ -1,13 +1,10 @@
-//! The page's settings, read from the URL. This module doesn't need a browser, so `tests/fuzz` can fuzz it
-//! natively.
+//! The page's settings, read from the URL.
 
-// `tests/fuzz` includes this file as a module of its own, and so needs explicit paths.
-#[path = "settings/links.rs"]
 mod links;
-#[path = "settings/spelling.rs"]
 pub mod spelling;
-#[path = "settings/table.rs"]
 mod table;
+#[cfg(test)]
+mod tests;
 
 use std::ops::RangeInclusive;
 
@@ -150,8 +147,9 @@ pub const SPEEDS: RangeInclusive<f64> = 0.001..=10.0;
 pub type Bounds = RangeInclusive<u64>;
 
 impl Settings {
-    /// Reads settings from URL parameters. An invalid parameter gets its default value, and a sentence that
-    /// names it. Changes that other programs made to a shared link are undone or ignored.
+    /// Reads settings from URL parameters. An invalid parameter gets its default value, and a
+    /// sentence that names it. Changes that other programs made to a shared link are undone or
+    /// ignored.
     pub fn from_parameters(
         parameters: impl IntoIterator<Item = (String, String)>,
     ) -> (Self, Vec<String>) {
@@ -159,7 +157,8 @@ impl Settings {
         let mut notices = Vec::new();
         let parameters: Vec<(String, String)> = parameters.into_iter().collect();
         if parameters.contains(&("engine".into(), "sim".into())) {
-            // Plain Raft, unless the address says otherwise: a simulated cluster is for watching elections.
+            // Plain Raft, unless the address says otherwise: a simulated cluster is for watching
+            // elections.
             settings.succession = false;
             settings.salvage = false;
         }
@@ -369,9 +368,10 @@ fn own_files(value: &str) -> Result<Vec<String>, String> {
             it.starts_with(['/', '\\', '.']) || it.contains([':', '?', '#']) || it.contains("//");
         !it.is_empty() && !is_elsewhere && it.len() <= FILE_MAX
     };
-    match files.len() <= FILES_MAX && files.iter().all(is_own) {
-        true => Ok(files),
-        false => Err("the path of a file next to the page, such as runs/first.ndjson".to_owned()),
+    if files.len() <= FILES_MAX && files.iter().all(is_own) {
+        Ok(files)
+    } else {
+        Err("the path of a file next to the page, such as runs/first.ndjson".to_owned())
     }
 }
 

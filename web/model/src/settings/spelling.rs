@@ -3,8 +3,8 @@
 /// Longer words are compared up to here.
 const LETTERS_MAX: usize = 64;
 
-/// How many letters must be changed, added, removed or swapped with the next one to turn one word into the
-/// other.
+/// How many letters must be changed, added, removed or swapped with the next one to turn one word
+/// into the other.
 pub fn edits(one: &str, other: &str) -> usize {
     let letters = |word: &str| word.chars().take(LETTERS_MAX).collect::<Vec<_>>();
     let (one, other) = (letters(one), letters(other));

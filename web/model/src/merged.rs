@@ -1,18 +1,19 @@
 //! Links and settings, which all tabs can change.
 //!
-//! Tabs may change these at the same time, and learn of each other's changes in any order. So each direction
-//! of a link and each setting has its own stamp, and the newest change wins. Tabs that have received the same
-//! changes always have the same state, no matter in which order or how often they received them.
+//! Tabs may change these at the same time, and learn of each other's changes in any order. So each
+//! direction of a link and each setting has its own stamp, and the newest change wins. Tabs that
+//! have received the same changes always have the same state, no matter in which order or how often
+//! they received them.
 //!
-//! A stamp is the time of a change, but always newer than all changes that its tab knew of. All tabs of a
-//! browser use the same clock, so even a tab that hasn't heard from the others yet doesn't produce old
-//! stamps.
+//! A stamp is the time of a change, but always newer than all changes that its tab knew of. All
+//! tabs of a browser use the same clock, so even a tab that hasn't heard from the others yet
+//! doesn't produce old stamps.
 
 use serde::{Deserialize, Serialize};
 
-use super::change::Change;
-use super::model::faults::{FaultyLink, LinkFault};
-use super::names::TabId;
+use crate::change::Change;
+use crate::faults::{FaultyLink, LinkFault};
+use crate::names::TabId;
 
 /// When something was changed, in Unix milliseconds, and by which tab.
 pub type Stamp = (u64, TabId);
@@ -103,7 +104,8 @@ impl Configured {
         self.0.iter().map(|(stamp, _)| stamp.0).max().unwrap_or(0)
     }
 
-    /// Returns the changes for which `wanted` returns true. It gets their time and their setting's name.
+    /// Returns the changes for which `wanted` returns true. It gets their time and their setting's
+    /// name.
     pub fn only(&self, wanted: impl Fn(u64, &str) -> bool) -> Change {
         let changes = self.0.iter();
         changes.fold(Change::default(), |all, (stamp, change)| {
@@ -132,8 +134,6 @@ impl Configured {
 
 #[cfg(test)]
 mod tests {
-    use wasm_bindgen_test::wasm_bindgen_test as test;
-
     use super::*;
 
     fn link(from: u64, to: u64, delay_ms: f64) -> FaultyLink {

@@ -101,7 +101,8 @@ codes! {
 }
 
 impl Code {
-    /// The code with this name. Other builds may have codes that this one doesn't know: they become `FAILED`.
+    /// The code with this name. Other builds may have codes that this one doesn't know: they become
+    /// `FAILED`.
     pub fn named(name: &str) -> Self {
         let known = Self::ALL.iter().find(|code| code.name() == name);
         known.copied().unwrap_or(Self::Failed)

@@ -1,23 +1,23 @@
 //! The messages between a page and its workers, and those between tabs.
 //!
-//! Pages and workers use `postMessage`; tabs use the channel `tabraft:<cluster>:tabs`. Both carry plain
-//! JavaScript objects, and anything without one of these shapes is dropped. Data and Raft messages don't go
-//! this way, but in envelopes ([`tabraft::wire`]).
+//! Pages and workers use `postMessage`; tabs use the channel `tabraft:<cluster>:tabs`. Both carry
+//! plain JavaScript objects, and anything without one of these shapes is dropped. Data and Raft
+//! messages don't go this way, but in envelopes ([`tabraft::wire`]).
 
 use serde::{Deserialize, Serialize};
 
-use super::activity::Activity;
-use super::change::Live;
-use super::event::Occurrence;
-use super::merged::{Configured, Links};
-use super::model::entry::EntryAt;
-use super::model::faults::{DiskFault, FaultyLink};
-use super::model::status::NodeStatus;
-use super::names::TabId;
-use super::settings::Durability;
+use crate::activity::Activity;
+use crate::change::Live;
+use crate::entry::EntryAt;
+use crate::event::Occurrence;
+use crate::faults::{DiskFault, FaultyLink};
+use crate::merged::{Configured, Links};
+use crate::names::TabId;
+use crate::settings::Durability;
+use crate::status::NodeStatus;
 
-/// The version of the messages between page and worker: raise it when one of them changes. Both must come
-/// from the same build, but a cached worker can be older than its page.
+/// The version of the messages between page and worker: raise it when one of them changes. Both
+/// must come from the same build, but a cached worker can be older than its page.
 pub const BUILD: &str = concat!(env!("CARGO_PKG_VERSION"), "+9");
 
 /// Everything that a worker needs to host a node.
@@ -140,8 +140,8 @@ pub const TAB_PROTOCOL: u32 = 8;
 pub enum Word {
     /// From a new tab. Workers answer with their status, and tabs with the faults they know.
     Hello,
-    /// From a worker: the status of its node, and what it has done since the last status. `from` is the
-    /// tab that hosts it.
+    /// From a worker: the status of its node, and what it has done since the last status. `from` is
+    /// the tab that hosts it.
     Status(Box<NodeStatus>, Activity),
     /// From a worker: an event.
     Event {
@@ -161,8 +161,8 @@ pub enum Word {
     Configured(Configured),
     /// The origin's record of the cluster has changed.
     Record,
-    /// The record now says that `node` was stopped on purpose, or no longer says so. This is announced
-    /// because a tab that would revive the node has no time to read the record.
+    /// The record now says that `node` was stopped on purpose, or no longer says so. This is
+    /// announced because a tab that would revive the node has no time to read the record.
     Purpose { node: u64, stopped: bool },
     /// All data of this node was deleted.
     Wiped { node: u64 },

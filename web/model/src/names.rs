@@ -1,6 +1,7 @@
 //! The names of channels, locks and databases, by which the tabs of an origin find each other.
 
-/// Identifies a tab: its name (see `client::tabs::tab_name`) and a random part that is chosen when it opens.
+/// Identifies a tab: its name (see `client::tabs::tab_name`) and a random part that is chosen when
+/// it opens.
 pub type TabId = String;
 
 /// The inbox of a node, for clients.
@@ -23,8 +24,8 @@ pub fn status_channel(cluster: &str, node: u64) -> String {
     format!("tabraft:{cluster}:status:{node}")
 }
 
-/// The channel on which pages ask for statuses. A message says for how many milliseconds the page wants to follow the
-/// nodes closely, or 0 if it only wants to know their current state.
+/// The channel on which pages ask for statuses. A message says for how many milliseconds the page
+/// wants to follow the nodes closely, or 0 if it only wants to know their current state.
 pub fn followers_channel(cluster: &str) -> String {
     format!("tabraft:{cluster}:followers")
 }
@@ -50,14 +51,15 @@ pub fn node_lock(cluster: &str, node: u64) -> String {
     format!("tabraft:{cluster}:node:{node}")
 }
 
-/// Held by a node's host for as long as it lives. Followers queue for it, and the first in the queue
-/// becomes the successor.
+/// Held by a node's host for as long as it lives. Followers queue for it, and the first in the
+/// queue becomes the successor.
 pub fn alive_lock(cluster: &str, node: u64) -> String {
     format!("tabraft:{cluster}:alive:{node}")
 }
 
-/// Held by a node's host for as long as it lives. Pages request it in shared mode, so each of them learns
-/// when the host ends. This also keeps the browser from freezing pages with nodes to save energy.
+/// Held by a node's host for as long as it lives. Pages request it in shared mode, so each of them
+/// learns when the host ends. This also keeps the browser from freezing pages with nodes to save
+/// energy.
 pub fn watch_lock(cluster: &str, node: u64) -> String {
     format!("tabraft:{cluster}:watch:{node}")
 }
@@ -77,7 +79,8 @@ pub fn membership_lock(cluster: &str) -> String {
     format!("tabraft:{cluster}:membership")
 }
 
-/// Shared by all open pages of the origin, for any cluster. A page that gets it exclusively is the first.
+/// Shared by all open pages of the origin, for any cluster. A page that gets it exclusively is the
+/// first.
 pub const PAGES_LOCK: &str = "tabraft:pages";
 
 /// Shared by all pages that may use databases. A page that holds it exclusively may delete them.

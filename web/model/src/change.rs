@@ -8,7 +8,7 @@ use serde::ser::SerializeMap;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use tabraft::node::Limits;
 
-use super::settings::{Setting, Settings, Values};
+use crate::settings::{Setting, Settings, Values};
 
 /// Settings that can change while a node is running.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
@@ -158,8 +158,8 @@ impl<'de> Deserialize<'de> for Change {
     }
 }
 
-/// A number, a switch or a word, as in the URL. `None` for null, which older builds wrote for settings that
-/// weren't changed.
+/// A number, a switch or a word, as in the URL. `None` for null, which older builds wrote for
+/// settings that weren't changed.
 struct Value(Option<String>);
 
 impl<'de> Deserialize<'de> for Value {
@@ -204,13 +204,10 @@ impl Visitor<'_> for AnyValue {
 
 #[cfg(test)]
 mod tests {
-    use wasm_bindgen_test::wasm_bindgen_test as test;
-
     use super::*;
 
     fn change(text: &str) -> Change {
-        let value = js_sys::JSON::parse(text).expect("JSON");
-        serde_wasm_bindgen::from_value(value).expect("a change")
+        serde_json::from_str(text).expect("a change")
     }
 
     /// All settings that can change.
@@ -232,14 +229,11 @@ mod tests {
 
     #[test]
     fn kept_changes_are_read_and_written_alike() {
-        let value = js_sys::JSON::parse(ALL).expect("JSON");
-        let written = change(ALL)
-            .serialize(&serde_wasm_bindgen::Serializer::json_compatible())
-            .expect("an object");
-        for setting in Setting::live() {
-            let of = |object| js_sys::Reflect::get(object, &setting.key().into());
-            assert_eq!(of(&value), of(&written), "{}", setting.name);
-        }
+        let stored: serde_json::Value = serde_json::from_str(ALL).expect("JSON");
+        assert_eq!(
+            serde_json::to_value(change(ALL)).expect("an object"),
+            stored
+        );
         // Older builds wrote null for settings that weren't changed.
         let older = change(r#"{ "snapshotEntries": 20, "salvage": null, "unknown": 5 }"#);
         assert_eq!(older.names().collect::<Vec<_>>(), ["snapshot_entries"]);

@@ -1,6 +1,6 @@
 //! What views are told when something changes.
 
-use super::Status;
+use crate::Status;
 use crate::activity::Activity;
 use crate::event::Event;
 use crate::speed::{Figures, Load};
@@ -24,8 +24,8 @@ pub enum Update {
     },
     /// `Cluster::moment()` changed.
     Moment,
-    /// A simulated cluster went to another moment. Forget everything after `keeps_ms`, and replace it by these
-    /// statuses. All times are in Unix milliseconds.
+    /// A simulated cluster went to another moment. Forget everything after `keeps_ms`, and replace
+    /// it by these statuses. All times are in Unix milliseconds.
     Jumped {
         keeps_ms: f64,
         past: Vec<(f64, Status)>,

@@ -7,12 +7,9 @@
 //!
 //! The core's tests replay the corpus with the same functions.
 
-#[path = "../../../web/shared/src/settings.rs"]
-#[allow(dead_code, unused_imports)] // The page uses the rest of it.
-mod settings;
-
 use std::convert::Infallible;
 
+use model::settings::{self, Settings};
 use tabraft::check::edn;
 use tabraft::check::linear::check;
 use tabraft::check::text;
@@ -21,8 +18,6 @@ use tabraft::frame::{self, Kind};
 use tabraft::node::{Config, Input, Limits, Node, Output};
 use tabraft::wal::{self, Record, Snapshot, Tables, WriteBatch};
 use tabraft::wire::{Envelope, Membership};
-
-use settings::Settings;
 
 pub const CLUSTER: u64 = 0xc1;
 /// Flag of a part that is used as it is, without a frame around it.

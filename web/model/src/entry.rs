@@ -7,14 +7,15 @@ use serde::{Deserialize, Serialize};
 #[serde(rename_all = "camelCase")]
 pub struct EntryAt {
     pub node: u64,
-    /// `put`, `delete`, `cas`, `session`, `empty`, `membership` or `unknown`. If the log has no entry there,
-    /// `compacted` or `none`.
+    /// `put`, `delete`, `cas`, `session`, `empty`, `membership` or `unknown`. If the log has no
+    /// entry there, `compacted` or `none`.
     pub kind: String,
     /// 0 if there is no entry.
     pub term: u64,
     /// Its size in memory.
     pub bytes: u64,
-    /// A description for users, without a full stop: "put “a” = “1”". Long keys and values are shortened.
+    /// A description for users, without a full stop: "put “a” = “1”". Long keys and values are
+    /// shortened.
     pub text: String,
     /// The whole key, if the entry writes one.
     #[serde(default, skip_serializing_if = "Option::is_none")]

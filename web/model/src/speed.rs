@@ -50,8 +50,8 @@ pub struct Floor {
 }
 
 impl Floor {
-    /// The time for the steps of a lone write without the cluster's own work: to the leader and back, to a
-    /// follower and back, and one transaction.
+    /// The time for the steps of a lone write without the cluster's own work: to the leader and
+    /// back, to a follower and back, and one transaction.
     pub fn sum_ms(&self) -> f64 {
         self.round_trip_ms + self.worker_round_trip_ms + self.transaction_ms
     }

@@ -1,10 +1,10 @@
-//! What happens in a cluster, as data. Tabs and workers send it to each other, and each page turns it into an
-//! [`Event`] with a sentence for users.
+//! What happens in a cluster, as data. Tabs and workers send it to each other, and each page turns
+//! it into an [`Event`] with a sentence for users.
 
 use serde::{Deserialize, Serialize};
 
-use super::model::faults::{DiskFault, Stored};
-use super::model::status::Role;
+use crate::faults::{DiskFault, Stored};
+use crate::status::Role;
 
 /// Something that happened to a node, or in a page.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -108,7 +108,8 @@ pub struct Event {
     pub at_ms: f64,
     /// The node that it is about, or 0 for the page itself.
     pub node: u64,
-    /// For filters: `role`, `host`, `recovered`, `disk`, `link`, `snapshot`, `conf`, `problem` or `page`.
+    /// For filters: `role`, `host`, `recovered`, `disk`, `link`, `snapshot`, `conf`, `problem` or
+    /// `page`.
     pub kind: String,
     /// A sentence for users.
     pub text: String,
@@ -330,9 +331,10 @@ fn disk_sentence(node: u64, fault: &DiskFault) -> String {
     if fault.full {
         parts.push("is full".to_owned());
     }
-    match parts.is_empty() {
-        true => format!("Node {node}'s disk works normally."),
-        false => format!("Node {node}'s disk {}.", parts.join(" and ")),
+    if parts.is_empty() {
+        format!("Node {node}'s disk works normally.")
+    } else {
+        format!("Node {node}'s disk {}.", parts.join(" and "))
     }
 }
 
@@ -346,8 +348,6 @@ fn count(many: u64, one: &str, more: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use wasm_bindgen_test::wasm_bindgen_test as test;
-
     use super::*;
 
     fn event(what: &Occurrence) -> Event {

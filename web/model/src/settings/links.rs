@@ -1,5 +1,5 @@
-//! Repairs links that were shared by mail, chat or social media. These add parameters, encode the address
-//! again, or include the punctuation that follows it.
+//! Repairs links that were shared by mail, chat or social media. These add parameters, encode the
+//! address again, or include the punctuation that follows it.
 
 use super::Settings;
 use super::spelling::edits;
@@ -61,8 +61,8 @@ pub fn is_added(name: &str, value: &str) -> bool {
         || is_token
 }
 
-/// Undoes changes to a parameter and returns the settings with it. Returns `None` if the original can't be
-/// determined.
+/// Undoes changes to a parameter and returns the settings with it. Returns `None` if the original
+/// can't be determined.
 pub fn mended(settings: &Settings, name: &str, value: &str) -> Option<Settings> {
     let mut text = format!("{name}={value}");
     for _ in 0..ENCODED_MAX {

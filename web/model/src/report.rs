@@ -2,7 +2,7 @@
 
 use tabraft::node::{Report, Role as RaftRole};
 
-use super::model::status::{NodeStatus, Progress, Role, State};
+use crate::status::{NodeStatus, Progress, Role, State};
 
 /// Converts a report to the form that the console API returns.
 pub fn status_of(report: &Report, state: State, epoch: u64) -> NodeStatus {
