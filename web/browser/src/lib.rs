@@ -2,7 +2,7 @@
 //!
 //! - [`base64`]: bytes as text
 //! - [`channel`]: `BroadcastChannel`; [`lock`]: Web Locks, which allow at most one live host per node
-//! - [`clock`]: the time, and time limits; [`random`]: random numbers
+//! - [`clock`]: the time; [`deadline`]: time limits; [`random`]: random numbers
 //! - [`deflate`]: making bytes smaller
 //! - [`engine`]: which browser this is, where browsers differ and a feature can't be tested for
 //! - [`error`]: the message of what JavaScript has thrown
@@ -14,6 +14,7 @@
 pub mod base64;
 pub mod channel;
 pub mod clock;
+pub mod deadline;
 pub mod deflate;
 pub mod engine;
 pub mod error;

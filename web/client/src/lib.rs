@@ -13,7 +13,6 @@
 pub mod bench;
 pub mod cluster;
 pub mod console;
-pub mod deadline;
 pub mod load;
 pub mod moving;
 pub mod page;
@@ -21,6 +20,8 @@ pub mod requests;
 pub mod store;
 pub mod tabs;
 pub mod workers;
+
+pub use browser::deadline;
 
 #[cfg(test)]
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);

@@ -48,7 +48,7 @@ impl Nodes {
         self.check_no_load()?;
         let _work = self.work("Asking etcd");
         let etcd = self.open_etcd(it, Deadline::after(TIMEOUT_MS)).await?;
-        let judging = Judging::new(ETCD, etcd.identity(), random_number(), || {}).map_err(|e| {
+        let judging = Judging::new(ETCD, etcd.id(), random_number(), || {}).map_err(|e| {
             ApiError::browser(
                 "The browser could not open a BroadcastChannel",
                 browser::error::message(&e),

@@ -1,8 +1,9 @@
 //! Reads all pairs under a prefix from etcd, at one revision.
 
 use super::{REQUEST_MS, patiently};
-use crate::cluster::kinds::etcd::gateway::{Etcd, Keys, breathe};
 use crate::store::Pair;
+use etcd::{Etcd, Keys};
+use gloo_timers::future::TimeoutFuture;
 use model::{ApiError, Call, Code};
 
 /// The maximum number of pairs in the first answer, and in any other.
@@ -74,6 +75,7 @@ async fn read_once(etcd: &Etcd, prefix: &str) -> Result<(Vec<Pair>, u64), ApiErr
             (true, Some(last)) => keys = keys.after(&last),
             _ => return Ok((pairs, page.revision)),
         }
-        breathe().await;
+        // Let the browser draw.
+        TimeoutFuture::new(0).await;
     }
 }

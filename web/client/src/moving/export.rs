@@ -6,10 +6,10 @@ use futures_util::future::try_join_all;
 
 use super::difference::{Due, difference};
 use super::{Move, Moved, REQUEST_MS, conflict, etcd_pairs, patiently, stopped, tally, verified};
-use crate::cluster::kinds::etcd::gateway::{Etcd, Keys, compare, put};
 use crate::cluster::nodes::Nodes;
 use crate::deadline::Deadline;
 use crate::store::Pair;
+use etcd::{Etcd, Keys, Txn};
 use model::{ApiError, Call, Code};
 
 /// The limits of one transaction. By default, etcd accepts 128 operations and 1.5 MiB.
@@ -107,15 +107,9 @@ async fn write(etcd: &Etcd, batch: &[Due]) -> Result<(), ApiError> {
 
 /// Makes one transaction, and repeats it until it is known to have succeeded.
 async fn write_at_once(etcd: &Etcd, batch: &[Due]) -> Result<(), ApiError> {
-    let compares = batch
-        .iter()
-        .map(|one| compare(&one.key, one.before.as_deref()));
-    let compares: Vec<_> = compares.collect();
-    let puts: Vec<_> = batch
-        .iter()
-        .map(|one| put(&one.key, &one.value, one.before.is_some()))
-        .collect();
-    let is_in = patiently(async || etcd.transact(&compares, &puts, REQUEST_MS).await).await?;
+    let swap = |txn: Txn, one: &Due| txn.swap(&one.key, one.before.as_deref(), &one.value);
+    let txn = batch.iter().fold(Txn::default(), swap);
+    let is_in = patiently(async || etcd.transact(&txn, REQUEST_MS).await).await?;
     match is_in {
         true => Ok(()),
         // An earlier attempt may have succeeded although its answer was lost.

@@ -8,9 +8,9 @@ use tabraft::kv::Op;
 
 use super::difference::{Due, difference};
 use super::{Move, Moved, conflict, etcd_pairs, patiently, stopped, tally, verified};
-use crate::cluster::kinds::etcd::gateway::Etcd;
 use crate::cluster::nodes::Nodes;
 use crate::store::{Pair, Store};
+use etcd::Etcd;
 use model::{ApiError, Call, Code};
 
 /// The maximum number of writes in flight, and of bytes in their values.

@@ -20,10 +20,10 @@ mod import;
 use gloo_timers::future::TimeoutFuture;
 use tabraft::kv::tally::Tally;
 
-use super::cluster::kinds::etcd::gateway::Etcd;
 use super::cluster::nodes::Nodes;
 use super::deadline::Deadline;
 use super::store::Pair;
+use etcd::Etcd;
 use model::{ApiError, Code};
 
 /// How long one request may take before it is retried, in milliseconds.

@@ -19,7 +19,6 @@ use std::rc::Rc;
 use futures_util::future::LocalBoxFuture;
 
 use self::etcd::EtcdCluster;
-use self::etcd::gateway::Etcd;
 use self::facts::NodeFacts;
 use self::room::RoomCluster;
 use self::simulated::{SimulatedCluster, Simulation};
@@ -27,6 +26,7 @@ use self::tabs::TabCluster;
 use super::nodes::{self, Nodes};
 use super::{Cluster, WeakCluster};
 use crate::workers::hosting::Heard;
+use ::etcd::Etcd;
 use model::settings::{Engine, Settings};
 use model::{ApiError, Code, FaultyLink, Status};
 

@@ -1,18 +1,18 @@
 //! A cluster of etcd's processes. The page is only their client.
 //!
-//! This module joins the cluster, and turns its news into events and notices. [`gateway`] makes the requests.
-
-pub mod gateway;
+//! This module joins the cluster, and turns its events into those of the page and into notices.
+//! The crate [`etcd`] makes the requests.
 
 use std::cell::{Cell, OnceCell};
 use std::rc::Rc;
 
+use bytes::Bytes;
+use etcd::{Etcd, Keys, Member};
 use futures_util::future::{LocalBoxFuture, ready};
 use tabraft::check::journal::hash;
+use tabraft::check::linear::Position;
+use tabraft::kv::Op;
 
-use self::gateway::Etcd;
-use self::gateway::members::Member;
-use self::gateway::news::News;
 use super::facts::{Fact, NodeFacts, Value};
 use super::{ClusterKind, Offers, Words};
 use crate::cluster::Cluster;
@@ -20,10 +20,11 @@ use crate::cluster::notices::Cause;
 use crate::deadline::Deadline;
 use crate::page::address;
 use crate::store::judging::Judging;
+use crate::store::{Pair, Promised, Store, Watch};
 use browser::clock::wall_ms;
 use browser::random::random_number;
 use model::event::Occurrence;
-use model::{ApiError, Code, Event, Role, Status, Update};
+use model::{ApiError, Call, Code, Event, Role, Status, Update, Written};
 
 /// Timeout for signing in, in milliseconds.
 const SIGN_IN_MS: f64 = 5_000.0;
@@ -73,7 +74,7 @@ impl ClusterKind for EtcdCluster {
     }
 
     fn status(&self) -> Status {
-        self.etcd.get().map(Etcd::known).unwrap_or_default()
+        self.etcd.get().map(Etcd::known_status).unwrap_or_default()
     }
 
     fn facts(&self) -> Vec<NodeFacts> {
@@ -110,7 +111,7 @@ impl EtcdCluster {
             cluster.notice(problem);
         }
         let weak = cluster.weak();
-        let judging = Judging::new(ETCD, etcd.identity(), random_number(), move || {
+        let judging = Judging::new(ETCD, etcd.id(), random_number(), move || {
             if let Some(cluster) = weak.get() {
                 cluster.look_for_news();
             }
@@ -121,11 +122,11 @@ impl EtcdCluster {
                 browser::error::message(&e),
             )
         })?;
-        cluster.note_sign_in(etcd.asks_who());
+        cluster.note_sign_in(etcd.needs_sign_in());
         let (weak, led) = (cluster.weak(), Cell::default());
-        etcd.hear(move |news| {
+        etcd.on_event(move |event| {
             if let Some(cluster) = weak.get() {
-                cluster.on_etcd(news, &led);
+                cluster.on_etcd(event, &led);
             }
         });
         cluster.set_store(Rc::new(etcd.clone()), judging)?;
@@ -134,8 +135,47 @@ impl EtcdCluster {
     }
 }
 
+impl Store for Etcd {
+    fn write(&self, op: Op, call: Call) -> Promised<Written> {
+        let etcd = self.clone();
+        Box::pin(async move { etcd.apply(&op, call).await })
+    }
+
+    fn get(&self, key: &str, call: Call) -> Promised<Option<Bytes>> {
+        let (etcd, key) = (self.clone(), key.to_owned());
+        Box::pin(async move { etcd.read(key, call).await })
+    }
+
+    fn scan(&self, prefix: &str, limit: u32, call: Call) -> Promised<Vec<Pair>> {
+        let (etcd, keys) = (self.clone(), Keys::under(prefix.as_bytes()));
+        Box::pin(async move { Ok(etcd.range(&keys, limit, None, call).await?.pairs) })
+    }
+
+    fn status(&self) -> Promised<Status> {
+        let etcd = self.clone();
+        Box::pin(async move { Ok(etcd.fresh_status().await) })
+    }
+
+    fn check_watch(&self) -> Promised<()> {
+        let etcd = self.clone();
+        Box::pin(async move { etcd.check_readable().await })
+    }
+
+    fn watch(&self, changed: Rc<dyn Fn()>) -> Watch {
+        let watch = self.on_change(changed);
+        Watch::new(move || drop(watch))
+    }
+
+    /// Revisions follow the order of the log. The term isn't used: it is that of the member which
+    /// answered, and may be later than the write's.
+    fn position(&self, written: &Written) -> Option<Position> {
+        let index = written.index;
+        written.effect.then_some(Position { index, term: 0 })
+    }
+}
+
 fn facts_of(member: Member) -> NodeFacts {
-    let told = member.told.unwrap_or_default();
+    let report = member.report;
     let fact = |label, field, meaning, value| Fact {
         label,
         field,
@@ -157,34 +197,31 @@ fn facts_of(member: Member) -> NodeFacts {
                 "size",
                 "dbBytes",
                 "Size of its database",
-                Value::Bytes(told.db_bytes),
+                Value::Bytes(report.db_bytes),
             ),
-            fact("version", "version", "", Value::Text(told.version)),
-            fact("revision", "revision", "", Value::Number(told.revision)),
+            fact("version", "version", "", Value::Text(report.version)),
+            fact("revision", "revision", "", Value::Number(report.revision)),
         ],
     }
 }
 
 impl Cluster {
     /// `led` is the leader and the term that were last announced.
-    fn on_etcd(&self, news: News, led: &Cell<(u64, u64)>) {
-        match news {
-            News::Asked => {
+    fn on_etcd(&self, event: etcd::Event, led: &Cell<(u64, u64)>) {
+        match event {
+            etcd::Event::Polled => {
                 if let (Ok(etcd), Some(judged)) = (self.etcd(), self.0.judged.get()) {
-                    judged.judging.identify(etcd.identity());
+                    judged.judging.identify(etcd.id());
                 }
                 self.note_leader(led);
                 self.tell(Update::Status);
             }
-            News::Endpoint(sentence, is_good) => {
-                let what = Occurrence::Endpoint {
-                    answers: is_good,
-                    sentence,
-                };
+            etcd::Event::Endpoint { answers, sentence } => {
+                let what = Occurrence::Endpoint { answers, sentence };
                 self.add_event(Event::of(0, 0, wall_ms(), &what));
             }
-            News::SignIn(asks) => self.note_sign_in(asks),
-            News::Foreign(key) => {
+            etcd::Event::NeedsSignIn(asks) => self.note_sign_in(asks),
+            etcd::Event::ForeignWrite(key) => {
                 if let Some(judged) = self.0.judged.get() {
                     judged.judging.others_write([hash(&key)]);
                 }
@@ -227,7 +264,7 @@ impl Cluster {
         let deadline = Deadline::after(SIGN_IN_MS);
         etcd.sign_in(name, password, deadline).await?;
         if let Some(judged) = self.0.judged.get() {
-            judged.judging.identify(etcd.identity());
+            judged.judging.identify(etcd.id());
         }
         Ok(())
     }

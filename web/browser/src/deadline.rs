@@ -2,7 +2,7 @@
 
 use gloo_timers::future::TimeoutFuture;
 
-use browser::clock::cluster_ms;
+use crate::clock::cluster_ms;
 
 #[derive(Clone, Copy, Debug)]
 pub struct Deadline {
