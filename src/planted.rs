@@ -7,6 +7,8 @@
 
 use std::cell::Cell;
 
+use crate::edition;
+
 /// A mistake that an implementation of Raft could make.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Bug {
@@ -133,7 +135,7 @@ impl Bug {
             Self::CompactsBeforeDurable => (
                 "A node deletes old records before the snapshot that replaces them is stored.",
                 "A node can always restart from its disk.",
-                116,
+                37,
             ),
             Self::SnapshotWithoutMembership => (
                 "A snapshot has the members of the one before.",
@@ -220,9 +222,29 @@ impl Bug {
     }
 }
 
+/// A mistake that a [client](crate::client) could make.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum ClientBug {
+    /// A retry gets a new sequence number, so nodes take it for a new write.
+    NewSequenceForRetry,
+    /// The answer to a write also confirms earlier ones that are still in flight.
+    ConfirmsOpenWrites,
+    /// A write that has timed out is reported as never sent.
+    TimeoutMeansNotSent,
+}
+
+impl ClientBug {
+    pub const ALL: &[Self] = &[
+        Self::NewSequenceForRetry,
+        Self::ConfirmsOpenWrites,
+        Self::TimeoutMeansNotSent,
+    ];
+}
+
 thread_local! {
     static PLANTED: Cell<Option<Bug>> = const { Cell::new(None) };
-    static FIRST_EDITION: Cell<bool> = const { Cell::new(false) };
+    static IN_CLIENT: Cell<Option<ClientBug>> = const { Cell::new(None) };
 }
 
 /// Plants a bug in this thread, replacing the one before. `None` removes it.
@@ -231,19 +253,28 @@ pub fn plant(bug: Option<Bug>) {
     PLANTED.set(bug);
 }
 
-/// Makes nodes in this thread behave as in the first edition of simulated runs, with the faults that it
-/// had. Only then do its saved runs end with the same bytes.
+/// The same for the clients of this thread.
 #[cfg(feature = "planted")]
-pub fn go_back_to_first_edition(goes_back: bool) {
-    FIRST_EDITION.set(goes_back);
-}
-
-/// Whether nodes behave as in the first edition. Always `false` without the feature `planted`.
-pub fn is_first_edition() -> bool {
-    cfg!(feature = "planted") && FIRST_EDITION.get()
+pub fn plant_in_client(bug: Option<ClientBug>) {
+    IN_CLIENT.set(bug);
 }
 
 /// Whether this bug is planted in this thread. Always `false` without the feature `planted`.
 pub fn is(bug: Bug) -> bool {
     cfg!(feature = "planted") && PLANTED.get() == Some(bug)
+}
+
+pub(crate) fn is_in_client(bug: ClientBug) -> bool {
+    cfg!(feature = "planted") && IN_CLIENT.get() == Some(bug)
+}
+
+/// Chooses the first [`edition`] or the current one.
+#[cfg(feature = "planted")]
+pub fn go_back_to_first_edition(goes_back: bool) {
+    edition::set(if goes_back { 1 } else { edition::CURRENT });
+}
+
+/// Whether this thread runs the first [`edition`].
+pub fn is_first_edition() -> bool {
+    edition::get() == 1
 }

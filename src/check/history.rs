@@ -6,7 +6,9 @@
 //! from the version it returned to the next one. No request may take effect at a lower index than
 //! another request that was answered before it was sent.
 
-use crate::kv::Applied;
+use std::collections::{HashMap, HashSet};
+
+use crate::kv::Op;
 use crate::wire::{Answer, Ask, ClientId};
 
 use super::Model;
@@ -17,6 +19,8 @@ pub struct History {
     pub requests: Vec<Asked>,
     /// The highest index that a client got in an answer to a write.
     pub newest_applied: u64,
+    /// The first error that a client should never have had.
+    failure: Option<String>,
 }
 
 /// One request and its answer.
@@ -25,6 +29,8 @@ pub struct Asked {
     pub ask: Ask,
     at: u64,
     pub answer: Option<Answered>,
+    /// Whether the client has said that it never sent this.
+    pub(super) not_sent: bool,
 }
 
 pub struct Answered {
@@ -57,6 +63,7 @@ impl History {
             ask,
             at: self.moments,
             answer: None,
+            not_sent: false,
         });
         self.requests.len() - 1
     }
@@ -73,11 +80,44 @@ impl History {
         }
     }
 
+    /// Notes that a client has given up a request and says that it had no effect.
+    pub(crate) fn not_sent(&mut self, place: usize) {
+        self.requests[place].not_sent = true;
+    }
+
+    pub(crate) fn fail(&mut self, what: String) {
+        self.failure.get_or_insert(what);
+    }
+
+    /// No write may be in the log more often than clients have sent it, whatever its session.
+    fn check_at_most_once(&self, model: &Model) -> Result<(), String> {
+        let mut unused: HashMap<&Op, usize> = HashMap::new();
+        for request in &self.requests {
+            if let Ask::Write { op, .. } = &request.ask {
+                *unused.entry(op).or_default() += usize::from(!request.not_sent);
+            }
+        }
+        for (op, applied) in model.writes.values() {
+            if let Some(left) = unused.get_mut(op) {
+                *left = left.checked_sub(1).ok_or_else(|| {
+                    format!(
+                        "{op:?} was applied once too often, at index {}",
+                        applied.index
+                    )
+                })?;
+            }
+        }
+        Ok(())
+    }
+
     /// Checks every answer against the committed log.
     ///
     /// # Errors
     /// The first answer that no single copy could have given.
     pub fn check(&self, model: &Model) -> Result<(), String> {
+        self.failure.clone().map_or(Ok(()), Err)?;
+        self.check_at_most_once(model)?;
+        let mut answered_entries = HashSet::new();
         // For each answered request, when it was answered and the index at which it took effect.
         let mut floors: Vec<(u64, u64)> = Vec::new();
         for request in &self.requests {
@@ -90,6 +130,9 @@ impl History {
                 let (ask, answer) = (&request.ask, &answered.answer);
                 format!("{ask:?} -> {answer:?}: {what}")
             })?;
+            if matches!(request.ask, Ask::Write { .. }) && !answered_entries.insert(index) {
+                return Err(format!("two writes were answered with entry {index}"));
+            }
             // Most answers arrive in order, so only recent entries can be the highest.
             floors.retain(|(at, known)| *at > answered.at || *known > index);
             floors.push((answered.at, index));
@@ -107,9 +150,9 @@ fn took_effect_at(
     model: &Model,
 ) -> Result<u64, String> {
     match (ask, &answered.answer) {
-        (Ask::Write { session, seq, .. }, Answer::Applied(applied)) => {
-            let effect: Option<&Applied> = model.effect(*session, *seq);
-            if effect != Some(applied) {
+        (Ask::Write { op, .. }, Answer::Applied(applied)) => {
+            let effect = model.writes.get(&applied.index);
+            if effect.is_none_or(|effect| (&effect.0, &effect.1) != (op, applied)) {
                 return Err(format!(
                     "the log gives this write a different result: {effect:?}"
                 ));

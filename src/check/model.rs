@@ -1,5 +1,5 @@
 //! A simple version of the state machine, for comparison. A session's write takes effect where it
-//! is first committed, and nowhere else.
+//! is first committed, and nowhere else. It has none if its client has given it up before.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -15,24 +15,34 @@ pub type Version = (u64, Option<Bytes>);
 #[derive(Default)]
 pub struct Model {
     keys: BTreeMap<String, Vec<Version>>,
-    effects: HashMap<(u64, u64), Applied>,
+    /// The writes that took effect, by their index.
+    pub(super) writes: BTreeMap<u64, (Op, Applied)>,
+    /// Their indices, by session and sequence number.
+    indices: HashMap<(u64, u64), u64>,
+    /// For each session, below which sequence number its client has ended all calls.
+    answered_below: HashMap<u64, u64>,
 }
 
 impl Model {
     /// Applies the next committed entry.
     pub fn commit(&mut self, entry: &LogEntry) {
         let Some(Command::Write {
-            session, seq, op, ..
+            session,
+            seq,
+            answered_below,
+            op,
         }) = Command::decode(&entry.data).filter(|_| entry.kind == EntryKind::Normal)
         else {
             return;
         };
-        if self.effects.contains_key(&(session, seq)) {
+        let ended_below = self.answered_below.entry(session).or_default();
+        *ended_below = answered_below.max(*ended_below);
+        if seq < *ended_below || self.indices.contains_key(&(session, seq)) {
             return;
         }
         let versions = self.keys.entry(op.key().to_owned()).or_default();
         let now = versions.last().and_then(|(_, value)| value.clone());
-        let (outcome, written) = match op {
+        let (outcome, written) = match op.clone() {
             Op::Put { value, .. } => (Outcome::Put, Some(Some(value))),
             Op::Delete { .. } => {
                 let existed = now.is_some();
@@ -51,12 +61,14 @@ impl Model {
             term: entry.term,
             outcome,
         };
-        self.effects.insert((session, seq), applied);
+        self.indices.insert((session, seq), entry.index);
+        self.writes.insert(entry.index, (op, applied));
     }
 
     /// The result of a write, or `None` if it is not committed.
     pub fn effect(&self, session: u64, seq: u64) -> Option<&Applied> {
-        self.effects.get(&(session, seq))
+        let (_, applied) = self.writes.get(self.indices.get(&(session, seq))?)?;
+        Some(applied)
     }
 
     /// All values a key has had, with the index of each. The key is absent before the first.

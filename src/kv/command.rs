@@ -40,7 +40,7 @@ impl Command {
 }
 
 /// A change to the key-value data.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Op {
     Put {
         key: String,

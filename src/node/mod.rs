@@ -49,6 +49,7 @@ mod config;
 mod departure;
 mod disk;
 pub mod entry;
+mod first_edition;
 mod fold;
 mod heartbeats;
 pub mod log;

@@ -9,7 +9,7 @@
 use raft::{ProgressState, StateRole};
 
 use super::{MESSAGE_BYTES_MAX, Node, Output};
-use crate::planted;
+use crate::edition::{self, Change};
 use crate::wire::{Address, Body, NodeId, RaftKind, RaftMessage};
 
 /// Messages that must wait until a Ready is durable.
@@ -39,25 +39,34 @@ impl LastAppend {
 impl Node {
     /// Does everything that raft-rs wants done now, until nothing is left.
     pub(super) fn settle(&mut self) {
-        let mut may_apply = self.config.limits.apply_per_turn.max(1);
+        if edition::is_before(Change::SuccessionInSameTurn) {
+            return self.settle_in_first_edition();
+        }
+        let mut may_apply = self.begin_turn();
+        while self.step(&mut may_apply) || self.watch_succession() {}
+        self.send_raft();
+        self.end_turn(may_apply);
+    }
+
+    /// Returns how many entries may be applied in this turn.
+    pub(super) fn begin_turn(&mut self) -> u64 {
         self.watch_succession();
         self.propose_postponed();
-        loop {
-            self.set_election_timeout();
-            self.ask_reads();
-            if self.raw.has_ready() {
-                self.on_ready();
-            } else if !self.apply(&mut may_apply)
-                && !self.offer_snapshot()
-                && (planted::is_first_edition() || !self.watch_succession())
-            {
-                break;
-            }
+        self.config.limits.apply_per_turn.max(1)
+    }
+
+    /// Handles a Ready, applies entries or offers a snapshot. Returns `false` if nothing was due.
+    pub(super) fn step(&mut self, may_apply: &mut u64) -> bool {
+        self.set_election_timeout();
+        self.ask_reads();
+        if self.raw.has_ready() {
+            self.on_ready();
+            return true;
         }
-        self.send_raft();
-        if planted::is_first_edition() {
-            self.watch_succession();
-        }
+        self.apply(may_apply) || self.offer_snapshot()
+    }
+
+    pub(super) fn end_turn(&mut self, may_apply: u64) {
         self.tell_changes();
         let more_reads = self.answer_reads();
         self.send_replies();
@@ -97,11 +106,7 @@ impl Node {
             self.disk.next.sync |= ready.must_sync();
         }
         self.answer_heartbeats(&mut messages);
-        // A question about the commit index promises nothing.
-        if !planted::is_first_edition() {
-            let is_question = |message: &mut RaftMessage| message.kind == RaftKind::ReadIndex;
-            self.unsent.extend(messages.extract_if(.., is_question));
-        }
+        self.ask_read_index_early(&mut messages);
         self.request_votes_early(&mut messages);
         self.committed.extend(ready.take_committed_entries());
         self.held.push_back(Held {
@@ -110,6 +115,14 @@ impl Node {
         });
         self.raw.advance_append_async(ready);
         self.release_if_settled();
+    }
+
+    /// A follower's question about the commit index promises nothing, so it skips the disk.
+    fn ask_read_index_early(&mut self, messages: &mut Vec<RaftMessage>) {
+        if !edition::is_before(Change::ReadIndexSkipsDisk) {
+            let is_question = |message: &mut RaftMessage| message.kind == RaftKind::ReadIndex;
+            self.unsent.extend(messages.extract_if(.., is_question));
+        }
     }
 
     /// Replaces the log in memory with a leader's snapshot. The state machine follows when the
@@ -153,7 +166,7 @@ impl Node {
     /// Sends the Raft messages of this turn, in one envelope per peer, or more if they are large.
     /// They are sorted by peer, because raft-rs iterates over its peers in a hash order that
     /// differs between machines.
-    fn send_raft(&mut self) {
+    pub(super) fn send_raft(&mut self) {
         let mut messages = std::mem::take(&mut self.unsent);
         messages.retain(|message| self.is_news(message));
         messages.sort_by_key(|message| message.to);

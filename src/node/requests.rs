@@ -9,6 +9,7 @@ use raft::eraftpb::{Entry, Message, MessageType};
 use super::apply::conf_change;
 use super::reads::READS_MAX;
 use super::{ELECTION_TICKS, Node};
+use crate::edition::{self, Change};
 use crate::kv::command::check_key;
 use crate::kv::{Applied, Command, Outcome, Refusal};
 use crate::planted::{self, Bug};
@@ -244,7 +245,7 @@ impl Node {
         let proposed = self.raw.propose_conf_change(context, change).is_ok();
         // raft-rs notes the change before it finds that too many bytes are uncommitted. The next one
         // would then look accepted.
-        if !proposed && !planted::is_first_edition() {
+        if !proposed && !edition::is_before(Change::DroppedMembershipChange) {
             self.raw.raft.pending_conf_index = pending;
         }
         // raft-rs appends an empty entry in place of a change that isn't possible now.

@@ -7,7 +7,7 @@
 use raft::ProgressState;
 
 use super::{ELECTION_TICKS, Node};
-use crate::planted;
+use crate::edition::{self, Change};
 use crate::wire::NodeId;
 
 impl Node {
@@ -20,7 +20,7 @@ impl Node {
 
     /// Sends followers no more entries if they have been silent for an election timeout.
     pub(super) fn give_up_on_silent(&mut self) {
-        if !self.is_leader() || planted::is_first_edition() {
+        if !self.is_leader() || edition::is_before(Change::SilentFollowers) {
             return;
         }
         let (me, term, tick) = (self.config.id, self.raw.raft.term, self.tick);

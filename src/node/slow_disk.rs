@@ -7,6 +7,7 @@
 
 use super::disk::Disk;
 use super::{ELECTION_TICKS, Node};
+use crate::edition::{self, Change};
 use crate::planted::{self, Bug};
 use crate::wire::NodeId;
 
@@ -61,7 +62,7 @@ impl Node {
     /// begins then. If there is a leader already, its messages restart it.
     pub(super) fn begin_election_timeout(&mut self) {
         let knows_leader = self.raw.raft.leader_id != raft::INVALID_ID;
-        if !self.is_leader() && (!knows_leader || planted::is_first_edition()) {
+        if !self.is_leader() && (!knows_leader || edition::is_before(Change::TimerKeepsRunning)) {
             self.raw.raft.election_elapsed = 0;
         }
     }

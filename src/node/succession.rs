@@ -15,7 +15,7 @@ use raft::{ProgressState, StateRole};
 
 use super::admit::may_campaign;
 use super::{ELECTION_TICKS, Event, Node};
-use crate::planted;
+use crate::edition::{self, Change};
 use crate::wal::salvage::{Unsalvageable, salvage};
 use crate::wire::{Address, Body, NodeId, RaftKind, RaftMessage};
 
@@ -152,7 +152,7 @@ impl Node {
     pub(super) fn keeps_vote(&mut self, message: &RaftMessage) -> bool {
         let raft = &self.raw.raft;
         // An answer to an earlier campaign would replace that to this one.
-        let is_current = message.term == raft.term || planted::is_first_edition();
+        let is_current = message.term == raft.term || edition::is_before(Change::EarlyVotesOfTerm);
         let early = message.kind == RaftKind::RequestVoteResponse
             && is_current
             && raft.state == StateRole::Candidate
@@ -294,7 +294,7 @@ impl Node {
             raft.become_follower(raft.term, raft::INVALID_ID);
             self.emit(Event::SteppedDown { ticks });
         } else if ticks >= limits.sit_out_ticks && raft.state != StateRole::Leader {
-            if planted::is_first_edition() {
+            if edition::is_before(Change::VoteAfterSleep) {
                 raft.election_elapsed = 0;
                 return;
             }

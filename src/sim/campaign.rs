@@ -201,7 +201,8 @@ impl Scenario {
             world.add_joiner(id);
         }
         for id in 1..=self.clients as ClientId {
-            world.add_client(Client::new(id, self.settings.seed, self.plan));
+            let Settings { cluster, seed, .. } = self.settings;
+            world.add_client(Client::real(cluster, id, seed, self.plan));
         }
     }
 }

@@ -4,17 +4,17 @@ use super::campaign::run;
 
 /// Seeds, and for each the hash of everything sent and written in its run.
 ///
-/// If you change a node's behaviour or the meaning of a seed, replace these hashes with the ones
-/// the test prints.
+/// If you change a node's behaviour or the meaning of a seed, begin a new
+/// [edition](crate::edition), and replace these hashes with the ones the test prints.
 pub const GOLDEN: &[(u64, u64)] = &[
-    (1, 0xbdae2554ea081f11),
-    (2, 0x2fbae61ad8c7e518),
-    (5, 0x714af4d985ee152a),
-    (8, 0x0647725b607182b6),
-    (13, 0x191aeb2b19a791ee),
-    (21, 0x97febaf4b11d0423),
-    (34, 0x56d2b5ea728f8935),
-    (55, 0x3691e388d6fefcc5),
+    (1, 0x8a1a3d0ebb85ff36),
+    (2, 0x342af17555a598b1),
+    (5, 0x8f1087eac464febf),
+    (8, 0x3565fea9662adda3),
+    (13, 0x7d2002eac22706d2),
+    (21, 0xe7278c2970f551e5),
+    (34, 0x12e2a46e27187709),
+    (55, 0xb9e3f3aac896791a),
 ];
 
 /// Runs these seeds and returns a corrected line for each hash that differs.

@@ -11,7 +11,7 @@
 //! - [`host`]: runs one node. It is up, paused or down
 //! - [`disk`]: a node's disk
 //! - [`network`]: which messages arrive, when, and how often
-//! - [`client`]: a client that sends several requests at a time, and retries them
+//! - [`client`]: users who read and write through [`crate::client`], as pages do
 //! - [`origin`]: what nodes in the same browser can do for each other
 //!
 //! The faults:
@@ -63,6 +63,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use fastrand::Rng;
 
 use crate::check::{History, Replicas};
+use crate::client::Target;
 use crate::frame::FrameError;
 use crate::node::{Event, Input, Limits};
 use crate::wire::{Address, Body, ClientId, ClusterId, Envelope, NodeId};
@@ -253,6 +254,10 @@ impl World {
             Happening::Revival(id) => self.revive(id),
             Happening::Start(id) => self.start(id),
             Happening::Wake(id) => {
+                let target = self.target();
+                if let Some(client) = self.clients.get_mut(&id) {
+                    client.set_target(self.agenda.now(), target, &mut self.history);
+                }
                 self.talk(id, None);
                 self.agenda.add(client::WAKE_MS, Happening::Wake(id));
             }
@@ -298,6 +303,15 @@ impl World {
             (Address::Client(id), Ok(envelope)) => self.talk(id, Some(envelope)),
             (Address::Client(_), Err(_)) => {}
         }
+    }
+
+    /// The node that a page would ask. It knows what runs, but not what is cut off.
+    fn target(&self) -> Target {
+        let running = self.hosts.values().filter_map(|host| match &host.state {
+            host::State::Up(node) => Some((host.id, node.role(), node.term())),
+            _ => None,
+        });
+        Target::choose(&running.collect::<Vec<_>>())
     }
 
     /// Gives a client its turn, with a reply if one has arrived, and sends its requests.

@@ -7,7 +7,7 @@ use std::process::ExitCode;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use tabraft::planted::{Bug, plant};
+use tabraft::planted::{Bug, ClientBug, plant, plant_in_client};
 use tabraft::sim::campaign::run;
 
 /// Maximum number of seeds to find a bug. All of them must pass without a bug.
@@ -45,6 +45,17 @@ fn main() -> ExitCode {
             scope.spawn(work);
         });
     });
+    for bug in ClientBug::ALL {
+        plant_in_client(Some(*bug));
+        let found = seek(None);
+        let mark = if found.is_some() {
+            ""
+        } else {
+            "  <- NOT FOUND"
+        };
+        *wrong.lock().unwrap_or_else(|it| it.into_inner()) += u32::from(found.is_none());
+        println!("{}{mark}", columns(&format!("{bug:?}"), found));
+    }
     match wrong.into_inner().unwrap_or_else(|it| it.into_inner()) {
         0 => {
             println!("\nThe checks found every bug.");
@@ -71,8 +82,22 @@ fn seek(bug: Option<Bug>) -> Option<(u64, String)> {
 }
 
 fn row(bug: Option<Bug>, found: Option<(u64, String)>, is_right: bool) -> String {
-    let name = bug.map_or("no bug".to_owned(), |bug| format!("{bug:?}"));
-    let (seeds, mut violation) = match found {
+    let mark = match (is_right, bug, &found) {
+        (true, ..) => "",
+        (false, Some(_), None) => "  <- NOT FOUND",
+        (false, Some(_), _) => {
+            "  <- FOUND. Set the seed of its lesson in src/planted.rs to this one"
+        }
+        (false, None, _) => "  <- FAILED WITHOUT A BUG",
+    };
+    columns(
+        &bug.map_or("no bug".to_owned(), |bug| format!("{bug:?}")),
+        found,
+    ) + mark
+}
+
+fn columns(name: &str, found: Option<(u64, String)>) -> String {
+    let (seed, mut violation) = match found {
         Some((seed, violation)) => (seed.to_string(), violation.replace('\n', " ")),
         None => (String::new(), "none".to_owned()),
     };
@@ -80,13 +105,5 @@ fn row(bug: Option<Bug>, found: Option<(u64, String)>, is_right: bool) -> String
         violation.truncate(at);
         violation += "...";
     }
-    let mark = match (is_right, bug, seeds.is_empty()) {
-        (true, ..) => "",
-        (false, Some(_), true) => "  <- NOT FOUND",
-        (false, Some(_), false) => {
-            "  <- FOUND. Set the seed of its lesson in src/planted.rs to this one"
-        }
-        (false, None, _) => "  <- FAILED WITHOUT A BUG",
-    };
-    format!("{name:<28} {seeds:>6}  {violation}{mark}")
+    format!("{name:<28} {seed:>6}  {violation}")
 }

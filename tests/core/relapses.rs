@@ -257,21 +257,3 @@ fn a_successor_does_not_wait_for_its_next_tick() {
         assert!(sent.iter().any(asks), "it doesn't campaign");
     });
 }
-
-/// Runs of the first edition end with the same bytes as in the builds that saved them.
-#[test]
-fn runs_of_the_first_edition_are_unchanged() {
-    tabraft::planted::go_back_to_first_edition(true);
-    for (seed, hash) in [
-        (1, 0xad9cda3a43c4c804),
-        (2, 0x743b350330ba7fe6),
-        (5, 0x8575bc339f0ce551),
-        (8, 0x0647725b607182b6),
-        (13, 0x64f3989a3a450189),
-        (21, 0x7a661707d52a0d91),
-        (34, 0x138983b74e9fb60b),
-        (55, 0x9e8ffa5e66b8a829),
-    ] {
-        assert_eq!(tabraft::sim::campaign::run(seed).hash, hash, "seed {seed}");
-    }
-}

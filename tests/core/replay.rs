@@ -12,6 +12,26 @@ fn golden_runs_are_unchanged() {
     assert!(differing.is_empty(), "{}", differing.join("\n"));
 }
 
+/// They end with the same bytes as in the builds that saved them.
+#[test]
+fn runs_of_earlier_editions_are_unchanged() {
+    for (seed, hashes) in [
+        (1, [0xad9cda3a43c4c804, 0xbdae2554ea081f11]),
+        (2, [0x743b350330ba7fe6, 0x2fbae61ad8c7e518]),
+        (5, [0x8575bc339f0ce551, 0x714af4d985ee152a]),
+        (8, [0x0647725b607182b6, 0x0647725b607182b6]),
+        (13, [0x64f3989a3a450189, 0x191aeb2b19a791ee]),
+        (21, [0x7a661707d52a0d91, 0x97febaf4b11d0423]),
+        (34, [0x138983b74e9fb60b, 0x56d2b5ea728f8935]),
+        (55, [0x9e8ffa5e66b8a829, 0x3691e388d6fefcc5]),
+    ] {
+        for (edition, hash) in (1..).zip(hashes) {
+            tabraft::edition::set(edition);
+            assert_eq!(run(seed).hash, hash, "seed {seed} in edition {edition}");
+        }
+    }
+}
+
 #[test]
 fn a_seed_determines_the_run() {
     for seed in 100..110 {

@@ -321,6 +321,8 @@ proptest! {
 /// The simulator's own checks see that a node doesn't store what it promises. The trace shows what comes of it.
 #[test]
 fn planted_bugs_show_in_their_traces() {
+    // These seeds were chosen for this edition.
+    tabraft::edition::set(2);
     use tabraft::planted::{Bug, plant};
     for (bug, seed, promise) in [
         (Bug::AnswersBeforeDurable, 2, Promise::LeaderCompleteness),

@@ -10,7 +10,8 @@ use crate::wire::{Answer, Ask, Read};
 /// earlier attempt may have been applied.
 impl From<&History> for Vec<Operation> {
     fn from(history: &History) -> Self {
-        let operations = history.requests.iter().filter_map(|request| {
+        let sent = history.requests.iter().filter(|request| !request.not_sent);
+        let operations = sent.filter_map(|request| {
             let (key, call) = match &request.ask {
                 Ask::Write { op, .. } => {
                     let call = match op.clone() {

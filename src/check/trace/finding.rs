@@ -36,7 +36,15 @@ pub enum Promise {
 impl Promise {
     /// Whether clients can notice it, or other nodes depend on it. The rules only lead to that.
     pub fn is_guarantee(self) -> bool {
-        self <= Self::EqualStates
+        matches!(
+            self,
+            Self::ElectionSafety
+                | Self::LeaderAppendOnly
+                | Self::LogMatching
+                | Self::LeaderCompleteness
+                | Self::StateMachineSafety
+                | Self::EqualStates
+        )
     }
 
     /// What Raft demands.

@@ -35,13 +35,10 @@ pub struct Beginning {
     pub start: Start,
 }
 
-/// Grows when nodes behave differently, so that saved runs still end as they did.
-pub const EDITION: u8 = 2;
-
 /// Everything that determines a run, except for what people do.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Start {
-    /// Which [`EDITION`] the nodes belong to.
+    /// Which [edition](tabraft::edition) the run belongs to.
     pub edition: u8,
     pub seed: u64,
     /// Whether to run the scenario that `make sim` runs with this seed. Then the seed also

@@ -1,6 +1,6 @@
 //! The bugs that people can plant. Only this program has them.
 
-use model::simulated::{EDITION, Mistake, Start};
+use model::simulated::{Mistake, Start};
 use tabraft::planted::{self, Bug};
 
 fn mistake(bug: &Bug) -> Mistake {
@@ -28,7 +28,7 @@ pub fn plant(name: &str) -> Option<Mistake> {
 /// Without a name, the same run without a bug.
 pub fn start(name: &str, start: &Start) -> Option<Start> {
     let mut start = start.clone();
-    start.edition = EDITION;
+    start.edition = tabraft::edition::CURRENT;
     start.bug = name.to_owned();
     if !name.is_empty() {
         start.seed = Bug::named(name)?.lesson().seed;

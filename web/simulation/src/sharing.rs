@@ -12,7 +12,7 @@ use model::FaultyLink;
 use model::change::{Change, Live};
 use model::protocol::{Action, NodeCommand};
 use model::settings::{NODES_MAX, Settings};
-use model::simulated::{CopiedDisk, EDITION, Start};
+use model::simulated::{CopiedDisk, Start};
 
 /// How long a saved run may take to repeat, in milliseconds.
 const PATIENCE_MS: f64 = 30_000.0;
@@ -128,7 +128,7 @@ fn is_sound(image: &Image) -> bool {
     let start = &image.start;
     let in_order = image.acts.is_sorted_by_key(|(place, _)| *place);
     let nodes = start.disks.iter().map(|disk| disk.node);
-    (1..=EDITION).contains(&start.edition)
+    (1..=tabraft::edition::CURRENT).contains(&start.edition)
         && (1..=NODES_MAX).contains(&start.nodes)
         && nodes.is_sorted_by(|a, b| a < b)
         && start.disks.iter().all(|disk| disk.node > 0)

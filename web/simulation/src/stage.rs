@@ -5,7 +5,7 @@ use std::mem::swap;
 use std::ops::RangeInclusive;
 
 use bytes::Bytes;
-use tabraft::planted;
+use tabraft::edition;
 use tabraft::sim::agenda::Happening;
 use tabraft::sim::campaign::{Director, Scenario};
 use tabraft::sim::disk::Durability;
@@ -110,7 +110,7 @@ impl Stage {
     fn set_up(&mut self) {
         let start = &self.begin.start;
         self.moment.bug = bugs::plant(&start.bug);
-        planted::go_back_to_first_edition(start.edition == 1);
+        edition::set(start.edition);
         self.world.sent = Some(Vec::new());
         if start.is_scenario {
             let scenario = Scenario::of(start.seed);
@@ -436,7 +436,6 @@ pub mod tests {
     use super::*;
     use model::protocol::Action;
     use model::settings::Settings;
-    use model::simulated::EDITION;
 
     pub fn stage() -> Stage {
         Stage::new(Beginning {
@@ -444,7 +443,7 @@ pub mod tests {
             unix_ms: 0.0,
             speed: 1.0,
             start: Start {
-                edition: EDITION,
+                edition: tabraft::edition::CURRENT,
                 seed: 7,
                 is_scenario: false,
                 bug: String::new(),

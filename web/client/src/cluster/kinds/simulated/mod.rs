@@ -20,7 +20,7 @@ use crate::cluster::nodes::{self, Nodes};
 use crate::cluster::{Cluster, WeakCluster};
 use browser::clock;
 use model::protocol::Action;
-use model::simulated::{Beginning, EDITION, IDENTITY, Moment, Start, ToSimulation};
+use model::simulated::{Beginning, IDENTITY, Moment, Start, ToSimulation};
 use model::{ApiError, Code, FaultyLink, LinkFault, Status, Update};
 use storage::registry::ClusterRecord;
 use storage::registry::record::keep_unstored;
@@ -121,7 +121,7 @@ impl SimulatedCluster {
             unix_ms: simulation.began_ms,
             speed: own.speed,
             start: Start {
-                edition: EDITION,
+                edition: tabraft::edition::CURRENT,
                 seed: own.scenario.unwrap_or(own.seed.into()),
                 is_scenario: own.scenario.is_some(),
                 bug: own.bug.clone(),

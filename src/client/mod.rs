@@ -1,0 +1,289 @@
+//! The client of a cluster, as a state machine. It sends each call to a node and retries it until
+//! it is answered or its time is up. A write is applied at most once, however often it is sent.
+//!
+//! Every page runs one, and so do the [simulated clients](crate::sim::client). Like a
+//! [`Node`](crate::node::Node), it has no clock and no network. Its host must:
+//!
+//! 1. Pass each [`Input`] to [`Client::handle`], with the time in milliseconds.
+//! 2. Carry out all [`Output`]s of [`Client::poll`] after that.
+//! 3. Pass [`Input::Flush`] soon if [`Client::has_queued`]. Calls wait for it, so that they share
+//!    an envelope.
+//! 4. Pass [`Input::Tick`] about every 25 ms, unless [`Client::is_idle`].
+//!
+//! # A write whose leader dies
+//!
+//! When a write is first sent, it gets the client's session and the next sequence number
+//! (`session.rs`). If the leader dies now, the client can't know whether the write was committed.
+//! It sends the same request to the next leader as soon as [`Input::Target`] names one, and
+//! whenever the retry timer expires (`timer.rs`). If the first attempt was committed, the nodes
+//! recognize the sequence number and return its result (Raft thesis, section 6.3). If no answer
+//! comes before the deadline, the call ends with [`Error::Timeout`]: its outcome is unknown.
+//!
+//! `send.rs` sends and retries requests, `receive.rs` handles replies and timeouts, and `window.rs`
+//! limits how much is in flight.
+
+mod receive;
+mod send;
+mod session;
+#[cfg(test)]
+mod tests;
+mod timer;
+mod window;
+
+use std::collections::{BTreeMap, VecDeque};
+
+use self::session::Session;
+use self::timer::RetryTimer;
+use self::window::Window;
+use crate::kv::{Op, Refusal};
+use crate::wire::{Answer, Ask, ClientId, ClusterId, Envelope, NodeId, Read, Role};
+
+/// The most bytes of keys and values in a cluster. A snapshot of over 1 GiB couldn't be read back.
+pub const DATA_BYTES_MAX: u64 = 512 << 20;
+
+/// What goes into a client.
+#[derive(Clone, Debug)]
+pub enum Input {
+    /// Queues a call. It ends with exactly one [`Output::Done`].
+    Call(Call),
+    /// Sends the queued calls that fit into the window.
+    Flush,
+    /// An envelope has arrived in the client's inbox.
+    Receive(Envelope),
+    /// The best node to ask. If it is a new leader or candidate, all requests are retried at once.
+    Target(Target),
+    /// The size of the cluster's data in bytes, as its leader last reported it.
+    DataBytes(u64),
+    /// Retries the requests that are due, and ends the calls whose time is up.
+    Tick,
+    /// Ends all calls with [`Error::Cancelled`]. Later writes get a new session.
+    Cancel,
+}
+
+/// What comes out of a client.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Output {
+    /// Send this to the node's inbox. It may be lost, delayed or duplicated.
+    Send { to: NodeId, envelope: Envelope },
+    /// The call with this [`Call::id`] has ended.
+    Done {
+        call: u64,
+        result: Result<Answer, Error>,
+    },
+}
+
+/// One read or write of the client's user.
+#[derive(Clone, Debug)]
+pub struct Call {
+    /// Chosen by the caller, to recognize the result.
+    pub id: u64,
+    pub operation: Operation,
+    /// The only node to ask. `None` for the [`Target`].
+    pub node: Option<NodeId>,
+    /// When to give up, in milliseconds.
+    pub deadline_ms: f64,
+}
+
+#[derive(Clone, Debug)]
+pub enum Operation {
+    Write(Op),
+    /// Anything that needs no session. It may be carried out more than once.
+    Other(Ask),
+}
+
+/// The best node to ask.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Target {
+    #[default]
+    Nobody,
+    /// It may forward requests, though perhaps only to a leader that is gone.
+    Any(NodeId),
+    /// If it replaces a dead leader, it holds writes until it leads.
+    Candidate(NodeId),
+    Leader(NodeId),
+}
+
+/// Why a call has no answer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Error {
+    /// It was sent, but not answered in time. A write may still take effect.
+    Timeout(Lane),
+    /// The nodes have dropped the session. An earlier attempt of the write may have been applied.
+    SessionExpired,
+    /// The outcome is unknown.
+    Cancelled,
+    Refused(Refusal),
+    /// Not sent: no node could be asked in time.
+    NoLeader,
+    /// Not sent: this leader didn't open a session in time.
+    NoSession(NodeId),
+    /// Not sent: earlier requests filled the window until its time was up.
+    WindowFull,
+    /// Not sent: the write would take the cluster beyond [`DATA_BYTES_MAX`].
+    ClusterFull,
+}
+
+/// Calls in the same lane wait for one another. There are several, because writes without a quorum
+/// must not hold up stale reads.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Lane {
+    Write,
+    LinearizableRead,
+    StaleRead,
+    /// Small, rare requests: sessions, statuses and changes of members.
+    Control,
+}
+
+/// Counts of a client's requests.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Counts {
+    pub in_flight: u64,
+    pub queued: u64,
+    /// How often a request was sent again since the beginning.
+    pub retries: u64,
+    /// How many sessions were opened.
+    pub sessions: u64,
+}
+
+pub struct Client {
+    cluster: ClusterId,
+    id: ClientId,
+    target: Target,
+    data_bytes: u64,
+    /// Calls that haven't been sent yet, for each lane.
+    queues: [VecDeque<Call>; Lane::ALL.len()],
+    /// Requests that have no answer yet, by their id.
+    in_flight: BTreeMap<u64, InFlight>,
+    next_request: u64,
+    session: Session,
+    window: Window,
+    timer: RetryTimer,
+    retries: u64,
+    outputs: VecDeque<Output>,
+}
+
+struct InFlight {
+    /// The id of its call. `None` for the request that opens a session.
+    call: Option<u64>,
+    ask: Ask,
+    node: Option<NodeId>,
+    deadline_ms: f64,
+    /// Its share of the window.
+    lane: Lane,
+    bytes: usize,
+    attempts: u32,
+    first_sent_ms: f64,
+    retry_at_ms: f64,
+    /// Whether a reply to the last attempt is expected.
+    expects_reply: bool,
+    /// The candidate that got the last attempt.
+    held_by: Option<NodeId>,
+}
+
+impl Client {
+    /// `window_bytes` limits the keys and values in flight in each lane. One request may be larger.
+    pub fn new(cluster: ClusterId, id: ClientId, window_bytes: usize) -> Self {
+        Self {
+            cluster,
+            id,
+            target: Target::Nobody,
+            data_bytes: 0,
+            queues: Default::default(),
+            in_flight: BTreeMap::new(),
+            next_request: 1,
+            session: Session::default(),
+            window: Window::new(window_bytes),
+            timer: RetryTimer::default(),
+            retries: 0,
+            outputs: VecDeque::new(),
+        }
+    }
+
+    pub fn handle(&mut self, now_ms: f64, input: Input) {
+        match input {
+            Input::Call(call) => self.queues[call.operation.lane() as usize].push_back(call),
+            Input::Flush => self.flush(now_ms),
+            Input::Receive(envelope) => self.on_envelope(now_ms, envelope),
+            Input::Target(target) => self.on_target(now_ms, target),
+            Input::DataBytes(bytes) => self.data_bytes = bytes,
+            Input::Tick => {
+                self.end_calls(now_ms, None);
+                self.retry_due(now_ms);
+            }
+            Input::Cancel => {
+                self.end_calls(f64::INFINITY, Some(Error::Cancelled));
+                self.session.close();
+            }
+        }
+    }
+
+    pub fn poll(&mut self) -> Option<Output> {
+        self.outputs.pop_front()
+    }
+
+    /// Whether [`Input::Flush`] may have something to send.
+    pub fn has_queued(&self) -> bool {
+        self.queues.iter().any(|queue| !queue.is_empty())
+    }
+
+    pub fn is_idle(&self) -> bool {
+        self.in_flight.is_empty() && !self.has_queued()
+    }
+
+    pub fn counts(&self) -> Counts {
+        Counts {
+            in_flight: self.in_flight.len() as u64,
+            queued: self.queues.iter().map(|queue| queue.len() as u64).sum(),
+            retries: self.retries,
+            sessions: self.session.opened,
+        }
+    }
+}
+
+impl Target {
+    /// Chooses among the nodes that respond, each with its role and term: the leader of the highest
+    /// term, otherwise such a candidate, otherwise the first.
+    pub fn choose(nodes: &[(NodeId, Role, u64)]) -> Self {
+        let newest = |wanted| {
+            let nodes = nodes.iter().filter(|(_, role, _)| *role == wanted);
+            nodes.max_by_key(|(_, _, term)| term).map(|(id, ..)| *id)
+        };
+        match (newest(Role::Leader), newest(Role::Candidate), nodes.first()) {
+            (Some(id), ..) => Self::Leader(id),
+            (_, Some(id), _) => Self::Candidate(id),
+            (.., Some((id, ..))) => Self::Any(*id),
+            _ => Self::Nobody,
+        }
+    }
+
+    pub fn id(self) -> Option<NodeId> {
+        match self {
+            Self::Nobody => None,
+            Self::Any(id) | Self::Candidate(id) | Self::Leader(id) => Some(id),
+        }
+    }
+}
+
+impl Lane {
+    const ALL: [Self; 4] = [
+        Self::Write,
+        Self::LinearizableRead,
+        Self::StaleRead,
+        Self::Control,
+    ];
+}
+
+impl Operation {
+    fn lane(&self) -> Lane {
+        match self {
+            Self::Write(_) => Lane::Write,
+            Self::Other(Ask::Get { read, .. } | Ask::Scan { read, .. }) => match read {
+                Read::Linearizable => Lane::LinearizableRead,
+                Read::Stale => Lane::StaleRead,
+            },
+            Self::Other(_) => Lane::Control,
+        }
+    }
+}

@@ -1,0 +1,140 @@
+//! Ends calls: with a node's reply, or because their time is up.
+
+use super::{Call, Client, Error, InFlight, Lane, Operation, Output, Target};
+use crate::kv::Refusal;
+use crate::planted::{self, ClientBug};
+use crate::wire::{Address, Answer, Ask, Body, Envelope, Reply};
+
+/// How long to wait after a node has returned a request, in milliseconds.
+const RETRY_MS: f64 = 20.0;
+
+impl Client {
+    pub(super) fn on_envelope(&mut self, now_ms: f64, envelope: Envelope) {
+        if let (Address::Node(_), Body::Replies { replies, .. }) = (envelope.from, envelope.body)
+            && envelope.cluster == self.cluster
+        {
+            for reply in replies {
+                self.on_reply(now_ms, reply);
+            }
+        }
+    }
+
+    fn on_reply(&mut self, now_ms: f64, Reply { id, answer }: Reply) {
+        // Several attempts may be answered. The first answer counts.
+        let Some(request) = self.in_flight.get_mut(&id) else {
+            return;
+        };
+        match answer {
+            Answer::Retry => request.retry_at(now_ms + RETRY_MS),
+            Answer::Refused(Refusal::Busy | Refusal::WindowFull) => {
+                request.retry_at(now_ms + 2.0 * RETRY_MS);
+            }
+            Answer::Refused(Refusal::SessionExpired) => self.on_session_expired(id),
+            Answer::Refused(refusal) => self.finish(id, Err(Error::Refused(refusal))),
+            answer => {
+                // The answer to a retry could belong to any attempt (Karn's algorithm).
+                if request.attempts == 1 && request.lane != Lane::Control {
+                    self.timer.on_round_trip(now_ms - request.first_sent_ms);
+                }
+                if let Answer::Value(value) = &answer {
+                    self.window
+                        .on_value(value.as_ref().map_or(0, |value| value.len()));
+                }
+                self.finish(id, Ok(answer));
+            }
+        }
+    }
+
+    /// The nodes have dropped the session of a write. If it was sent only once, it wasn't applied,
+    /// and is queued for a new session. It gets a new id there, so late replies don't reach it.
+    fn on_session_expired(&mut self, id: u64) {
+        let Some(request) = self.remove(id) else {
+            return;
+        };
+        if let Ask::Write { session, .. } = request.ask {
+            self.session.expire(session);
+        }
+        match (request.call, request.ask) {
+            (Some(id), Ask::Write { op, .. }) if request.attempts == 1 => {
+                self.retries += 1;
+                self.queues[Lane::Write as usize].push_front(Call {
+                    id,
+                    operation: Operation::Write(op),
+                    node: request.node,
+                    deadline_ms: request.deadline_ms,
+                });
+            }
+            (Some(call), _) => self.done(call, Err(Error::SessionExpired)),
+            (None, _) => self.session.close(),
+        }
+    }
+
+    /// Ends the calls whose deadline is at or before this time, with this error or a timeout's.
+    pub(super) fn end_calls(&mut self, until_ms: f64, error: Option<Error>) {
+        // The queued ones come first, because the requests in flight are why they had to wait.
+        for lane in Lane::ALL {
+            let mut queue = std::mem::take(&mut self.queues[lane as usize]);
+            queue.retain(|call| {
+                if call.deadline_ms <= until_ms {
+                    self.done(
+                        call.id,
+                        Err(error.unwrap_or_else(|| self.why_not_sent(call))),
+                    );
+                }
+                call.deadline_ms > until_ms
+            });
+            self.queues[lane as usize] = queue;
+        }
+        let requests = self.in_flight.iter();
+        let late = requests.filter(|(_, request)| request.deadline_ms <= until_ms);
+        for (id, lane) in late
+            .map(|(id, request)| (*id, request.lane))
+            .collect::<Vec<_>>()
+        {
+            let mut error = error.unwrap_or(Error::Timeout(lane));
+            if planted::is_in_client(ClientBug::TimeoutMeansNotSent) {
+                error = Error::NoLeader;
+            }
+            self.finish(id, Err(error));
+        }
+    }
+
+    fn why_not_sent(&self, call: &Call) -> Error {
+        let lane = call.operation.lane();
+        let is_write = lane == Lane::Write;
+        match self.target {
+            _ if !self
+                .window
+                .has_room(lane, self.window.cost(&call.operation)) =>
+            {
+                Error::WindowFull
+            }
+            _ if is_write && self.session.is_full() => Error::WindowFull,
+            Target::Leader(id) if is_write && self.session.is_opening() => Error::NoSession(id),
+            _ => Error::NoLeader,
+        }
+    }
+
+    fn finish(&mut self, id: u64, result: Result<Answer, Error>) {
+        match (self.remove(id).map(|request| request.call), result) {
+            (None, _) => {}
+            (Some(Some(call)), result) => self.done(call, result),
+            // A session's id is the index of the entry that opened it.
+            (Some(None), Ok(Answer::Applied(applied))) => self.session.open(applied.index),
+            (Some(None), _) => self.session.close(),
+        }
+    }
+
+    fn remove(&mut self, id: u64) -> Option<InFlight> {
+        let request = self.in_flight.remove(&id)?;
+        self.window.remove(request.lane, request.bytes);
+        if let Ask::Write { session, seq, .. } = request.ask {
+            self.session.finish_write(session, seq);
+        }
+        Some(request)
+    }
+
+    pub(super) fn done(&mut self, call: u64, result: Result<Answer, Error>) {
+        self.outputs.push_back(Output::Done { call, result });
+    }
+}

@@ -1,0 +1,199 @@
+//! Sends queued calls, and retries requests.
+
+use super::window::request_bytes;
+use super::{Call, Client, DATA_BYTES_MAX, Error, InFlight, Lane, Operation, Output, Target};
+use crate::kv::Op;
+use crate::planted::{self, ClientBug};
+use crate::wire::{Address, Ask, Body, Envelope, NodeId, Request};
+
+/// The most bytes of keys and values in one envelope. A single request may be larger.
+const ENVELOPE_BYTES_MAX: usize = 1 << 20;
+
+/// Requests that leave together, each with its node.
+type Batch = Vec<(NodeId, Request)>;
+
+impl Client {
+    pub(super) fn flush(&mut self, now_ms: f64) {
+        let mut batch = Batch::new();
+        for lane in Lane::ALL {
+            while let Some(call) = self.queues[lane as usize].pop_front() {
+                if let Err(call) = self.begin(now_ms, call, &mut batch) {
+                    self.queues[lane as usize].push_front(call);
+                    break;
+                }
+            }
+        }
+        self.send(batch);
+    }
+
+    /// Makes the first attempt of a call. Returns it if it must wait for a node to ask, for room in
+    /// the window or for a session.
+    fn begin(&mut self, now_ms: f64, call: Call, batch: &mut Batch) -> Result<(), Call> {
+        let lane = call.operation.lane();
+        let bytes = self.window.cost(&call.operation);
+        if !self.window.has_room(lane, bytes) || call.node.or(self.target.id()).is_none() {
+            return Err(call);
+        }
+        let ask = match call.operation {
+            Operation::Other(ask) => ask,
+            Operation::Write(op) if self.overfills(&op) => {
+                self.done(call.id, Err(Error::ClusterFull));
+                return Ok(());
+            }
+            Operation::Write(op) => match self.session.next_write() {
+                Some((session, seq)) => Ask::Write {
+                    session,
+                    seq,
+                    answered_below: 0,
+                    op,
+                },
+                None => {
+                    if self.session.begin_opening() {
+                        let open = InFlight::new(Ask::OpenSession, Lane::Control, now_ms);
+                        self.add(now_ms, open, batch);
+                    }
+                    let operation = Operation::Write(op);
+                    return Err(Call { operation, ..call });
+                }
+            },
+        };
+        let request = InFlight {
+            call: Some(call.id),
+            node: call.node,
+            deadline_ms: call.deadline_ms,
+            bytes,
+            ..InFlight::new(ask, lane, now_ms)
+        };
+        self.add(now_ms, request, batch);
+        Ok(())
+    }
+
+    /// The size is the leader's last report, so about a second of writes may exceed the limit.
+    fn overfills(&self, op: &Op) -> bool {
+        match op {
+            Op::Put { key, value } | Op::Cas { key, value, .. } => {
+                self.data_bytes
+                    .saturating_add((key.len() + value.len()) as u64)
+                    > DATA_BYTES_MAX
+            }
+            Op::Delete { .. } => false,
+        }
+    }
+
+    fn add(&mut self, now_ms: f64, request: InFlight, batch: &mut Batch) {
+        let id = self.next_request;
+        self.next_request += 1;
+        self.window.add(request.lane, request.bytes);
+        self.in_flight.insert(id, request);
+        self.attempt(now_ms, id, batch);
+    }
+
+    /// A new leader or candidate gets everything again, even what it got as a follower: it has
+    /// forwarded that to a leader that is gone. Only a candidate that now leads still has it.
+    pub(super) fn on_target(&mut self, now_ms: f64, target: Target) {
+        let before = std::mem::replace(&mut self.target, target);
+        let winner = match (before, target) {
+            _ if before == target => return,
+            (Target::Candidate(was), Target::Leader(is)) if was == is => Some(is),
+            (_, Target::Candidate(_) | Target::Leader(_)) => None,
+            (_, Target::Nobody | Target::Any(_)) => return,
+        };
+        for request in self.in_flight.values_mut() {
+            if request.node.is_none() && (winner.is_none() || request.held_by != winner) {
+                request.retry_at(now_ms);
+            }
+        }
+        self.retry_due(now_ms);
+    }
+
+    pub(super) fn retry_due(&mut self, now_ms: f64) {
+        let requests = self.in_flight.iter();
+        let due = requests.filter(|(_, request)| request.retry_at_ms <= now_ms);
+        let mut batch = Batch::new();
+        for id in due.map(|(id, _)| *id).collect::<Vec<_>>() {
+            self.attempt(now_ms, id, &mut batch);
+        }
+        self.send(batch);
+    }
+
+    /// Adds a request to the batch, if there is a node to ask. A write has the same session and
+    /// sequence number in every attempt.
+    fn attempt(&mut self, now_ms: f64, id: u64, batch: &mut Batch) {
+        let Some(request) = self.in_flight.get_mut(&id) else {
+            return;
+        };
+        let Some(to) = request.node.or(self.target.id()) else {
+            return;
+        };
+        if let Ask::Write {
+            session,
+            seq,
+            answered_below,
+            ..
+        } = &mut request.ask
+        {
+            if planted::is_in_client(ClientBug::NewSequenceForRetry) && request.attempts > 0 {
+                self.session.finish_write(*session, *seq);
+                (*session, *seq) = self.session.next_write().unwrap_or((*session, *seq));
+            }
+            *answered_below = self.session.answered_below(*session);
+        }
+        let wait_ms = self.timer.wait_ms(request.attempts);
+        if request.expects_reply {
+            self.timer.on_expired(now_ms);
+        }
+        self.retries += u64::from(request.attempts > 0);
+        request.attempts += 1;
+        request.retry_at_ms = now_ms + wait_ms;
+        request.expects_reply = true;
+        request.held_by = (self.target == Target::Candidate(to)).then_some(to);
+        let ask = request.ask.clone();
+        batch.push((to, Request { id, ask }));
+    }
+
+    /// Puts a batch into as few envelopes as possible. Each node gets its requests in order.
+    fn send(&mut self, mut batch: Batch) {
+        while let Some((to, _)) = batch.first() {
+            let (to, mut bytes) = (*to, 0);
+            let fitting = batch.extract_if(.., |(node, request)| {
+                let is_first = bytes == 0;
+                bytes += if *node == to {
+                    request_bytes(&request.ask).max(1)
+                } else {
+                    0
+                };
+                *node == to && (is_first || bytes <= ENVELOPE_BYTES_MAX)
+            });
+            let envelope = Envelope {
+                cluster: self.cluster,
+                from: Address::Client(self.id),
+                body: Body::Requests(fitting.map(|(_, request)| request).collect()),
+            };
+            self.outputs.push_back(Output::Send { to, envelope });
+        }
+    }
+}
+
+impl InFlight {
+    fn new(ask: Ask, lane: Lane, now_ms: f64) -> Self {
+        Self {
+            call: None,
+            ask,
+            node: None,
+            deadline_ms: f64::INFINITY,
+            lane,
+            bytes: 0,
+            attempts: 0,
+            first_sent_ms: now_ms,
+            retry_at_ms: now_ms,
+            expects_reply: false,
+            held_by: None,
+        }
+    }
+
+    /// Gives up on the last attempt, without counting that as a slow reply.
+    pub(super) fn retry_at(&mut self, at_ms: f64) {
+        self.expects_reply = false;
+        self.retry_at_ms = at_ms;
+    }
+}

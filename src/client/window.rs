@@ -1,0 +1,77 @@
+//! Limits how much a client has in flight. Further calls wait in the client, where they take no
+//! space in nodes or channels.
+
+use super::{Lane, Operation};
+use crate::kv::Op;
+use crate::wire::Ask;
+
+/// The most requests in flight in a lane. Nodes keep at least this many answers per session.
+pub(super) const REQUESTS_MAX: usize = 2_048;
+
+pub(super) struct Window {
+    /// The requests in flight in each lane, and their bytes.
+    lanes: [(usize, usize); Lane::ALL.len()],
+    bytes_max: usize,
+    /// The size of the largest values that were read recently, or a guess.
+    value_bytes: usize,
+}
+
+impl Window {
+    pub fn new(bytes_max: usize) -> Self {
+        Self {
+            lanes: Default::default(),
+            bytes_max,
+            value_bytes: 64 << 10,
+        }
+    }
+
+    /// How many bytes an operation counts for. For a read, this includes the expected answer.
+    pub fn cost(&self, operation: &Operation) -> usize {
+        match operation {
+            Operation::Write(op) => op_bytes(op),
+            Operation::Other(_) if operation.lane() == Lane::Control => 0,
+            Operation::Other(ask) => request_bytes(ask) + self.value_bytes,
+        }
+    }
+
+    pub fn has_room(&self, lane: Lane, cost: usize) -> bool {
+        let (requests, bytes) = self.lanes[lane as usize];
+        requests == 0 || (requests < REQUESTS_MAX && bytes + cost <= self.bytes_max)
+    }
+
+    pub fn add(&mut self, lane: Lane, cost: usize) {
+        let (requests, bytes) = &mut self.lanes[lane as usize];
+        (*requests, *bytes) = (*requests + 1, *bytes + cost);
+    }
+
+    pub fn remove(&mut self, lane: Lane, cost: usize) {
+        let (requests, bytes) = &mut self.lanes[lane as usize];
+        (*requests, *bytes) = (*requests - 1, *bytes - cost);
+    }
+
+    /// A read has returned a value of this size.
+    pub fn on_value(&mut self, bytes: usize) {
+        self.value_bytes = bytes.max(self.value_bytes - self.value_bytes / 16);
+    }
+}
+
+/// The size of a request's keys and values.
+pub(super) fn request_bytes(ask: &Ask) -> usize {
+    match ask {
+        Ask::Write { op, .. } => op_bytes(op),
+        Ask::Get { key, .. } | Ask::Scan { prefix: key, .. } => key.len(),
+        _ => 64,
+    }
+}
+
+fn op_bytes(op: &Op) -> usize {
+    match op {
+        Op::Put { key, value } => key.len() + value.len(),
+        Op::Delete { key } => key.len(),
+        Op::Cas {
+            key,
+            expected,
+            value,
+        } => key.len() + value.len() + expected.as_ref().map_or(0, |expected| expected.len()),
+    }
+}

@@ -1,0 +1,60 @@
+//! Editions: how nodes and simulated clients behaved in earlier builds.
+//!
+//! A saved simulated run contains only its seed and what people did. To open it, the simulator
+//! repeats it and compares a hash of every byte. So every [`Change`] that alters those bytes begins
+//! a new edition, and a run is repeated without the changes that came after it.
+//!
+//! Going back needs the feature `planted`. Without it, the compiler removes the old behaviour.
+
+use std::cell::Cell;
+
+/// The edition of this build.
+pub const CURRENT: u8 = 3;
+
+/// What an edition has changed.
+#[derive(Clone, Copy)]
+pub(crate) enum Change {
+    /// What a successor decides leaves in the same turn.
+    SuccessionInSameTurn,
+    /// A follower asks for a read's index without waiting for its disk.
+    ReadIndexSkipsDisk,
+    /// A leader sends no entries to silent followers.
+    SilentFollowers,
+    /// A change of members that raft-rs has dropped doesn't count as pending.
+    DroppedMembershipChange,
+    /// A candidate keeps early votes only if they are for its term.
+    EarlyVotesOfTerm,
+    /// A follower that wakes up may vote at once.
+    VoteAfterSleep,
+    /// A durable term or vote doesn't restart the timer of a node that has a leader.
+    TimerKeepsRunning,
+    /// Scenarios use [`crate::client`].
+    RealClient,
+}
+
+thread_local! {
+    static EDITION: Cell<u8> = const { Cell::new(CURRENT) };
+}
+
+/// Makes everything in this thread behave as in this edition.
+#[cfg(feature = "planted")]
+pub fn set(edition: u8) {
+    EDITION.set(edition);
+}
+
+/// The edition of this thread.
+pub fn get() -> u8 {
+    if cfg!(feature = "planted") {
+        EDITION.get()
+    } else {
+        CURRENT
+    }
+}
+
+/// Whether this thread repeats a run from before a change.
+pub(crate) fn is_before(change: Change) -> bool {
+    match change {
+        Change::RealClient => get() < 3,
+        _ => get() < 2,
+    }
+}
