@@ -1,4 +1,4 @@
-//! The browser's clocks, for pages and workers, and how to format times.
+//! The browser's clocks, for pages and workers.
 
 use std::cell::Cell;
 use std::future::Future;
@@ -6,7 +6,7 @@ use std::future::Future;
 use futures_util::future::{Either, select};
 use gloo_timers::future::TimeoutFuture;
 use js_sys::{Date, Reflect};
-use wasm_bindgen::{JsCast, JsValue};
+use wasm_bindgen::JsCast;
 use web_sys::Performance;
 
 /// The monotonic clock, and when it started, in Unix milliseconds.
@@ -72,72 +72,6 @@ pub fn missed_sleep_ms() -> f64 {
     }
     ASLEEP_MS.set(ASLEEP_MS.get() + missed);
     missed
-}
-
-/// What the times of a run are, and so how [`time_of_day`] writes them.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Times {
-    #[default]
-    OfDay,
-    /// The same with milliseconds.
-    OfDayExactly,
-    /// They begin when a program begins.
-    SinceBeginning,
-    /// The program has written none, so its lines stand for them: each for a second.
-    Lines,
-}
-
-thread_local! {
-    static TIMES: Cell<Times> = const { Cell::new(Times::OfDay) };
-}
-
-/// Chooses how [`time_of_day`] writes times from now on.
-pub fn write_times_as(times: Times) {
-    TIMES.set(times);
-}
-
-/// The time of day in the user's time zone: "09:33:10". For a run of another program, what is known of its time.
-pub fn time_of_day(at_ms: f64) -> String {
-    match TIMES.get() {
-        Times::OfDay => {}
-        Times::OfDayExactly => {
-            let all = exact(at_ms);
-            return all
-                .split_once(' ')
-                .map_or(all.clone(), |(_, time)| time.to_owned());
-        }
-        Times::SinceBeginning => return format!("{:.3} s", at_ms / 1_000.0),
-        Times::Lines => return format!("line {:.0}", (at_ms / 1_000.0).floor()),
-    }
-    let at = Date::new(&JsValue::from_f64(at_ms));
-    format!(
-        "{:02}:{:02}:{:02}",
-        at.get_hours(),
-        at.get_minutes(),
-        at.get_seconds()
-    )
-}
-
-/// Date and time in the user's time zone: "2026-07-14 09:33:10".
-pub fn day_and_time(at_ms: f64) -> String {
-    let all = exact(at_ms);
-    let whole = all.rsplit_once('.').map(|(whole, _)| whole.to_owned());
-    whole.unwrap_or(all)
-}
-
-/// Date and time in the user's time zone, with milliseconds: "2026-07-14 09:33:10.123".
-pub fn exact(at_ms: f64) -> String {
-    let at = Date::new(&JsValue::from_f64(at_ms));
-    format!(
-        "{}-{:02}-{:02} {:02}:{:02}:{:02}.{:03}",
-        at.get_full_year(),
-        at.get_month() + 1,
-        at.get_date(),
-        at.get_hours(),
-        at.get_minutes(),
-        at.get_seconds(),
-        at.get_milliseconds()
-    )
 }
 
 /// Waits for a future, up to a timeout.

@@ -10,6 +10,7 @@
 //! - [`event`]: what has happened; [`activity`]: what a node does from moment to moment
 //! - [`calls`]: reads and writes; [`error`] and [`code`]: why they and other calls fail
 //! - [`faults`]: faults of links and disks; [`speed`]: speed tests; [`files`]: restored backups
+//! - [`load`]: generated load; [`reset`]: deleting everything
 //! - [`settings`]: URL parameters; [`change`]: the settings that can change while the cluster runs
 //! - [`update`]: what views are told when something changes
 //!
@@ -30,10 +31,12 @@ pub mod error;
 pub mod event;
 pub mod faults;
 pub mod files;
+pub mod load;
 pub mod merged;
 pub mod names;
 pub mod protocol;
 pub mod report;
+pub mod reset;
 pub mod settings;
 pub mod simulated;
 pub mod speed;

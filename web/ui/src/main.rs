@@ -35,7 +35,7 @@ use wasm_bindgen_futures::spawn_local;
 
 use self::bar::notices::Notices;
 use self::bar::shortcuts::{Shortcuts, ShortcutsDialog};
-use self::bar::{Bar, summary, title};
+use self::bar::{Bar, title};
 use self::feed::Feed;
 use self::feed::program::is_whole;
 use self::feed::replay::Replay;
@@ -64,6 +64,7 @@ use self::tools::Tools;
 use self::write::Write;
 use self::write::judge::Verdict;
 use client::cluster::Cluster;
+use view_model::summary;
 
 /// What a page without views says.
 const PLAIN: &str = "This page shows no views because its address says view=none. Use window.tabraft in the \
@@ -108,7 +109,7 @@ fn App(feed: Feed) -> impl IntoView {
             return summary::broken();
         }
         if feed.foreign.get() {
-            return feed.shown(summary::of_trace);
+            return feed.shown(summary::from_trace);
         }
         if room.is_some_and(|room| room.with(|it| !it.is_connected))
             && feed.past.with(Option::is_none)
@@ -117,7 +118,7 @@ fn App(feed: Feed) -> impl IntoView {
         }
         feed.shown(|status| match feed.offers.control {
             true => feed.shown_faults(|faults| summary::sentence(status, faults)),
-            false => summary::of_machines(status),
+            false => summary::machines::sentence(status),
         })
     });
     title::follow(feed);
@@ -183,6 +184,3 @@ fn App(feed: Feed) -> impl IntoView {
         <Show when=all><ResetScreen feed /></Show>
     }
 }
-
-#[cfg(test)]
-wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);

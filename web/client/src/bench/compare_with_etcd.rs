@@ -9,7 +9,6 @@ use super::{Figures, TIMEOUT_MS};
 use crate::cluster::kinds::etcd::ETCD;
 use crate::cluster::nodes::Nodes;
 use crate::deadline::Deadline;
-use crate::load::mix::{Mix, OperationKind};
 use crate::load::operation::perform;
 use crate::load::plan::{Operations, Plan};
 use crate::moving::Move;
@@ -17,6 +16,7 @@ use crate::store::Store;
 use crate::store::judged::Judged;
 use crate::store::judging::Judging;
 use browser::random::random_number;
+use model::load::{Mix, OperationKind};
 use model::{ApiError, Call, Code};
 
 /// How many keys it uses. They are deleted at the end.

@@ -11,11 +11,11 @@ use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 
 use super::cluster::Cluster;
-use super::load::mix;
 use super::load::operation::{Operation, perform};
 use super::page::files;
 use super::requests::latencies::Latencies;
 use browser::clock::ticking_ms;
+use model::load::OperationKind;
 use model::speed::{Beside, Figures, Kind, Load};
 use model::{ApiError, Update};
 
@@ -70,8 +70,8 @@ impl Cluster {
         let one = async |n| {
             let operation = Operation {
                 kind: match load.kind {
-                    Kind::Put => mix::OperationKind::Put,
-                    Kind::Get => mix::OperationKind::Get,
+                    Kind::Put => OperationKind::Put,
+                    Kind::Get => OperationKind::Get,
                 },
                 key: format!("bench/{}", n % KEYS),
                 value: value.clone(),

@@ -8,13 +8,13 @@ use gloo_timers::future::TimeoutFuture;
 use wasm_bindgen_futures::spawn_local;
 
 use super::Cluster;
-use crate::load::figures::{Figures, Meter};
-use crate::load::mix::OperationKind;
+use crate::load::figures::Meter;
 use crate::load::operation::{Operation, perform};
 use crate::load::pacer::Pacer;
 use crate::load::plan::{Operations, Place, Plan};
 use crate::store::judged::Judged;
 use browser::clock::ticking_ms;
+use model::load::{Figures, OperationKind};
 use model::{ApiError, Code};
 
 /// The prefix of the keys that it uses. They stay in the cluster.

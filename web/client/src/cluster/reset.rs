@@ -19,10 +19,12 @@ use wasm_bindgen_futures::spawn_local;
 use super::Cluster;
 use super::notices::Cause;
 use crate::deadline::Deadline;
-use crate::page::stored_data::{self, Deleted, Kept};
+use crate::page::stored_data;
 use browser::channel::Channel;
 use browser::lock::{self, LockState, Mode};
 use model::names::{RESET_CHANNEL, RESET_LOCK, RESETTER_LOCK};
+pub use model::reset::Stage;
+use model::reset::{Deleted, Kept};
 use model::{ApiError, Code, Update};
 use storage::idb;
 
@@ -40,17 +42,6 @@ const PROTOCOL: u32 = 1;
 
 const WAITING: &str = "Another tab is deleting everything that tabraft stores in this browser. \
     This page continues when that is done.";
-
-/// The progress of a reset, as seen by a page that takes part in it.
-#[derive(Clone, Debug, PartialEq)]
-pub enum Stage {
-    Begun,
-    Over(Deleted),
-    /// Nothing was deleted, for this reason.
-    GivenUp(String),
-    /// The tab that started it ended before it was done.
-    CutShort,
-}
 
 #[derive(Serialize, Deserialize)]
 struct Message {

@@ -7,9 +7,9 @@ use super::arguments::Arguments;
 use super::method;
 use super::results::plain;
 use crate::cluster::Cluster;
-use crate::load::mix::{Mix, OperationKind};
 use crate::load::plan::{IN_FLIGHT_MAX, KEYS_MAX, Plan, RATE_MAX, SECONDS_MAX, VALUE_BYTES_MAX};
 use model::ApiError;
+use model::load::{Mix, OperationKind};
 
 /// How long a load runs by default, in seconds.
 const SECONDS: f64 = 10.0;

@@ -2,44 +2,14 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use serde::Serialize;
-
 use crate::requests::latencies::Latencies;
 use model::Code;
+pub use model::load::{Figures, Speed};
 
 /// The length of the slices in which the last seconds are counted, in milliseconds.
 const SLICE_MS: f64 = 500.0;
 /// The number of slices.
 const SLICES: usize = 6;
-
-/// The speed over some period.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Speed {
-    pub per_second: f64,
-    pub p50_ms: f64,
-    pub p99_ms: f64,
-}
-
-#[derive(Clone, Debug, Default, PartialEq, Serialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Figures {
-    pub running: bool,
-    /// The wanted number of operations per second; `None` for as many as possible.
-    pub wanted: Option<f64>,
-    pub seconds: f64,
-    /// Operations that succeeded.
-    pub acknowledged: u64,
-    #[serde(flatten)]
-    pub overall: Speed,
-    /// The last seconds.
-    pub lately: Speed,
-    /// The number of errors by code.
-    pub errors: BTreeMap<&'static str, u64>,
-    /// Writes that may or may not have taken effect.
-    pub unknown: u64,
-    pub in_flight: u64,
-}
 
 /// Counts operations in bounded memory.
 pub struct Meter {

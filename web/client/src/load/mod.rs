@@ -4,13 +4,11 @@
 //! nothing piles up, and the achieved rate shows it. A failed operation keeps its slot for a moment, so that
 //! a cluster that refuses everything isn't flooded.
 //!
-//! - [`plan`]: the options, and the operations that result from them; [`mix`]: the kinds of operations
 //! - [`pacer`]: when the next one is due
 //! - [`operation`]: runs an operation on the cluster, also for `bench`
 //! - [`figures`]: the results
 
 pub mod figures;
-pub mod mix;
 pub mod operation;
 pub mod pacer;
 pub mod plan;

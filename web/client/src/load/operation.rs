@@ -3,8 +3,8 @@
 
 use bytes::Bytes;
 
-use super::mix::OperationKind;
 use crate::store::Store;
+use model::load::OperationKind;
 use model::{ApiError, Call, Consistency};
 
 /// An operation on a key.

@@ -2,9 +2,9 @@
 
 use bytes::Bytes;
 
-use super::mix::{Dealer, Mix, OperationKind};
 use super::operation::Operation;
 use model::ApiError;
+use model::load::{Dealer, Mix, OperationKind};
 
 pub const RATE_MAX: f64 = 100_000.0;
 /// A session has room for twice as many.

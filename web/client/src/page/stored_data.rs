@@ -2,7 +2,6 @@
 
 use futures_util::future::join_all;
 use js_sys::{Array, Promise, Reflect};
-use serde::{Deserialize, Serialize};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::Storage;
@@ -12,6 +11,7 @@ use browser::lock::{self, Mode};
 use browser::web_storage;
 use model::ApiError;
 use model::names::{OUR_CACHES, OURS, ROTATION_DATABASE, caches_lock};
+pub use model::reset::{Deleted, Kept, Left};
 use storage::idb;
 
 /// How many times to look for databases. Some may have been in creation when the deletion started.
@@ -32,56 +32,6 @@ extern "C" {
 
     #[wasm_bindgen(js_namespace = ["navigator", "storage"], js_name = estimate, catch)]
     fn estimate() -> Result<Promise, JsValue>;
-}
-
-/// What is stored.
-#[derive(Clone, Debug, Default, PartialEq, Serialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Kept {
-    pub databases: Vec<String>,
-    /// Keys of the browser's `localStorage`.
-    pub stored: Vec<String>,
-    pub caches: Vec<String>,
-    /// The approximate size of the whole site's data in bytes, if the browser reports it.
-    pub bytes: Option<f64>,
-    /// How many other tabs will be ended.
-    pub other_tabs: usize,
-}
-
-/// What was deleted, and what wasn't.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Deleted {
-    pub databases: Vec<String>,
-    pub stored: Vec<String>,
-    pub caches: Vec<String>,
-    pub left: Vec<Left>,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Left {
-    pub name: String,
-    pub reason: String,
-}
-
-impl Deleted {
-    /// Describes what wasn't deleted.
-    pub fn left_in_words(&self) -> String {
-        let each = self
-            .left
-            .iter()
-            .map(|it| format!("{}: {}", it.name, it.reason));
-        format!(
-            "Not everything was deleted. {}",
-            each.collect::<Vec<_>>().join(" ")
-        )
-    }
-
-    fn leave(&mut self, name: impl Into<String>, reason: impl Into<String>) {
-        self.left.push(Left {
-            name: name.into(),
-            reason: reason.into(),
-        });
-    }
 }
 
 /// # Errors

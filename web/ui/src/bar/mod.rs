@@ -2,7 +2,6 @@
 
 pub mod notices;
 pub mod shortcuts;
-pub mod summary;
 pub mod title;
 
 use std::time::Duration;
@@ -10,13 +9,13 @@ use std::time::Duration;
 use leptos::html;
 use leptos::prelude::*;
 
-use self::summary::{Badge, Help, Summary};
-use super::feed::Feed;
-use super::feed::as_of::AsOf;
-use super::parts::action::{ActionMessage, ActionStatus};
-use super::parts::focus::focus_where_it_is;
-use super::parts::verb::Verb;
-use browser::clock;
+use crate::feed::Feed;
+use crate::feed::as_of::AsOf;
+use crate::parts::action::{ActionMessage, ActionStatus};
+use crate::parts::focus::focus_where_it_is;
+use crate::parts::time::time_of_day;
+use view_model::nodes::verb::Verb;
+use view_model::summary::{Badge, Help, Summary};
 
 /// A sentence is announced only after it has stayed the same for this long. Otherwise one election
 /// would be announced as five changes.
@@ -160,7 +159,7 @@ fn ToolsButton(feed: Feed) -> impl IntoView {
 fn Announcement(feed: Feed, summary: Memo<Summary>) -> impl IntoView {
     let settled = RwSignal::new(String::new());
     let line = Memo::new(move |_| {
-        let then = feed.past_ms().map(clock::time_of_day);
+        let then = feed.past_ms().map(time_of_day);
         let then = then.map_or(String::new(), |time| format!("At {time}: "));
         summary.with(|s| format!("{then}{}. {}", s.badge.word(), s.text))
     });

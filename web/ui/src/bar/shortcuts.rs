@@ -1,18 +1,17 @@
 //! Keyboard shortcuts: single keys that move the focus to the parts of the page, and a dialog that
 //! lists all keys. Single keys can be switched off there (WCAG 2.1.4).
 
-use leptos::ev;
-use leptos::html;
 use leptos::prelude::*;
 use leptos::web_sys::{Element, HtmlDialogElement, HtmlElement, KeyboardEvent};
+use leptos::{ev, html};
 use wasm_bindgen::JsCast;
 
 use crate::feed::Feed;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus::{focus_first, focus_still, is_lost};
 use crate::parts::reveal::go_to;
-use crate::parts::shortcut_letter::letter;
 use crate::preference::SINGLE_KEYS;
+use view_model::shortcuts::{SHORTCUTS, Target, letter};
 
 /// Elements where a key types text or chooses an option.
 const TYPING: &str = "input:not([type=checkbox], [type=file]), select, textarea, [contenteditable]";
@@ -25,99 +24,18 @@ const ASKS: [&str; 3] = ["?", "؟", "？"];
 /// The code of a key that goes to an input method. Some browsers report it in no other way.
 const COMPOSING: u32 = 229;
 
-/// A part of the page that a key leads to.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Part {
-    Write,
-    Map,
-    Nodes,
-    Keys,
-    Logs,
-    Timeline,
-    Experiments,
-    Load,
-    Events,
-    Machines,
-    Settings,
-    Away,
-}
-
-const PARTS: [Part; 12] = [
-    Part::Write,
-    Part::Map,
-    Part::Nodes,
-    Part::Keys,
-    Part::Logs,
-    Part::Timeline,
-    Part::Experiments,
-    Part::Load,
-    Part::Events,
-    Part::Machines,
-    Part::Settings,
-    Part::Away,
-];
-
-impl Part {
-    fn key(self) -> &'static str {
-        match self {
-            Self::Write => "W",
-            Self::Map => "M",
-            Self::Nodes => "N",
-            Self::Keys => "K",
-            Self::Logs => "L",
-            Self::Timeline => "T",
-            Self::Experiments => "X",
-            Self::Load => "G",
-            Self::Events => "E",
-            Self::Machines => "O",
-            Self::Settings => "S",
-            Self::Away => "A",
-        }
+/// Moves the focus to a part of the page.
+fn focus_target(feed: Feed, target: Target) {
+    if !matches!(target, Target::Tools(_)) {
+        feed.tools.set(false);
     }
-
-    fn words(self) -> &'static str {
-        match self {
-            Self::Write => "go to the form that writes and reads",
-            Self::Map => "go to the map's links",
-            Self::Nodes => "go to the leader in the table of nodes, then to the next node",
-            Self::Keys => "go to all keys",
-            Self::Logs => "go to the logs",
-            Self::Timeline => "go to the timeline",
-            Self::Experiments => "go to the guide",
-            Self::Load => "go to the load generator",
-            Self::Events => "go to the events",
-            Self::Machines => "go to etcd",
-            Self::Settings => "go to the settings",
-            Self::Away => "go to save and share",
-        }
-    }
-
-    /// Moves the focus there.
-    fn go(self, feed: Feed) {
-        if !matches!(
-            self,
-            Self::Keys | Self::Machines | Self::Settings | Self::Away
-        ) {
-            feed.tools.set(false);
-        }
-        let selector = match self {
-            Self::Write => ".write form input",
-            Self::Map => ".link-buttons [tabindex='0']",
-            Self::Nodes => &next_card(feed),
-            Self::Keys => ".keys input",
-            Self::Logs => "#log-cursor",
-            Self::Timeline => "#timeline-slider",
-            Self::Experiments => ".guide .main",
-            Self::Load => ".generator select",
-            Self::Events => ".events .scroll",
-            Self::Machines => ".moving input",
-            Self::Settings => ".settings input",
-            Self::Away => "#tool-files button",
-        };
-        if !go_to(selector) {
-            // For example, a single node has no links.
-            focus_still(document().get_element_by_id("map-title"));
-        }
+    let selector = match target {
+        Target::Lab(selector) | Target::Tools(selector) => selector,
+        Target::NextNode => &next_card(feed),
+    };
+    if !go_to(selector) {
+        // For example, a single node has no links.
+        focus_still(document().get_element_by_id("map-title"));
     }
 }
 
@@ -239,8 +157,10 @@ impl Shortcuts {
             }
             return;
         }
-        let letter = letter(event).filter(|_| !graph && !event.shift_key());
-        let part = PARTS.into_iter().find(|p| p.key().chars().next() == letter);
+        let letter = letter(&event.key(), &event.code()).filter(|_| !graph && !event.shift_key());
+        let part = SHORTCUTS
+            .into_iter()
+            .find(|(key, ..)| key.chars().next() == letter);
         if part.is_none() && !ASKS.contains(&event.key().as_str()) {
             return;
         }
@@ -251,7 +171,7 @@ impl Shortcuts {
         }
         event.prevent_default();
         let go = move || match part {
-            Some(part) => part.go(feed),
+            Some((.., target)) => focus_target(feed, target),
             None => self.show(),
         };
         if feed.draws_all.get_untracked() {
@@ -323,7 +243,8 @@ pub fn ShortcutsDialog(shortcuts: Shortcuts) -> impl IntoView {
         }
     };
     let switch = move |ev| shortcuts.switch(event_target_checked(&ev), action);
-    let parts = PARTS.map(|part| view! { <Line keys=vec![part.key()] words=part.words() /> });
+    let parts = SHORTCUTS
+        .map(|(key, place, _)| view! { <Line keys=vec![key] words=format!("go to {place}") /> });
     let others = OTHERS.into_iter().map(|(action, lines)| {
         let lines = lines.iter().map(|(keys, words)| {
             view! { <Line keys=keys.to_vec() words=*words /> }
@@ -360,7 +281,7 @@ pub fn ShortcutsDialog(shortcuts: Shortcuts) -> impl IntoView {
 }
 
 #[component]
-fn Line(keys: Vec<&'static str>, words: &'static str) -> impl IntoView {
+fn Line(keys: Vec<&'static str>, #[prop(into)] words: String) -> impl IntoView {
     let keys = keys
         .into_iter()
         .map(|key| view! { <kbd translate="no">{key}</kbd> " " });
@@ -369,20 +290,5 @@ fn Line(keys: Vec<&'static str>, words: &'static str) -> impl IntoView {
             <dt>{keys.collect_view()}</dt>
             <dd>{words}</dd>
         </div>
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use wasm_bindgen_test::wasm_bindgen_test as test;
-
-    use super::*;
-
-    #[test]
-    fn every_part_has_a_key_of_its_own() {
-        for (n, part) in PARTS.iter().enumerate() {
-            assert_eq!(part.key().len(), 1);
-            assert!(PARTS[..n].iter().all(|other| other.key() != part.key()));
-        }
     }
 }

@@ -4,8 +4,8 @@
 use leptos::prelude::*;
 
 use crate::feed::Feed;
-use crate::parts::look::Look;
 use model::{State, Status};
+use view_model::nodes::look::Look;
 
 pub fn follow(feed: Feed) {
     let title = Memo::new(move |_| feed.status.with(|s| title(&feed.cluster().tab_name(), s)));
@@ -18,7 +18,7 @@ fn title(tab: &str, status: &Status) -> String {
         .iter()
         .filter(|n| n.here && n.state != State::Stopped);
     let words: Vec<String> = here
-        .map(|n| format!("{} {}", n.id, Look::of(n).class()))
+        .map(|n| format!("{} {}", n.id, Look::from_node(n).class()))
         .collect();
     let parts = [
         tab.to_owned(),

@@ -3,14 +3,14 @@
 use leptos::prelude::*;
 
 use super::Feed;
-use browser::clock;
+use crate::parts::time::time_of_day;
 
 /// The time of the moment that is shown, next to what it belongs to.
 #[component]
 pub fn AsOf(feed: Feed) -> impl IntoView {
     let as_of = move || {
         let at_ms = feed.past_ms()?;
-        Some(view! { <span class="as-of">{format!("as of {}", clock::time_of_day(at_ms))}</span> })
+        Some(view! { <span class="as-of">{format!("as of {}", time_of_day(at_ms))}</span> })
     };
     view! { {as_of} }
 }

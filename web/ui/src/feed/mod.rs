@@ -13,27 +13,12 @@
 //! whole [`program`] is there.
 
 pub mod as_of;
-pub mod election;
-pub mod encoding;
-pub mod events;
 mod foreign;
-pub mod history;
-pub mod marks;
-pub mod node_names;
-pub mod pace;
 pub mod program;
-pub mod rates;
-pub mod readings;
 pub mod recorder;
 pub mod replay;
-pub mod run;
-pub mod saved_readings;
-pub mod scene;
-pub mod schedule;
-pub mod trace;
 pub mod viewing;
 pub mod visibility;
-pub mod write;
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, VecDeque};
@@ -45,22 +30,21 @@ use leptos::prelude::*;
 use tabraft::check::journal::Standing;
 use tabraft::node::Election;
 
-use self::election::Elections;
-use self::history::History;
-use self::pace::Pace;
 use self::recorder::Moment;
-use self::run::Run;
-use self::schedule::Due;
 use browser::clock;
 use client::cluster::Cluster;
 use client::cluster::kinds::Offers;
 use client::cluster::kinds::facts::NodeFacts;
-use client::cluster::reset::Stage;
 use model::activity::Flight;
+use model::reset::Stage;
 use model::settings::Settings;
-use model::simulated;
 use model::speed::{Figures, Load};
-use model::{Event, FaultyLink, NodeStatus, Status, Work};
+use model::{Event, FaultyLink, NodeStatus, Status, Work, simulated};
+use view_model::history::pace::Pace;
+use view_model::history::{History, events};
+use view_model::replay::election::Elections;
+use view_model::run::Run;
+use view_model::schedule::Due;
 
 const PACE_EVERY: Duration = Duration::from_millis(500);
 /// Hidden tabs get no animation frames, so they use a timer.
@@ -342,7 +326,7 @@ fn show(feed: Feed, marks: &RefCell<Due>) {
         feed.timers.set(timers);
     }
     if !steps.is_empty() {
-        let won = feed.elections.try_update_value(|all| all.hear(&steps));
+        let won = feed.elections.try_update_value(|all| all.add(&steps));
         if won == Some(true) {
             feed.elected.update(|n| *n += 1);
         }

@@ -7,14 +7,15 @@ use leptos::prelude::*;
 use tabraft::check::journal::Standing;
 
 use super::Feed;
-use super::election::Elections;
-use super::history::{EVERY_MS, History};
-use super::pace::{Pace, Tally};
-use super::rates::Rate;
-use super::readings::{Pair, Source};
-use super::scene::Scene;
 use browser::clock;
 use model::{Event, FaultyLink, State, Status};
+use view_model::history::pace::{Pace, Tally};
+use view_model::history::rates::Rate;
+use view_model::history::readings::{Pair, Source};
+use view_model::history::{EVERY_MS, History};
+use view_model::replay::Scene;
+use view_model::replay::election::Elections;
+use view_model::summary::Faults;
 
 /// A moment less than this many milliseconds ago counts as now.
 const NOW_MS: f64 = 300.0;
@@ -31,15 +32,6 @@ pub struct Moment {
     pub pace: Pace,
     /// The scene of a replay that is shown, if any.
     pub scene: Option<Arc<Scene>>,
-}
-
-/// What is wrong in the cluster, besides what its nodes report.
-#[derive(Clone, Copy, Debug)]
-pub struct Faults<'a> {
-    /// The one-way links that don't work properly.
-    pub links: &'a [FaultyLink],
-    /// The nodes that don't run because they have crashed, as far as this page knows.
-    pub crashed: &'a [u64],
 }
 
 impl Feed {
@@ -87,7 +79,7 @@ impl Feed {
 
     pub fn record_events(self, events: &[Event]) {
         self.history
-            .update_value(|h| events.iter().for_each(|event| h.marks.hear(event)));
+            .update_value(|h| events.iter().for_each(|event| h.marks.on_event(event)));
     }
 
     /// Records a contradiction if the judge has just found its first one.

@@ -8,14 +8,13 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 
 use super::Feed;
-use super::election::Known;
-use super::scene::Scene;
-use super::write;
-use crate::feed::program::is_whole;
+use super::program::is_whole;
 use crate::preference::REPLAYS;
 use browser::clock;
 use model::simulated::Moment;
 use model::{NodeStatus, Role, State};
+use view_model::replay::election::Known;
+use view_model::replay::{Scene, write};
 
 /// Afterwards, wait for what the nodes and the browser report.
 const REPORTED: Duration = Duration::from_millis(600);

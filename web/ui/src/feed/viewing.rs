@@ -9,12 +9,14 @@ use leptos::prelude::*;
 use tabraft::frame::FrameError;
 
 use super::Feed;
-use super::history::History;
-use super::run::{self, About, Run};
-use super::trace::Letter;
-use browser::clock::{self, Times};
+use crate::parts::time::write_times_as;
+use browser::clock;
 use client::cluster::runs::Recorder;
 use model::{ApiError, Code, Event};
+use view_model::history::History;
+use view_model::run::{self, About, Run};
+use view_model::text::time::Times;
+use view_model::trace::Letter;
 
 /// Why actions are refused while a saved run is shown.
 const REASON: &str =
@@ -114,7 +116,7 @@ impl Feed {
         let begin_ms = verdict
             .and_then(|it| it.findings.first())
             .map_or(end_ms, |it| it.at_ms);
-        clock::write_times_as(verdict.map_or(Times::OfDay, |it| it.times));
+        write_times_as(verdict.map_or(Times::OfDay, |it| it.times));
         self.run.set(Some(Arc::new(run)));
         // They would cover it.
         self.tools.set(false);
@@ -134,7 +136,7 @@ impl Feed {
 
     pub fn close_run(self) {
         if self.viewing.get_untracked() {
-            clock::write_times_as(Times::OfDay);
+            write_times_as(Times::OfDay);
             self.run.set(None);
             self.past.set(None);
         }

@@ -13,11 +13,12 @@ use leptos::prelude::*;
 use self::kept::Kept;
 use self::open::files_of;
 use self::restore::Restore;
-use super::feed::Feed;
-use super::parts::action::{ActionMessage, ActionStatus, Said};
-use super::parts::copy_link::{CopyLink, about_link};
-use super::parts::progress::Working;
-use super::parts::save;
+use crate::feed::Feed;
+use crate::parts::action::{ActionMessage, ActionStatus, Said};
+use crate::parts::copy_link::{CopyLink, about_link};
+use crate::parts::progress::Working;
+use crate::parts::save;
+use crate::parts::time::time_of_day;
 use browser::clock;
 
 /// Saves the cluster's data, and restores it as a new cluster.
@@ -84,7 +85,7 @@ pub fn Runs(feed: Feed) -> impl IntoView {
         viewing
     });
     let since = feed.history.with_value(|h| h.first_ms());
-    let since = clock::time_of_day(since.unwrap_or_else(clock::wall_ms));
+    let since = time_of_day(since.unwrap_or_else(clock::wall_ms));
     view! {
         <div class="item" role="group" aria-labelledby="runs-title">
             <h3 id="runs-title">"This run"</h3>

@@ -5,13 +5,13 @@ use leptos::web_sys::SubmitEvent;
 
 use crate::feed::Feed;
 use crate::parts::action::{ActionMessage, ActionStatus};
-use crate::parts::figures::{duration, grouped};
 use crate::parts::progress::Working;
-use crate::write::judge;
 use client::bench::compare_with_etcd::Side;
 use client::moving::{Move, Way};
 use client::page::address;
 use model::settings;
+use view_model::linearizability;
+use view_model::text::figures::{count, duration, grouped};
 
 /// The load for comparing both.
 const OPS: u64 = 1_000;
@@ -101,7 +101,7 @@ fn Sides(sides: [Side; 2]) -> impl IntoView {
             <tr>
                 <th scope="row">{name}</th>
                 {cells.map(|cell| view! { <td class="figure">{cell}</td> }).collect_view()}
-                <td class="said">{judge::sentence(&side.standing)}</td>
+                <td class="said">{linearizability::sentence(&side.standing)}</td>
             </tr>
         }
     };
@@ -215,10 +215,7 @@ fn Copying(
             Ok(format!(
                 "{} of {from} as of {} {} in {to}, {} of them newly written. Count and digest are \
                  the same on both sides: {}.",
-                match moved.tally.pairs {
-                    1 => "1 pair".to_owned(),
-                    pairs => format!("{} pairs", grouped(pairs)),
-                },
+                count(moved.tally.pairs, "pair", "pairs"),
                 way.counts(),
                 grouped(moved.as_of),
                 grouped(moved.written),

@@ -7,9 +7,9 @@ use leptos::web_sys::SubmitEvent;
 use super::open::files_of;
 use crate::feed::Feed;
 use crate::parts::action::{ActionMessage, ActionStatus, Said};
-use crate::parts::figures;
-use crate::parts::number::{self, COUNT};
 use model::settings::{NODES_MAX, cluster_name};
+use view_model::text::figures;
+use view_model::text::number::{self, COUNT};
 
 #[component]
 pub fn Restore(feed: Feed) -> impl IntoView {
@@ -44,10 +44,7 @@ pub fn Restore(feed: Feed) -> impl IntoView {
                 .nodes()?
                 .restore(chosen.into(), &name, Some(count))
                 .await?;
-            let keys = match restored.keys {
-                1 => "1 key".to_owned(),
-                keys => format!("{} keys", figures::grouped(keys)),
-            };
+            let keys = figures::count(restored.keys, "key", "keys");
             Ok(Said {
                 sentence: format!("Restored: {keys} as of index {}.", restored.index),
                 link: Some((format!("Open cluster {}", restored.cluster), restored.url)),

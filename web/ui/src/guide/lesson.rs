@@ -5,16 +5,16 @@ use leptos::html;
 use leptos::prelude::*;
 
 use super::obstacle::{Help, Obstacle};
-use super::open;
-use super::pointer;
-use super::trial::{Phase, Progress, Trial};
+use super::trial::{Phase, Trial};
+use super::{open, pointer};
 use crate::feed::Feed;
-use crate::nodes::glossary::meaning;
 use crate::parts::action::ActionMessage;
 use crate::parts::copy_link::CopyLink;
 use crate::parts::visible_text::sentence;
 use client::cluster::experiments::{Experiment, Finding, Step, Taker};
 use model::simulated::Moment;
+use view_model::guide::Progress;
+use view_model::text::glossary::meaning;
 
 /// With `begins`, the experiment starts at once.
 #[component]
@@ -325,9 +325,7 @@ fn StepLine(n: usize, step: Step, trial: Trial) -> impl IntoView {
 /// What theory says, and what was seen.
 #[component]
 fn Findings(trial: Trial) -> impl IntoView {
-    let found = trial
-        .progress
-        .with(|p| p.findings.clone().unwrap_or_default());
+    let found = trial.findings.get().unwrap_or_default();
     let rows = found.into_iter().map(|it: Finding| {
         let (class, word) = match it.holds {
             true => ("holds", "✓ holds"),

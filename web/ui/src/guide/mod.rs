@@ -8,10 +8,10 @@ pub mod trial;
 use leptos::prelude::*;
 
 use self::lesson::Lesson;
-use super::bar::summary::Summary;
-use super::feed::Feed;
-use super::parts::focus::focus_first;
+use crate::feed::Feed;
+use crate::parts::focus::focus_first;
 use client::cluster::experiments::{self, CHANGED, Experiment};
+use view_model::summary::Summary;
 
 /// The experiment that the welcome's main button starts.
 const FIRST: &str = "leader-crash";

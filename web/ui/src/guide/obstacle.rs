@@ -6,8 +6,8 @@ use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 
 use crate::parts::action::ActionStatus;
-use crate::parts::verb::Verb;
 use client::cluster::Cluster;
+use view_model::nodes::verb::Verb;
 
 #[wasm_bindgen]
 extern "C" {

@@ -9,6 +9,7 @@ use crate::parts::action::ActionStatus;
 use browser::clock;
 use client::cluster::experiments::{self, Experiment, Finding, News, Taker};
 use model::{ApiError, Code};
+use view_model::guide::{Done, Now, Progress};
 
 /// How often to look whether the experiment can start.
 const LOOK_EVERY_MS: u32 = 500;
@@ -19,34 +20,6 @@ const START_PATIENCE_MS: u32 = 2_000;
 
 /// How long it takes until the page shows all that a step has changed.
 const REPORTED_MS: f64 = 1_000.0;
-
-/// The progress of a run.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Progress {
-    /// The completed steps.
-    pub done: Vec<Done>,
-    pub now: Option<Now>,
-    pub findings: Option<Vec<Finding>>,
-}
-
-/// A completed step.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Done {
-    /// What was observed, and why it happened.
-    pub seen: String,
-    pub why: String,
-    /// When it was completed and the nodes had reported that, in milliseconds since the Unix epoch.
-    pub at_ms: f64,
-}
-
-/// The current step.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Now {
-    pub step: usize,
-    pub missing: String,
-    /// The test ids of what it refers to.
-    pub at: String,
-}
 
 /// What the run is waiting for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -64,30 +37,12 @@ pub enum Phase {
     Over,
 }
 
-impl Progress {
-    fn tell(&mut self, step: usize, news: News) {
-        match news {
-            News::Now { missing, at } => self.now = Some(Now { step, missing, at }),
-            News::Done { seen, why } => {
-                self.done.truncate(step);
-                let at_ms = clock::cluster_ms() + REPORTED_MS;
-                self.done.push(Done { seen, why, at_ms });
-                self.now = None;
-            }
-        }
-    }
-
-    /// The step that is shown: the current one, or the one that was just completed.
-    pub fn step(&self) -> usize {
-        let last = self.done.len().saturating_sub(1);
-        self.now.as_ref().map_or(last, |now| now.step)
-    }
-}
-
 #[derive(Clone, Copy)]
 pub struct Trial {
     pub experiment: StoredValue<Experiment>,
     pub progress: RwSignal<Progress>,
+    /// The results, once it is over.
+    pub findings: RwSignal<Option<Vec<Finding>>>,
     /// What keeps it from starting, if anything. Only kept up to date while it hasn't begun.
     pub obstacle: RwSignal<Option<Obstacle>>,
     /// Whether it was told to begin, and this looks for obstacles first.
@@ -107,6 +62,7 @@ impl Trial {
         let obstacle = RwSignal::new(experiment.elsewhere.then(Obstacle::default));
         let experiment = StoredValue::new(experiment);
         let progress = RwSignal::new(Progress::default());
+        let findings = RwSignal::new(None);
         let (is_busy, by_hand) = (RwSignal::new(false), RwSignal::new(false));
         let taker = move |n: usize| {
             let taker = experiment.with_value(|it| it.steps.get(n).map(|step| step.taker));
@@ -115,7 +71,7 @@ impl Trial {
         let phase = Memo::new(move |_| {
             let by_hand = by_hand.get();
             progress.with(|p| match (is_busy.get(), &p.now) {
-                (false, _) if p.findings.is_some() => Phase::Over,
+                (false, _) if findings.with(Option::is_some) => Phase::Over,
                 (false, _) => Phase::Idle,
                 (true, None) if by_hand && !p.done.is_empty() => Phase::Explains,
                 (true, Some(now)) if by_hand => match taker(now.step) {
@@ -136,6 +92,7 @@ impl Trial {
         Self {
             experiment,
             progress,
+            findings,
             obstacle,
             is_checking: RwSignal::new(false),
             is_busy,
@@ -193,6 +150,7 @@ impl Trial {
             }
             let may_begin = found.is_none();
             self.progress.set(Progress::default());
+            self.findings.set(None);
             self.again.set(None);
             self.obstacle.set(found);
             self.by_hand.set(by_hand);
@@ -203,7 +161,13 @@ impl Trial {
             }
             let tell = move |step, news| {
                 // The guide may be closed by now.
-                self.progress.try_update(|p| p.tell(step, news));
+                self.progress.try_update(|progress| match news {
+                    News::Now { missing, at } => progress.wait(Now { step, missing, at }),
+                    News::Done { seen, why } => {
+                        let at_ms = clock::cluster_ms() + REPORTED_MS;
+                        progress.complete(step, Done { seen, why, at_ms });
+                    }
+                });
             };
             let outcome = experiments::run(&id, !by_hand, tell).await;
             self.end(outcome);
@@ -227,10 +191,8 @@ impl Trial {
                 None
             }
         };
-        self.progress.try_update(|p| {
-            p.now = None;
-            p.findings = findings;
-        });
+        self.progress.try_update(|progress| progress.now = None);
+        self.findings.try_set(findings);
         self.again.try_set(None);
     }
 
@@ -283,31 +245,5 @@ fn verdict(findings: &[Finding]) -> &'static str {
         [] => "The experiment finished without a result.",
         found if found.iter().all(|it| it.holds) => "Everything happened as Raft promises.",
         _ => "Something did not happen as expected.",
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use wasm_bindgen_test::wasm_bindgen_test as test;
-
-    use super::*;
-
-    #[test]
-    fn a_step_stays_until_the_next_begins() {
-        let mut progress = Progress::default();
-        let now = |missing: &str| News::Now {
-            missing: missing.to_owned(),
-            at: "put".to_owned(),
-        };
-        progress.tell(0, now("Nothing was put yet."));
-        assert_eq!(progress.step(), 0);
-        let done = News::Done {
-            seen: "It is there.".to_owned(),
-            why: "Because.".to_owned(),
-        };
-        progress.tell(0, done);
-        assert_eq!((progress.step(), progress.now.is_none()), (0, true));
-        progress.tell(1, now(""));
-        assert_eq!((progress.step(), progress.done.len()), (1, 1));
     }
 }

@@ -5,12 +5,8 @@
 //! [`recent`] shows the keys that changed last. [`compare`] finds the differences between nodes, and
 //! [`sentences`] puts them into words.
 
-mod cells;
-mod compare;
 mod own;
-pub mod past_remark;
 pub mod recent;
-mod sentences;
 pub mod source;
 
 use std::sync::Arc;
@@ -18,16 +14,19 @@ use std::sync::Arc;
 use leptos::html;
 use leptos::prelude::*;
 
-use self::cells::cell;
-use self::compare::{Marked, Stands};
-use self::past_remark::words;
 use self::source::{Ask, KeySource, Rows};
-use super::feed::Feed;
-use super::feed::as_of::AsOf;
-use super::feed::readings::{Pair, ROWS_MAX, Then};
-use super::feed::visibility::in_sight;
-use super::parts::{figures, visible_text};
-use super::write::read_target::ReplicaChooser;
+use crate::feed::Feed;
+use crate::feed::as_of::AsOf;
+use crate::feed::visibility::in_sight;
+use crate::parts::time::time_of_day;
+use crate::parts::visible_text;
+use crate::write::read_target::ReplicaChooser;
+use view_model::history::readings::{Pair, ROWS_MAX, Then};
+use view_model::keys::cells::cell;
+use view_model::keys::compare::{Marked, Stands};
+use view_model::keys::past_remark::words;
+use view_model::keys::sentences;
+use view_model::text::{figures, invisible};
 
 /// Maximum length of a key in the table, in characters. The tooltip has more.
 const KEY_SHOWN: usize = 120;
@@ -80,8 +79,7 @@ pub fn Keys(feed: Feed, source: KeySource) -> impl IntoView {
     });
     let count = move || match total.get() {
         _ if !feed.offers.details => String::new(),
-        Some(1) => "1 key".to_owned(),
-        Some(n) => format!("{} keys", figures::grouped(n)),
+        Some(n) => figures::count(n, "key", "keys"),
         None => String::new(),
     };
     let outdated = move || {
@@ -142,7 +140,7 @@ fn past(then: Then<'_>, at_ms: f64, prefix: &str) -> Past {
     let here = rows.iter().filter(|it| it.key.starts_with(prefix));
     Past {
         rows: here.cloned().collect(),
-        remark: words(then, at_ms, prefix),
+        remark: words(then, at_ms, prefix, time_of_day),
     }
 }
 
@@ -159,7 +157,7 @@ fn Comparison(feed: Feed, source: KeySource) -> impl IntoView {
             (true, false) => compared.with(|it| (it.sentence.clone(), it.alarm)),
             // For the past, only the digests and the rows of one node are known.
             (true, true) => feed.shown(|s| {
-                let stands = Stands::of(&s.nodes, node.unwrap_or(s.leader), None);
+                let stands = Stands::new(&s.nodes, node.unwrap_or(s.leader), None);
                 stands.map_or_else(Default::default, |it| (sentences::past(&it), it.alarm()))
             }),
         }
@@ -202,11 +200,11 @@ fn Row(rows: Memo<Vec<Marked>>, place: usize, compares: RwSignal<bool>) -> impl 
     };
     view! {
         <tr data-key=key>
-            <th scope="row" translate="no" title=move || of(|it| visible_text::plain(&it.pair.key))>
+            <th scope="row" translate="no" title=move || of(|it| invisible::plain(&it.pair.key))>
                 {shown_key}
             </th>
             <td translate=move || there().then_some("no")
-                title=move || of(|it| visible_text::plain(&it.pair.value))>{shown_value}</td>
+                title=move || of(|it| invisible::plain(&it.pair.value))>{shown_value}</td>
             {move || compares.get().then(|| view! { <Marks row /> })}
         </tr>
     }

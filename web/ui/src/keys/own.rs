@@ -6,10 +6,10 @@ use std::sync::Arc;
 use futures_util::future::join_all;
 use leptos::prelude::*;
 
-use super::cells::pair;
 use crate::feed::Feed;
-use crate::feed::readings::Pair;
 use model::Call;
+use view_model::history::readings::Pair;
+use view_model::keys::cells::pair;
 
 /// How many keys are remembered.
 const KEYS_MAX: usize = 8;

@@ -7,23 +7,15 @@ use leptos::prelude::*;
 
 use super::source::KeySource;
 use crate::feed::Feed;
-use crate::feed::readings::{Pair, ROWS_MAX, Then};
 use crate::parts::reveal::go_to;
-use crate::parts::{figures, visible_text};
+use crate::parts::visible_text;
 use client::page::address;
+use view_model::history::readings::{Pair, ROWS_MAX, Then};
+use view_model::keys::recent::arranged;
+use view_model::text::{figures, invisible};
 
 /// How many keys are listed.
 const LISTED: usize = 24;
-
-/// Brings the rows that are new or have changed to the front, and drops those that are gone. All keys are read together every
-/// half second. Of those that changed in between, the one that was typed comes first.
-fn arranged(before: &VecDeque<Arc<Pair>>, rows: &[Arc<Pair>], typed: &str) -> VecDeque<Arc<Pair>> {
-    let is_known = |row: &&Arc<Pair>| before.iter().any(|it| it == *row);
-    let (known, mut new): (Vec<_>, Vec<_>) = rows.iter().partition(is_known);
-    new.sort_by_key(|it| it.key == typed);
-    let kept = before.iter().filter(|it| known.contains(it));
-    new.into_iter().rev().chain(kept).cloned().collect()
-}
 
 #[component]
 pub fn RecentKeys(feed: Feed, source: KeySource) -> impl IntoView {
@@ -78,51 +70,11 @@ pub fn RecentKeys(feed: Feed, source: KeySource) -> impl IntoView {
             <ul data-testid="recent-keys" tabindex="0" aria-labelledby="recent-title">
                 {move || rows().into_iter().map(|row| view! {
                     <li translate="no"
-                        title=format!("{} = {}", visible_text::plain(&row.key), visible_text::plain(&row.value))>
+                        title=format!("{} = {}", invisible::plain(&row.key), invisible::plain(&row.value))>
                         <b>{visible_text::data(&row.key)}</b>" = "{visible_text::data(&row.value)}
                     </li>
                 }).collect_view()}
             </ul>
         </section>
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use wasm_bindgen_test::wasm_bindgen_test as test;
-
-    use super::*;
-
-    #[test]
-    fn what_has_changed_comes_first() {
-        let pair = |(key, value): &(&str, &str)| {
-            Arc::new(Pair {
-                key: (*key).to_owned(),
-                value: (*value).to_owned(),
-            })
-        };
-        let rows = |all: &[(&str, &str)]| all.iter().map(pair).collect::<Vec<_>>();
-        let keys = |all: &VecDeque<Arc<Pair>>| {
-            let keys = all.iter().map(|it| it.key.as_str());
-            keys.collect::<Vec<_>>().concat()
-        };
-        let first = arranged(
-            &VecDeque::new(),
-            &rows(&[("a", "1"), ("b", "1"), ("c", "1")]),
-            "",
-        );
-        assert_eq!(keys(&first), "cba");
-        let then = arranged(&first, &rows(&[("a", "2"), ("b", "1"), ("d", "1")]), "");
-        assert_eq!(keys(&then), "dab");
-        let typed = arranged(&then, &rows(&[("a", "3"), ("b", "2"), ("d", "3")]), "b");
-        assert_eq!(keys(&typed), "bda");
-        assert_eq!(keys(&arranged(&then, &[], "")), "");
-
-        // More than are listed.
-        let names: Vec<String> = (0..60).map(|n| format!("{n:02}")).collect();
-        let mut many: Vec<_> = names.iter().map(|it| (it.as_str(), "1")).collect();
-        let before = arranged(&VecDeque::new(), &rows(&many), "");
-        many[7].1 = "2";
-        assert!(keys(&arranged(&before, &rows(&many), "")).starts_with("075958"));
     }
 }

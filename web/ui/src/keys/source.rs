@@ -14,14 +14,14 @@ use futures_util::future::join_all;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
-use super::cells::pair;
-use super::compare::{self, Compared, Held, Stand, Stands, Versions};
 use super::own::OwnKeys;
 use crate::feed::Feed;
-use crate::feed::readings::{Pair, ROWS_MAX, Source};
-use crate::nodes::machine::hides_leader;
 use crate::write::read_target::Choice;
 use model::{ApiError, Call, Consistency, NodeStatus, State, Status};
+use view_model::history::readings::{Pair, ROWS_MAX, Source};
+use view_model::keys::cells::pair;
+use view_model::keys::compare::{self, Compared, Held, Stand, Stands, Versions};
+use view_model::summary::machines::hides_leader;
 
 const EVERY: Duration = Duration::from_millis(500);
 /// While the cluster is busy: the first with the table in view, the second with it out of view.
@@ -208,7 +208,7 @@ impl KeySource {
         let failed = found.is_err();
         let next = match found {
             Ok(pairs) => {
-                let held = Arc::new(Held::of(&pairs));
+                let held = Arc::new(Held::new(&pairs));
                 self.memory.update_value(|memory| {
                     memory.attend_to(&ask.prefix);
                     memory.shown = Some(held);
@@ -268,7 +268,7 @@ impl KeySource {
             if ask.obstacle.is_some() {
                 memory.shown = None;
             }
-            let stands = Stands::of(&nodes, ask.replica, Some(&memory.before))?;
+            let stands = Stands::new(&nodes, ask.replica, Some(&memory.before))?;
             memory.before = stands.versions(&nodes);
             let told = |digest: &String| nodes.iter().any(|n| n.digest == *digest);
             memory.known.retain(|digest, _| told(digest));
@@ -307,7 +307,7 @@ impl KeySource {
                 match found {
                     Ok(pairs) if self.stands_at(id, &digest) => {
                         self.memory.update_value(|memory| {
-                            memory.known.insert(digest, Arc::new(Held::of(&pairs)));
+                            memory.known.insert(digest, Arc::new(Held::new(&pairs)));
                         });
                     }
                     // It has moved on in the meantime, and its new status leads to another look.

@@ -7,19 +7,16 @@ use std::time::Duration;
 use leptos::prelude::*;
 use leptos::web_sys::SubmitEvent;
 
-use super::feed::Feed;
-use super::parts::action::{ActionMessage, ActionStatus};
-use super::parts::chooser::{chooser, numbers, sizes};
-use super::parts::figures::{duration, grouped};
-use super::parts::number::{self, PERCENT};
-use client::load::figures::{Figures, Speed};
-use client::load::mix::{Mix, OperationKind};
+use crate::feed::Feed;
+use crate::parts::action::{ActionMessage, ActionStatus};
+use crate::parts::chooser::{chooser, numbers, sizes};
 use client::load::plan::Plan;
 use model::ApiError;
+use model::load::{Figures, OperationKind};
+use view_model::load::{MIX, errors, is_behind, label, parse_mix, sentence, shown};
+use view_model::text::figures::{duration, grouped};
 
 const LOOK_EVERY: Duration = Duration::from_millis(500);
-/// Below this share of the wanted rate, the cluster doesn't keep up.
-const KEPT_UP: f64 = 0.95;
 
 /// Rates to choose from, in operations per second. "As fast as possible" is another choice.
 const RATES: [u32; 6] = [10, 50, 200, 1_000, 2_000, 5_000];
@@ -31,8 +28,6 @@ const SIZES: [(u64, &str); 4] = [
     (4_096, "4 KiB"),
     (65_536, "64 KiB"),
 ];
-/// The initial share of each kind of operation, in percent.
-const MIX: [u64; OperationKind::ALL.len()] = [50, 30, 10, 5, 5];
 
 /// What is chosen and typed in the form.
 #[derive(Clone, Copy)]
@@ -56,33 +51,14 @@ impl Draft {
     }
 
     fn plan(self) -> Result<Plan, ApiError> {
-        let mut percent = [0; OperationKind::ALL.len()];
-        for ((kind, typed), percent) in OperationKind::ALL.iter().zip(self.mix).zip(&mut percent) {
-            let typed = typed.get_untracked();
-            let number = number::whole(&typed, PERCENT, &(0..=100));
-            *percent = number.map_err(|_| {
-                let what = label(*kind);
-                ApiError::bad_argument(format!("{what} must be a whole number from 0 to 100."))
-            })?;
-        }
         Ok(Plan {
             rate: self.rate.get_untracked(),
             in_flight: self.in_flight.get_untracked(),
-            mix: Mix::new(percent)?,
+            mix: parse_mix(&self.mix.map(|typed| typed.get_untracked()))?,
             keys: self.keys.get_untracked(),
             value_bytes: self.value_bytes.get_untracked(),
             seconds: None,
         })
-    }
-}
-
-fn label(kind: OperationKind) -> &'static str {
-    match kind {
-        OperationKind::Put => "Put",
-        OperationKind::Get => "Get, linearizable",
-        OperationKind::StaleGet => "Get, stale",
-        OperationKind::Cas => "Compare and swap",
-        OperationKind::Delete => "Delete",
     }
 }
 
@@ -219,110 +195,5 @@ fn Live(figures: RwSignal<Option<Figures>>) -> impl IntoView {
         <p class="hint behind" hidden=move || !behind.get()>
             "The cluster cannot keep up, so the load waits for it. No backlog builds up."
         </p>
-    }
-}
-
-/// The whole run if it has ended, or the last few seconds while it is running.
-fn shown(figures: &Figures) -> Speed {
-    match figures.running {
-        true => figures.lately,
-        false => figures.overall,
-    }
-}
-
-fn is_behind(figures: &Figures) -> bool {
-    let reached = figures.lately.per_second;
-    figures.seconds > 2.0
-        && figures
-            .wanted
-            .is_some_and(|wanted| reached < KEPT_UP * wanted)
-}
-
-fn errors(figures: &Figures) -> String {
-    let all = figures.errors.iter();
-    let words: Vec<_> = all
-        .map(|(code, count)| format!("{} {code}", grouped(*count)))
-        .collect();
-    match words.is_empty() {
-        true => "none".to_owned(),
-        false => words.join(", "),
-    }
-}
-
-/// Sums up a run in a sentence.
-fn sentence(figures: &Figures) -> String {
-    let wanted = figures.wanted.map_or(String::new(), |rate| {
-        format!(" of {} wanted", grouped(rate as u64))
-    });
-    let unknown = match figures.unknown {
-        0 => String::new(),
-        1 => " The outcome of 1 write is unknown.".to_owned(),
-        n => format!(" The outcome of {} writes is unknown.", grouped(n)),
-    };
-    format!(
-        "{} operations acknowledged in {:.0} s: {} per second{wanted}, median {}, p99 {}. Errors: {}.{unknown}",
-        grouped(figures.acknowledged),
-        figures.seconds,
-        grouped(figures.overall.per_second.round() as u64),
-        duration(figures.overall.p50_ms),
-        duration(figures.overall.p99_ms),
-        errors(figures),
-    )
-}
-
-#[cfg(test)]
-mod tests {
-    use wasm_bindgen_test::wasm_bindgen_test as test;
-
-    use super::*;
-
-    #[test]
-    fn what_a_load_came_to_is_a_sentence() {
-        let speed = Speed {
-            per_second: 1_199.6,
-            p50_ms: 2.0,
-            p99_ms: 40.0,
-        };
-        let mut figures = Figures {
-            running: true,
-            wanted: Some(2_000.0),
-            seconds: 10.0,
-            acknowledged: 12_000,
-            overall: speed,
-            lately: speed,
-            ..Figures::default()
-        };
-        assert!(is_behind(&figures));
-        assert_eq!(
-            sentence(&figures),
-            "12,000 operations acknowledged in 10 s: 1,200 per second of 2,000 wanted, median 2.00 \
-             ms, p99 40.0 ms. Errors: none."
-        );
-        figures.wanted = None;
-        figures.errors.extend([("TIMEOUT", 1_000), ("BUSY", 3)]);
-        figures.unknown = 2;
-        assert!(!is_behind(&figures));
-        let said = sentence(&figures);
-        assert!(
-            said.ends_with("Errors: 3 BUSY, 1,000 TIMEOUT. The outcome of 2 writes is unknown.")
-        );
-    }
-
-    #[test]
-    fn what_is_chosen_is_a_plan() {
-        let draft = Draft::new();
-        assert_eq!(draft.plan().map(|plan| plan.mix), Mix::new(MIX));
-        draft.mix[0].set("ten".to_owned());
-        let said = draft.plan().map_err(|error| error.message);
-        assert_eq!(
-            said,
-            Err("Put must be a whole number from 0 to 100.".to_owned())
-        );
-        draft.mix[0].set("60".to_owned());
-        let said = draft.plan().map_err(|error| error.message);
-        assert_eq!(
-            said,
-            Err("The mix must add up to 100 percent. It makes 110.".to_owned())
-        );
     }
 }

@@ -8,11 +8,11 @@ use leptos::web_sys::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 use super::entry::Looked;
 use super::pinch::Pinch;
 use super::scroll::Scroll;
-use super::segments::entry_words;
-use super::window::View;
 use crate::feed::Feed;
-use crate::parts::figures::grouped;
 use crate::parts::swipe::own_swipes;
+use view_model::logs::segments::entry_words;
+use view_model::logs::window::View;
+use view_model::text::figures::grouped;
 
 /// The id of the slider that chooses an entry, to focus it.
 pub const CURSOR: &str = "log-cursor";

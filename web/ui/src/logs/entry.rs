@@ -2,19 +2,17 @@
 //! nodes are asked only when a person chooses an entry. For a moment of the past, no node is asked,
 //! and only what is known about that moment is shown.
 
-use std::sync::Arc;
-
 use leptos::prelude::*;
 
-use super::trace::{self, COLUMNS};
 use crate::feed::Feed;
-use crate::feed::node_names::subject;
 use crate::panes::{Pane, Panes};
 use crate::parts::action::{ActionMessage, ActionStatus};
-use crate::parts::figures::{bytes, grouped};
+use crate::parts::time::time_of_day;
 use crate::parts::visible_text;
-use browser::clock;
-use model::{EntryAt, NodeStatus, Status};
+use model::EntryAt;
+use view_model::logs::entry::{EARLIER, UNKNOWN, known, sentences, table};
+use view_model::text::figures::grouped;
+use view_model::text::node_names::subject;
 
 /// The chosen entry.
 #[derive(Clone, Copy)]
@@ -78,109 +76,6 @@ impl Looked {
     }
 }
 
-/// What the statuses say about an entry, without a request: whether each node has it, and its term.
-/// `command` has it for the nodes of another program.
-fn known(status: &Status, index: u64, command: impl Fn(u64) -> Option<Arc<str>>) -> Vec<EntryAt> {
-    let of = |n: &NodeStatus| {
-        let is_there = (n.first_index..=n.last_index).contains(&index);
-        let begun = n.terms.iter().rev().find(|(from, _)| *from <= index);
-        let text = match is_there {
-            _ if n.last_index == 0 => "has not reported its log",
-            true if index <= n.applied => "in its log, applied",
-            true if index <= n.commit => "in its log, committed",
-            true => "in its log, not committed",
-            false if index < n.first_index => "compacted: in the snapshot",
-            false => "not in its log",
-        };
-        EntryAt {
-            node: n.id,
-            kind: String::new(),
-            term: begun.filter(|_| is_there).map_or(0, |(_, term)| *term),
-            bytes: 0,
-            text: match command(n.id).filter(|_| is_there) {
-                Some(command) => format!("{command}, {text}"),
-                None => text.to_owned(),
-            },
-            steps: Vec::new(),
-            earlier: Vec::new(),
-            key: None,
-        }
-    };
-    status.nodes.iter().filter(|n| n.member).map(of).collect()
-}
-
-/// One sentence for each group of nodes with the same entry: "Nodes 1 and 2: put “a” = “1”. Term 3,
-/// 96 B."
-fn sentences(told: &[EntryAt]) -> Vec<String> {
-    let same = |a: &EntryAt, b: &EntryAt| (a.term, &a.text) == (b.term, &b.text);
-    let mut sentences = Vec::new();
-    for (n, one) in told.iter().enumerate() {
-        if told[..n].iter().any(|before| same(before, one)) {
-            continue;
-        }
-        let alike = told.iter().filter(|other| same(one, other));
-        let ids: Vec<u64> = alike.map(|e| e.node).collect();
-        let size = match one.term {
-            0 => String::new(),
-            term if one.bytes == 0 => format!(" Term {term}."),
-            term => format!(" Term {term}, {} in memory.", bytes(one.bytes)),
-        };
-        sentences.push(format!("{}: {}.{size}", subject(&ids), one.text));
-    }
-    sentences
-}
-
-/// The row of one step, with a cell for each node.
-#[derive(Clone, Debug, PartialEq)]
-struct StepRow {
-    words: &'static str,
-    cells: Vec<String>,
-}
-
-/// Cells without a time.
-const EARLIER: &str = "earlier";
-const UNKNOWN: &str = "unknown";
-
-/// The steps as rows and the nodes as columns, in the order of `told`.
-fn table(told: &[EntryAt]) -> Vec<StepRow> {
-    let steps: Vec<_> = told.iter().flat_map(|e| e.steps.clone()).collect();
-    let known = trace::rows(&steps);
-    // Whether it is known which node proposed the entry of this term.
-    let has_leader = |term: u64| {
-        let mut of_term = told.iter().filter(|e| e.term == term);
-        of_term.any(|e| known.iter().any(|row| row.node == e.node && row.proposed))
-    };
-    let rows = COLUMNS
-        .iter()
-        .enumerate()
-        .map(|(column, (_, names, words))| {
-            let cells = told.iter().map(|e| {
-                let row = known.iter().find(|row| row.node == e.node);
-                let at_ms = row.and_then(|row| row.at_ms[column]);
-                let earlier = |names: &[&str]| {
-                    let mut all = e.earlier.iter();
-                    all.any(|name| names.contains(&name.as_str()))
-                };
-                // Only the leader did these. A node that has started since doesn't know whether it led then.
-                let may_have_led = match *names {
-                    ["sent"] => earlier(&["received"]),
-                    ["replied"] => earlier(&["applied"]),
-                    _ => false,
-                };
-                match at_ms {
-                    None if earlier(names) => EARLIER.to_owned(),
-                    None if may_have_led && !has_leader(e.term) => UNKNOWN.to_owned(),
-                    at_ms => trace::cell(at_ms),
-                }
-            });
-            StepRow {
-                words,
-                cells: cells.collect(),
-            }
-        });
-    rows.collect()
-}
-
 #[component]
 pub fn Entry(looked: Looked) -> impl IntoView {
     let shown = looked.shown;
@@ -240,7 +135,7 @@ fn Known(feed: Feed, told: Vec<EntryAt>) -> impl IntoView {
 fn Inside(told: Vec<EntryAt>) -> impl IntoView {
     let steps = told.iter().flat_map(|e| &e.steps);
     let first_ms = steps.map(|s| s.at_ms).min_by(f64::total_cmp);
-    let unit = first_ms.map(|at_ms| format!(", in ms after {}", clock::time_of_day(at_ms)));
+    let unit = first_ms.map(|at_ms| format!(", in ms after {}", time_of_day(at_ms)));
     let sentences = sentences(&told).into_iter();
     let heads = told
         .iter()
@@ -285,87 +180,5 @@ fn Inside(told: Vec<EntryAt>) -> impl IntoView {
                                         knows whether it led then.")}
             </p>
         </div>
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use wasm_bindgen_test::wasm_bindgen_test as test;
-
-    use super::*;
-    use model::Step;
-
-    fn at(node: u64, term: u64, text: &str) -> EntryAt {
-        EntryAt {
-            node,
-            kind: "put".into(),
-            term,
-            bytes: 96,
-            text: text.into(),
-            steps: vec![],
-            earlier: vec![],
-            key: None,
-        }
-    }
-
-    #[test]
-    fn nodes_that_have_the_same_share_a_sentence() {
-        let told = [
-            at(1, 3, "put"),
-            at(2, 2, "put"),
-            at(3, 3, "put"),
-            at(4, 0, "gone"),
-        ];
-        let wanted = [
-            "Nodes 1 and 3: put. Term 3, 96 B in memory.",
-            "Node 2: put. Term 2, 96 B in memory.",
-            "Node 4: gone.",
-        ];
-        assert_eq!(sentences(&told), wanted);
-        assert!(sentences(&[]).is_empty());
-    }
-
-    #[test]
-    fn a_status_tells_who_has_an_entry() {
-        let mut status = Status::default();
-        for (id, first, last, commit) in [(1, 1, 9, 8), (2, 6, 8, 8), (3, 1, 4, 4), (4, 0, 0, 0)] {
-            let mut node = NodeStatus::unknown(id);
-            (node.first_index, node.last_index, node.commit) = (first, last, commit);
-            (node.applied, node.terms) = (commit, vec![(1, 1), (5, 3)]);
-            status.nodes.push(node);
-        }
-        let wanted = [
-            "Node 1: in its log, applied. Term 3.",
-            "Node 2: compacted: in the snapshot.",
-            "Node 3: not in its log.",
-            "Node 4: has not reported its log.",
-        ];
-        assert_eq!(sentences(&known(&status, 5, |_| None)), wanted);
-        let newest = &sentences(&known(&status, 9, |_| None))[0];
-        assert_eq!(newest, "Node 1: in its log, not committed. Term 3.");
-    }
-
-    #[test]
-    fn each_step_has_a_cell_for_each_node() {
-        let mut told = [at(1, 1, "put"), at(2, 1, "put"), at(7, 1, "put")];
-        let step = |step: &str, at_ms| Step {
-            node: 1,
-            step: step.into(),
-            at_ms,
-        };
-        told[0].steps = vec![step("proposed", 10.0), step("committed", 12.5)];
-        told[1].earlier = vec!["received".into(), "persisted".into()];
-        let rows = table(&told);
-        assert_eq!(rows.len(), COLUMNS.len());
-        assert_eq!(rows[0].cells, ["0.0", "earlier", "-"]);
-        assert_eq!(rows[1].cells, ["-", "earlier", "-"]);
-        assert_eq!(rows[3].cells, ["2.5", "-", "-"]);
-        assert_eq!(rows[2].cells, ["-", "-", "-"]);
-        // If no node remembers that it led, node 2 may have been the leader.
-        told[0].steps.clear();
-        told[1].earlier.push("applied".into());
-        let rows = table(&told);
-        assert_eq!(rows[2].cells, ["-", "unknown", "-"]);
-        assert_eq!(rows[5].cells, ["-", "unknown", "-"]);
     }
 }

@@ -11,14 +11,10 @@ mod overview;
 mod pinch;
 mod row;
 mod scroll;
-pub mod segments;
-mod trace;
-mod window;
 
-use leptos::ev;
-use leptos::html;
 use leptos::prelude::*;
 use leptos::web_sys::WheelEvent;
+use leptos::{ev, html};
 
 use self::choosers::Choosers;
 use self::cursor::Cursor;
@@ -26,11 +22,11 @@ use self::entry::Looked;
 use self::overview::Overview;
 use self::row::Row;
 use self::scroll::Scroll;
-use self::window::Window;
-use super::feed::Feed;
-use super::feed::visibility::in_sight;
-use super::parts::action::{ActionMessage, ActionStatus};
-use super::parts::figures::grouped;
+use crate::feed::Feed;
+use crate::feed::visibility::in_sight;
+use crate::parts::action::{ActionMessage, ActionStatus};
+use view_model::logs::window::Window;
+use view_model::text::figures::grouped;
 
 #[component]
 pub fn Logs(feed: Feed, looked: Looked) -> impl IntoView {

@@ -6,9 +6,9 @@ use leptos::prelude::*;
 use leptos::web_sys::PointerEvent;
 
 use super::scroll::Scroll;
-use super::window::View;
-use crate::parts::figures::grouped;
 use crate::parts::swipe::own_swipes;
+use view_model::logs::window::View;
+use view_model::text::figures::grouped;
 
 #[component]
 pub fn Overview(scroll: Scroll) -> impl IntoView {

@@ -4,13 +4,13 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
-use super::segments::{LOOKS, Segment, SegmentKind, known_words, segments, words};
-use super::window::Window;
 use crate::feed::Feed;
-use crate::feed::trace::commands::brief;
-use crate::nodes::followers;
-use crate::parts::figures::{grouped, short_id};
 use model::{NodeStatus, Progress, State};
+use view_model::logs::segments::{LOOKS, Segment, SegmentKind, known_words, segments, words};
+use view_model::logs::window::Window;
+use view_model::nodes::progress;
+use view_model::text::figures::{grouped, short_id};
+use view_model::trace::commands::brief;
 
 /// With at most this many entries in the window, each is drawn by itself.
 const CELLS_MAX: u64 = 64;
@@ -24,7 +24,7 @@ pub fn Row(feed: Feed, id: u64, window: Memo<Window>, follows: Memo<bool>) -> im
         if let (false, Some(before)) = (follows.get(), before) {
             return *before;
         }
-        feed.shown(|s| followers::known(s, id))
+        feed.shown(|s| progress::known(s, id))
     });
     let parts = Memo::new(move |_| {
         let (window, node) = (window.get(), node.get());

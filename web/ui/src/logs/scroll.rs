@@ -3,8 +3,9 @@
 use leptos::prelude::*;
 use leptos::web_sys::WheelEvent;
 
-use super::window::{Kept, View, Window};
 use crate::feed::Feed;
+use view_model::logs::input::sideways;
+use view_model::logs::window::{Kept, View, Window};
 
 /// The width of an entry in pixels, where 1 rem has 16 px: its term must be readable.
 const ENTRY: f64 = 22.0;
@@ -38,7 +39,7 @@ impl Scroll {
             (false, Some(before)) => *before,
             _ => {
                 let in_sight = (room.get() as f64 * zoom.get()).round() as u64;
-                feed.shown(|status| Kept::of(status, in_sight))
+                feed.shown(|status| Kept::new(status, in_sight))
             }
         });
         Self {
@@ -139,31 +140,5 @@ impl Scroll {
         self.turn(|view, kept, now| view.scrolled(turned as i64, kept, now));
         // Otherwise, some browsers go back a page.
         event.prevent_default();
-    }
-}
-
-/// How far the wheel was turned to the right, if it was turned more sideways than up or down. With
-/// Shift, some browsers turn vertical into horizontal scrolling, and some leave that to the page.
-fn sideways(x: f64, y: f64, shift: bool) -> Option<f64> {
-    match shift {
-        true if x == 0.0 => Some(y),
-        true => Some(x),
-        false => (x.abs() > y.abs()).then_some(x),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use wasm_bindgen_test::wasm_bindgen_test as test;
-
-    use super::*;
-
-    #[test]
-    fn the_wheel_scrolls_the_logs_sideways_only() {
-        assert_eq!(sideways(0.0, 100.0, false), None);
-        assert_eq!(sideways(3.0, -4.0, false), None);
-        assert_eq!(sideways(-5.0, 4.0, false), Some(-5.0));
-        assert_eq!(sideways(0.0, 100.0, true), Some(100.0));
-        assert_eq!(sideways(100.0, 0.0, true), Some(100.0));
     }
 }

@@ -4,9 +4,10 @@ use leptos::prelude::*;
 
 use super::selected::Actions;
 use crate::feed::Feed;
-use crate::feed::node_names::nodes;
 use client::cluster::Cluster;
 use model::{ApiError, FaultyLink, LinkFault};
+use view_model::map::sides::to_reconnect;
+use view_model::text::node_names::nodes;
 
 /// One button per node that cuts it off from all others, or reconnects it.
 #[component]
@@ -121,29 +122,4 @@ async fn reconnect(
         "Node {id} is connected again, to {}.",
         nodes(&others)
     ))
-}
-
-/// Which nodes to reconnect it to: those that aren't cut off themselves or, if all are, every node.
-fn to_reconnect(id: u64, ids: &[u64], apart: &[u64]) -> Vec<u64> {
-    let others = ids.iter().copied().filter(|other| *other != id);
-    let (cut, reachable): (Vec<u64>, Vec<u64>) = others.partition(|other| apart.contains(other));
-    match reachable.is_empty() {
-        true => cut,
-        false => reachable,
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use wasm_bindgen_test::wasm_bindgen_test as test;
-
-    use super::*;
-
-    #[test]
-    fn who_is_cut_off_stays_so_unless_all_are() {
-        assert_eq!(to_reconnect(1, &[1, 2, 3], &[1]), [2, 3]);
-        assert_eq!(to_reconnect(1, &[1, 2, 3, 4], &[1, 3]), [2, 4]);
-        assert_eq!(to_reconnect(1, &[1, 2, 3], &[1, 2, 3]), [2, 3]);
-        assert_eq!(to_reconnect(2, &[1, 2], &[1, 2]), [1]);
-    }
 }

@@ -8,13 +8,13 @@
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::HtmlElement;
-
-use super::ring::{Frame, Link};
-use crate::feed::Feed;
-use crate::feed::scene::{Message, Says};
-use crate::feed::trace::Letter;
-use model::activity::{Flight, MessageKind};
 use tabraft::check::trace::Fate;
+
+use crate::feed::Feed;
+use model::activity::{Flight, MessageKind};
+use view_model::map::ring::{Frame, Link, Way, way};
+use view_model::replay::{Message, Says};
+use view_model::trace::Letter;
 
 /// How long a dot exists, in milliseconds. The stylesheet animates it for the same time.
 const FLIGHT_MS: u64 = 450;
@@ -75,36 +75,6 @@ pub fn Dots(feed: Feed, links: Vec<Link>, frame: Frame, follows: Memo<bool>) -> 
             <For each=labels key=|it| it.key let:label>{label.draw()}</For>
         </div>
     }
-}
-
-/// The way of a message: its ends, in percent of the map's width and height, and its direction in degrees.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Way {
-    ends: [(f64, f64); 2],
-    pub degrees: f64,
-}
-
-impl Way {
-    /// A point on the way: 0 is the sender, 1 is the receiver.
-    pub fn at(self, part: f64) -> (f64, f64) {
-        let [from, to] = self.ends;
-        let between = |from: f64, to: f64| from + (to - from) * part;
-        (between(from.0, to.0), between(from.1, to.1))
-    }
-}
-
-pub fn way(links: &[Link], frame: Frame, (from, to): (u64, u64)) -> Option<Way> {
-    let link = links
-        .iter()
-        .find(|it| it.pair() == (from, to) || it.pair() == (to, from))?;
-    let (ends, degrees) = match link.a == from {
-        true => ([link.from, link.to], link.degrees()),
-        false => ([link.to, link.from], link.degrees() + 180.0),
-    };
-    Some(Way {
-        ends: ends.map(|end| frame.percent(end)),
-        degrees,
-    })
 }
 
 /// A message of a replay, or of another program's run: it moves slowly, and says what it is.
@@ -227,25 +197,5 @@ pub fn DotsLegend(feed: Feed) -> impl IntoView {
             <span class="message" title="Replies have empty shapes"><i class="heartbeat reply"></i>"reply"</span>
             <span title="When it is empty, the node starts an election"><i class="timer"></i>"election timer"</span>
         </p>
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use wasm_bindgen_test::wasm_bindgen_test as test;
-
-    use super::*;
-    use crate::map::ring;
-
-    #[test]
-    fn a_dot_flies_from_the_sender_to_the_receiver() {
-        let ids = [1, 2, 3];
-        let (links, frame) = (ring::links(&ids), Frame::around(3));
-        let there = way(&links, frame, (1, 3)).expect("a link");
-        let back = way(&links, frame, (3, 1)).expect("a link");
-        assert_eq!(there.ends, [back.ends[1], back.ends[0]]);
-        assert!((there.degrees - back.degrees).abs() > 179.0);
-        // Node 4 isn't on the map.
-        assert_eq!(way(&links, frame, (1, 4)), None);
     }
 }

@@ -2,12 +2,11 @@
 
 use leptos::prelude::*;
 
-use super::dots::way;
-use super::ring::{Frame, Link};
 use super::selected::{Selected, Selection};
 use crate::feed::Feed;
 use model::activity::Flight;
 use model::simulated::Coming;
+use view_model::map::ring::{Frame, Link, way};
 
 /// Between which parts of the way a message is drawn, so that it never covers a node.
 const PARTS: (f64, f64) = (0.12, 0.88);

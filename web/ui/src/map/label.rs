@@ -4,13 +4,13 @@ use leptos::prelude::*;
 
 use super::node::word;
 use super::partition::Choice;
-use super::ring::{self, Frame, Label};
 use crate::feed::Feed;
-use crate::feed::scene::EntryState;
-use crate::parts::figures::short_id;
-use crate::parts::look::Look;
-use crate::parts::whereabouts;
 use model::{NodeStatus, State};
+use view_model::map::ring::{self, Frame, Label};
+use view_model::nodes::look::Look;
+use view_model::nodes::whereabouts;
+use view_model::replay::EntryState;
+use view_model::text::figures::short_id;
 
 #[component]
 pub fn NodeLabels(
@@ -23,7 +23,7 @@ pub fn NodeLabels(
     let count = ids.len();
     let labels = ids.into_iter().enumerate().map(|(i, id)| {
         let at = ring::place(i, count);
-        let label = Label::of(at, count);
+        let label = Label::new(at, count);
         let (left, top) = frame.percent(label.place(at));
         view! { <NodeLabel feed id label left top follows choice /> }
     });
@@ -41,7 +41,7 @@ fn NodeLabel(
     choice: Choice,
 ) -> impl IntoView {
     let node = feed.node(id, follows);
-    let look = Memo::new(move |_| node.with(Look::of));
+    let look = Memo::new(move |_| node.with(Look::from_node));
     let side = move || {
         let side = choice.is_open().then(|| choice.side(id));
         side.map(|it| format!(", {}", it.words()))

@@ -4,16 +4,16 @@ use leptos::html;
 use leptos::prelude::*;
 use leptos::web_sys::{KeyboardEvent, SubmitEvent};
 
-use super::impairment::{ImpairmentKind, KINDS, MEASURES, Measure, deed, words};
-use super::link_filter::{LISTED_MAX, LinkFilter};
 use super::links::Ways;
-use super::ring::{self, Link};
 use super::selected::Actions;
 use crate::feed::Feed;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus::focus;
 use client::cluster::Cluster;
 use model::{ApiError, FaultyLink, LinkFault};
+use view_model::map::impairment::{ImpairmentKind, KINDS, MEASURES, Measure, deed, words};
+use view_model::map::link_filter::{LISTED_MAX, LinkFilter};
+use view_model::map::ring::{self, Link};
 
 /// The link in the list whose form is open, if any.
 type Edited = RwSignal<Option<(u64, u64)>>;
@@ -134,7 +134,7 @@ fn Item(feed: Feed, pair: (u64, u64), edited: Edited) -> impl IntoView {
 #[component]
 fn Way(from: u64, to: u64, fault: Memo<LinkFault>) -> impl IntoView {
     view! {
-        <p class=move || format!("way {}", ImpairmentKind::of(&fault.get()).word())
+        <p class=move || format!("way {}", ImpairmentKind::from_fault(&fault.get()).word())
             data-testid=format!("way-{from}-{to}")>
             <span class="label" aria-hidden="true">{from}"→"{to}" "</span>
             <span class="unseen">{format!("from {from} to {to}: ")}</span>
@@ -210,9 +210,9 @@ impl Draft {
 
     fn load(self, ways: Ways) {
         let fault = self.direction.get_untracked().fault(ways);
-        self.kind.set(ImpairmentKind::of(&fault));
+        self.kind.set(ImpairmentKind::from_fault(&fault));
         for (measure, typed) in MEASURES.iter().zip(self.typed) {
-            typed.set(measure.of(&fault));
+            typed.set(measure.typed(&fault));
         }
     }
 

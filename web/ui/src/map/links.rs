@@ -6,15 +6,15 @@ use leptos::prelude::*;
 use leptos::web_sys::{HtmlElement, KeyboardEvent, MouseEvent};
 use wasm_bindgen::JsCast;
 
-use super::impairment::{ImpairmentKind, short, words};
-use super::ring::{Frame, Link};
 use super::selected::{Actions, Selected, Selection};
 use crate::feed::Feed;
 use crate::parts::action::ActionStatus;
 use crate::parts::focus::focus;
-use crate::parts::shortcut_letter::letter;
 use client::cluster::Cluster;
 use model::{ApiError, FaultyLink, LinkFault};
+use view_model::map::impairment::{ImpairmentKind, short, words};
+use view_model::map::ring::{Frame, Link};
+use view_model::shortcuts::letter;
 
 /// Half the gap in the line of a cut link.
 const BREAK: f64 = 11.0;
@@ -69,7 +69,7 @@ impl Ways {
             format!("Cut the link {a}–{b}")
         };
         if self.alike() {
-            return match ImpairmentKind::of(&self.there) {
+            return match ImpairmentKind::from_fault(&self.there) {
                 ImpairmentKind::Works => link,
                 ImpairmentKind::Cut => format!("{link}, which is cut"),
                 _ => format!("{link}, both ways {}", words(&self.there)),
@@ -78,7 +78,7 @@ impl Ways {
         let ways = [(a, b, self.there), (b, a, self.back)];
         let faulty = ways
             .iter()
-            .filter(|(_, _, fault)| ImpairmentKind::of(fault) != ImpairmentKind::Works);
+            .filter(|(_, _, fault)| ImpairmentKind::from_fault(fault) != ImpairmentKind::Works);
         let faulty: Vec<String> = faulty
             .map(|(from, to, fault)| format!("{} from {from} to {to}", words(fault)))
             .collect();
@@ -119,7 +119,7 @@ fn stretch(
     fault: &LinkFault,
     text: String,
 ) -> impl IntoView + use<> {
-    let kind = ImpairmentKind::of(fault);
+    let kind = ImpairmentKind::from_fault(fault);
     let at = link.at(mark);
     let worded = !text.is_empty() && link.length() * (part.1 - part.0) >= WORDED;
     // A cut has its cross in the line, so its text goes below. For flat lines, the other texts go
@@ -186,7 +186,7 @@ pub fn LinkButtons(
             return;
         }
         let now = current.get_untracked();
-        if letter(&event) == Some('C') {
+        if letter(&event.key(), &event.code()) == Some('C') {
             if let Some((a, b)) = pairs.get(now) {
                 event.prevent_default();
                 selected.open(Selection::Link(*a, *b));

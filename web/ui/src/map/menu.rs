@@ -10,17 +10,18 @@ use super::link_list::Editor;
 use super::links::{CutButton, Ways};
 use super::selected::{Actions, Selected, Selection};
 use crate::feed::Feed;
-use crate::feed::node_names::name;
 use crate::nodes::role::NodeRole;
 use crate::parts::action::{ActionMessage, ActionStatus};
-use crate::parts::allowed_verbs::Standing;
 use crate::parts::event_actions::EventActions;
 use crate::parts::focus::{focus, focus_first};
-use crate::parts::look::Look;
 use crate::parts::reveal::go_to;
-use crate::parts::verb::Verb;
+use crate::parts::verb::run;
 use crate::parts::verb_button::common_verbs;
 use model::simulated::Coming;
+use view_model::nodes::allowed_verbs::AllowedVerbs;
+use view_model::nodes::look::Look;
+use view_model::nodes::verb::Verb;
+use view_model::text::node_names::name;
 
 /// The menu that is open, if any. It closes when an action has succeeded, and `below` says what was done.
 #[component]
@@ -130,11 +131,10 @@ fn MessageMenu(feed: Feed, event: Coming, selected: Selected) -> impl IntoView {
 #[component]
 fn NodeMenu(feed: Feed, id: u64, actions: Actions) -> impl IntoView {
     let node = feed.node(id, Memo::new(|_| true));
-    let look = Memo::new(move |_| node.with(Look::of));
-    let standing = Memo::new(move |_| feed.status.with(|s| Standing::of(s, id)));
+    let look = Memo::new(move |_| node.with(Look::from_node));
+    let allowed = Memo::new(move |_| feed.status.with(|s| AllowedVerbs::new(s, id)));
     let apart = apart(feed);
-    let verbs =
-        common_verbs(standing).map(|verb| view! { <VerbItem feed standing verb actions /> });
+    let verbs = common_verbs(allowed).map(|verb| view! { <VerbItem feed allowed verb actions /> });
     let about = move || {
         node.with(|n| {
             let place = match tab(n, feed) {
@@ -172,19 +172,19 @@ fn NodeMenu(feed: Feed, id: u64, actions: Actions) -> impl IntoView {
 #[component]
 fn VerbItem(
     feed: Feed,
-    standing: Memo<Standing>,
+    allowed: Memo<AllowedVerbs>,
     verb: Signal<Verb>,
     actions: Actions,
 ) -> impl IntoView {
-    let id = standing.with_untracked(|s| s.id);
-    let obstacle = Memo::new(move |_| standing.with(|s| s.obstacle(verb.get())));
+    let id = allowed.with_untracked(|s| s.id);
+    let obstacle = Memo::new(move |_| allowed.with(|s| s.obstacle(verb.get())));
     let act = move |_| {
         if let Some(why) = obstacle.get_untracked() {
             return actions.inside.say(format!("Node {id} {why}."));
         }
         let (verb, cluster) = (verb.get_untracked(), feed.cluster());
         actions.take(async move {
-            let said = verb.run(cluster, id).await?;
+            let said = run(verb, cluster, id).await?;
             Ok(done(verb, id).unwrap_or(said))
         });
     };

@@ -8,19 +8,14 @@
 
 mod cut_off;
 pub mod dots;
-pub mod impairment;
 pub mod in_flight;
 mod label;
-pub mod link_filter;
 pub mod link_list;
 pub mod links;
 pub mod menu;
 mod node;
 pub mod partition;
-mod picture;
-pub mod ring;
 mod selected;
-pub mod sides;
 mod tally;
 
 use leptos::html;
@@ -33,16 +28,16 @@ use self::links::{LinkButtons, LinkLine};
 use self::menu::Menu;
 use self::node::{MapNode, NodeButtons};
 use self::partition::{Choice, PartitionButton, PartitionForm};
-use self::picture::{Picture, draw};
-use self::ring::Frame;
 use self::selected::Selected;
 use self::tally::Tally;
-use super::feed::Feed;
-use super::feed::replay::Replay;
-use super::feed::visibility::in_sight;
-use super::parts::action::{ActionMessage, ActionStatus};
-use super::parts::focus::bring_into_view;
-use super::parts::save::save_picture;
+use crate::feed::Feed;
+use crate::feed::replay::Replay;
+use crate::feed::visibility::in_sight;
+use crate::parts::action::{ActionMessage, ActionStatus};
+use crate::parts::focus::bring_into_view;
+use crate::parts::save::save_picture;
+use view_model::map::picture::{Picture, draw};
+use view_model::map::ring::{self, Frame};
 
 #[component]
 pub fn Map(feed: Feed, replay: Replay) -> impl IntoView {
@@ -140,7 +135,12 @@ fn SavePicture(feed: Feed, replay: Replay, action: ActionStatus) -> impl IntoVie
     let save = move |_| {
         let scenes = replay.scenes();
         let drawn = match scenes.is_empty() {
-            false => draw(&scenes.iter().map(|it| Picture::of(it)).collect::<Vec<_>>()),
+            false => draw(
+                &scenes
+                    .iter()
+                    .map(|it| Picture::from_scene(it))
+                    .collect::<Vec<_>>(),
+            ),
             true => untrack(|| {
                 feed.shown(|status| {
                     draw(&[Picture {

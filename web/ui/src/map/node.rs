@@ -5,14 +5,15 @@ use leptos::prelude::*;
 use tabraft::node::ELECTION_TICKS;
 
 use super::partition::Choice;
-use super::ring::{self, Frame};
 use super::selected::{Selected, Selection};
 use crate::feed::Feed;
-use crate::feed::node_names::name;
-use crate::parts::figures::short_id;
-use crate::parts::look::{Look, shape};
+use crate::parts::look::shape;
 use crate::parts::swipe::own_swipes;
 use model::{NodeStatus, Role, State};
+use view_model::map::ring::{self, Frame};
+use view_model::nodes::look::Look;
+use view_model::text::figures::short_id;
+use view_model::text::node_names::name;
 
 /// The longest election timeout, which fills the whole circle.
 const LONGEST_TICKS: u32 = 2 * ELECTION_TICKS as u32;
@@ -47,7 +48,7 @@ pub fn MapNode(
 ) -> impl IntoView {
     let node = feed.node(id, follows);
     let campaign = Memo::new(move |_| node.with(|node| campaign(feed, node)));
-    let look = Memo::new(move |_| node.with(Look::of));
+    let look = Memo::new(move |_| node.with(Look::from_node));
     let votes = Memo::new(move |_| campaign.with(|it| it.votes));
     let timer = Memo::new(move |_| campaign.with(|it| it.timer));
     let side = Memo::new(move |_| choice.is_open().then(|| choice.side(id)));
@@ -150,7 +151,7 @@ pub fn NodeButtons(
     let buttons = ids.into_iter().enumerate().map(|(i, id)| {
         let (left, top) = frame.percent(ring::place(i, count));
         let words = move || {
-            let look = feed.shown(|s| s.nodes.iter().find(|n| n.id == id).map(Look::of));
+            let look = feed.shown(|s| s.nodes.iter().find(|n| n.id == id).map(Look::from_node));
             let word = look.map_or("", |look| word(feed, id, look));
             format!("Node {}, {word}: open its menu", name(id))
         };

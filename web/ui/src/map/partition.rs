@@ -9,10 +9,10 @@ use wasm_bindgen::JsCast;
 use super::cut_off::CutOff;
 use super::node::word;
 use super::selected::{Actions, Selected, Selection};
-use super::sides::{self, Side, Sides};
 use crate::feed::Feed;
 use crate::parts::action::ActionStatus;
-use crate::parts::look::Look;
+use view_model::map::sides::{self, Side, Sides, in_words};
+use view_model::nodes::look::Look;
 
 /// With fewer nodes, there is no third side.
 const THREE: usize = 3;
@@ -175,24 +175,12 @@ pub fn PartitionForm(feed: Feed, choice: Choice, told: ActionStatus) -> impl Int
     }
 }
 
-/// "node 1 | nodes 2, 3".
-fn in_words(groups: &[Vec<u64>]) -> String {
-    let words = groups.iter().map(|ids| match ids.as_slice() {
-        [id] => format!("node {id}"),
-        ids => {
-            let ids: Vec<String> = ids.iter().map(u64::to_string).collect();
-            format!("nodes {}", ids.join(", "))
-        }
-    });
-    words.collect::<Vec<_>>().join(" | ")
-}
-
 #[component]
 fn SideOf(feed: Feed, id: u64, choice: Choice) -> impl IntoView {
     let role = Memo::new(move |_| {
         feed.status.with(|status| {
             let node = status.nodes.iter().find(|it| it.id == id);
-            node.map_or("", |it| word(feed, id, Look::of(it)))
+            node.map_or("", |it| word(feed, id, Look::from_node(it)))
         })
     });
     let radios = Side::ALL.map(|side| {
@@ -214,17 +202,5 @@ fn SideOf(feed: Feed, id: u64, choice: Choice) -> impl IntoView {
             </span>
             {radios.into_iter().collect_view()}
         </div>
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use wasm_bindgen_test::wasm_bindgen_test as test;
-
-    use super::*;
-
-    #[test]
-    fn what_was_cut_apart_in_words() {
-        assert_eq!(in_words(&[vec![1], vec![2, 3]]), "node 1 | nodes 2, 3");
     }
 }

@@ -4,22 +4,15 @@ use leptos::prelude::*;
 
 use super::facts::Fact;
 use crate::feed::Feed;
-use crate::parts::figures::{bytes, grouped};
-use crate::parts::look::{Look, RoleMark};
+use crate::parts::look::RoleMark;
 use client::cluster::kinds::facts::{self, NodeFacts, Value};
-use model::{State, Status};
+use view_model::nodes::look::Look;
+use view_model::text::figures::{bytes, grouped};
 
 /// Shown instead of what isn't known.
 const UNKNOWN: &str = "–";
 /// The longest text that fits into one column, in characters.
 const COLUMN: usize = 10;
-
-/// Whether etcd answers but doesn't tell this page who leads: some versions tell that only to some
-/// users. A member that reports its status always has a commit index.
-pub fn hides_leader(status: &Status) -> bool {
-    let mut running = status.nodes.iter().filter(|n| n.state == State::Running);
-    status.leader == 0 && running.clone().next().is_some() && running.all(|n| n.commit == 0)
-}
 
 fn figure(figure: u64, words: fn(u64) -> String) -> String {
     match figure {
@@ -40,7 +33,7 @@ fn words(value: &Value) -> String {
 #[component]
 pub fn Machine(feed: Feed, id: u64) -> impl IntoView {
     let node = feed.node(id, Memo::new(|_| true));
-    let look = Memo::new(move |_| node.with(Look::of));
+    let look = Memo::new(move |_| node.with(Look::from_node));
     let own = Memo::new(move |_| {
         feed.facts.with(|all| {
             let found = all.iter().find(|it| it.node == id);

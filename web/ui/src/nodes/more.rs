@@ -4,10 +4,10 @@ use leptos::prelude::*;
 
 use crate::feed::Feed;
 use crate::parts::action::{ActionMessage, ActionStatus};
-use crate::parts::allowed_verbs::Standing;
 use crate::parts::question::{Asked, Question};
-use crate::parts::verb::Verb;
 use crate::parts::verb_button::VerbButton;
+use view_model::nodes::allowed_verbs::AllowedVerbs;
+use view_model::nodes::verb::Verb;
 
 const CLUSTER: [Verb; 4] = [
     Verb::TransferLeader,
@@ -30,13 +30,13 @@ const DAMAGE: [Verb; 3] = [
 ];
 
 #[component]
-pub fn More(feed: Feed, standing: Memo<Standing>) -> impl IntoView {
+pub fn More(feed: Feed, allowed: Memo<AllowedVerbs>) -> impl IntoView {
     view! {
         <div class="groups">
-            <Group feed standing name="Cluster" verbs=&CLUSTER />
-            <Group feed standing name="Snapshot" verbs=&SNAPSHOT />
-            <Group feed standing name="Disk" verbs=&DISK />
-            <Group feed standing name="Damage" verbs=&DAMAGE />
+            <Group feed allowed name="Cluster" verbs=&CLUSTER />
+            <Group feed allowed name="Snapshot" verbs=&SNAPSHOT />
+            <Group feed allowed name="Disk" verbs=&DISK />
+            <Group feed allowed name="Damage" verbs=&DAMAGE />
         </div>
     }
 }
@@ -44,20 +44,20 @@ pub fn More(feed: Feed, standing: Memo<Standing>) -> impl IntoView {
 #[component]
 fn Group(
     feed: Feed,
-    standing: Memo<Standing>,
+    allowed: Memo<AllowedVerbs>,
     name: &'static str,
     verbs: &'static [Verb],
 ) -> impl IntoView {
-    let id = standing.with_untracked(|s| s.id);
+    let id = allowed.with_untracked(|s| s.id);
     let action = ActionStatus::keeping();
     let asked = Asked::new(None);
     // The remedy is already next to the problem, and two buttons with the same name would be
     // confusing.
-    let remedy = Memo::new(move |_| standing.with(Standing::remedy));
+    let remedy = Memo::new(move |_| allowed.with(AllowedVerbs::remedy));
     let buttons = move |verb: Verb| {
         view! {
             <Show when=move || remedy.get() != Some(verb)>
-                <VerbButton feed standing action asked verb />
+                <VerbButton feed allowed action asked verb />
             </Show>
         }
     };
@@ -68,7 +68,7 @@ fn Group(
                 {verbs.iter().map(|verb| buttons(*verb)).collect_view()}
                 <ActionMessage action />
             </div>
-            <Question feed standing asked action />
+            <Question feed allowed asked action />
         </div>
     }
 }

@@ -5,9 +5,9 @@ use leptos::prelude::*;
 
 use crate::feed::Feed;
 use crate::parts::action::{ActionMessage, ActionStatus};
-use crate::parts::allowed_verbs::Standing;
 use crate::parts::question::{Asked, Question};
 use crate::parts::verb_button::VerbButton;
+use view_model::nodes::allowed_verbs::AllowedVerbs;
 
 #[component]
 pub fn Problems(feed: Feed) -> impl IntoView {
@@ -23,7 +23,7 @@ pub fn Problems(feed: Feed) -> impl IntoView {
 #[component]
 fn Problem(feed: Feed, id: u64) -> impl IntoView {
     let node = feed.node(id, Memo::new(|_| true));
-    let standing = Memo::new(move |_| feed.status.with(|s| Standing::of(s, id)));
+    let allowed = Memo::new(move |_| feed.status.with(|s| AllowedVerbs::new(s, id)));
     let action = ActionStatus::keeping();
     let asked = Asked::new(None);
     let text = Memo::new(move |_| {
@@ -33,7 +33,7 @@ fn Problem(feed: Feed, id: u64) -> impl IntoView {
         })
     });
     let remedy = Memo::new(move |_| {
-        let remedy = standing.with(Standing::remedy);
+        let remedy = allowed.with(AllowedVerbs::remedy);
         remedy.filter(|_| !feed.viewing.get())
     });
     view! {
@@ -42,10 +42,10 @@ fn Problem(feed: Feed, id: u64) -> impl IntoView {
             <p class="problem" class:removed=move || !node.with(|n| n.member)
                 data-testid=format!("problem-{id}")>{text}</p>
             {move || remedy.get().map(|verb| view! {
-                <VerbButton feed standing action asked verb primary=true />
+                <VerbButton feed allowed action asked verb primary=true />
                 <ActionMessage action />
             })}
-            <Question feed standing asked action />
+            <Question feed allowed asked action />
         </li>
     }
 }

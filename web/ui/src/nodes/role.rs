@@ -3,7 +3,8 @@
 use leptos::prelude::*;
 
 use crate::feed::Feed;
-use crate::parts::look::{Look, RoleMark};
+use crate::parts::look::RoleMark;
+use view_model::nodes::look::Look;
 
 /// The word that people read. A status doesn't tell a crashed node from a stopped one, but events do.
 pub fn word(feed: Feed, id: u64, look: Look) -> &'static str {

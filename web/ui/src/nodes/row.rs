@@ -4,22 +4,23 @@
 use leptos::html;
 use leptos::prelude::*;
 
-use super::facts::{Facts, log_range, short_log_range};
-use super::followers::{self, Followers};
+use super::facts::Facts;
+use super::followers::Followers;
 use super::more::More;
 use super::role::{NodeRole, word};
 use crate::feed::Feed;
-use crate::feed::node_names::name;
 use crate::feed::visibility::in_sight;
 use crate::parts::action::ActionStatus;
-use crate::parts::allowed_verbs::Standing;
-use crate::parts::figures;
-use crate::parts::look::Look;
 use crate::parts::question::Asked;
-use crate::parts::verb::Verb;
 use crate::parts::verb_button::{VerbButton, common_verbs};
-use crate::parts::whereabouts;
 use model::NodeStatus;
+use view_model::nodes::allowed_verbs::AllowedVerbs;
+use view_model::nodes::log_range::{log_range, short_log_range};
+use view_model::nodes::look::Look;
+use view_model::nodes::verb::Verb;
+use view_model::nodes::{progress, whereabouts};
+use view_model::text::figures;
+use view_model::text::node_names::name;
 
 /// The table's heads: name, class of the column, and meaning. The stylesheet hides some columns on narrow
 /// screens.
@@ -52,8 +53,8 @@ pub const HEADS: [(&str, &str, &str); 10] = [
 pub fn Row(feed: Feed, id: u64, action: ActionStatus) -> impl IntoView {
     let row = NodeRef::<html::Tbody>::new();
     let node = feed.node(id, feed.follows(in_sight(row)));
-    let look = Memo::new(move |_| node.with(Look::of));
-    let standing = Memo::new(move |_| feed.status.with(|s| Standing::of(s, id)));
+    let look = Memo::new(move |_| node.with(Look::from_node));
+    let allowed = Memo::new(move |_| feed.status.with(|s| AllowedVerbs::new(s, id)));
     let open = RwSignal::new(false);
     view! {
         <tbody class=move || format!("card {}", look.get().class()) node_ref=row
@@ -66,7 +67,7 @@ pub fn Row(feed: Feed, id: u64, action: ActionStatus) -> impl IntoView {
                 <td class="role"><NodeRole feed id look /></td>
                 <td class="where" data-testid="where">{move || node.with(|n| whereabouts::words(n, feed.viewing.get()))}</td>
                 <Figures feed node id />
-                <td class="actions"><Buttons feed standing action open /></td>
+                <td class="actions"><Buttons feed allowed action open /></td>
             </tr>
             <tr id=format!("more-panel-{id}") hidden=move || !open.get()>
                 <td colspan=HEADS.len().to_string()>
@@ -76,7 +77,7 @@ pub fn Row(feed: Feed, id: u64, action: ActionStatus) -> impl IntoView {
                                 <Facts node />
                                 <Followers node />
                             </div>
-                            <More feed standing />
+                            <More feed allowed />
                         </div>
                     </Show>
                 </td>
@@ -102,8 +103,8 @@ fn Figures(feed: Feed, node: Memo<NodeStatus>, id: u64) -> impl IntoView {
         vote => figures::short_id(vote),
     };
     let matched = Memo::new(move |_| {
-        let known = feed.shown(|s| followers::known(s, id));
-        let matched = known.as_ref().and_then(followers::answered);
+        let known = feed.shown(|s| progress::known(s, id));
+        let matched = known.as_ref().and_then(progress::answered);
         matched.map_or("–".to_owned(), figures::grouped)
     });
     view! {
@@ -119,19 +120,19 @@ fn Figures(feed: Feed, node: Memo<NodeStatus>, id: u64) -> impl IntoView {
 #[component]
 fn Buttons(
     feed: Feed,
-    standing: Memo<Standing>,
+    allowed: Memo<AllowedVerbs>,
     action: ActionStatus,
     open: RwSignal<bool>,
 ) -> impl IntoView {
-    let id = standing.with_untracked(|s| s.id);
+    let id = allowed.with_untracked(|s| s.id);
     let asked = Asked::new(None);
-    let [end, run, hold] = common_verbs(standing);
+    let [end, run, hold] = common_verbs(allowed);
     view! {
         <div class="acts" role="group" aria-label=format!("Actions on node {id}")>
-            <VerbButton feed standing action asked verb=end />
-            <VerbButton feed standing action asked verb=run />
-            <VerbButton feed standing action asked verb=hold />
-            <VerbButton feed standing action asked verb=Verb::OpenTab />
+            <VerbButton feed allowed action asked verb=end />
+            <VerbButton feed allowed action asked verb=run />
+            <VerbButton feed allowed action asked verb=hold />
+            <VerbButton feed allowed action asked verb=Verb::OpenTab />
             <button class="disclose" type="button" data-testid=format!("more-{id}")
                 aria-expanded=move || open.get().to_string() aria-controls=format!("more-panel-{id}")
                 on:click=move |_| open.update(|open| *open = !*open)>

@@ -7,11 +7,12 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 
 use super::linked_text::linked;
-use super::verb::Verb;
+use super::verb::run;
 use super::visible_text;
 use crate::feed::viewing::Viewing;
 use client::cluster::Cluster;
 use model::ApiError;
+use view_model::nodes::verb::Verb;
 
 /// The result of an action as a sentence, with an optional link.
 #[derive(Clone, Debug, PartialEq)]
@@ -176,7 +177,7 @@ impl ActionStatus {
     /// Runs a verb on a node.
     pub fn order(self, cluster: Cluster, verb: Verb, id: u64) {
         self.take(async move {
-            let done = verb.run(cluster, id).await?;
+            let done = run(verb, cluster, id).await?;
             Ok(match self.names_nodes {
                 true => format!("Node {id}: {done}"),
                 false => done,

@@ -2,6 +2,8 @@
 
 use leptos::prelude::*;
 
+use view_model::text::figures::grouped;
+
 /// A labelled list. Each item of `among` has a value, the `value` attribute of its HTML option, and
 /// a name. The list starts with what `chosen` holds.
 pub fn chooser<T>(
@@ -54,7 +56,7 @@ fn list(
 
 /// Numbers as items for [`chooser`].
 pub fn numbers(all: &[u64]) -> impl Iterator<Item = (u64, String, String)> {
-    let one = |it: &u64| (*it, it.to_string(), super::figures::grouped(*it));
+    let one = |it: &u64| (*it, it.to_string(), grouped(*it));
     all.iter().map(one)
 }
 

@@ -2,75 +2,7 @@
 
 use leptos::prelude::*;
 
-use model::{NodeStatus, Role, State};
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Look {
-    Leader,
-    Follower,
-    Candidate,
-    Precandidate,
-    Learner,
-    Unknown,
-    Paused,
-    Stopped,
-    Failed,
-    /// No longer a member, but not wiped yet.
-    Removed,
-}
-
-impl Look {
-    pub fn of(node: &NodeStatus) -> Self {
-        // Behind a cut link, it may still run without knowing that it was removed.
-        let idle = matches!(node.state, State::Stopped | State::Failed);
-        if !node.member && idle {
-            return Self::Removed;
-        }
-        match (node.state, node.role) {
-            (State::Paused, _) => Self::Paused,
-            (State::Stopped, _) => Self::Stopped,
-            (State::Failed, _) => Self::Failed,
-            (State::Running, role) => Self::of_role(role),
-        }
-    }
-
-    /// The look of a running node.
-    pub fn of_role(role: Role) -> Self {
-        match role {
-            Role::Leader => Self::Leader,
-            Role::Follower => Self::Follower,
-            Role::Candidate => Self::Candidate,
-            Role::Precandidate => Self::Precandidate,
-            Role::Learner => Self::Learner,
-            Role::Unknown => Self::Unknown,
-        }
-    }
-
-    /// The word that people read.
-    pub fn word(self) -> &'static str {
-        match self {
-            // Raft's term, and what it does.
-            Self::Learner => "learner (no vote)",
-            other => other.class(),
-        }
-    }
-
-    /// The same in one word, for small spaces. It is also the CSS class that sets the colour.
-    pub fn class(self) -> &'static str {
-        match self {
-            Self::Leader => "leader",
-            Self::Follower => "follower",
-            Self::Candidate => "candidate",
-            Self::Precandidate => "precandidate",
-            Self::Learner => "learner",
-            Self::Unknown => "unknown",
-            Self::Paused => "paused",
-            Self::Stopped => "stopped",
-            Self::Failed => "failed",
-            Self::Removed => "removed",
-        }
-    }
-}
+use view_model::nodes::look::Look;
 
 /// Only the shape, around the origin, in a circle of radius 12. Its word must be next to it. `mark`
 /// is an SVG transform for the mark inside, for places that need the middle for something else.

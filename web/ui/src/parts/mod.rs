@@ -11,23 +11,20 @@
 //! - [`save`], [`copy_link`] and [`progress`]: files, links, and long work.
 
 pub mod action;
-pub mod allowed_verbs;
 pub mod chooser;
 pub mod copy_link;
 pub mod event_actions;
-pub mod figures;
 pub mod focus;
 pub mod highlight;
 pub mod linked_text;
 pub mod look;
-pub mod number;
 pub mod progress;
 pub mod question;
 pub mod reveal;
 pub mod save;
-pub mod shortcut_letter;
+
 pub mod swipe;
+pub mod time;
 pub mod verb;
 pub mod verb_button;
 pub mod visible_text;
-pub mod whereabouts;

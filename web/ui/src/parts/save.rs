@@ -6,9 +6,9 @@ use leptos::prelude::*;
 use leptos::web_sys::{Blob, HtmlAnchorElement, Url};
 use wasm_bindgen::JsCast;
 
-use super::figures;
 use client::cluster::Cluster;
 use model::ApiError;
+use view_model::text::figures;
 
 /// How long the browser has to start saving before the file's URL is revoked.
 const KEPT_FOR: Duration = Duration::from_secs(60);
@@ -21,10 +21,7 @@ const KEPT_FOR: Duration = Duration::from_secs(60);
 pub async fn save(cluster: Cluster, node: Option<u64>) -> Result<String, ApiError> {
     let file = cluster.nodes()?.export_snapshot(node).await?;
     download(&file.blob, &file.file_name)?;
-    let keys = match file.keys {
-        1 => "1 key".to_owned(),
-        keys => format!("{} keys", figures::grouped(keys)),
-    };
+    let keys = figures::count(file.keys, "key", "keys");
     Ok(format!(
         "Saved as {}: {keys} as of index {}, {}.",
         file.file_name,
@@ -40,10 +37,7 @@ pub async fn save(cluster: Cluster, node: Option<u64>) -> Result<String, ApiErro
 pub async fn save_history(cluster: Cluster) -> Result<String, ApiError> {
     let file = cluster.export_history().await?;
     download(&file.blob, &file.file_name)?;
-    let operations = match file.operations {
-        1 => "1 operation".to_owned(),
-        n => format!("{} operations", figures::grouped(n)),
-    };
+    let operations = figures::count(file.operations, "operation", "operations");
     Ok(format!("Saved as {}: {operations}.", file.file_name))
 }
 

@@ -1,239 +1,42 @@
-//! The actions on one node, and their words. A new one also needs a button: docs/development.md says where.
+//! Runs the actions on one node.
 
 use super::save;
 use client::cluster::Cluster;
-use model::{ApiError, DiskFault, Place, Stored};
+use model::{ApiError, Place, Stored};
+use view_model::nodes::verb::Verb;
 
-/// How long a slow disk delays each write, in milliseconds.
-const SLOW_MS: f64 = 200.0;
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Verb {
-    Crash,
-    Stop,
-    Start,
-    Pause,
-    Resume,
-    OpenTab,
-    TransferLeader,
-    Promote,
-    Remove,
-    Replace,
-    Snapshot,
-    Save,
-    SlowDisk,
-    FullDisk,
-    FailNextWrite,
-    MendDisk,
-    DamageWalLast,
-    DamageWalMiddle,
-    DamageSnapshot,
-    Wipe,
-}
-
-/// The words for a verb.
-struct Words {
-    label: &'static str,
-    /// The button's `data-testid`, without the node's id.
-    hook: &'static str,
-    /// What the button does, for its tooltip.
-    meaning: &'static str,
-    done: &'static str,
-}
-
-impl Verb {
-    pub fn label(self) -> &'static str {
-        self.words().label
-    }
-
-    pub fn hook(self) -> &'static str {
-        self.words().hook
-    }
-
-    pub fn meaning(self) -> &'static str {
-        self.words().meaning
-    }
-
-    /// The label of the button that confirms it. The question next to it says what exactly is
-    /// damaged.
-    pub fn confirmation(self) -> &'static str {
-        match self {
-            Self::DamageWalLast | Self::DamageWalMiddle | Self::DamageSnapshot => "Damage",
-            _ => self.label(),
+/// Runs a verb. The sentence says what it did.
+///
+/// # Errors
+/// The cluster's.
+pub async fn run(verb: Verb, cluster: Cluster, id: u64) -> Result<String, ApiError> {
+    let nodes = cluster.nodes()?;
+    match verb {
+        Verb::Crash => nodes.crash(id).await?,
+        Verb::Start => nodes.start(id).await?,
+        Verb::Stop => nodes.stop_for_good(id).await?,
+        Verb::Pause => nodes.pause(id, None).await?,
+        Verb::Resume => nodes.resume(id).await?,
+        Verb::OpenTab => nodes.open_tab(id).await?,
+        Verb::TransferLeader => nodes.transfer_leader(id).await?,
+        Verb::Promote => nodes.promote(id).await?,
+        Verb::Remove => nodes.remove_node(id).await?,
+        Verb::Replace => {
+            let new = nodes.replace(id).await?;
+            return Ok(format!("Node {new} has taken its place."));
         }
-    }
-
-    fn words(self) -> Words {
-        let (label, hook, meaning, done) = match self {
-            Self::Crash => (
-                "Crash",
-                "crash",
-                "Ends the worker at once, without flushing anything",
-                "Crashed.",
-            ),
-            Self::Stop => (
-                "Stop",
-                "stop",
-                "Lets the node finish its writes, then ends it",
-                "Stopped.",
-            ),
-            Self::Start => (
-                "Start",
-                "start",
-                "Opens the node's log and lets it join",
-                "Started.",
-            ),
-            Self::Pause => (
-                "Pause",
-                "pause",
-                "Freezes the node, as a browser may freeze a hidden tab",
-                "Paused.",
-            ),
-            Self::Resume => ("Resume", "resume", "Lets the node continue", "Resumed."),
-            Self::OpenTab => (
-                "Open tab",
-                "open-tab",
-                "Moves the node to a new tab",
-                "Moved to a new tab.",
-            ),
-            Self::TransferLeader => (
-                "Transfer leadership here",
-                "transfer",
-                "The leader brings this node up to date, then has it start an election at once",
-                "It leads.",
-            ),
-            Self::Promote => (
-                "Promote",
-                "promote",
-                "Gives a vote to a learner that has caught up",
-                "It is a voter.",
-            ),
-            Self::Remove => (
-                "Remove",
-                "remove",
-                "Removes the node from the cluster with a membership change",
-                "Removed.",
-            ),
-            Self::Replace => (
-                "Replace",
-                "replace",
-                "Removes the node and adds a new one, which copies the log from its peers",
-                "Replaced.",
-            ),
-            Self::Snapshot => (
-                "Snapshot now",
-                "snapshot",
-                "The node writes a snapshot and compacts its log",
-                "Snapshot taken.",
-            ),
-            Self::Save => (
-                "Save snapshot",
-                "save",
-                "Saves what this node has applied as a file. Needs no majority",
-                "Saved.",
-            ),
-            Self::SlowDisk => (
-                "Slow disk",
-                "slow-disk",
-                "Delays every write by 200 ms",
-                "Its disk is slow: every write starts 200 ms late.",
-            ),
-            Self::FullDisk => (
-                "Full disk",
-                "full-disk",
-                "Every write fails as if the disk were full",
-                "Its disk is full.",
-            ),
-            Self::FailNextWrite => (
-                "Fail next write",
-                "fail-next",
-                "The browser aborts the next transaction",
-                "Its next write will be aborted.",
-            ),
-            Self::MendDisk => (
-                "Disk works again",
-                "mend-disk",
-                "Removes all faults from this node's disk",
-                "Its disk works.",
-            ),
-            Self::DamageWalLast => (
-                "Damage WAL, last",
-                "damage-wal",
-                "Flips one bit of the newest record of the write-ahead log",
-                "One bit of the last record is flipped.",
-            ),
-            Self::DamageWalMiddle => (
-                "Damage WAL, middle",
-                "damage-wal-middle",
-                "Flips one bit of a record in the middle of the write-ahead log",
-                "One bit of a record in the middle is flipped.",
-            ),
-            Self::DamageSnapshot => (
-                "Damage snapshot",
-                "damage-snapshot",
-                "Flips one bit of the newest snapshot",
-                "One bit of the newest snapshot is flipped.",
-            ),
-            Self::Wipe => (
-                "Wipe",
-                "wipe",
-                "Deletes everything that the node has stored",
-                "Wiped.",
-            ),
-        };
-        Words {
-            label,
-            hook,
-            meaning,
-            done,
+        Verb::Snapshot => {
+            let index = nodes.snapshot(id).await?;
+            return Ok(format!("Snapshot taken at index {index}."));
         }
-    }
-
-    /// Runs the verb. The sentence says what it did.
-    ///
-    /// # Errors
-    /// The cluster's.
-    pub async fn run(self, cluster: Cluster, id: u64) -> Result<String, ApiError> {
-        let nodes = cluster.nodes()?;
-        match self {
-            Self::Crash => nodes.crash(id).await?,
-            Self::Start => nodes.start(id).await?,
-            Self::Stop => nodes.stop_for_good(id).await?,
-            Self::Pause => nodes.pause(id, None).await?,
-            Self::Resume => nodes.resume(id).await?,
-            Self::OpenTab => nodes.open_tab(id).await?,
-            Self::TransferLeader => nodes.transfer_leader(id).await?,
-            Self::Promote => nodes.promote(id).await?,
-            Self::Remove => nodes.remove_node(id).await?,
-            Self::Replace => {
-                let new = nodes.replace(id).await?;
-                return Ok(format!("Node {new} has taken its place."));
-            }
-            Self::Snapshot => {
-                let index = nodes.snapshot(id).await?;
-                return Ok(format!("Snapshot taken at index {index}."));
-            }
-            Self::Save => return save::save(cluster, Some(id)).await,
-            Self::SlowDisk | Self::FullDisk | Self::FailNextWrite | Self::MendDisk => {
-                nodes.disk(id, self.fault()).await?;
-            }
-            Self::DamageWalLast => nodes.corrupt(id, Stored::Wal, Place::Last).await?,
-            Self::DamageWalMiddle => nodes.corrupt(id, Stored::Wal, Place::Middle).await?,
-            Self::DamageSnapshot => nodes.corrupt(id, Stored::Snapshot, Place::Last).await?,
-            Self::Wipe => nodes.wipe(id).await?,
+        Verb::Save => return save::save(cluster, Some(id)).await,
+        Verb::SlowDisk | Verb::FullDisk | Verb::FailNextWrite | Verb::MendDisk => {
+            nodes.disk(id, verb.fault()).await?;
         }
-        Ok(self.words().done.to_owned())
+        Verb::DamageWalLast => nodes.corrupt(id, Stored::Wal, Place::Last).await?,
+        Verb::DamageWalMiddle => nodes.corrupt(id, Stored::Wal, Place::Middle).await?,
+        Verb::DamageSnapshot => nodes.corrupt(id, Stored::Snapshot, Place::Last).await?,
+        Verb::Wipe => nodes.wipe(id).await?,
     }
-
-    /// How the disk behaves from now on. A new fault replaces the previous one.
-    fn fault(self) -> DiskFault {
-        let mut fault = DiskFault::default();
-        match self {
-            Self::SlowDisk => fault.delay_ms = SLOW_MS,
-            Self::FullDisk => fault.full = true,
-            Self::FailNextWrite => fault.fail_next = 1,
-            _ => {}
-        }
-        fault
-    }
+    Ok(verb.done().to_owned())
 }

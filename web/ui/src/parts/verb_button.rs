@@ -5,24 +5,25 @@ use leptos::html;
 use leptos::prelude::*;
 
 use super::action::ActionStatus;
-use super::allowed_verbs::Standing;
 use super::focus::focus;
-use super::question::{Asked, warning};
-use super::verb::Verb;
+use super::question::Asked;
 use crate::feed::Feed;
 use model::State;
+use view_model::nodes::allowed_verbs::AllowedVerbs;
+use view_model::nodes::verb::Verb;
+use view_model::nodes::warning::warning;
 
 #[component]
 pub fn VerbButton(
     feed: Feed,
-    standing: Memo<Standing>,
+    allowed: Memo<AllowedVerbs>,
     action: ActionStatus,
     asked: Asked,
     #[prop(into)] verb: Signal<Verb>,
     #[prop(optional)] primary: bool,
 ) -> impl IntoView {
-    let id = standing.with_untracked(|s| s.id);
-    let obstacle = Memo::new(move |_| standing.with(|s| s.obstacle(verb.get())));
+    let id = allowed.with_untracked(|s| s.id);
+    let obstacle = Memo::new(move |_| allowed.with(|s| s.obstacle(verb.get())));
     let asks = Memo::new(move |_| asked.get() == Some(verb.get()));
     let button = NodeRef::<html::Button>::new();
     // After an answer, the focus returns to the button that asked.
@@ -42,7 +43,7 @@ pub fn VerbButton(
             action.say(format!("Node {id} {why}."));
         } else if asks.get_untracked() {
             asked.set(None);
-        } else if standing.with_untracked(|s| warning(verb, s).is_some()) {
+        } else if allowed.with_untracked(|s| warning(verb, s).is_some()) {
             asked.set(Some(verb));
         } else {
             asked.set(None);
@@ -50,7 +51,7 @@ pub fn VerbButton(
         }
     };
     let expanded = move || {
-        let destroys = standing.with(|s| warning(verb.get(), s).is_some());
+        let destroys = allowed.with(|s| warning(verb.get(), s).is_some());
         destroys.then(|| asks.get().to_string())
     };
     view! {
@@ -67,8 +68,8 @@ pub fn VerbButton(
 /// The actions that every node offers: to crash it, to stop or start it, and to pause or resume it.
 /// Each is always the same button, so that it keeps the focus. A node can fail just before a click, so
 /// *Stop* doesn't become *Start* then: it keeps the node from restarting by itself.
-pub fn common_verbs(standing: Memo<Standing>) -> [Signal<Verb>; 3] {
-    let state = move || standing.with(|s| s.state);
+pub fn common_verbs(allowed: Memo<AllowedVerbs>) -> [Signal<Verb>; 3] {
+    let state = move || allowed.with(|s| s.state);
     [
         Signal::stored(Verb::Crash),
         Signal::derive(move || match state() {

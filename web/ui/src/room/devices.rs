@@ -6,10 +6,10 @@ use leptos::prelude::*;
 
 use crate::feed::Feed;
 use crate::parts::action::{ActionMessage, ActionStatus};
-use crate::parts::allowed_verbs::Standing;
 use client::cluster::kinds::room::server::{Device, Room};
 use client::cluster::kinds::room::teacher::Skipped;
 use model::{ApiError, Status};
+use view_model::nodes::allowed_verbs::AllowedVerbs;
 
 /// With a longer round trip, a voter may cause elections. These begin after ten ticks.
 const SLOW_TICKS: f64 = 3.0;
@@ -33,7 +33,7 @@ pub fn seats(ids: &[u64], status: &Status) -> Vec<Seat> {
         .nodes
         .iter()
         .filter(|it| it.member && ids.contains(&it.id));
-    let seat = |id| match Standing::of(status, id).learner {
+    let seat = |id| match AllowedVerbs::new(status, id).learner {
         true => Seat {
             id,
             role: "learner",

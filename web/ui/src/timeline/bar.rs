@@ -6,20 +6,21 @@ use std::time::Duration;
 use leptos::prelude::*;
 
 use super::View;
-use super::bands::{Band, Phase};
 use super::playback::{ContinueHere, Playback};
 use super::rows::{glyph, percent};
 use super::scrub::{SLIDER, Scrub, to_mark};
 use super::verdict::Lines;
-use crate::bar::summary::Summary;
 use crate::feed::Feed;
-use crate::feed::node_names::name;
 use crate::feed::replay::Replay;
-use crate::logs::segments::LOOKS;
 use crate::panes::Panes;
-use crate::parts::figures;
 use crate::parts::focus::focus_first;
+use crate::parts::time::time_of_day;
 use browser::clock;
+use view_model::logs::segments::LOOKS;
+use view_model::summary::Summary;
+use view_model::text::figures;
+use view_model::text::node_names::name;
+use view_model::timeline::bands::{Band, Phase};
 
 #[component]
 pub fn TimeBar(
@@ -46,14 +47,14 @@ pub fn TimeBar(
             let step = step.filter(|it| !it.is_empty());
             step.unwrap_or_else(|| "Drag to look back".to_owned())
         }
-        Some(at_ms) if feed.viewing.get() => clock::time_of_day(at_ms),
+        Some(at_ms) if feed.viewing.get() => time_of_day(at_ms),
         Some(at_ms) => {
             now.track();
             let ago = match clock::cluster_ms() - at_ms {
                 ms if ms < 1_000.0 => "just now".to_owned(),
                 ms => format!("{} ago", figures::ago(ms)),
             };
-            format!("Showing {}, {ago}", clock::time_of_day(at_ms))
+            format!("Showing {}, {ago}", time_of_day(at_ms))
         }
     };
     let go = move |later: bool| match untrack(|| replay.is_on()) {

@@ -7,12 +7,13 @@ use leptos::html;
 use leptos::prelude::*;
 
 use crate::feed::Feed;
-use crate::feed::events::EVENTS_MAX;
-use crate::feed::node_names::name;
 use crate::feed::visibility::in_sight;
-use crate::parts::figures;
+use crate::parts::time::{exact, time_of_day};
 use browser::clock;
 use model::Event;
+use view_model::history::events::EVENTS_MAX;
+use view_model::text::figures;
+use view_model::text::node_names::name;
 
 /// All kinds of events, in the order of the filter.
 const KINDS: [&str; 9] = [
@@ -110,7 +111,7 @@ fn Row(feed: Feed, event: Arc<Event>, now: RwSignal<f64>) -> impl IntoView {
         let virtual_ms = virtual_ms.filter(|_| !feed.viewing.get());
         match (virtual_ms, feed.past.with(Option::is_some)) {
             (Some(ms), _) => format!("{:.3}", ms / 1_000.0),
-            (None, true) => clock::time_of_day(at),
+            (None, true) => time_of_day(at),
             (None, false) => figures::ago(now.get() - at),
         }
     });
@@ -121,7 +122,7 @@ fn Row(feed: Feed, event: Arc<Event>, now: RwSignal<f64>) -> impl IntoView {
     };
     view! {
         <li data-node=event.node data-kind=event.kind.clone()>
-            <button type="button" title=format!("{}: show this moment", clock::exact(at))
+            <button type="button" title=format!("{}: show this moment", exact(at))
                 on:click=move |_| feed.look_at(at)>
                 <time>{when}</time>
             </button>

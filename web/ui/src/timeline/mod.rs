@@ -8,12 +8,8 @@
 //! - [`playback`] controls the time of a simulated cluster, and [`steps`] lists its single events.
 //! - [`events`] lists the events.
 
-pub mod axis;
-mod bands;
 pub mod bar;
-mod charts;
 pub mod events;
-pub mod picture;
 mod playback;
 mod rows;
 pub mod run_bar;
@@ -26,13 +22,14 @@ use std::time::Duration;
 use leptos::html;
 use leptos::prelude::*;
 
-use self::axis::Zoom;
-use self::picture::Picture;
 use self::rows::{Charts, Legend, Row, Times};
 use self::scrub::Pointer;
-use super::feed::Feed;
-use super::feed::visibility::in_sight;
+use crate::feed::Feed;
+use crate::feed::visibility::in_sight;
+use crate::parts::time::time_of_day;
 use browser::clock;
+use view_model::timeline::axis::Zoom;
+use view_model::timeline::picture::Picture;
 
 /// Minimum time between two redraws, unless a person does something.
 const DRAW_EVERY: Duration = Duration::from_millis(500);
@@ -68,7 +65,8 @@ impl View {
                 untrack(|| feed.past_ms()),
             );
             let (zoom, now) = (zoom.get_untracked(), feed.latest_ms());
-            let next = feed.shown_history(|h| Picture::of(h, zoom, now, past, before));
+            let next =
+                feed.shown_history(|h| Picture::new(h, zoom, now, past, before, time_of_day));
             if picture.with_untracked(|p| *p != next) {
                 picture.set(next);
             }
@@ -124,7 +122,7 @@ pub fn Timeline(feed: Feed, time: View) -> impl IntoView {
     let ids = Memo::new(move |_| picture.with(|p| p.rows.iter().map(|r| r.id).collect::<Vec<_>>()));
     let since = move || {
         let first = picture.with(|p| p.first_ms);
-        first.map(|at| format!("since {}", clock::time_of_day(at)))
+        first.map(|at| format!("since {}", time_of_day(at)))
     };
     let empty = move || ids.with(|ids| ids.len() < 2);
     view! {

@@ -2,15 +2,15 @@
 
 use leptos::prelude::*;
 
-use super::bands::{Band, Links, Phase, Placed};
-use super::charts::view_box;
-use super::picture::Picture;
 use crate::feed::Feed;
-use crate::feed::marks::MarkKind;
-use crate::feed::node_names::name;
-use crate::logs::segments::LOOKS;
-use crate::parts::figures::{duration, grouped};
-use browser::clock;
+use crate::parts::time::time_of_day;
+use view_model::history::marks::MarkKind;
+use view_model::logs::segments::LOOKS;
+use view_model::text::figures::{duration_in_short, grouped};
+use view_model::text::node_names::name;
+use view_model::timeline::bands::{Band, Links, Phase, Placed};
+use view_model::timeline::charts::view_box;
+use view_model::timeline::picture::Picture;
 
 /// Beyond this position, in percent of the width, a time on the axis wouldn't fit.
 const RIM: f64 = 95.0;
@@ -120,11 +120,6 @@ pub fn Charts(picture: RwSignal<Picture>) -> impl IntoView {
     }
 }
 
-/// Shortens round figures: "10 ms", "2 s".
-fn duration_in_short(ms: f64) -> String {
-    duration(ms).replace(".00 ", " ").replace(".0 ", " ")
-}
-
 #[component]
 pub fn Times(picture: RwSignal<Picture>) -> impl IntoView {
     let times = move || {
@@ -133,7 +128,7 @@ pub fn Times(picture: RwSignal<Picture>) -> impl IntoView {
                 let left = p.span.at(*at);
                 view! {
                     <span class:end={left > RIM} style:left=percent(left)>
-                        {clock::time_of_day(*at)}
+                        {time_of_day(*at)}
                     </span>
                 }
             };
@@ -205,18 +200,5 @@ pub fn Legend(picture: RwSignal<Picture>) -> impl IntoView {
             <li hidden=no_writes><span class="track lane"><i class="area faint"></i></span>"slowest write"</li>
             <li hidden=no_writes><span class="track lane"><i class="line"></i></span>"median"</li>
         </ul>
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use wasm_bindgen_test::wasm_bindgen_test as test;
-
-    use super::*;
-
-    #[test]
-    fn round_figures_are_short() {
-        let short = [1.0, 20.0, 500.0, 2_000.0].map(duration_in_short);
-        assert_eq!(short, ["1 ms", "20 ms", "500 ms", "2 s"]);
     }
 }

@@ -4,16 +4,16 @@ use leptos::html;
 use leptos::prelude::*;
 
 use crate::feed::Feed;
-use crate::feed::run::Run;
 use crate::parts::focus::{focus, focus_first};
-use browser::clock;
+use crate::parts::time::{day_and_time, time_of_day};
+use view_model::run::Run;
 
 /// A line at the top of the page while a saved run is shown.
 #[component]
 pub fn RunBar(feed: Feed) -> impl IntoView {
     let about = move || feed.run.with(|run| run.as_deref().map(words));
     let settings = move || feed.run.with(|run| run.as_deref().map(settings));
-    let moment = move || feed.past_ms().map(clock::time_of_day);
+    let moment = move || feed.past_ms().map(time_of_day);
     let back = NodeRef::<html::Button>::new();
     // The run has just been opened.
     Effect::new(move |_| focus(back.get().as_ref()));
@@ -54,8 +54,8 @@ fn words(run: &Run) -> String {
     format!(
         "You are looking at a saved run of cluster {}, from {} to {}.",
         run.about.cluster,
-        clock::day_and_time(from),
-        clock::time_of_day(to)
+        day_and_time(from),
+        time_of_day(to)
     )
 }
 

@@ -4,14 +4,15 @@ use leptos::html;
 use leptos::prelude::*;
 use leptos::web_sys::{KeyboardEvent, PointerEvent};
 
-use super::picture::{self, Picture};
 use super::rows::percent;
-use crate::bar::summary::Summary;
 use crate::feed::Feed;
-use crate::feed::marks::MarkKind;
-use crate::parts::figures;
 use crate::parts::swipe::own_swipes;
+use crate::parts::time::time_of_day;
 use browser::clock;
+use view_model::history::marks::MarkKind;
+use view_model::summary::Summary;
+use view_model::text::figures;
+use view_model::timeline::picture::{self, Picture};
 
 /// The id of the slider, to focus it.
 pub const SLIDER: &str = "timeline-slider";
@@ -117,7 +118,7 @@ pub fn Scrub(feed: Feed, picture: RwSignal<Picture>, summary: Memo<Summary>) -> 
         Some(at_ms) => {
             let ago = figures::ago(clock::cluster_ms() - at_ms);
             let said = summary.with(|s| format!("{}. {}", s.badge.word(), s.text));
-            format!("{}, {ago} ago. {said}", clock::time_of_day(at_ms))
+            format!("{}, {ago} ago. {said}", time_of_day(at_ms))
         }
     });
     view! {
@@ -178,7 +179,7 @@ pub fn Pointer(feed: Feed, picture: RwSignal<Picture>) -> impl IntoView {
             {move || match drag.pointed.get().or_else(|| feed.past_ms()) {
                 Some(at) => {
                     let words = feed.shown_history(|h| picture::words(h, at));
-                    format!("{}: {words}.", clock::time_of_day(at))
+                    format!("{}: {words}.", time_of_day(at))
                 }
                 None => "Click or drag to look back.".to_owned(),
             }}

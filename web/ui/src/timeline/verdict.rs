@@ -5,8 +5,8 @@ use std::time::Duration;
 use leptos::prelude::*;
 
 use crate::feed::Feed;
-use crate::feed::trace::{Found, Verdict};
 use crate::logs::entry::Looked;
+use view_model::trace::{Found, Verdict};
 
 /// How long each line is shown while the run plays.
 const LINE: Duration = Duration::from_millis(400);

@@ -11,13 +11,13 @@ use leptos::wasm_bindgen::{JsCast, JsValue};
 use leptos::web_sys::{HtmlInputElement, HtmlTextAreaElement, KeyboardEvent, SubmitEvent};
 
 use self::read_target::{Choice, ReplicaChooser, word};
-use super::feed::Feed;
-use super::feed::replay::Replay;
-use super::parts::action::{ActionMessage, ActionStatus, Said};
-use super::parts::figures;
-use super::parts::focus::focus;
+use crate::feed::Feed;
+use crate::feed::replay::Replay;
+use crate::parts::action::{ActionMessage, ActionStatus, Said};
+use crate::parts::focus::focus;
 use browser::clock;
 use model::{ApiError, Consistency, Written};
+use view_model::text::figures;
 
 /// Maximum length of a value in a result, in characters.
 const VALUE_SHOWN: usize = 200;

@@ -1,0 +1,74 @@
+//! How far the run of an experiment has come.
+
+/// The progress of a run.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Progress {
+    /// The completed steps.
+    pub done: Vec<Done>,
+    pub now: Option<Now>,
+}
+
+/// A completed step.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Done {
+    /// What was observed, and why it happened.
+    pub seen: String,
+    pub why: String,
+    /// When it was completed and the nodes had reported that, in milliseconds since the Unix epoch.
+    pub at_ms: f64,
+}
+
+/// The current step.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Now {
+    pub step: usize,
+    pub missing: String,
+    /// The test ids of what it refers to.
+    pub at: String,
+}
+
+impl Progress {
+    /// Notes that a step has begun, or lacks something else now.
+    pub fn wait(&mut self, now: Now) {
+        self.now = Some(now);
+    }
+
+    pub fn complete(&mut self, step: usize, done: Done) {
+        self.done.truncate(step);
+        self.done.push(done);
+        self.now = None;
+    }
+
+    /// The step that is shown: the current one, or the one that was just completed.
+    pub fn step(&self) -> usize {
+        let last = self.done.len().saturating_sub(1);
+        self.now.as_ref().map_or(last, |now| now.step)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+
+    use super::*;
+
+    #[test]
+    fn a_step_stays_until_the_next_begins() {
+        let mut progress = Progress::default();
+        let now = |step, missing: &str| Now {
+            step,
+            missing: missing.to_owned(),
+            at: "put".to_owned(),
+        };
+        progress.wait(now(0, "Nothing was put yet."));
+        assert_eq!(progress.step(), 0);
+        let done = Done {
+            at_ms: 0.0,
+            seen: "It is there.".to_owned(),
+            why: "Because.".to_owned(),
+        };
+        progress.complete(0, done);
+        assert_eq!((progress.step(), progress.now.is_none()), (0, true));
+        progress.wait(now(1, ""));
+        assert_eq!((progress.step(), progress.done.len()), (1, 1));
+    }
+}

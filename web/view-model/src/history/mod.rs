@@ -1,0 +1,233 @@
+//! What the page has seen, moment by moment, in bounded memory.
+//!
+//! A sample is valid from its time until the next one. Nodes that haven't changed share their
+//! status with the previous sample, and no sample is added while nothing changes.
+
+pub mod events;
+pub mod marks;
+pub mod pace;
+pub mod rates;
+pub mod readings;
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use self::marks::Marks;
+use self::rates::Rates;
+use self::readings::Readings;
+use model::{FaultyLink, NodeStatus, Role, State, Status};
+
+/// Maximum number of samples. Beyond that, the older ones are thinned out: samples in which only
+/// counters grew go first, and changes of who leads and who runs go last.
+pub const SAMPLES_MAX: usize = 1_200;
+/// Minimum time between two samples, in milliseconds.
+pub const EVERY_MS: f64 = 250.0;
+/// The newest samples, which are never thinned out.
+const WHOLE: usize = SAMPLES_MAX / 4;
+/// After this many milliseconds without a look, the time in between counts as unknown. Hidden tabs
+/// look once a minute.
+pub const GAP_MS: f64 = 90_000.0;
+
+/// The state of the cluster, as far as this page knew.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Sample {
+    /// Milliseconds since the Unix epoch.
+    pub at_ms: f64,
+    /// When the cluster was last seen in this state, in milliseconds since the Unix epoch.
+    pub until_ms: f64,
+    pub(crate) quorum: u64,
+    pub(crate) leader: u64,
+    pub(crate) term: u64,
+    pub nodes: Vec<Arc<NodeStatus>>,
+    pub faults: Arc<[FaultyLink]>,
+}
+
+impl Sample {
+    pub fn node(&self, id: u64) -> Option<&NodeStatus> {
+        self.nodes.iter().find(|n| n.id == id).map(Arc::as_ref)
+    }
+
+    /// The status at that time. `cluster` is the cluster's name.
+    pub fn status(&self, cluster: &str) -> Status {
+        Status {
+            cluster: cluster.to_owned(),
+            quorum: self.quorum,
+            leader: self.leader,
+            term: self.term,
+            nodes: self.nodes.iter().map(|n| n.as_ref().clone()).collect(),
+        }
+    }
+
+    fn is(&self, status: &Status, faults: &[FaultyLink]) -> bool {
+        (self.quorum, self.leader, self.term) == (status.quorum, status.leader, status.term)
+            && self.nodes.len() == status.nodes.len()
+            && self
+                .nodes
+                .iter()
+                .zip(&status.nodes)
+                .all(|(a, b)| a.as_ref() == b)
+            && *self.faults == *faults
+    }
+
+    /// Whether both look the same on the timeline.
+    fn looks_like(&self, other: &Self) -> bool {
+        let look = |n: &NodeStatus| (n.id, n.state, n.role, n.term, n.member);
+        self.leader == other.leader
+            && self.faults == other.faults
+            && self.nodes.len() == other.nodes.len()
+            && self
+                .nodes
+                .iter()
+                .zip(&other.nodes)
+                .all(|(a, b)| look(a) == look(b))
+    }
+}
+
+/// Everything that the timeline draws from.
+#[derive(Debug, Default)]
+pub struct History {
+    /// Whether to take samples more often, because the time of a simulated cluster can pass slowly.
+    pub is_fine: bool,
+    /// Whether nothing will be added. Then its whole length is in view, however short it is.
+    pub is_over: bool,
+    pub(crate) samples: VecDeque<Sample>,
+    pub rates: Rates,
+    pub marks: Marks,
+    /// The keys and their values.
+    pub readings: Readings,
+}
+
+impl History {
+    /// Records the present state. `now_ms` is in milliseconds since the Unix epoch. If the last
+    /// sample is too recent, this one is skipped, and the next one includes its changes.
+    pub fn record(&mut self, now_ms: f64, status: &Status, faults: &[FaultyLink]) {
+        let mut now_ms = now_ms;
+        let mut nodes = None;
+        let mut links = None;
+        if let Some(last) = self.samples.back_mut() {
+            // The wall clock may have been set back.
+            now_ms = now_ms.max(last.until_ms);
+            if last.is(status, faults) && now_ms - last.until_ms < GAP_MS {
+                last.until_ms = now_ms;
+                return;
+            }
+            if now_ms - last.at_ms < EVERY_MS && !self.is_fine {
+                return;
+            }
+            self.marks.compare(now_ms, &last.nodes, &status.nodes);
+            let share = |node: &NodeStatus| {
+                let known = last.nodes.iter().find(|n| n.id == node.id);
+                let same = known.filter(|n| n.as_ref() == node);
+                same.map_or_else(|| Arc::new(node.clone()), Arc::clone)
+            };
+            nodes = Some(status.nodes.iter().map(share).collect());
+            links = (*last.faults == *faults).then(|| last.faults.clone());
+        }
+        if self.samples.len() >= SAMPLES_MAX {
+            self.thin();
+        }
+        self.samples.push_back(Sample {
+            at_ms: now_ms,
+            until_ms: now_ms,
+            quorum: status.quorum,
+            leader: status.leader,
+            term: status.term,
+            nodes: nodes
+                .unwrap_or_else(|| status.nodes.iter().map(|n| Arc::new(n.clone())).collect()),
+            faults: links.unwrap_or_else(|| faults.into()),
+        });
+    }
+
+    /// Forgets everything after a moment, in milliseconds since the Unix epoch.
+    pub fn rewind(&mut self, to_ms: f64) {
+        self.samples.retain(|it| it.at_ms <= to_ms);
+        if let Some(last) = self.samples.back_mut() {
+            last.until_ms = last.until_ms.min(to_ms);
+        }
+        self.rates.rewind(to_ms);
+        self.marks.rewind(to_ms);
+        self.readings.rewind(to_ms);
+    }
+
+    /// Among the older samples, drops every other one that looks like the one before it. If that
+    /// isn't enough, drops the oldest.
+    fn thin(&mut self) {
+        let old = self.samples.len().saturating_sub(WHOLE);
+        let mut kept = VecDeque::<Sample>::with_capacity(SAMPLES_MAX);
+        let mut dropped = false;
+        for (i, sample) in std::mem::take(&mut self.samples).into_iter().enumerate() {
+            match kept.back_mut() {
+                Some(before)
+                    if i < old
+                        && !dropped
+                        && before.looks_like(&sample)
+                        && sample.at_ms - before.until_ms < GAP_MS =>
+                {
+                    before.until_ms = sample.until_ms;
+                    dropped = true;
+                }
+                _ => {
+                    kept.push_back(sample);
+                    dropped = false;
+                }
+            }
+        }
+        if kept.len() > SAMPLES_MAX - WHOLE / 2 {
+            kept.drain(..WHOLE);
+        }
+        self.samples = kept;
+    }
+
+    /// When the first sample was taken, in milliseconds since the Unix epoch.
+    pub fn first_ms(&self) -> Option<f64> {
+        self.samples.front().map(|s| s.at_ms)
+    }
+
+    /// When the page saw that a node had become leader, in milliseconds since the Unix epoch.
+    pub fn elected_ms(&self) -> impl Iterator<Item = f64> {
+        let pairs = self.samples.iter().zip(self.samples.iter().skip(1));
+        let elected = pairs.filter(|(before, after)| {
+            let mut leaders = after.nodes.iter().filter(|n| n.role == Role::Leader);
+            leaders.any(|n| {
+                let was = before.node(n.id).map(|was| (was.role, was.term));
+                n.state == State::Running && was != Some((n.role, n.term))
+            })
+        });
+        elected.map(|(_, after)| after.at_ms)
+    }
+
+    /// The sample that is valid at a moment. Before the first sample, returns the first.
+    pub fn at(&self, at_ms: f64) -> Option<&Sample> {
+        let after = self.samples.partition_point(|s| s.at_ms <= at_ms);
+        self.samples.get(after.saturating_sub(1))
+    }
+
+    /// When the next or previous sample was taken, in milliseconds since the Unix epoch.
+    pub fn beside(&self, at_ms: f64, later: bool) -> Option<f64> {
+        let after = self.samples.partition_point(|it| it.at_ms <= at_ms);
+        let place = if later { after } else { after.checked_sub(2)? };
+        self.samples.get(place).map(|it| it.at_ms)
+    }
+
+    /// The samples that are valid between two moments, each with its beginning and end, in
+    /// milliseconds since the Unix epoch. The newest lasts until `to_ms`.
+    pub fn between(&self, from_ms: f64, to_ms: f64) -> impl Iterator<Item = (&Sample, f64, f64)> {
+        let after = self.samples.partition_point(|s| s.at_ms <= from_ms);
+        let first = after.saturating_sub(1);
+        let here = self.samples.range(first..).enumerate();
+        here.take_while(move |(_, s)| s.at_ms < to_ms)
+            .map(move |(i, sample)| {
+                let next = self.samples.get(first + i + 1).map_or(to_ms, |n| n.at_ms);
+                let end = if next - sample.until_ms < GAP_MS {
+                    next
+                } else {
+                    sample.until_ms
+                };
+                (sample, sample.at_ms.max(from_ms), end.min(to_ms))
+            })
+            .filter(|(_, from, to)| from < to)
+    }
+}
+
+#[cfg(test)]
+pub mod tests;

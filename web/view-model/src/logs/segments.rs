@@ -1,0 +1,223 @@
+//! The parts of a row, by term: committed, uncommitted, or compacted. Also describes the row in
+//! words. However long a log is, its row has no more parts than the status has terms.
+
+use super::window::Window;
+use crate::nodes::log_range::is_log_unknown;
+use crate::nodes::progress;
+use model::{NodeStatus, Progress};
+
+/// The terms take turns with this many styles.
+pub const LOOKS: u64 = 6;
+
+/// A part of a row.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Segment {
+    pub left: f64,
+    pub width: f64,
+    pub entries: u64,
+    pub kind: SegmentKind,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SegmentKind {
+    /// No longer in the log, but in the snapshot.
+    Folded {
+        snapshot: u64,
+    },
+    Committed {
+        term: u64,
+    },
+    Uncommitted {
+        term: u64,
+    },
+}
+
+pub fn segments(node: &NodeStatus, window: Window) -> Vec<Segment> {
+    let mut segments = Vec::new();
+    let mut add = |first: u64, last: u64, kind: SegmentKind| {
+        if let Some((left, width)) = window.place(first, last) {
+            let entries = last.min(window.to) - first.max(window.from) + 1;
+            segments.push(Segment {
+                left,
+                width,
+                entries,
+                kind,
+            });
+        }
+    };
+    let snapshot = node.snapshot_index;
+    if node.first_index > 1 {
+        add(1, node.first_index - 1, SegmentKind::Folded { snapshot });
+    }
+    let later = node.terms.iter().skip(1);
+    let ends = later.map(|(begins, _)| begins.saturating_sub(1));
+    let ends = ends.chain([node.last_index]);
+    for ((begins, term), end) in node.terms.iter().copied().zip(ends) {
+        if begins <= node.commit {
+            add(
+                begins,
+                end.min(node.commit),
+                SegmentKind::Committed { term },
+            );
+        }
+        if end > node.commit {
+            let first = begins.max(node.commit.saturating_add(1));
+            add(first, end, SegmentKind::Uncommitted { term });
+        }
+    }
+    segments
+}
+
+/// Describes the row.
+pub fn words(node: &NodeStatus) -> String {
+    if is_log_unknown(node) {
+        return "Nothing is known about its log.".to_owned();
+    }
+    if node.last_index < node.first_index || node.last_index == 0 {
+        return match node.snapshot_index {
+            0 => "An empty log.".to_owned(),
+            index => format!("An empty log after the snapshot at {index}."),
+        };
+    }
+    let terms: Vec<String> = node
+        .terms
+        .iter()
+        .map(|(begins, term)| format!("term {term} from {begins}"))
+        .collect();
+    format!(
+        "Entries {} to {}, {}; committed up to {}, applied up to {}.",
+        node.first_index,
+        node.last_index,
+        terms.join(", "),
+        node.commit,
+        node.applied
+    )
+}
+
+/// Describes what the leader knows about the log.
+pub fn known_words(known: &Progress) -> String {
+    match progress::answered(known) {
+        Some(matched) => format!(
+            " The leader has confirmed it up to {matched} and sends {} next.",
+            known.next
+        ),
+        None => format!(
+            " The leader does not know yet how far it matches, and sends {} next.",
+            known.next
+        ),
+    }
+}
+
+/// Describes one entry of a log, as far as the node's status tells.
+pub fn entry_words(node: &NodeStatus, index: u64) -> String {
+    if index < node.first_index {
+        return "compacted".to_owned();
+    }
+    if index > node.last_index {
+        return "not there".to_owned();
+    }
+    let begun = node.terms.iter().rev().find(|(begins, _)| *begins <= index);
+    let term = begun.map_or_else(
+        || "an older term".to_owned(),
+        |(_, term)| format!("term {term}"),
+    );
+    if index <= node.commit {
+        format!("{term}, committed")
+    } else {
+        format!("{term}, not known to be committed")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+
+    use super::*;
+
+    fn node(first: u64, last: u64, commit: u64, terms: &[(u64, u64)]) -> NodeStatus {
+        NodeStatus {
+            first_index: first,
+            last_index: last,
+            commit,
+            applied: commit,
+            snapshot_index: first.saturating_sub(1),
+            terms: terms.to_vec(),
+            ..NodeStatus::unknown(1)
+        }
+    }
+
+    #[test]
+    fn a_row_has_what_is_folded_committed_and_not() {
+        let window = Window { from: 1, to: 100 };
+        let kinds: Vec<_> = segments(&node(11, 60, 55, &[(11, 2), (31, 3), (51, 7)]), window)
+            .into_iter()
+            .map(|s| (s.left, s.width, s.entries, s.kind))
+            .collect();
+        let wanted = [
+            (0.0, 10.0, 10, SegmentKind::Folded { snapshot: 10 }),
+            (10.0, 20.0, 20, SegmentKind::Committed { term: 2 }),
+            (30.0, 20.0, 20, SegmentKind::Committed { term: 3 }),
+            (50.0, 5.0, 5, SegmentKind::Committed { term: 7 }),
+            (55.0, 5.0, 5, SegmentKind::Uncommitted { term: 7 }),
+        ];
+        assert_eq!(kinds, wanted);
+        // Entries before the window aren't drawn.
+        let later = Window { from: 58, to: 157 };
+        let kinds: Vec<_> = segments(&node(11, 60, 55, &[(11, 2), (31, 7)]), later);
+        assert_eq!(kinds.len(), 1);
+        assert_eq!((kinds[0].left, kinds[0].entries), (0.0, 3));
+        assert!(segments(&node(0, 0, 0, &[]), window).is_empty());
+        // Statuses that no node would send must not cause a panic.
+        let odd = node(9, u64::MAX, u64::MAX, &[(0, 1), (0, 2), (u64::MAX, 3)]);
+        let odd = [odd, node(u64::MAX, 1, 0, &[(5, 1)])];
+        for from in [0, u64::MAX - 9] {
+            let window = Window { from, to: u64::MAX };
+            let drawn = odd.iter().flat_map(|n| segments(n, window));
+            assert!(drawn.count() < 9);
+        }
+    }
+
+    #[test]
+    fn a_row_is_told_in_words() {
+        let told = words(&node(11, 60, 55, &[(11, 2), (51, 7)]));
+        let wanted = "Entries 11 to 60, term 2 from 11, term 7 from 51; committed up to 55, applied \
+                      up to 55.";
+        assert_eq!(told, wanted);
+        assert_eq!(
+            words(&node(11, 10, 10, &[])),
+            "An empty log after the snapshot at 10."
+        );
+        assert_eq!(words(&node(1, 0, 0, &[])), "An empty log.");
+        let unknown = words(&NodeStatus::unknown(1));
+        assert_eq!(unknown, "Nothing is known about its log.");
+        let known = Progress {
+            id: 2,
+            matched: 55,
+            next: 58,
+        };
+        let wanted = " The leader has confirmed it up to 55 and sends 58 next.";
+        assert_eq!(known_words(&known), wanted);
+    }
+
+    #[test]
+    fn an_entry_is_told_in_words() {
+        let node = node(11, 60, 55, &[(21, 2), (51, 7)]);
+        assert_eq!(entry_words(&node, 10), "compacted");
+        assert_eq!(entry_words(&node, 11), "an older term, committed");
+        assert_eq!(entry_words(&node, 50), "term 2, committed");
+        assert_eq!(entry_words(&node, 60), "term 7, not known to be committed");
+        assert_eq!(entry_words(&node, 61), "not there");
+    }
+
+    #[test]
+    fn a_long_log_costs_no_more_than_a_short_one() {
+        let terms: Vec<(u64, u64)> = (0..32).map(|n| (1 + n * 100_000, n + 1)).collect();
+        let long = node(1, 3_200_000, 3_100_000, &terms);
+        for from in [1, 3_199_953] {
+            let window = Window {
+                from,
+                to: 3_200_000,
+            };
+            assert!(segments(&long, window).len() <= 2 * 32 + 1);
+        }
+    }
+}

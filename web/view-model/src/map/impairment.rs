@@ -1,0 +1,371 @@
+//! The state of one direction of a link: the kinds of faults to choose from, their numbers, and
+//! their words.
+
+use crate::text::number::{self, MS, PERCENT, Units};
+use model::LinkFault;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ImpairmentKind {
+    Works,
+    Cut,
+    Slow,
+    Lossy,
+    Doubling,
+    /// More than one of the last three.
+    Mixed,
+}
+
+pub const KINDS: [ImpairmentKind; 6] = [
+    ImpairmentKind::Works,
+    ImpairmentKind::Cut,
+    ImpairmentKind::Slow,
+    ImpairmentKind::Lossy,
+    ImpairmentKind::Doubling,
+    ImpairmentKind::Mixed,
+];
+
+impl ImpairmentKind {
+    pub fn from_fault(fault: &LinkFault) -> Self {
+        let late = fault.delay_ms > 0.0 || fault.jitter_ms > 0.0;
+        match (late, fault.loss_pct > 0.0, fault.duplicate_pct > 0.0) {
+            _ if fault.is_cut() => Self::Cut,
+            (false, false, false) => Self::Works,
+            (true, false, false) => Self::Slow,
+            (false, true, false) => Self::Lossy,
+            (false, false, true) => Self::Doubling,
+            _ => Self::Mixed,
+        }
+    }
+
+    /// The word that people choose. It is also the CSS class of the link's line.
+    pub fn word(self) -> &'static str {
+        match self {
+            Self::Works => "works",
+            Self::Cut => "cut",
+            Self::Slow => "slow",
+            Self::Lossy => "lossy",
+            Self::Doubling => "doubling",
+            Self::Mixed => "mixed",
+        }
+    }
+
+    pub fn named(word: &str) -> Option<Self> {
+        KINDS.into_iter().find(|kind| kind.word() == word)
+    }
+
+    /// The numbers that belong to this kind.
+    pub fn measures(self) -> &'static [Measure] {
+        match self {
+            Self::Works | Self::Cut => &[],
+            Self::Slow => &[Measure::Delay, Measure::Jitter],
+            Self::Lossy => &[Measure::Lost],
+            Self::Doubling => &[Measure::Doubled],
+            Self::Mixed => &MEASURES,
+        }
+    }
+
+    /// Makes the fault from what was typed.
+    ///
+    /// # Errors
+    /// A sentence that says what a number must be.
+    pub fn fault(self, typed: impl Fn(Measure) -> String) -> Result<LinkFault, String> {
+        if self == Self::Cut {
+            return Ok(LinkFault::CUT);
+        }
+        let mut fault = LinkFault::default();
+        for measure in self.measures() {
+            *measure.place(&mut fault) = measure.number(&typed(*measure))?;
+        }
+        if self != Self::Works && fault == LinkFault::default() {
+            let first = self.measures().first().copied();
+            return Err(match first {
+                Some(measure) if self != Self::Mixed => {
+                    format!("{} must be more than 0.", measure.label())
+                }
+                _ => "One of the numbers must be more than 0.".to_owned(),
+            });
+        }
+        Ok(fault)
+    }
+}
+
+/// One number of a fault.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Measure {
+    Delay,
+    Jitter,
+    Lost,
+    Doubled,
+}
+
+pub const MEASURES: [Measure; 4] = [
+    Measure::Delay,
+    Measure::Jitter,
+    Measure::Lost,
+    Measure::Doubled,
+];
+
+impl Measure {
+    pub fn label(self) -> &'static str {
+        match self {
+            Self::Delay => "Delay",
+            Self::Jitter => "Jitter",
+            Self::Lost => "Lost",
+            Self::Doubled => "Doubled",
+        }
+    }
+
+    pub fn unit(self) -> &'static str {
+        match self {
+            Self::Delay | Self::Jitter => "ms",
+            Self::Lost | Self::Doubled => "%",
+        }
+    }
+
+    pub fn meaning(self) -> &'static str {
+        match self {
+            Self::Delay => "Delays every message by this much",
+            Self::Jitter => "Adds a random delay of up to this much",
+            Self::Lost => "How many of 100 messages are lost",
+            Self::Doubled => "How many of 100 messages arrive twice",
+        }
+    }
+
+    /// The initial value of its field.
+    fn usual(self) -> f64 {
+        match self {
+            Self::Delay => 200.0,
+            Self::Jitter => 0.0,
+            Self::Lost | Self::Doubled => 30.0,
+        }
+    }
+
+    fn most(self) -> u32 {
+        match self {
+            Self::Delay | Self::Jitter => 60_000,
+            Self::Lost | Self::Doubled => 100,
+        }
+    }
+
+    fn units(self) -> Units {
+        match self {
+            Self::Delay | Self::Jitter => MS,
+            Self::Lost | Self::Doubled => PERCENT,
+        }
+    }
+
+    fn place(self, fault: &mut LinkFault) -> &mut f64 {
+        match self {
+            Self::Delay => &mut fault.delay_ms,
+            Self::Jitter => &mut fault.jitter_ms,
+            Self::Lost => &mut fault.loss_pct,
+            Self::Doubled => &mut fault.duplicate_pct,
+        }
+    }
+
+    /// The number as a person would type it: its value in the fault, or the initial value if the
+    /// fault has none.
+    pub fn typed(self, fault: &LinkFault) -> String {
+        let mut copy = *fault;
+        match *self.place(&mut copy) {
+            some if some > 0.0 && !fault.is_cut() => number(some),
+            // If the fault has other numbers, a missing one means 0.
+            _ if ImpairmentKind::from_fault(fault).measures().contains(&self) => "0".to_owned(),
+            _ => number(self.usual()),
+        }
+    }
+
+    fn number(self, typed: &str) -> Result<f64, String> {
+        let range = 0.0..=f64::from(self.most());
+        number::decimal(typed, self.units(), &range).map_err(|unclear| match unclear {
+            Some(meanings) => format!("{}: {meanings}", self.label()),
+            None => format!(
+                "{} must be a number from 0 to {} {}.",
+                self.label(),
+                self.most(),
+                self.unit()
+            ),
+        })
+    }
+}
+
+/// "200", "0.5".
+fn number(n: f64) -> String {
+    ((n * 100.0).round() / 100.0).to_string()
+}
+
+/// "works", "cut", "200 ms late, 30 % lost".
+pub fn words(fault: &LinkFault) -> String {
+    match ImpairmentKind::from_fault(fault) {
+        ImpairmentKind::Works => "works".to_owned(),
+        ImpairmentKind::Cut => "cut".to_owned(),
+        _ => {
+            let lost = share(fault.loss_pct, "lost");
+            let doubled = share(fault.duplicate_pct, "doubled");
+            let late = delay(fault).map(|delay| format!("{delay} late"));
+            let parts: Vec<String> = [late, lost, doubled].into_iter().flatten().collect();
+            parts.join(", ")
+        }
+    }
+}
+
+/// The same in a word or two, for small spaces.
+pub fn short(fault: &LinkFault) -> String {
+    match (ImpairmentKind::from_fault(fault), delay(fault)) {
+        (ImpairmentKind::Works, _) => String::new(),
+        (ImpairmentKind::Slow, Some(delay)) => delay,
+        (ImpairmentKind::Mixed, _) => "mixed".to_owned(),
+        _ => words(fault),
+    }
+}
+
+/// Continues "The link": "works", "is cut", "delays messages by 200 ms, loses 30 %".
+pub fn deed(fault: &LinkFault) -> String {
+    let doubles = || format!("doubles {} %", number(fault.duplicate_pct));
+    let loses = || format!("loses {} %", number(fault.loss_pct));
+    match ImpairmentKind::from_fault(fault) {
+        ImpairmentKind::Works => "works".to_owned(),
+        ImpairmentKind::Cut => "is cut".to_owned(),
+        ImpairmentKind::Lossy => format!("{} of its messages", loses()),
+        ImpairmentKind::Doubling => format!("{} of its messages", doubles()),
+        ImpairmentKind::Slow | ImpairmentKind::Mixed => {
+            let delays = delay(fault).map(|delay| format!("delays messages by {delay}"));
+            let loses = (fault.loss_pct > 0.0).then(loses);
+            let doubles = (fault.duplicate_pct > 0.0).then(doubles);
+            let deeds: Vec<String> = [delays, loses, doubles].into_iter().flatten().collect();
+            deeds.join(", ")
+        }
+    }
+}
+
+fn delay(fault: &LinkFault) -> Option<String> {
+    let (least, most) = (fault.delay_ms, fault.delay_ms + fault.jitter_ms);
+    match most > 0.0 {
+        false => None,
+        true if fault.jitter_ms > 0.0 => Some(format!("{} to {} ms", number(least), number(most))),
+        true => Some(format!("{} ms", number(most))),
+    }
+}
+
+fn share(percent: f64, what: &str) -> Option<String> {
+    (percent > 0.0).then(|| format!("{} % {what}", number(percent)))
+}
+
+#[cfg(test)]
+mod tests {
+
+    use super::*;
+
+    fn fault(loss: f64, doubled: f64, delay: f64, jitter: f64) -> LinkFault {
+        LinkFault {
+            loss_pct: loss,
+            duplicate_pct: doubled,
+            delay_ms: delay,
+            jitter_ms: jitter,
+        }
+    }
+
+    #[test]
+    fn every_fault_has_words() {
+        let all = [
+            (LinkFault::default(), "works", "", "works"),
+            (LinkFault::CUT, "cut", "cut", "is cut"),
+            (
+                fault(0.0, 0.0, 200.0, 0.0),
+                "200 ms late",
+                "200 ms",
+                "delays messages by 200 ms",
+            ),
+            (
+                fault(0.0, 0.0, 200.0, 50.0),
+                "200 to 250 ms late",
+                "200 to 250 ms",
+                "delays messages by 200 to 250 ms",
+            ),
+            (
+                fault(0.5, 0.0, 0.0, 0.0),
+                "0.5 % lost",
+                "0.5 % lost",
+                "loses 0.5 % of its messages",
+            ),
+            (
+                fault(0.0, 30.0, 0.0, 0.0),
+                "30 % doubled",
+                "30 % doubled",
+                "doubles 30 % of its messages",
+            ),
+            (
+                fault(30.0, 10.0, 5.0, 0.0),
+                "5 ms late, 30 % lost, 10 % doubled",
+                "mixed",
+                "delays messages by 5 ms, loses 30 %, doubles 10 %",
+            ),
+        ];
+        for (fault, long, brief, does) in all {
+            let said = (words(&fault), short(&fault), deed(&fault));
+            assert_eq!(said, (long.into(), brief.into(), does.into()));
+        }
+    }
+
+    #[test]
+    fn what_is_shown_can_be_typed_again() {
+        for wanted in [
+            LinkFault::default(),
+            LinkFault::CUT,
+            fault(0.0, 0.0, 200.0, 0.0),
+            fault(0.0, 0.0, 0.0, 20.0),
+            fault(12.5, 0.0, 0.0, 0.0),
+            fault(0.0, 40.0, 0.0, 0.0),
+            fault(30.0, 0.0, 1_000.0, 0.0),
+        ] {
+            let kind = ImpairmentKind::from_fault(&wanted);
+            assert_eq!(ImpairmentKind::named(kind.word()), Some(kind));
+            assert_eq!(kind.fault(|measure| measure.typed(&wanted)), Ok(wanted));
+        }
+        // For a link that works, the form suggests the initial values.
+        let usual = ImpairmentKind::Slow.fault(|measure| measure.typed(&LinkFault::default()));
+        assert_eq!(usual, Ok(fault(0.0, 0.0, 200.0, 0.0)));
+    }
+
+    #[test]
+    fn a_bad_number_is_told() {
+        let typed = |text: &'static str| move |_| text.to_owned();
+        for (kind, text, wanted) in [
+            (
+                ImpairmentKind::Slow,
+                "soon",
+                "Delay must be a number from 0 to 60000 ms.",
+            ),
+            (
+                ImpairmentKind::Lossy,
+                "101",
+                "Lost must be a number from 0 to 100 %.",
+            ),
+            (
+                ImpairmentKind::Slow,
+                "1,500",
+                "Delay: “1,500” can mean 1.5 or 1500. Type one of these.",
+            ),
+            (ImpairmentKind::Slow, "0", "Delay must be more than 0."),
+            (
+                ImpairmentKind::Mixed,
+                "0",
+                "One of the numbers must be more than 0.",
+            ),
+        ] {
+            assert_eq!(kind.fault(typed(text)), Err(wanted.to_owned()));
+        }
+        assert_eq!(
+            ImpairmentKind::Doubling
+                .fault(typed("NaN"))
+                .map_err(|e| e.len() > 9),
+            Err(true)
+        );
+        assert_eq!(
+            ImpairmentKind::Lossy.fault(typed("100")),
+            Ok(LinkFault::CUT)
+        );
+        let half = fault(0.5, 0.0, 0.0, 0.0);
+        assert_eq!(ImpairmentKind::Lossy.fault(typed("0,5")), Ok(half));
+    }
+}

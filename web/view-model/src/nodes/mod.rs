@@ -1,0 +1,9 @@
+//! One node: how it is shown, and what can be done with it.
+
+pub mod allowed_verbs;
+pub mod log_range;
+pub mod look;
+pub mod progress;
+pub mod verb;
+pub mod warning;
+pub mod whereabouts;

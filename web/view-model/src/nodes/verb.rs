@@ -1,0 +1,206 @@
+//! The actions on one node, and their words. docs/development.md says how to add one.
+
+use model::DiskFault;
+
+/// How long a slow disk delays each write, in milliseconds.
+const SLOW_MS: f64 = 200.0;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Verb {
+    Crash,
+    Stop,
+    Start,
+    Pause,
+    Resume,
+    OpenTab,
+    TransferLeader,
+    Promote,
+    Remove,
+    Replace,
+    Snapshot,
+    Save,
+    SlowDisk,
+    FullDisk,
+    FailNextWrite,
+    MendDisk,
+    DamageWalLast,
+    DamageWalMiddle,
+    DamageSnapshot,
+    Wipe,
+}
+
+/// The words for a verb.
+struct Words {
+    label: &'static str,
+    /// The button's `data-testid`, without the node's id.
+    hook: &'static str,
+    /// What the button does, for its tooltip.
+    meaning: &'static str,
+    done: &'static str,
+}
+
+impl Verb {
+    pub fn label(self) -> &'static str {
+        self.words().label
+    }
+
+    pub fn hook(self) -> &'static str {
+        self.words().hook
+    }
+
+    pub fn meaning(self) -> &'static str {
+        self.words().meaning
+    }
+
+    /// The label of the button that confirms it. The question next to it says what exactly is
+    /// damaged.
+    pub fn confirmation(self) -> &'static str {
+        match self {
+            Self::DamageWalLast | Self::DamageWalMiddle | Self::DamageSnapshot => "Damage",
+            _ => self.label(),
+        }
+    }
+
+    /// Says that it has succeeded.
+    pub fn done(self) -> &'static str {
+        self.words().done
+    }
+
+    fn words(self) -> Words {
+        let (label, hook, meaning, done) = match self {
+            Self::Crash => (
+                "Crash",
+                "crash",
+                "Ends the worker at once, without flushing anything",
+                "Crashed.",
+            ),
+            Self::Stop => (
+                "Stop",
+                "stop",
+                "Lets the node finish its writes, then ends it",
+                "Stopped.",
+            ),
+            Self::Start => (
+                "Start",
+                "start",
+                "Opens the node's log and lets it join",
+                "Started.",
+            ),
+            Self::Pause => (
+                "Pause",
+                "pause",
+                "Freezes the node, as a browser may freeze a hidden tab",
+                "Paused.",
+            ),
+            Self::Resume => ("Resume", "resume", "Lets the node continue", "Resumed."),
+            Self::OpenTab => (
+                "Open tab",
+                "open-tab",
+                "Moves the node to a new tab",
+                "Moved to a new tab.",
+            ),
+            Self::TransferLeader => (
+                "Transfer leadership here",
+                "transfer",
+                "The leader brings this node up to date, then has it start an election at once",
+                "It leads.",
+            ),
+            Self::Promote => (
+                "Promote",
+                "promote",
+                "Gives a vote to a learner that has caught up",
+                "It is a voter.",
+            ),
+            Self::Remove => (
+                "Remove",
+                "remove",
+                "Removes the node from the cluster with a membership change",
+                "Removed.",
+            ),
+            Self::Replace => (
+                "Replace",
+                "replace",
+                "Removes the node and adds a new one, which copies the log from its peers",
+                "Replaced.",
+            ),
+            Self::Snapshot => (
+                "Snapshot now",
+                "snapshot",
+                "The node writes a snapshot and compacts its log",
+                "Snapshot taken.",
+            ),
+            Self::Save => (
+                "Save snapshot",
+                "save",
+                "Saves what this node has applied as a file. Needs no majority",
+                "Saved.",
+            ),
+            Self::SlowDisk => (
+                "Slow disk",
+                "slow-disk",
+                "Delays every write by 200 ms",
+                "Its disk is slow: every write starts 200 ms late.",
+            ),
+            Self::FullDisk => (
+                "Full disk",
+                "full-disk",
+                "Every write fails as if the disk were full",
+                "Its disk is full.",
+            ),
+            Self::FailNextWrite => (
+                "Fail next write",
+                "fail-next",
+                "The browser aborts the next transaction",
+                "Its next write will be aborted.",
+            ),
+            Self::MendDisk => (
+                "Disk works again",
+                "mend-disk",
+                "Removes all faults from this node's disk",
+                "Its disk works.",
+            ),
+            Self::DamageWalLast => (
+                "Damage WAL, last",
+                "damage-wal",
+                "Flips one bit of the newest record of the write-ahead log",
+                "One bit of the last record is flipped.",
+            ),
+            Self::DamageWalMiddle => (
+                "Damage WAL, middle",
+                "damage-wal-middle",
+                "Flips one bit of a record in the middle of the write-ahead log",
+                "One bit of a record in the middle is flipped.",
+            ),
+            Self::DamageSnapshot => (
+                "Damage snapshot",
+                "damage-snapshot",
+                "Flips one bit of the newest snapshot",
+                "One bit of the newest snapshot is flipped.",
+            ),
+            Self::Wipe => (
+                "Wipe",
+                "wipe",
+                "Deletes everything that the node has stored",
+                "Wiped.",
+            ),
+        };
+        Words {
+            label,
+            hook,
+            meaning,
+            done,
+        }
+    }
+
+    /// How the disk behaves from now on. A new fault replaces the previous one.
+    pub fn fault(self) -> DiskFault {
+        let mut fault = DiskFault::default();
+        match self {
+            Self::SlowDisk => fault.delay_ms = SLOW_MS,
+            Self::FullDisk => fault.full = true,
+            Self::FailNextWrite => fault.fail_next = 1,
+            _ => {}
+        }
+        fault
+    }
+}

@@ -1,0 +1,77 @@
+//! Says exactly what a verb will destroy.
+
+use super::allowed_verbs::AllowedVerbs;
+use super::verb::Verb;
+
+/// What a verb will destroy, or `None` if it can be undone.
+pub fn warning(verb: Verb, of: &AllowedVerbs) -> Option<String> {
+    let id = of.id;
+    let text = match verb {
+        Verb::Remove => format!("Remove node {id}? {}", losing(of)),
+        Verb::Replace => format!(
+            "Replace node {id}? It is removed for good. A new node with a new id starts in this \
+             tab and copies the log from the others. Node {id}'s data stays until you wipe it."
+        ),
+        Verb::Wipe if of.member => format!(
+            "Wipe node {id}? This deletes its log, its snapshots and its vote. It cannot come back \
+             with this id unless it was removed first."
+        ),
+        Verb::Wipe => format!(
+            "Wipe node {id}? This deletes its log and its snapshots. It was removed, so the \
+             cluster loses nothing."
+        ),
+        Verb::DamageWalLast | Verb::DamageWalMiddle => {
+            let which = if verb == Verb::DamageWalLast {
+                "the last record"
+            } else {
+                "a record in the middle"
+            };
+            format!(
+                "Damage {which} of node {id}'s write-ahead log? This flips one bit for good. The \
+                 node notices at its next start and refuses to run. Then you can only replace it."
+            )
+        }
+        Verb::DamageSnapshot => format!(
+            "Damage node {id}'s newest snapshot? This flips one bit for good. At its next start, \
+             the node uses an older snapshot and the log if it has them. Otherwise, you can only \
+             replace it."
+        ),
+        // Each of these can be undone.
+        Verb::Crash
+        | Verb::Stop
+        | Verb::Start
+        | Verb::Pause
+        | Verb::Resume
+        | Verb::OpenTab
+        | Verb::TransferLeader
+        | Verb::Promote
+        | Verb::Snapshot
+        | Verb::Save
+        | Verb::SlowDisk
+        | Verb::FullDisk
+        | Verb::FailNextWrite
+        | Verb::MendDisk => return None,
+    };
+    Some(text)
+}
+
+/// What remains after a removal.
+fn losing(of: &AllowedVerbs) -> String {
+    let stays = "Its data stays until you wipe it.";
+    if of.learner {
+        return format!("It is a learner and will no longer get the log. {stays}");
+    }
+    let left = of.voters.saturating_sub(1);
+    let need = left / 2 + 1;
+    let votes = match left {
+        0 | 1 => "One voter remains and decides alone.".to_owned(),
+        2 => "Two voters remain, and writes need both.".to_owned(),
+        _ => format!("{left} voters remain, and writes need {need} of them."),
+    };
+    let leads = if of.leader == of.id {
+        " It leads, so it hands over first."
+    } else {
+        ""
+    };
+    format!("It will no longer be a member.{leads} {votes} {stays}")
+}

@@ -1,0 +1,286 @@
+//! Saves what a page has seen as a file, to look at it again later.
+//!
+//! The file is a frame of kind 5 that contains an [`Image`] in postcard's encoding. Statuses and
+//! sets of faulty links that several samples share are saved once, and samples refer to them by
+//! index. The types of [`model`] in it are part of the format. If you change one of them,
+//! raise the version of the kind in `src/frame.rs` (a test here reminds you), and keep the old type
+//! in `old_versions`, so that older runs can still be read.
+//!
+//! Whatever a file contains, the result of [`Run::decode`] is within the limits that the page has
+//! for its own history, in order of time, and finite.
+
+mod encoding;
+mod old_versions;
+mod saved_readings;
+
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+use tabraft::frame::{self, FrameError, Kind, VERSION_OFFSET};
+
+use self::encoding::{Once, clip, in_order, is_moment, is_text};
+use self::old_versions::{NodeV2, NodeV3, VERSION_2, VERSION_3};
+use self::saved_readings::Image as ReadingsImage;
+use crate::history::events::EVENTS_MAX;
+use crate::history::marks::{MARKS_MAX, Mark};
+use crate::history::rates::{RATES_MAX, Rate};
+use crate::history::{History, SAMPLES_MAX, Sample};
+use crate::trace::{Letter, Verdict};
+use model::{Event, FaultyLink, NodeStatus};
+
+/// Maximum number of nodes in a sample, members or not.
+const NODES_MAX: usize = 64;
+const LINKS_MAX: usize = NODES_MAX * NODES_MAX;
+/// Maximum length of any list in a status.
+const LIST_MAX: usize = 256;
+
+/// What a page has seen, and where it comes from.
+#[derive(Debug)]
+pub struct Run {
+    pub about: About,
+    pub history: History,
+    /// Oldest first.
+    pub events: Vec<Arc<Event>>,
+    /// What the checks say, if it is the run of another program.
+    pub verdict: Option<Verdict>,
+    /// The messages that the lines of such a run are about, oldest first.
+    pub letters: Vec<Letter>,
+}
+
+/// Where a run comes from.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct About {
+    /// The build that saved it.
+    pub build: String,
+    pub cluster: String,
+    /// When it was saved, in milliseconds since the Unix epoch.
+    pub saved_ms: f64,
+    /// The settings that differed from their defaults when it was saved, as names and values like
+    /// in the page's URL.
+    pub settings: Vec<(String, String)>,
+}
+
+/// The contents of the file.
+#[derive(Serialize, Deserialize)]
+struct Image<Node = NodeStatus> {
+    about: About,
+    nodes: Vec<Node>,
+    links: Vec<Vec<FaultyLink>>,
+    samples: Vec<SampleImage>,
+    rates: Vec<Rate>,
+    marks: Vec<Mark>,
+    readings: ReadingsImage,
+    events: Vec<Event>,
+}
+
+/// A [`Sample`]. `nodes` and `links` are indices into the lists of the image.
+#[derive(Serialize, Deserialize)]
+struct SampleImage {
+    at_ms: f64,
+    until_ms: f64,
+    quorum: u64,
+    leader: u64,
+    term: u64,
+    nodes: Vec<u32>,
+    links: u32,
+}
+
+/// Encodes what a page has seen.
+pub fn encode<'a>(
+    about: About,
+    history: &History,
+    events: impl Iterator<Item = &'a Event>,
+) -> Vec<u8> {
+    let (mut nodes, mut links) = (Vec::new(), Vec::new());
+    let (mut known, mut faulty) = (Once::new(), Once::new());
+    let samples = history.samples.iter().map(|sample| SampleImage {
+        at_ms: sample.at_ms,
+        until_ms: sample.until_ms,
+        quorum: sample.quorum,
+        leader: sample.leader,
+        term: sample.term,
+        nodes: sample
+            .nodes
+            .iter()
+            .take(NODES_MAX)
+            .map(|node| known.place(node, |it| nodes.push(clipped(it))))
+            .collect(),
+        links: faulty.place(&sample.faults, |it| {
+            let sound = it.iter().filter(|it| is_fault(it));
+            links.push(sound.take(LINKS_MAX).copied().collect());
+        }),
+    });
+    let samples = samples.collect();
+    // Other tabs may have reported anything.
+    let events = events.filter(|it| is_event(it));
+    let marks = history.marks.iter().filter(|it| is_text(&it.text));
+    let readings = ReadingsImage::new(&history.readings, about.saved_ms);
+    let image = Image {
+        about,
+        nodes,
+        links,
+        samples,
+        rates: history.rates.iter().copied().collect(),
+        marks: marks.cloned().collect(),
+        readings,
+        events: events.take(EVENTS_MAX).cloned().collect(),
+    };
+    frame::encode(Kind::Run, &image)
+}
+
+/// Cuts all texts and lists of a status to their maximum sizes.
+fn clipped(node: &NodeStatus) -> NodeStatus {
+    let mut node = node.clone();
+    clip(&mut node.digest);
+    clip(&mut node.problem);
+    clip(&mut node.tab);
+    clip(&mut node.problem_code);
+    node.voters.truncate(LIST_MAX);
+    node.learners.truncate(LIST_MAX);
+    node.terms.truncate(LIST_MAX);
+    node.progress.truncate(LIST_MAX);
+    node
+}
+
+impl Run {
+    /// # Errors
+    /// What is wrong with the frame, or `Contents` if its contents can't be a run.
+    pub fn decode(bytes: &[u8]) -> Result<Self, FrameError> {
+        let image = match bytes.get(VERSION_OFFSET) {
+            Some(&VERSION_2) => frame::decode::<Image<NodeV2>>(Kind::Run, bytes)?.upgrade(),
+            Some(&VERSION_3) => frame::decode::<Image<NodeV3>>(Kind::Run, bytes)?.upgrade(),
+            _ => frame::decode::<Image>(Kind::Run, bytes)?,
+        };
+        image.run().ok_or(FrameError::Contents)
+    }
+
+    /// When the run begins and ends, in milliseconds since the Unix epoch.
+    pub fn span_ms(&self) -> (f64, f64) {
+        let samples = &self.history.samples;
+        let first = samples.front().map_or(0.0, |it| it.at_ms);
+        (first, samples.back().map_or(first, |it| it.until_ms))
+    }
+}
+
+impl<Node: Into<NodeStatus>> Image<Node> {
+    /// Converts what an older build saved to the present types.
+    fn upgrade(self) -> Image {
+        Image {
+            about: self.about,
+            nodes: self.nodes.into_iter().map(Into::into).collect(),
+            links: self.links,
+            samples: self.samples,
+            rates: self.rates,
+            marks: self.marks,
+            readings: self.readings,
+            events: self.events,
+        }
+    }
+}
+
+impl Image {
+    /// `None` if the contents can't be a run. Pages never save a run without a sample.
+    fn run(self) -> Option<Run> {
+        let bounded = (1..=SAMPLES_MAX).contains(&self.samples.len())
+            && self.rates.len() <= RATES_MAX
+            && self.marks.len() <= MARKS_MAX
+            && self.events.len() <= EVENTS_MAX
+            && self.links.iter().all(|it| it.len() <= LINKS_MAX);
+        let sound = bounded
+            && is_about(&self.about)
+            && self.nodes.iter().all(is_status)
+            && self.links.iter().flatten().all(is_fault)
+            && in_order(self.samples.iter().map(|it| (it.at_ms, it.until_ms)))
+            && in_order(self.rates.iter().map(|it| (it.from_ms, it.to_ms)))
+            && self.rates.iter().all(is_rate)
+            && in_order(self.marks.iter().map(|it| (it.at_ms, it.at_ms)))
+            && self.marks.iter().all(|it| is_text(&it.text))
+            && self.events.iter().all(is_event);
+        if !sound {
+            return None;
+        }
+        let nodes: Vec<_> = self.nodes.into_iter().map(Arc::new).collect();
+        let links: Vec<Arc<[FaultyLink]>> = self.links.into_iter().map(Arc::from).collect();
+        let samples = self.samples.into_iter().map(|it| it.sample(&nodes, &links));
+        Some(Run {
+            about: self.about,
+            history: History {
+                is_fine: false,
+                is_over: false,
+                samples: samples.collect::<Option<_>>()?,
+                rates: self.rates.into_iter().collect(),
+                marks: self.marks.into_iter().collect(),
+                readings: self.readings.readings()?,
+            },
+            events: self.events.into_iter().zip(1..).map(numbered).collect(),
+            verdict: None,
+            letters: Vec::new(),
+        })
+    }
+}
+
+/// A file may contain two events with the same number.
+fn numbered((event, seq): (Event, u64)) -> Arc<Event> {
+    Arc::new(Event { seq, ..event })
+}
+
+impl SampleImage {
+    fn sample(self, nodes: &[Arc<NodeStatus>], links: &[Arc<[FaultyLink]>]) -> Option<Sample> {
+        if self.nodes.len() > NODES_MAX {
+            return None;
+        }
+        let found = self.nodes.iter().map(|at| nodes.get(*at as usize).cloned());
+        let found: Vec<_> = found.collect::<Option<_>>()?;
+        let ascending = found.windows(2).all(|pair| pair[0].id < pair[1].id);
+        ascending.then_some(())?;
+        Some(Sample {
+            at_ms: self.at_ms,
+            until_ms: self.until_ms,
+            quorum: self.quorum,
+            leader: self.leader,
+            term: self.term,
+            nodes: found,
+            faults: links.get(self.links as usize)?.clone(),
+        })
+    }
+}
+
+fn is_about(about: &About) -> bool {
+    let settings = &about.settings;
+    is_text(&about.build)
+        && is_text(&about.cluster)
+        && is_moment(about.saved_ms)
+        && settings.len() <= LIST_MAX
+        && settings
+            .iter()
+            .all(|(name, value)| is_text(name) && is_text(value))
+}
+
+fn is_status(node: &NodeStatus) -> bool {
+    is_text(&node.digest)
+        && is_text(&node.problem)
+        && is_text(&node.tab)
+        && is_text(&node.problem_code)
+        && node.voters.len().max(node.learners.len()) <= LIST_MAX
+        && node.terms.len().max(node.progress.len()) <= LIST_MAX
+}
+
+fn is_fault(link: &FaultyLink) -> bool {
+    let fault = &link.fault;
+    let percent = |it: f64| (0.0..=100.0).contains(&it);
+    percent(fault.loss_pct)
+        && percent(fault.duplicate_pct)
+        && is_moment(fault.delay_ms)
+        && is_moment(fault.jitter_ms)
+}
+
+fn is_rate(rate: &Rate) -> bool {
+    is_moment(rate.median_ms) && is_moment(rate.slowest_ms)
+}
+
+fn is_event(event: &Event) -> bool {
+    is_moment(event.at_ms) && is_text(&event.kind) && is_text(&event.text)
+}
+
+#[cfg(test)]
+mod tests;

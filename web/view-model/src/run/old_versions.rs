@@ -1,0 +1,90 @@
+//! The status of a node in runs that older builds saved.
+
+use serde::Deserialize;
+
+use model::{NodeStatus, Progress, Role, State};
+
+pub const VERSION_2: u8 = 2;
+pub const VERSION_3: u8 = 3;
+
+/// Version 2 has neither the tab nor an error code.
+#[derive(Deserialize)]
+pub struct NodeV2(#[serde(with = "Fields")] NodeStatus);
+
+/// Version 3 adds the tab. Postcard writes fields one after another, however they are nested.
+#[derive(Deserialize)]
+pub struct NodeV3(NodeV2, String);
+
+#[derive(Deserialize)]
+#[serde(remote = "NodeStatus")]
+struct Fields {
+    id: u64,
+    state: State,
+    role: Role,
+    here: bool,
+    term: u64,
+    vote: u64,
+    leader: u64,
+    first_index: u64,
+    last_index: u64,
+    commit: u64,
+    applied: u64,
+    snapshot_index: u64,
+    snapshot_term: u64,
+    wal_records: u64,
+    wal_bytes: u64,
+    keys: u64,
+    digest: String,
+    epoch: u64,
+    voters: Vec<u64>,
+    learners: Vec<u64>,
+    member: bool,
+    terms: Vec<(u64, u64)>,
+    progress: Vec<Progress>,
+    problem: String,
+    #[serde(skip)]
+    tab: String,
+    #[serde(skip)]
+    problem_code: String,
+}
+
+impl From<NodeV2> for NodeStatus {
+    fn from(NodeV2(node): NodeV2) -> Self {
+        with_code(node)
+    }
+}
+
+impl From<NodeV3> for NodeStatus {
+    fn from(NodeV3(node, tab): NodeV3) -> Self {
+        Self { tab, ..node.into() }
+    }
+}
+
+/// Adds the error code of a lost disk. These versions of tabraft only stored its sentence.
+fn with_code(mut node: NodeStatus) -> NodeStatus {
+    let code = match &node.problem {
+        problem if problem.contains("damaged") => "DAMAGED",
+        problem if problem.contains("forgotten") => "FORGOTTEN",
+        _ => "",
+    };
+    node.problem_code = code.to_owned();
+    node
+}
+
+#[cfg(test)]
+mod tests {
+
+    use super::*;
+
+    #[test]
+    fn a_lost_disk_is_known_by_its_sentence() {
+        let lost = |problem: &str| {
+            let mut node = NodeStatus::unknown(1);
+            (node.state, node.problem) = (State::Failed, problem.to_owned());
+            with_code(node).has_lost_its_disk()
+        };
+        assert!(lost("Node 1's disk is damaged: WAL record 7 is missing."));
+        assert!(lost("It has forgotten its vote."));
+        assert!(!lost("The browser's storage is full."));
+    }
+}

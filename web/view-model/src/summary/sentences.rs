@@ -1,0 +1,362 @@
+//! Builds each kind of sentence from the facts.
+
+use super::facts::{Facts, failed, lost};
+use super::words::{are, have_crashed, have_failed, have_lost};
+use super::{Badge, Help, Summary};
+use crate::map::impairment::{ImpairmentKind, deed};
+use crate::text::node_names::{nodes, subject};
+use model::{NodeStatus, Role, State};
+
+/// The code of a running node whose disk doesn't respond.
+const STUCK: &str = "STORAGE_STUCK";
+/// The code of a node whose tab doesn't respond.
+const ASLEEP: &str = "TAB_ASLEEP";
+
+/// Whether it is paused because the browser has frozen its tab.
+fn is_asleep(node: &NodeStatus) -> bool {
+    node.problem_code == ASLEEP
+}
+
+impl Facts<'_> {
+    pub fn too_few(&self) -> Summary {
+        let running = self.running.len() as u64;
+        let total = self.voters.len();
+        let missing = self.quorum - running;
+        let is = if running == 1 { "is" } else { "are" };
+        let mut text = format!("{running} of {total} nodes {is} running.");
+        text += &self.state_words(&self.voters, &[State::Paused, State::Failed]);
+        if !self.can_recover() {
+            return self.lost_majority(text);
+        }
+        if self.voters.iter().any(|n| is_asleep(n)) {
+            return Summary::new(
+                Badge::NoQuorum,
+                text + " Writes wait until that tab is shown.",
+            );
+        }
+        let help = self.revive();
+        text += &match (help, missing) {
+            (Some(Help::Resume(id)), 1) => format!(" Writes wait until node {id} resumes."),
+            (_, 1) => " Writes wait until one more node starts.".to_owned(),
+            (_, more) => format!(" Writes wait until {more} more nodes start."),
+        };
+        Summary::new(Badge::NoQuorum, text).with_help(help)
+    }
+
+    /// Whether enough voters still have their data to form a majority again.
+    fn can_recover(&self) -> bool {
+        (self.voters.len() - lost(&self.voters).len()) as u64 >= self.quorum
+    }
+
+    /// New nodes can continue with the newest data that is left.
+    fn lost_majority(&self, text: String) -> Summary {
+        let sound = self.voters.iter().filter(|n| !n.has_lost_its_disk());
+        let newest = sound.max_by_key(|n| n.commit).map(|n| n.id);
+        let rest = match newest {
+            Some(id) => format!(
+                " New nodes can continue with that of node {id}. Writes that it lacks are lost."
+            ),
+            None => " No node has its data any more. New nodes can begin without any.".to_owned(),
+        };
+        Summary::new(Badge::NoQuorum, text + &rest)
+            .with_help(Some(Help::Continue(newest)))
+            .with_hint("keep a snapshot: Tools, Save and share.".to_owned())
+    }
+
+    pub fn torn(&self) -> Summary {
+        let why = if self.down.is_empty() {
+            "Links are cut:"
+        } else {
+            "Links are cut and nodes are down:"
+        };
+        let text = format!(
+            "{why} no {} nodes can reach each other. Writes wait until links are restored.",
+            self.quorum
+        );
+        Summary::new(Badge::NoQuorum, text).with_help(Some(Help::Heal))
+    }
+
+    pub fn leaderless(&self) -> Summary {
+        let deposed = self.running.iter().find(|n| n.role == Role::Leader);
+        let asking = self.asking();
+        let frozen = self.voters.iter().find(|n| {
+            n.state == State::Paused && (n.id == self.status.leader || n.role == Role::Leader)
+        });
+        let mut help = None;
+        let why = if let Some(dead) = self.dead_leader() {
+            match &asking {
+                Some((Role::Candidate, ids, _)) => {
+                    let take = if ids.len() == 1 {
+                        "asks for votes"
+                    } else {
+                        "ask for votes"
+                    };
+                    format!(
+                        "Node {}, the leader, is down; {} {take}.",
+                        dead.id,
+                        nodes(ids)
+                    )
+                }
+                _ => format!("Node {}, the leader, is down.", dead.id),
+            }
+        } else if let Some((role, ids, term)) = &asking {
+            let (who, one) = (subject(ids), ids.len() == 1);
+            match (role, one) {
+                (Role::Candidate, true) => format!("{who} asks for votes in term {term}."),
+                (Role::Candidate, false) => format!("{who} ask for votes in term {term}."),
+                (_, true) => format!("{who} asks whether it could win an election."),
+                (_, false) => format!("{who} ask whether they could win an election."),
+            }
+        } else if let Some(node) = frozen {
+            help = Some(Help::Resume(node.id));
+            format!(
+                "Node {}, the leader of term {}, is paused.",
+                node.id, node.term
+            )
+        } else if let Some(node) = deposed {
+            help = Some(Help::Heal);
+            format!(
+                "Node {}, the leader of term {}, is cut off.",
+                node.id, node.term
+            )
+        } else if self.status.term == 0 {
+            "There has been no leader yet.".to_owned()
+        } else {
+            format!("No leader in term {}.", self.status.term)
+        };
+        let text = format!("{why} Writes wait for a new leader.");
+        Summary::new(Badge::Electing, text).with_help(help)
+    }
+
+    /// The candidates of the highest term, and that term. If there are none, the nodes that ask
+    /// whether they could win (PreVote, thesis 9.6), which doesn't begin a term.
+    fn asking(&self) -> Option<(Role, Vec<u64>, u64)> {
+        let of = |role: Role| {
+            let all = || self.running.iter().filter(move |n| n.role == role);
+            let term = all().map(|n| n.term).max()?;
+            let ids = all().filter(|n| n.term == term).map(|n| n.id).collect();
+            Some((role, ids, term))
+        };
+        of(Role::Candidate).or_else(|| of(Role::Precandidate))
+    }
+
+    pub fn led_by(&self, leader: &NodeStatus) -> Summary {
+        let leads = format!("Node {} leads in term {}", leader.id, leader.term);
+        let away: Vec<u64> = self
+            .status
+            .nodes
+            .iter()
+            .filter(|n| n.member && n.state == State::Running)
+            .filter(|n| !self.connected(leader.id, n.id))
+            .map(|n| n.id)
+            .collect();
+        if !away.is_empty() {
+            let (do_not, their) = if away.len() == 1 {
+                ("does not", "its")
+            } else {
+                ("do not", "their")
+            };
+            let mut text = format!(
+                "A minority is cut off: {} {do_not} reach the leader. {leads} and writes continue.",
+                nodes(&away)
+            );
+            text += &self.down_words();
+            let hint =
+                format!("put a key and watch {their} index stay behind, then heal the links.");
+            return Summary::new(Badge::Degraded, text)
+                .with_help(Some(Help::Heal))
+                .with_hint(hint);
+        }
+        if !self.down.is_empty() {
+            let spare = self.reach(leader.id) - self.quorum;
+            let left = match spare {
+                0 => "One more loss stops writes.".to_owned(),
+                1 => "One more may fail.".to_owned(),
+                n => format!("{n} more may fail."),
+            };
+            let text = format!("{leads}.{} {left}", self.down_words());
+            let help = self.revive();
+            let hint = match (lost(&self.down).first(), help) {
+                (Some(id), _) => {
+                    format!("replace node {id}: a new node copies the log from the others.")
+                }
+                (_, Some(Help::Start(id))) => {
+                    format!("put a few keys, then start node {id} and watch it catch up.")
+                }
+                (_, Some(Help::Resume(id))) => {
+                    format!("put a few keys, then resume node {id} and watch it catch up.")
+                }
+                _ => String::new(),
+            };
+            return Summary::new(Badge::Degraded, text)
+                .with_help(help)
+                .with_hint(hint);
+        }
+        let stuck = self.running.iter().filter(|n| n.problem_code == STUCK);
+        let stuck: Vec<u64> = stuck.map(|n| n.id).collect();
+        if !stuck.is_empty() {
+            let able = self.running.len() - stuck.len();
+            let writes = if able as u64 >= self.quorum {
+                "writes continue"
+            } else {
+                "writes wait"
+            };
+            let (disks, do_not) = match stuck.len() {
+                1 => ("disk of", "does not"),
+                _ => ("disks of", "do not"),
+            };
+            return Summary::new(
+                Badge::Degraded,
+                format!(
+                    "{leads}. The {disks} {} {do_not} answer; {writes}.",
+                    nodes(&stuck)
+                ),
+            );
+        }
+        if let Some(trouble) = self.link_words() {
+            let text = format!("{leads}. {trouble}");
+            return Summary::new(Badge::Degraded, text).with_help(Some(Help::Heal));
+        }
+        self.all_run(leader, &leads)
+    }
+
+    /// Every member is running and reaches the leader. Also mentions nodes that join or have left.
+    fn all_run(&self, leader: &NodeStatus, leads: &str) -> Summary {
+        let (behind, removed) = (self.catching_up(leader), self.removed());
+        let mut text = format!("{leads}.");
+        if !behind.is_empty() {
+            let (learner, catch) = match behind.len() {
+                1 => ("a learner", "is catching"),
+                _ => ("learners", "are catching"),
+            };
+            text += &format!(" {}, {learner}, {catch} up.", subject(&behind));
+        }
+        if !removed.is_empty() {
+            let was = if removed.len() == 1 { "was" } else { "were" };
+            text += &format!(" {} {was} removed.", subject(&removed));
+        }
+        let learner = self.learners(leader).find(|id| !behind.contains(id));
+        let mut guide = None;
+        let hint = if let Some(id) = removed.first() {
+            format!("wipe node {id}: the cluster no longer needs its data.")
+        } else if let Some(id) = learner {
+            format!("promote node {id} (under More in its row) to let it vote.")
+        } else if self.voters.len() > 1 {
+            guide = (self.voters.len() == 3).then_some("leader-crash");
+            "crash the leader and watch another take over.".to_owned()
+        } else {
+            "crash the node and start it again: it goes on from its log.".to_owned()
+        };
+        Summary {
+            badge: Badge::Healthy,
+            text,
+            help: None,
+            hint,
+            guide,
+        }
+    }
+
+    /// " Node 1 has crashed. Node 3 is paused.": begins with a space, and is empty if all nodes are
+    /// running.
+    fn down_words(&self) -> String {
+        self.state_words(&self.down, &[State::Stopped, State::Paused, State::Failed])
+    }
+
+    /// The same for the nodes in each of the given states.
+    fn state_words(&self, nodes: &[&NodeStatus], states: &[State]) -> String {
+        let mut words = String::new();
+        let mut say = |ids: Vec<u64>, sentence: &dyn Fn(&[u64]) -> String| {
+            if !ids.is_empty() {
+                words += &format!(" {}.", sentence(&ids));
+            }
+        };
+        for &state in states {
+            let of_state = nodes.iter().filter(|n| n.state == state);
+            let ids: Vec<u64> = of_state.map(|n| n.id).collect();
+            match state {
+                State::Running => {}
+                State::Stopped => {
+                    let (crashed, stopped) =
+                        ids.into_iter().partition(|id| self.crashed.contains(id));
+                    say(crashed, &have_crashed);
+                    say(stopped, &|ids| are(ids, "stopped"));
+                }
+                State::Paused => {
+                    let asleep = nodes.iter().find(|n| is_asleep(n));
+                    let tab = match asleep.map_or("", |n| &n.tab) {
+                        "" => "in a tab that does not answer".to_owned(),
+                        name => format!("in tab {name}, which does not answer"),
+                    };
+                    let is_of_tab = |id: &u64| nodes.iter().any(|n| n.id == *id && is_asleep(n));
+                    let (asleep, paused) = ids.into_iter().partition(is_of_tab);
+                    say(asleep, &|ids| are(ids, &tab));
+                    say(paused, &|ids| are(ids, "paused"));
+                }
+                State::Failed => {
+                    say(failed(nodes), &have_failed);
+                    say(lost(nodes), &have_lost);
+                }
+            }
+        }
+        words
+    }
+
+    /// Links that are cut or disturbed without separating any node from the leader.
+    fn link_words(&self) -> Option<String> {
+        if let [one] = self.faults {
+            let (from, to) = (one.from, one.to);
+            let words = match ImpairmentKind::from_fault(&one.fault) {
+                ImpairmentKind::Works => return None,
+                ImpairmentKind::Cut => {
+                    format!("The link from {from} to {to} is cut; writes do not need it.")
+                }
+                _ => format!("The link from {from} to {to} {}.", deed(&one.fault)),
+            };
+            return Some(words);
+        }
+        let mut cut = Vec::new();
+        let mut disturbed = Vec::new();
+        for f in self.faults {
+            let pair = (f.from.min(f.to), f.from.max(f.to));
+            let into = if f.fault.is_cut() {
+                &mut cut
+            } else {
+                &mut disturbed
+            };
+            if !into.contains(&pair) {
+                into.push(pair);
+            }
+        }
+        let words = match (cut.as_slice(), disturbed.as_slice()) {
+            ([], []) => return None,
+            ([(a, b)], _) => format!("The link {a}–{b} is cut; writes do not need it."),
+            ([], [(a, b)]) => format!("Messages on the link {a}–{b} are lost, doubled or late."),
+            ([], more) => format!(
+                "Messages on {} links are lost, doubled or late.",
+                more.len()
+            ),
+            (more, _) => format!("{} links are cut; writes do not need them.", more.len()),
+        };
+        Some(words)
+    }
+
+    /// Resuming is cheapest. A node that failed may fail again, but if several failed at once, they
+    /// have a common cause, and one click brings all of them back.
+    fn revive(&self) -> Option<Help> {
+        // Only its own tab can wake a node whose tab sleeps.
+        let first = |state| {
+            let mut down = self.down.iter().filter(|n| !is_asleep(n));
+            down.find(|n| n.state == state).map(|n| n.id)
+        };
+        let missing = self.quorum.saturating_sub(self.running.len() as u64);
+        let failed = failed(&self.down);
+        if let Some(id) = first(State::Paused) {
+            return Some(Help::Resume(id));
+        }
+        if failed.len() > 1 || missing > 1 {
+            return Some(Help::StartAll);
+        }
+        let stopped = first(State::Stopped);
+        stopped.or(failed.first().copied()).map(Help::Start)
+    }
+}

@@ -1,0 +1,410 @@
+//! Tests the sentences, word for word.
+
+use super::*;
+use model::{FaultyLink, LinkFault, NodeStatus, Progress, Role};
+
+/// `count` running voters. Node 2 leads in term 5, or node 1 if it is alone.
+fn cluster(count: u64) -> Status {
+    let leader = count.min(2);
+    let mut status = Status {
+        cluster: "demo".into(),
+        quorum: count / 2 + 1,
+        leader,
+        term: 5,
+        nodes: (1..=count).map(NodeStatus::unknown).collect(),
+    };
+    for node in &mut status.nodes {
+        node.state = State::Running;
+        node.term = 5;
+        node.epoch = 1;
+        node.leader = leader;
+        node.voters = (1..=count).collect();
+    }
+    status.nodes[leader as usize - 1].role = Role::Leader;
+    status
+}
+
+fn with(mut status: Status, changes: &[(u64, State)]) -> Status {
+    for &(id, state) in changes {
+        status.nodes[id as usize - 1].state = state;
+        if status.leader == id {
+            status.leader = 0;
+        }
+    }
+    status
+}
+
+/// Sets an error code for all failed nodes.
+fn failed_by(mut status: Status, code: &str) -> Status {
+    for node in &mut status.nodes {
+        if node.state == State::Failed {
+            node.problem_code = code.into();
+        }
+    }
+    status
+}
+
+fn cut(pairs: &[(u64, u64)]) -> Vec<FaultyLink> {
+    let both = pairs.iter().flat_map(|&(a, b)| [(a, b), (b, a)]);
+    both.map(|(from, to)| FaultyLink {
+        from,
+        to,
+        fault: LinkFault::CUT,
+    })
+    .collect()
+}
+
+/// The summary if no node has crashed.
+fn summary(status: &Status, links: &[FaultyLink]) -> Summary {
+    let crashed = &[];
+    sentence(status, &Faults { links, crashed })
+}
+
+fn check(status: &Status, faults: &[FaultyLink], badge: Badge, text: &str, help: Option<Help>) {
+    let said = summary(status, faults);
+    assert_eq!(
+        (said.badge, said.text.as_str(), said.help),
+        (badge, text, help)
+    );
+}
+
+#[test]
+fn nothing_known() {
+    let text = "No node has reported yet.";
+    check(&Status::default(), &[], Badge::Starting, text, None);
+    let mut status = Status {
+        quorum: 2,
+        ..Status::default()
+    };
+    status.nodes = (1..=3).map(NodeStatus::unknown).collect();
+    check(&status, &[], Badge::Starting, text, None);
+}
+
+#[test]
+fn healthy() {
+    let text = "Node 2 leads in term 5.";
+    check(&cluster(3), &[], Badge::Healthy, text, None);
+    let text = "Node 1 leads in term 5.";
+    check(&cluster(1), &[], Badge::Healthy, text, None);
+}
+
+#[test]
+fn disks_that_hang() {
+    let mut status = cluster(3);
+    status.nodes[0].problem_code = "STORAGE_STUCK".into();
+    let text = "Node 2 leads in term 5. The disk of node 1 does not answer; writes continue.";
+    check(&status, &[], Badge::Degraded, text, None);
+    status.nodes[2].problem_code = status.nodes[0].problem_code.clone();
+    let text = "Node 2 leads in term 5. The disks of nodes 1 and 3 do not answer; writes wait.";
+    check(&status, &[], Badge::Degraded, text, None);
+    // Another problem isn't one of the disk.
+    let mut status = cluster(3);
+    status.nodes[0].problem = "It waits for something.".into();
+    let text = "Node 2 leads in term 5.";
+    check(&status, &[], Badge::Healthy, text, None);
+}
+
+#[test]
+fn no_quorum() {
+    let status = with(cluster(3), &[(1, State::Stopped), (2, State::Stopped)]);
+    let text = "1 of 3 nodes is running. Writes wait until one more node starts.";
+    check(&status, &[], Badge::NoQuorum, text, Some(Help::Start(1)));
+
+    let status = with(cluster(3), &[(1, State::Stopped), (2, State::Paused)]);
+    let text = "1 of 3 nodes is running. Node 2 is paused. Writes wait until node 2 resumes.";
+    check(&status, &[], Badge::NoQuorum, text, Some(Help::Resume(2)));
+
+    let down = [1, 2, 3, 4].map(|id| (id, State::Stopped));
+    let text = "1 of 5 nodes is running. Writes wait until 2 more nodes start.";
+    check(
+        &with(cluster(5), &down),
+        &[],
+        Badge::NoQuorum,
+        text,
+        Some(Help::StartAll),
+    );
+
+    let text = "1 of 3 nodes is running. Node 2 failed; see Nodes. Its data is intact. \
+                Writes wait until one more node starts.";
+    let status = with(cluster(3), &[(1, State::Stopped), (2, State::Failed)]);
+    check(&status, &[], Badge::NoQuorum, text, Some(Help::Start(1)));
+}
+
+/// Only the tab itself can wake its nodes.
+#[test]
+fn no_quorum_because_a_tab_sleeps() {
+    let mut status = with(cluster(3), &[(1, State::Paused), (2, State::Paused)]);
+    for node in &mut status.nodes[..2] {
+        node.problem_code = "TAB_ASLEEP".into();
+        node.tab = "B".into();
+    }
+    let text = "1 of 3 nodes is running. Nodes 1 and 2 are in tab B, which does not answer. \
+                Writes wait until that tab is shown.";
+    check(&status, &[], Badge::NoQuorum, text, None);
+}
+
+/// None of these nodes should be given up, and one click starts all of them.
+#[test]
+fn no_quorum_and_all_data_intact() {
+    let down = [1, 2, 3].map(|id| (id, State::Failed));
+    let text = "0 of 3 nodes are running. Nodes 1, 2 and 3 failed; see Nodes. Their data \
+                is intact. Writes wait until 2 more nodes start.";
+    let help = Some(Help::StartAll);
+    for code in [
+        "STORAGE_FULL",
+        "STORAGE_CLOSED",
+        "STORAGE_ERROR",
+        "PANIC",
+        "",
+    ] {
+        let status = failed_by(with(cluster(3), &down), code);
+        check(&status, &[], Badge::NoQuorum, text, help);
+        assert_eq!(summary(&status, &[]).hint, "", "{code}");
+    }
+    // Two of three failed, and the third is behind a partition: it may lack writes that they
+    // acknowledged.
+    let text = "1 of 3 nodes is running. Nodes 1 and 2 failed; see Nodes. Their data is \
+                intact. Writes wait until one more node starts.";
+    let status = failed_by(with(cluster(3), &down[..2]), "STORAGE_FULL");
+    let faults = cut(&[(1, 3), (2, 3)]);
+    check(&status, &faults, Badge::NoQuorum, text, help);
+    assert_eq!(summary(&status, &faults).hint, "");
+}
+
+#[test]
+fn no_quorum_and_data_lost() {
+    let down = [1, 2, 3].map(|id| (id, State::Failed));
+    let text = "0 of 3 nodes are running. Nodes 1, 2 and 3 lost their data; see Nodes. \
+                No node has its data any more. New nodes can begin without any.";
+    let status = failed_by(with(cluster(3), &down), "FORGOTTEN");
+    check(
+        &status,
+        &[],
+        Badge::NoQuorum,
+        text,
+        Some(Help::Continue(None)),
+    );
+
+    // Node 1 is intact and has only run out of space.
+    let mut status = failed_by(with(cluster(3), &down), "DAMAGED");
+    status.nodes[0].problem_code = "STORAGE_FULL".into();
+    let text = "0 of 3 nodes are running. Node 1 failed; see Nodes. Its data is intact. \
+                Nodes 2 and 3 lost their data; see Nodes. New nodes can continue with that of \
+                node 1. Writes that it lacks are lost.";
+    let help = Some(Help::Continue(Some(1)));
+    check(&status, &[], Badge::NoQuorum, text, help);
+}
+
+#[test]
+fn no_quorum_by_cut_links() {
+    let text =
+        "Links are cut: no 2 nodes can reach each other. Writes wait until links are restored.";
+    let faults = cut(&[(1, 2), (1, 3), (2, 3)]);
+    check(
+        &cluster(3),
+        &faults,
+        Badge::NoQuorum,
+        text,
+        Some(Help::Heal),
+    );
+}
+
+#[test]
+fn electing() {
+    let mut status = with(cluster(3), &[(2, State::Stopped)]);
+    let text = "Node 2, the leader, is down. Writes wait for a new leader.";
+    check(&status, &[], Badge::Electing, text, None);
+
+    status.nodes[0].role = Role::Candidate;
+    (status.nodes[0].term, status.term) = (6, 6);
+    let text = "Node 2, the leader, is down; node 1 asks for votes. Writes wait for a new leader.";
+    check(&status, &[], Badge::Electing, text, None);
+
+    // It died long ago, and another node has led since.
+    (status.nodes[0].term, status.term) = (8, 8);
+    let text = "Node 1 asks for votes in term 8. Writes wait for a new leader.";
+    check(&status, &[], Badge::Electing, text, None);
+
+    status.nodes[1].role = Role::Follower;
+    status.nodes[0].role = Role::Precandidate;
+    let text = "Node 1 asks whether it could win an election. Writes wait for a new leader.";
+    check(&status, &[], Badge::Electing, text, None);
+
+    status.nodes[2].role = Role::Precandidate;
+    status.nodes[2].term = status.nodes[0].term;
+    let text =
+        "Nodes 1 and 3 ask whether they could win an election. Writes wait for a new leader.";
+    check(&status, &[], Badge::Electing, text, None);
+    for node in [0, 2] {
+        status.nodes[node].role = Role::Candidate;
+    }
+    let text = "Nodes 1 and 3 ask for votes in term 8. Writes wait for a new leader.";
+    check(&status, &[], Badge::Electing, text, None);
+    status.nodes[2].role = Role::Follower;
+
+    status.nodes[0].role = Role::Follower;
+    let text = "No leader in term 8. Writes wait for a new leader.";
+    check(&status, &[], Badge::Electing, text, None);
+
+    let status = with(cluster(3), &[(2, State::Paused)]);
+    let text = "Node 2, the leader of term 5, is paused. Writes wait for a new leader.";
+    check(&status, &[], Badge::Electing, text, Some(Help::Resume(2)));
+
+    let faults = cut(&[(1, 2), (2, 3)]);
+    let text = "Node 2, the leader of term 5, is cut off. Writes wait for a new leader.";
+    check(
+        &cluster(3),
+        &faults,
+        Badge::Electing,
+        text,
+        Some(Help::Heal),
+    );
+}
+
+#[test]
+fn degraded_by_a_node() {
+    let status = with(cluster(3), &[(1, State::Stopped)]);
+    let text = "Node 2 leads in term 5. Node 1 is stopped. One more loss stops writes.";
+    check(&status, &[], Badge::Degraded, text, Some(Help::Start(1)));
+
+    let status = with(cluster(5), &[(4, State::Paused)]);
+    let text = "Node 2 leads in term 5. Node 4 is paused. One more may fail.";
+    check(&status, &[], Badge::Degraded, text, Some(Help::Resume(4)));
+}
+
+#[test]
+fn a_crashed_node_is_not_called_stopped() {
+    let status = with(cluster(5), &[(1, State::Stopped), (3, State::Stopped)]);
+    let (links, crashed) = (&[], &[3]);
+    let said = sentence(&status, &Faults { links, crashed });
+    let text = "Node 2 leads in term 5. Node 3 has crashed. Node 1 is stopped. One more loss \
+                stops writes.";
+    assert_eq!(said.text, text);
+}
+
+#[test]
+fn degraded_by_links() {
+    let text = "A minority is cut off: node 3 does not reach the leader. Node 2 leads in term 5 \
+                and writes continue.";
+    check(
+        &cluster(3),
+        &cut(&[(1, 3), (2, 3)]),
+        Badge::Degraded,
+        text,
+        Some(Help::Heal),
+    );
+
+    let text = "Node 2 leads in term 5. The link 1–3 is cut; writes do not need it.";
+    check(
+        &cluster(3),
+        &cut(&[(1, 3)]),
+        Badge::Degraded,
+        text,
+        Some(Help::Heal),
+    );
+
+    let late = LinkFault {
+        delay_ms: 50.0,
+        ..LinkFault::default()
+    };
+    let one = |from, to, fault| FaultyLink { from, to, fault };
+    let both = [one(1, 2, late), one(2, 1, late)];
+    for (faults, said) in [
+        (&both[..1], "The link from 1 to 2 delays messages by 50 ms."),
+        (
+            &both[..],
+            "Messages on the link 1–2 are lost, doubled or late.",
+        ),
+        (
+            &[one(3, 1, LinkFault::CUT)],
+            "The link from 3 to 1 is cut; writes do not need it.",
+        ),
+    ] {
+        let text = format!("Node 2 leads in term 5. {said}");
+        check(
+            &cluster(3),
+            faults,
+            Badge::Degraded,
+            &text,
+            Some(Help::Heal),
+        );
+    }
+}
+
+#[test]
+fn of_two_that_claim_to_lead_the_newer_counts() {
+    let mut status = cluster(5);
+    status.nodes[3].role = Role::Leader;
+    status.nodes[3].term = 6;
+    let faults = cut(&[(2, 3), (2, 4), (2, 5), (1, 3), (1, 4), (1, 5)]);
+    let text = "A minority is cut off: nodes 1 and 2 do not reach the leader. Node 4 leads in term \
+                6 and writes continue.";
+    check(&status, &faults, Badge::Degraded, text, Some(Help::Heal));
+}
+
+#[test]
+fn a_stopped_node_outside_the_cluster_does_not_count() {
+    let mut status = cluster(3);
+    let mut removed = NodeStatus::unknown(4);
+    removed.epoch = 2;
+    status.nodes.push(removed);
+    check(
+        &status,
+        &[],
+        Badge::Healthy,
+        "Node 2 leads in term 5.",
+        None,
+    );
+}
+
+#[test]
+fn a_removed_node_is_named_until_it_is_wiped() {
+    let mut status = cluster(3);
+    let mut removed = NodeStatus::unknown(4);
+    (removed.epoch, removed.member) = (2, false);
+    status.nodes.push(removed);
+    let text = "Node 2 leads in term 5. Node 4 was removed.";
+    check(&status, &[], Badge::Healthy, text, None);
+    assert!(summary(&status, &[]).hint.starts_with("wipe node 4"));
+}
+
+#[test]
+fn a_learner_catches_up_then_can_be_promoted() {
+    let mut status = cluster(3);
+    let mut learner = NodeStatus::unknown(4);
+    (learner.state, learner.role) = (State::Running, Role::Learner);
+    status.nodes.push(learner);
+    let leader = &mut status.nodes[1];
+    (leader.last_index, leader.learners) = (900, vec![4]);
+    leader.progress = vec![Progress {
+        id: 4,
+        matched: 100,
+        next: 101,
+    }];
+    let text = "Node 2 leads in term 5. Node 4, a learner, is catching up.";
+    check(&status, &[], Badge::Healthy, text, None);
+
+    status.nodes[1].progress[0].matched = 900;
+    check(
+        &status,
+        &[],
+        Badge::Healthy,
+        "Node 2 leads in term 5.",
+        None,
+    );
+    assert!(summary(&status, &[]).hint.starts_with("promote node 4"));
+}
+
+#[test]
+fn a_lost_node_is_replaced_and_a_failed_one_started() {
+    let status = with(cluster(3), &[(3, State::Failed)]);
+    let text = "Node 2 leads in term 5. Node 3 failed; see Nodes. Its data is intact. \
+                One more loss stops writes.";
+    check(&status, &[], Badge::Degraded, text, Some(Help::Start(3)));
+
+    let status = failed_by(status, "DAMAGED");
+    let text =
+        "Node 2 leads in term 5. Node 3 lost its data; see Nodes. One more loss stops writes.";
+    check(&status, &[], Badge::Degraded, text, None);
+    assert!(summary(&status, &[]).hint.starts_with("replace node 3"));
+}

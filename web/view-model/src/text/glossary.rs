@@ -1,0 +1,88 @@
+//! Raft's terms, for people who haven't read the paper.
+
+pub const WORDS: [(&str, &str); 18] = [
+    (
+        "Term",
+        "A number that grows with each new election. A term has at most one leader.",
+    ),
+    (
+        "Vote",
+        "The node that this one voted for in its term. A node votes once per term, and stores its \
+         vote before sending it.",
+    ),
+    (
+        "Log",
+        "The entries that the node stores, by index. An entry holds one change, and the term of \
+         the leader that added it.",
+    ),
+    (
+        "Commit",
+        "The last entry that the node knows to be committed: it can never be lost or replaced. A \
+         leader commits an entry of its own term once a majority has stored it, and with it all \
+         earlier entries.",
+    ),
+    (
+        "Applied",
+        "The last entry whose change the node has made to its keys. Only committed entries are applied.",
+    ),
+    (
+        "Majority",
+        "More than half of the voters: 2 of 3, or 3 of 5. Any two majorities share a node, so they \
+         cannot decide differently. Also called a quorum.",
+    ),
+    (
+        "Heartbeat",
+        "A short message that the leader sends all the time, so that the others know that it is there.",
+    ),
+    (
+        "Election timeout",
+        "How long a node waits for a heartbeat before it starts an election. It is random, so that one node is \
+         usually first.",
+    ),
+    (
+        "Candidate",
+        "A node that wants to lead. It votes for itself and asks the others for their votes.",
+    ),
+    (
+        "Match",
+        "The last entry of a follower's log that the leader knows to be the same as its own.",
+    ),
+    (
+        "Snapshot",
+        "All data as of one index. It replaces the log entries up to there.",
+    ),
+    (
+        "WAL",
+        "The write-ahead log: records on disk with entries, term and vote. A node writes them \
+         before it confirms anything.",
+    ),
+    (
+        "Epoch",
+        "How often a host has opened the node's database. Only the latest host may write.",
+    ),
+    (
+        "Digest",
+        "A hash of all keys and values. Nodes that have applied the same entries have the same digest.",
+    ),
+    ("Learner", "A node that gets the log but has no vote."),
+    (
+        "Precandidate",
+        "A node that hears from no leader. It asks whether it could win an election before it \
+         starts a new term.",
+    ),
+    (
+        "Linearizable",
+        "A linearizable read sees every write that was acknowledged before it. The leader asks a majority before \
+         it answers.",
+    ),
+    (
+        "Stale",
+        "A stale read returns whatever one node has applied, which may be old.",
+    ),
+];
+
+/// A term and its meaning, in any case.
+pub fn meaning(term: &str) -> Option<(&'static str, &'static str)> {
+    let same = |(word, _): &&(&str, &str)| word.eq_ignore_ascii_case(term);
+    WORDS.iter().find(same).copied()
+}

@@ -1,0 +1,8 @@
+//! Words and numbers, as people read and type them.
+
+pub mod figures;
+pub mod glossary;
+pub mod invisible;
+pub mod node_names;
+pub mod number;
+pub mod time;

@@ -1,0 +1,22 @@
+//! How times are written. The time zone is known only to the browser.
+
+/// What the times of a run are.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Times {
+    #[default]
+    OfDay,
+    /// The same with milliseconds.
+    OfDayExactly,
+    /// They begin when a program begins.
+    SinceBeginning,
+    /// The program has written none, so its lines stand for them: each for a second.
+    Lines,
+}
+
+/// Writes a time, given in milliseconds since the Unix epoch.
+pub type FormatTime = fn(f64) -> String;
+
+#[cfg(test)]
+pub(crate) fn seconds(at_ms: f64) -> String {
+    format!("{:.0} s", at_ms / 1_000.0)
+}

@@ -1,0 +1,7 @@
+//! The timeline: [`axis`], [`bands`] and [`charts`] say what is drawn where, and [`picture`]
+//! combines them.
+
+pub mod axis;
+pub mod bands;
+pub mod charts;
+pub mod picture;
