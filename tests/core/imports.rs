@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 #[test]
 fn modules_import_in_one_direction() {
-    for name in ["ui", "client"] {
+    for name in ["ui", "view-model", "client"] {
         let root = crate::workspace().join(format!("web/{name}/src"));
         let mut imports = BTreeSet::new();
         for file in sources(&root) {
@@ -32,6 +32,31 @@ fn modules_import_in_one_direction() {
         assert!(!imports.is_empty());
         let circles = circles(imports);
         assert!(circles.is_empty(), "web/{name}: {circles:?}");
+    }
+}
+
+/// They get `Shown` and `Controls`, which keep live state private. So panels can't contradict each
+/// other.
+#[test]
+fn views_of_the_cluster_import_nothing_live() {
+    let root = crate::workspace().join("web/ui/src");
+    let mut files = vec![root.join("bar/mod.rs"), root.join("bar/summary.rs")];
+    for folder in ["map", "logs", "nodes", "keys"] {
+        let found = sources(&root.join(folder));
+        assert!(!found.is_empty(), "{folder}");
+        files.extend(found);
+    }
+    for file in files {
+        let code = code(&fs::read_to_string(&file).expect("can't read the file"));
+        let live = [
+            ("crate::", "live"),
+            ("shown::", "player"),
+            ("cluster::", "Cluster"),
+        ];
+        for (path, name) in live {
+            let is_imported = names_after(path, &code).contains(&name);
+            assert!(!is_imported, "{} imports {path}{name}", file.display());
+        }
     }
 }
 

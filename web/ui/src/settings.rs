@@ -5,18 +5,19 @@ use std::collections::BTreeMap;
 use leptos::prelude::*;
 use leptos::web_sys::SubmitEvent;
 
-use crate::feed::Feed;
+use crate::live::Client;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::preference::REPLAYS;
+use crate::signal::set_if_changed;
 use model::Change;
-use model::settings::{ALL, Setting};
+use model::settings::{ALL, Setting, Settings};
 use view_model::settings::value_of;
 
 /// Typed values that aren't in force yet, by the setting's name.
 type Typed = RwSignal<BTreeMap<&'static str, String>>;
 
 #[component]
-pub fn SettingsPanel(feed: Feed) -> impl IntoView {
+pub fn SettingsPanel(client: Client, settings: RwSignal<Settings>) -> impl IntoView {
     let action = ActionStatus::keeping();
     let typed = Typed::new(BTreeMap::new());
     let apply = move |event: SubmitEvent| {
@@ -35,10 +36,10 @@ pub fn SettingsPanel(feed: Feed) -> impl IntoView {
         if typing.is_empty() {
             return action.say("Nothing has changed.".to_owned());
         }
-        let cluster = feed.cluster();
+        let cluster = client.cluster();
         action.take(async move {
             cluster.nodes()?.configure(change).await?;
-            feed.look_at_settings();
+            set_if_changed(settings, cluster.settings());
             // Keep what was typed in the meantime.
             typed.update(|typed| typed.retain(|s, value| typing.get(s) != Some(value)));
             Ok("Applied in all tabs, and kept for this cluster.".to_owned())
@@ -55,13 +56,13 @@ pub fn SettingsPanel(feed: Feed) -> impl IntoView {
             <h2 id="settings-title">"Settings"</h2>
                 <form on:submit=apply autocomplete="off">
                     <div class="list">
-                        {Setting::live().map(|setting| view! { <Row feed setting typed /> }).collect_view()}
+                        {Setting::live().map(|setting| view! { <Row settings setting typed /> }).collect_view()}
                     </div>
                     <p class="hint">"Changes apply at once in all tabs, and are kept for your next \
                                      visit to this cluster."</p>
                     <div class="acts">
                         <button class="primary" type="submit" data-testid="settings-apply"
-                            aria-disabled=move || unchanged().then_some("true").or_else(|| feed.fixed())>
+                            aria-disabled=move || unchanged().then_some("true").or_else(|| action.disabled())>
                             "Apply in all tabs"
                         </button>
                         <button type="button" data-testid="settings-discard"
@@ -78,14 +79,14 @@ pub fn SettingsPanel(feed: Feed) -> impl IntoView {
                         on:change=switch_replays />
                     <span>"Replay the first write and the first election slowly"</span>
                 </label>
-                <ByAddress feed />
+                <ByAddress settings />
         </section>
     }
 }
 
 /// Settings that don't change while a page is open, with their names in the URL.
 #[component]
-fn ByAddress(feed: Feed) -> impl IntoView {
+fn ByAddress(settings: RwSignal<Settings>) -> impl IntoView {
     let fixed = ALL.iter().filter(|it| !it.is_live && it.name != "cluster");
     view! {
         <h3 id="by-address">"Only in the page's address"</h3>
@@ -94,7 +95,7 @@ fn ByAddress(feed: Feed) -> impl IntoView {
                 <div class="setting">
                     <dt translate="no"><code>{setting.name}</code></dt>
                     <dd class="data" translate="no">
-                        {move || feed.settings.with(|s| setting.get(s))}
+                        {move || settings.with(|s| setting.get(s))}
                     </dd>
                     <dd>{setting.description}</dd>
                 </div>
@@ -104,8 +105,8 @@ fn ByAddress(feed: Feed) -> impl IntoView {
 }
 
 #[component]
-fn Row(feed: Feed, setting: &'static Setting, typed: Typed) -> impl IntoView {
-    let in_force = Memo::new(move |_| feed.settings.with(|s| setting.get(s)));
+fn Row(settings: RwSignal<Settings>, setting: &'static Setting, typed: Typed) -> impl IntoView {
+    let in_force = Memo::new(move |_| settings.with(|s| setting.get(s)));
     let value = Memo::new(move |_| {
         let typed = typed.with(|t| t.get(setting.name).cloned());
         typed.unwrap_or_else(|| in_force.get())

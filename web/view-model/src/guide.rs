@@ -48,7 +48,6 @@ impl Progress {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
 
     #[test]

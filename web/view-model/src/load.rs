@@ -88,7 +88,6 @@ pub fn parse_mix(typed: &[String; OperationKind::ALL.len()]) -> Result<Mix, ApiE
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
 
     #[test]

@@ -103,7 +103,6 @@ fn counts(deleted: &Deleted) -> String {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
     use model::reset::Left;
 

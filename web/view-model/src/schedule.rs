@@ -20,8 +20,8 @@ const HEARD_TICKS: u32 = 3;
 struct Tempo {
     status_ms: f64,
     events_ms: f64,
-    /// Dots fly for half a second, and the browser redraws the whole map with them. So there is only one wave of them at a
-    /// time.
+    /// Dots fly for half a second, and the browser redraws the whole map with them. So there is
+    /// only one wave of them at a time.
     flights_ms: f64,
 }
 
@@ -222,7 +222,6 @@ impl Due {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
     use model::NodeStatus;
     use model::activity::{Activity, MessageKind};

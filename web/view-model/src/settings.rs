@@ -26,7 +26,6 @@ pub fn value_of(typed: &str, setting: &Setting) -> Result<String, String> {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
     use model::settings::Settings;
 

@@ -61,7 +61,6 @@ fn is_latin(letter: char) -> bool {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
 
     #[test]

@@ -68,7 +68,6 @@ pub fn sentence(load: Load, figures: &Figures) -> String {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
     use model::speed::{Beside, Floor, Plain};
 

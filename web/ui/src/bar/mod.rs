@@ -2,6 +2,7 @@
 
 pub mod notices;
 pub mod shortcuts;
+pub mod summary;
 pub mod title;
 
 use std::time::Duration;
@@ -9,12 +10,12 @@ use std::time::Duration;
 use leptos::html;
 use leptos::prelude::*;
 
-use crate::feed::Feed;
-use crate::feed::as_of::AsOf;
+use crate::controls::Controls;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus::focus_where_it_is;
 use crate::parts::time::time_of_day;
-use view_model::nodes::verb::Verb;
+use crate::shown::Shown;
+use crate::shown::as_of::AsOf;
 use view_model::summary::{Badge, Help, Summary};
 
 /// A sentence is announced only after it has stayed the same for this long. Otherwise one election
@@ -25,23 +26,28 @@ const SETTLED: Duration = Duration::from_millis(700);
 pub const TOOLS: &str = "tools";
 
 #[component]
-pub fn Bar(feed: Feed, summary: Memo<Summary>) -> impl IntoView {
+pub fn Bar(
+    shown: Shown,
+    controls: Controls,
+    summary: Memo<Summary>,
+    tab_name: Memo<String>,
+    /// Whether the tools are open.
+    tools: RwSignal<bool>,
+) -> impl IntoView {
     let badge = Memo::new(move |_| summary.with(|s| s.badge));
     let text = Memo::new(move |_| summary.with(|s| s.text.clone()));
     // The button acts on the present, so it is hidden while the past is shown.
-    let help = Memo::new(move |_| match feed.past.with(Option::is_some) {
+    let help = Memo::new(move |_| match shown.is_past() {
         true => None,
         false => summary.with(|s| s.help),
     });
     let action = ActionStatus::passing();
     let words = NodeRef::<html::P>::new();
-    // The tab has its name by the time the first status arrives.
     let tab = Memo::new(move |_| {
-        feed.status.track();
-        if feed.foreign.get() {
+        if shown.foreign.get() {
             return String::new();
         }
-        match (feed.offers.words.place, &*feed.cluster().tab_name()) {
+        match (shown.offers.words.place, &*tab_name.get()) {
             ("", "") => String::new(),
             ("", name) => format!(" · tab {name}"),
             (place, _) => format!(" · {place}"),
@@ -53,7 +59,7 @@ pub fn Bar(feed: Feed, summary: Memo<Summary>) -> impl IntoView {
             <h1>
                 "tabraft "
                 <span class="place">
-                    <span class="cluster" translate="no">{move || feed.shown(|s| s.cluster.clone())}</span>
+                    <span class="cluster" translate="no">{move || shown.status(|s| s.cluster.clone())}</span>
                     <span class="tab" data-testid="tab-name">{tab}</span>
                 </span>
             </h1>
@@ -67,14 +73,14 @@ pub fn Bar(feed: Feed, summary: Memo<Summary>) -> impl IntoView {
                 <p class="sentence" data-testid="sentence" tabindex="-1" node_ref=words>
                     // Sighted users see the badge; for screen readers its word begins the sentence.
                     <span class="unseen">{move || format!("{}. ", badge.get().word())}</span>
-                    <AsOf feed /> " "
+                    <AsOf shown /> " "
                     {text}
                 </p>
-                <Remedy feed help action words />
+                <Remedy controls help action words />
                 <ActionMessage action />
             </div>
-            <ToolsButton feed />
-            <Announcement feed summary />
+            <ToolsButton tools />
+            <Announcement shown summary />
         </header>
     }
 }
@@ -83,7 +89,7 @@ pub fn Bar(feed: Feed, summary: Memo<Summary>) -> impl IntoView {
 /// focus.
 #[component]
 fn Remedy(
-    feed: Feed,
+    controls: Controls,
     help: Memo<Option<Help>>,
     action: ActionStatus,
     words: NodeRef<html::P>,
@@ -100,41 +106,12 @@ fn Remedy(
         }
         button.set_hidden(idle);
     });
-    let act = move |_| match help.get_untracked() {
-        Some(Help::Start(id)) => action.order(feed.cluster(), Verb::Start, id),
-        Some(Help::Resume(id)) => action.order(feed.cluster(), Verb::Resume, id),
-        Some(Help::StartAll) => {
-            let cluster = feed.cluster();
-            action.take(async move {
-                cluster.nodes()?.start_all().await?;
-                Ok("Started.".to_owned())
-            });
+    let act = move |_| {
+        if let Some(help) = help.get_untracked() {
+            controls.help(action, help);
         }
-        Some(Help::Heal) => {
-            let cluster = feed.cluster();
-            action.take(async move {
-                cluster.nodes()?.heal().await?;
-                Ok("All links work.".to_owned())
-            });
-        }
-        Some(Help::Continue(_)) => {
-            let cluster = feed.cluster();
-            action.take(async move {
-                cluster.nodes()?.continue_with_rest().await?;
-                Ok("New nodes continue.".to_owned())
-            });
-        }
-        None => {}
     };
-    let label = move || match help.get() {
-        Some(Help::Start(id)) => format!("Start node {id}"),
-        Some(Help::StartAll) => "Start all nodes".to_owned(),
-        Some(Help::Resume(id)) => format!("Resume node {id}"),
-        Some(Help::Heal) => "Heal all links".to_owned(),
-        Some(Help::Continue(Some(_))) => "Continue".to_owned(),
-        Some(Help::Continue(None)) => "Begin anew".to_owned(),
-        None => String::new(),
-    };
+    let label = move || help.get().map(Help::label).unwrap_or_default();
     view! {
         <button class="primary" type="button" data-testid="help" node_ref=button on:click=act>
             {label}
@@ -144,11 +121,11 @@ fn Remedy(
 
 /// The button that opens the tools.
 #[component]
-fn ToolsButton(feed: Feed) -> impl IntoView {
+fn ToolsButton(tools: RwSignal<bool>) -> impl IntoView {
     view! {
         <button class="disclose" type="button" id="tools-open" data-testid="tools"
-            aria-expanded=move || feed.tools.get().to_string() aria-controls=TOOLS
-            on:click=move |_| feed.tools.update(|open| *open = !*open)>
+            aria-expanded=move || tools.get().to_string() aria-controls=TOOLS
+            on:click=move |_| tools.update(|open| *open = !*open)>
             "Tools"
         </button>
     }
@@ -156,10 +133,10 @@ fn ToolsButton(feed: Feed) -> impl IntoView {
 
 /// Announces each settled sentence to screen readers.
 #[component]
-fn Announcement(feed: Feed, summary: Memo<Summary>) -> impl IntoView {
+fn Announcement(shown: Shown, summary: Memo<Summary>) -> impl IntoView {
     let settled = RwSignal::new(String::new());
     let line = Memo::new(move |_| {
-        let then = feed.past_ms().map(time_of_day);
+        let then = shown.past_ms().map(time_of_day);
         let then = then.map_or(String::new(), |time| format!("At {time}: "));
         summary.with(|s| format!("{then}{}. {}", s.badge.word(), s.text))
     });

@@ -3,16 +3,16 @@
 use leptos::html;
 use leptos::prelude::*;
 
-use crate::feed::Feed;
+use crate::live::Client;
 use crate::parts::focus::focus;
 use crate::parts::linked_text::linked;
 
 #[component]
-pub fn Notices(feed: Feed) -> impl IntoView {
+pub fn Notices(client: Client, notices: RwSignal<Vec<String>>) -> impl IntoView {
     let list = NodeRef::<html::Section>::new();
     let dismiss = move |n: usize| {
-        feed.cluster().dismiss_notice(n);
-        feed.notices.set(feed.cluster().notices());
+        client.cluster().dismiss_notice(n);
+        notices.set(client.cluster().notices());
         // The button that had the focus is gone. From here, the next one is one Tab away.
         focus(list.get_untracked().as_ref());
     };
@@ -20,7 +20,7 @@ pub fn Notices(feed: Feed) -> impl IntoView {
         <section class="notices" aria-label="Notices" aria-live="polite" tabindex="-1"
             data-testid="notices" node_ref=list>
             {move || {
-                let notices = feed.notices.get().into_iter().enumerate();
+                let notices = notices.get().into_iter().enumerate();
                 notices
                     .map(|(n, text)| {
                         let label = format!("Dismiss: {text}");

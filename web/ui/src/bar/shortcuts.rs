@@ -6,11 +6,11 @@ use leptos::web_sys::{Element, HtmlDialogElement, HtmlElement, KeyboardEvent};
 use leptos::{ev, html};
 use wasm_bindgen::JsCast;
 
-use crate::feed::Feed;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus::{focus_first, focus_still, is_lost};
 use crate::parts::reveal::go_to;
 use crate::preference::SINGLE_KEYS;
+use crate::shown::Shown;
 use view_model::shortcuts::{SHORTCUTS, Target, letter};
 
 /// Elements where a key types text or chooses an option.
@@ -25,13 +25,13 @@ const ASKS: [&str; 3] = ["?", "؟", "？"];
 const COMPOSING: u32 = 229;
 
 /// Moves the focus to a part of the page.
-fn focus_target(feed: Feed, target: Target) {
+fn focus_target(shown: Shown, tools: RwSignal<bool>, target: Target) {
     if !matches!(target, Target::Tools(_)) {
-        feed.tools.set(false);
+        tools.set(false);
     }
     let selector = match target {
         Target::Lab(selector) | Target::Tools(selector) => selector,
-        Target::NextNode => &next_card(feed),
+        Target::NextNode => &next_card(shown),
     };
     if !go_to(selector) {
         // For example, a single node has no links.
@@ -40,8 +40,8 @@ fn focus_target(feed: Feed, target: Target) {
 }
 
 /// The selector of the leader's row or, if a row has the focus, of the next one.
-fn next_card(feed: Feed) -> String {
-    let ids = feed.ids.get_untracked();
+fn next_card(shown: Shown) -> String {
+    let ids = shown.ids.get_untracked();
     let active = document().active_element();
     let has_focus = |id: &u64| {
         let card = document().get_element_by_id(&format!("card-{id}"));
@@ -50,7 +50,7 @@ fn next_card(feed: Feed) -> String {
     let next = match ids.iter().position(has_focus) {
         Some(at) => ids.get((at + 1) % ids.len()),
         None => {
-            let leader = feed.status.with_untracked(|s| s.leader);
+            let leader = untrack(|| shown.status(|status| status.leader));
             let leads = ids.iter().find(|id| **id == leader);
             leads.or(ids.first())
         }
@@ -115,16 +115,22 @@ const OTHERS: [(&str, &[Row]); 4] = [
 pub struct Shortcuts {
     dialog: NodeRef<html::Dialog>,
     on: RwSignal<bool>,
+    /// Whether the tools are open.
+    tools: RwSignal<bool>,
+    /// Whether hidden views are drawn, too.
+    draws_all: RwSignal<bool>,
 }
 
 impl Shortcuts {
     /// Listens for keys for the lifetime of the page.
-    pub fn new(feed: Feed) -> Self {
+    pub fn new(shown: Shown, tools: RwSignal<bool>, draws_all: RwSignal<bool>) -> Self {
         let shortcuts = Self {
             dialog: NodeRef::new(),
             on: RwSignal::new(true),
+            tools,
+            draws_all,
         };
-        window_event_listener(ev::keydown, move |event| shortcuts.hear(feed, &event));
+        window_event_listener(ev::keydown, move |event| shortcuts.on_key(shown, &event));
         shortcuts
     }
 
@@ -137,7 +143,7 @@ impl Shortcuts {
         }
     }
 
-    fn hear(self, feed: Feed, event: &KeyboardEvent) {
+    fn on_key(self, shown: Shown, event: &KeyboardEvent) {
         // Windows reports AltGr as Ctrl and Alt, too. On some keyboards, AltGr is needed to type
         // the question mark.
         let graph = event.get_modifier_state("AltGraph");
@@ -171,13 +177,13 @@ impl Shortcuts {
         }
         event.prevent_default();
         let go = move || match part {
-            Some((.., target)) => focus_target(feed, target),
+            Some((.., target)) => focus_target(shown, self.tools, target),
             None => self.show(),
         };
-        if feed.draws_all.get_untracked() {
+        if self.draws_all.get_untracked() {
             return go();
         }
-        feed.draws_all.set(true);
+        self.draws_all.set(true);
         request_animation_frame(go);
     }
 

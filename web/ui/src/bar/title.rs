@@ -3,13 +3,20 @@
 
 use leptos::prelude::*;
 
-use crate::feed::Feed;
+use crate::live::Client;
 use model::{State, Status};
 use view_model::nodes::look::Look;
 
-pub fn follow(feed: Feed) {
-    let title = Memo::new(move |_| feed.status.with(|s| title(&feed.cluster().tab_name(), s)));
+/// Returns the tab's name.
+pub fn follow(client: Client, status: RwSignal<Status>) -> Memo<String> {
+    // The tab has its name by the time the first status arrives.
+    let tab_name = Memo::new(move |_| {
+        status.track();
+        client.cluster().tab_name().to_string()
+    });
+    let title = Memo::new(move |_| title(&tab_name.get(), &status.read()));
     Effect::new(move |_| document().set_title(&title.get()));
+    tab_name
 }
 
 fn title(tab: &str, status: &Status) -> String {

@@ -3,12 +3,12 @@
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
-use crate::feed::Feed;
+use crate::live::Client;
 use browser::persistence::Keeping;
 use model::Update;
 
 #[component]
-pub fn Kept(feed: Feed) -> impl IntoView {
+pub fn Kept(client: Client) -> impl IntoView {
     // This is nearly always right at first, and it reserves the line's space.
     let keeping = RwSignal::new(Keeping::MayGo);
     let look = move || {
@@ -19,7 +19,7 @@ pub fn Kept(feed: Feed) -> impl IntoView {
         });
     };
     look();
-    feed.cluster().subscribe(Box::new(move |update| {
+    client.cluster().subscribe(Box::new(move |update| {
         if matches!(update, Update::Kept) {
             look();
         }

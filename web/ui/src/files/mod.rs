@@ -13,49 +13,46 @@ use leptos::prelude::*;
 use self::kept::Kept;
 use self::open::files_of;
 use self::restore::Restore;
-use crate::feed::Feed;
+use crate::live::Client;
 use crate::parts::action::{ActionMessage, ActionStatus, Said};
 use crate::parts::copy_link::{CopyLink, about_link};
 use crate::parts::progress::Working;
 use crate::parts::save;
 use crate::parts::time::time_of_day;
 use browser::clock;
+use model::Work;
+use view_model::history::History;
 
 /// Saves the cluster's data, and restores it as a new cluster.
 #[component]
-pub fn ClusterFiles(feed: Feed) -> impl IntoView {
+pub fn ClusterFiles(client: Client, work: RwSignal<Option<Work>>) -> impl IntoView {
     let action = ActionStatus::keeping();
     view! {
         <div class="item" role="group" aria-labelledby="data-title">
             <h3 id="data-title">"The data"</h3>
             <p class="hint">"Saves all keys and values as a file, confirmed by a majority."</p>
             <div class="acts">
-                <button type="button" data-testid="export" aria-disabled=move || feed.fixed()
-                    on:click=move |_| action.take(save::save(feed.cluster(), None))>
+                <button type="button" data-testid="export" aria-disabled=move || action.disabled()
+                    on:click=move |_| action.take(save::save(client.cluster(), None))>
                     "Save snapshot"
                 </button>
             </div>
             <ActionMessage action hook="cluster-told" />
-            <Working feed />
-            <Kept feed />
+            <Working work />
+            <Kept client />
         </div>
         <div class="item" role="group" aria-labelledby="restore-title">
             <h3 id="restore-title">"Restore"</h3>
-            <Restore feed />
+            <Restore client />
         </div>
     }
 }
 
 #[component]
-pub fn Runs(feed: Feed) -> impl IntoView {
+pub fn Runs(client: Client, history: StoredValue<History>) -> impl IntoView {
     let action = ActionStatus::keeping();
     let file = NodeRef::<html::Input>::new();
-    let save = move |_| {
-        if action.may_act() {
-            let cluster = feed.cluster();
-            action.take(async move { save::save_run(&cluster).await });
-        }
-    };
+    let save = move |_| action.take(async move { save::save_run(&client.cluster()).await });
     let choose = move |_| {
         if let Some(input) = file.get_untracked() {
             // So that the same file can be chosen again.
@@ -70,7 +67,7 @@ pub fn Runs(feed: Feed) -> impl IntoView {
         if chosen.is_empty() {
             return;
         }
-        let cluster = feed.cluster();
+        let cluster = client.cluster();
         action.take_anyway(async move {
             open::open(&cluster, &chosen).await?;
             Ok(Said::from("The run is shown.".to_owned()))
@@ -78,13 +75,13 @@ pub fn Runs(feed: Feed) -> impl IntoView {
     };
     // Clears messages about a saved run once it is closed.
     Effect::new(move |before: Option<bool>| {
-        let viewing = feed.viewing.get();
+        let viewing = action.is_refused();
         if before == Some(true) && !viewing {
             action.clear();
         }
         viewing
     });
-    let since = feed.history.with_value(|h| h.first_ms());
+    let since = history.with_value(|h| h.first_ms());
     let since = time_of_day(since.unwrap_or_else(clock::wall_ms));
     view! {
         <div class="item" role="group" aria-labelledby="runs-title">
@@ -100,7 +97,7 @@ pub fn Runs(feed: Feed) -> impl IntoView {
             </p>
             <div class="acts">
                 <button type="button" data-testid="save-run" on:click=save
-                    aria-disabled=move || feed.fixed()>"Save this run"</button>
+                    aria-disabled=move || action.disabled()>"Save this run"</button>
                 <button type="button" data-testid="open-run" on:click=choose>"Open a run"</button>
                 <input type="file" multiple hidden data-testid="run-file" aria-label="A saved run"
                     node_ref=file on:change=open />
@@ -111,13 +108,13 @@ pub fn Runs(feed: Feed) -> impl IntoView {
 }
 
 #[component]
-pub fn Link(feed: Feed) -> impl IntoView {
+pub fn Link(client: Client, experiment: RwSignal<Option<String>>) -> impl IntoView {
     let action = ActionStatus::keeping();
     view! {
         <div class="item" role="group" aria-labelledby="link-title">
             <h3 id="link-title">"A link"</h3>
-            <p class="hint">{about_link(feed)}</p>
-            <div class="acts"><CopyLink feed action hook="share" /></div>
+            <p class="hint">{about_link(client)}</p>
+            <div class="acts"><CopyLink client experiment action hook="share" /></div>
             <ActionMessage action hook="share-told" />
         </div>
     }

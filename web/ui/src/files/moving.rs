@@ -3,13 +3,13 @@
 use leptos::prelude::*;
 use leptos::web_sys::SubmitEvent;
 
-use crate::feed::Feed;
+use crate::live::Client;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::progress::Working;
 use client::bench::compare_with_etcd::Side;
 use client::moving::{Move, Way};
 use client::page::address;
-use model::settings;
+use model::{Work, settings};
 use view_model::linearizability;
 use view_model::text::figures::{count, duration, grouped};
 
@@ -22,8 +22,8 @@ const VALUE_BYTES: usize = 256;
 const TIMEOUT_MS: f64 = 60_000.0;
 
 #[component]
-pub fn Moving(feed: Feed) -> impl IntoView {
-    let known = feed.settings.with_untracked(|s| s.endpoints.join(","));
+pub fn Moving(client: Client, work: RwSignal<Option<Work>>) -> impl IntoView {
+    let known = client.cluster().settings().endpoints.join(",");
     let local = "http://127.0.0.1:2379".to_owned();
     let endpoints = RwSignal::new(if known.is_empty() { local } else { known });
     let (user, password) = (RwSignal::new(String::new()), RwSignal::new(String::new()));
@@ -32,7 +32,7 @@ pub fn Moving(feed: Feed) -> impl IntoView {
         address::for_etcd(&endpoints).ok()
     });
     // This page may itself be a client of etcd.
-    let signs_in = feed.offers.users;
+    let signs_in = client.offers().users;
     let open_words = if signs_in {
         "Open"
     } else {
@@ -63,8 +63,8 @@ pub fn Moving(feed: Feed) -> impl IntoView {
                     .map(|wanted| format!("Endpoints must be {wanted}."))}
             </p>
             {match signs_in {
-                true => view! { <SignIn feed user password /> }.into_any(),
-                false => view! { <Copying feed endpoints user password /> }.into_any(),
+                true => view! { <SignIn client user password /> }.into_any(),
+                false => view! { <Copying client work endpoints user password /> }.into_any(),
             }}
         </section>
     }
@@ -123,11 +123,11 @@ fn Sides(sides: [Side; 2]) -> impl IntoView {
 }
 
 #[component]
-fn SignIn(feed: Feed, user: RwSignal<String>, password: RwSignal<String>) -> impl IntoView {
+fn SignIn(client: Client, user: RwSignal<String>, password: RwSignal<String>) -> impl IntoView {
     let action = ActionStatus::keeping();
     let go = move |event: SubmitEvent| {
         event.prevent_default();
-        let (cluster, name) = (feed.cluster(), user.get_untracked());
+        let (cluster, name) = (client.cluster(), user.get_untracked());
         let secret = password.get_untracked();
         password.set(String::new());
         action.take(async move {
@@ -152,7 +152,8 @@ fn SignIn(feed: Feed, user: RwSignal<String>, password: RwSignal<String>) -> imp
 
 #[component]
 fn Copying(
-    feed: Feed,
+    client: Client,
+    work: RwSignal<Option<Work>>,
     endpoints: RwSignal<String>,
     user: RwSignal<String>,
     password: RwSignal<String>,
@@ -184,7 +185,7 @@ fn Copying(
         })
     };
     let measure = move |_| {
-        let (Some(wanted), Ok(nodes)) = (filled(), feed.cluster().nodes()) else {
+        let (Some(wanted), Ok(nodes)) = (filled(), client.cluster().nodes()) else {
             return;
         };
         busy.set(true);
@@ -199,7 +200,7 @@ fn Copying(
         });
     };
     let go = move |way: Way| {
-        let (Some(wanted), Ok(nodes)) = (filled(), feed.cluster().nodes()) else {
+        let (Some(wanted), Ok(nodes)) = (filled(), client.cluster().nodes()) else {
             return;
         };
         busy.set(true);
@@ -252,7 +253,7 @@ fn Copying(
                     title="Runs the same load on the tabs, then on etcd"
                     on:click=measure>"Measure both"</button>
             </div>
-            <Working feed />
+            <Working work />
             {move || sides.get().map(|sides| view! { <Sides sides /> }.into_any())}
             <ActionMessage action hook="moving-told" />
         </form>

@@ -6,7 +6,7 @@ use leptos::web_sys::{Blob, Event, File};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::spawn_local;
 
-use crate::feed::Feed;
+use crate::live::Client;
 use client::cluster::Cluster;
 use model::ApiError;
 
@@ -30,7 +30,7 @@ pub async fn open(cluster: &Cluster, files: &[File]) -> Result<(), ApiError> {
 }
 
 /// Opens runs that are dropped anywhere on the page.
-pub fn open_dropped(feed: Feed) {
+pub fn open_dropped(client: Client) {
     let dragged = |event: &Event| {
         let data = Reflect::get(event, &JsValue::from_str("dataTransfer"));
         data.unwrap_or_default()
@@ -54,7 +54,7 @@ pub fn open_dropped(feed: Feed) {
             return;
         }
         event.prevent_default();
-        let cluster = feed.cluster();
+        let cluster = client.cluster();
         spawn_local(async move {
             if let Err(error) = open(&cluster, &files).await {
                 cluster.notice(error.message);

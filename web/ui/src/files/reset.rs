@@ -5,14 +5,14 @@ use leptos::prelude::*;
 use leptos::web_sys::{HtmlDialogElement, KeyboardEvent};
 use leptos::{ev, html};
 
-use crate::feed::Feed;
+use crate::live::Client;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus::focus;
 use model::reset::{Kept, Stage};
 use view_model::reset::{head, lines, more};
 
 #[component]
-pub fn Reset(feed: Feed) -> impl IntoView {
+pub fn Reset(client: Client) -> impl IntoView {
     let action = ActionStatus::keeping();
     let asked = RwSignal::new(None::<Kept>);
     let button = NodeRef::<html::Button>::new();
@@ -20,7 +20,7 @@ pub fn Reset(feed: Feed) -> impl IntoView {
         if asked.with_untracked(Option::is_some) {
             return asked.set(None);
         }
-        let cluster = feed.cluster();
+        let cluster = client.cluster();
         action.take_anyway(async move {
             let kept = cluster.kept().await?;
             asked.try_set(Some(kept));
@@ -44,7 +44,7 @@ pub fn Reset(feed: Feed) -> impl IntoView {
                     "Reset everything"
                 </button>
             </div>
-            {move || asked.get().map(|kept| view! { <Question feed kept action close /> })}
+            {move || asked.get().map(|kept| view! { <Question client kept action close /> })}
             <ActionMessage action hook="reset-told" />
         </section>
     }
@@ -52,7 +52,7 @@ pub fn Reset(feed: Feed) -> impl IntoView {
 
 #[component]
 fn Question(
-    feed: Feed,
+    client: Client,
     kept: Kept,
     action: ActionStatus,
     close: impl Fn() + Copy + Send + 'static,
@@ -61,7 +61,7 @@ fn Question(
     Effect::new(move |_| focus(keep.get().as_ref()));
     let confirm = move |_| {
         close();
-        let cluster = feed.cluster();
+        let cluster = client.cluster();
         // Each tab shows the result on its own reset screen.
         action.take_anyway(async move { cluster.reset().await.map(|_| String::new()) });
     };
@@ -91,12 +91,12 @@ fn Question(
 
 /// Covers the page in every tab once a reset has begun.
 #[component]
-pub fn ResetScreen(feed: Feed) -> impl IntoView {
+pub fn ResetScreen(reset: RwSignal<Option<Stage>>) -> impl IntoView {
     let dialog = NodeRef::<html::Dialog>::new();
     let button = NodeRef::<html::Button>::new();
-    let over = Memo::new(move |_| !matches!(feed.reset.get(), None | Some(Stage::Begun)));
+    let over = Memo::new(move |_| !matches!(reset.get(), None | Some(Stage::Begun)));
     Effect::new(move |_| {
-        let begun = feed.reset.with(Option::is_some);
+        let begun = reset.with(Option::is_some);
         let Some(dialog) = dialog.get().filter(|it| begun && !it.open()) else {
             return;
         };
@@ -120,9 +120,9 @@ pub fn ResetScreen(feed: Feed) -> impl IntoView {
         <dialog class="reset" aria-labelledby="reset-said" data-testid="reset-screen" node_ref=dialog
             on:cancel=stay>
             <h2 id="reset-said" data-testid="reset-said">
-                <span role="status">{move || feed.reset.get().map(|stage| head(&stage))}</span>
+                <span role="status">{move || reset.get().map(|stage| head(&stage))}</span>
             </h2>
-            <p data-testid="reset-more">{move || feed.reset.get().map(|stage| more(&stage))}</p>
+            <p data-testid="reset-more">{move || reset.get().map(|stage| more(&stage))}</p>
             <button class="primary" type="button" data-testid="start-anew" node_ref=button
                 hidden=move || !over.get() on:click=reload>
                 "Start again"

@@ -5,21 +5,19 @@ use leptos::prelude::*;
 use leptos::web_sys::SubmitEvent;
 
 use super::open::files_of;
-use crate::feed::Feed;
+use crate::live::Client;
 use crate::parts::action::{ActionMessage, ActionStatus, Said};
 use model::settings::{NODES_MAX, cluster_name};
 use view_model::text::figures;
 use view_model::text::number::{self, COUNT};
 
 #[component]
-pub fn Restore(feed: Feed) -> impl IntoView {
+pub fn Restore(client: Client) -> impl IntoView {
     let action = ActionStatus::keeping();
     let file = NodeRef::<html::Input>::new();
-    let (now, size) = feed
-        .settings
-        .with_untracked(|s| (s.cluster.clone(), s.nodes));
-    let name = RwSignal::new(format!("{now}-restored"));
-    let nodes = RwSignal::new(size.to_string());
+    let settings = client.cluster().settings();
+    let name = RwSignal::new(format!("{}-restored", settings.cluster));
+    let nodes = RwSignal::new(settings.nodes.to_string());
 
     let go = move |event: SubmitEvent| {
         event.prevent_default();
@@ -38,7 +36,7 @@ pub fn Restore(feed: Feed) -> impl IntoView {
                 "The number of nodes must be from 1 to {NODES_MAX}."
             ));
         };
-        let cluster = feed.cluster();
+        let cluster = client.cluster();
         action.take(async move {
             let restored = cluster
                 .nodes()?
@@ -70,7 +68,7 @@ pub fn Restore(feed: Feed) -> impl IntoView {
                     <input class="data few" data-testid="restore-nodes" bind:value=nodes
                         inputmode="numeric" />
                 </label>
-                <button class="primary" type="submit" data-testid="restore-go" aria-disabled=move || feed.fixed()>"Restore"</button>
+                <button class="primary" type="submit" data-testid="restore-go" aria-disabled=move || action.disabled()>"Restore"</button>
             </div>
             <ActionMessage action hook="restore-told" />
         </form>

@@ -4,23 +4,33 @@
 use leptos::html;
 use leptos::prelude::*;
 
+use super::GuideState;
 use super::obstacle::{Help, Obstacle};
 use super::trial::{Phase, Trial};
-use super::{open, pointer};
-use crate::feed::Feed;
+use crate::controls::Controls;
+use crate::live::{Client, VirtualTime};
 use crate::parts::action::ActionMessage;
 use crate::parts::copy_link::CopyLink;
 use crate::parts::visible_text::sentence;
+use crate::shown::player::Player;
+use crate::signal::set_if_changed;
 use client::cluster::experiments::{Experiment, Finding, Step, Taker};
-use model::simulated::Moment;
 use view_model::guide::Progress;
 use view_model::text::glossary::meaning;
 
 /// With `begins`, the experiment starts at once.
 #[component]
-pub fn Lesson(feed: Feed, it: Experiment, next: Option<Experiment>, begins: bool) -> impl IntoView {
+pub fn Lesson(
+    guide: GuideState,
+    client: Client,
+    controls: Controls,
+    player: Player,
+    virtual_time: VirtualTime,
+    it: Experiment,
+    next: Option<Experiment>,
+    begins: bool,
+) -> impl IntoView {
     let trial = Trial::new(it.clone());
-    pointer::follow(feed, trial);
     if begins {
         trial.begin(true);
     }
@@ -43,8 +53,8 @@ pub fn Lesson(feed: Feed, it: Experiment, next: Option<Experiment>, begins: bool
             done.map(|it| it.at_ms)
         });
         match then_ms {
-            Some(at_ms) => feed.look_at(at_ms),
-            None if before.flatten().is_some() => feed.back_to_now(),
+            Some(at_ms) => player.look_at(at_ms),
+            None if before.flatten().is_some() => player.back_to_now(),
             None => {}
         }
         again
@@ -52,14 +62,21 @@ pub fn Lesson(feed: Feed, it: Experiment, next: Option<Experiment>, begins: bool
     let runs = Memo::new(move |_| !matches!(phase.get(), Phase::Idle | Phase::Over));
     let leave = move |_| match runs.get_untracked() {
         true => trial.stop(),
-        false => open(feed, None),
+        false => guide.open(None),
     };
     Effect::new(move |_| {
         let asks = matches!(phase.get(), Phase::Asks | Phase::Announces);
-        feed.guide_asks.set(asks);
-        feed.guide_step.set(at());
+        guide.asks.set(asks);
+        guide.step.set(at());
     });
-    on_cleanup(move || feed.guide_asks.set(false));
+    Effect::new(move |_| {
+        let now = trial.progress.get().now;
+        set_if_changed(guide.pointed, now.map(|now| now.at).unwrap_or_default());
+    });
+    on_cleanup(move || {
+        guide.asks.set(false);
+        guide.pointed.set(String::new());
+    });
     let about = it.about.clone();
     let steps = it.steps.iter().cloned().enumerate();
     let steps = steps.map(|(n, step)| view! { <StepLine n step trial /> });
@@ -84,7 +101,7 @@ pub fn Lesson(feed: Feed, it: Experiment, next: Option<Experiment>, begins: bool
             {move || match phase.get() {
                 Phase::Idle => view! { <p>{about.clone()}</p> <ObstacleMessage trial /> }.into_any(),
                 Phase::Over => view! { <Findings trial /> }.into_any(),
-                _ => view! { <Now feed trial /> }.into_any(),
+                _ => view! { <Now virtual_time trial /> }.into_any(),
             }}
             <ActionMessage action=trial.action hook="experiment-told" />
             <ol class="taken">{steps.collect_view()}</ol>
@@ -93,10 +110,10 @@ pub fn Lesson(feed: Feed, it: Experiment, next: Option<Experiment>, begins: bool
                 <a href=it.link.clone() target="_blank" rel="noopener" node_ref=own_cluster>
                     "Open in a new cluster"
                 </a>
-                <CopyLink feed action=trial.action hook="share-experiment" explains=true />
+                <CopyLink client experiment=guide.experiment action=trial.action hook="share-experiment" explains=true />
             </p>
         </div>
-        <Buttons feed trial next own_cluster />
+        <Buttons guide controls trial next own_cluster />
     }
 }
 
@@ -116,20 +133,19 @@ fn ObstacleMessage(trial: Trial) -> impl IntoView {
 
 /// The current step, or the one that was just completed.
 #[component]
-fn Now(feed: Feed, trial: Trial) -> impl IntoView {
+fn Now(virtual_time: VirtualTime, trial: Trial) -> impl IntoView {
     let at = Memo::new(move |_| trial.shown());
     let step = Memo::new(move |_| {
         let step = trial
             .experiment
             .with_value(|it| it.steps.get(at.get()).cloned());
-        step.map(Shown::of).unwrap_or_default()
+        step.map(StepTexts::new).unwrap_or_default()
     });
     let is_done = move || trial.phase.get() == Phase::Explains || trial.again.get().is_some();
     // To act at an exact moment, the page itself goes from one event to the next.
     let is_stopped = Memo::new(move |_| {
         let works = trial.phase.get() == Phase::Works;
-        let stands = |t: &Moment| !t.plays && (!works || t.step.is_empty());
-        feed.virtual_time.with(|t| t.as_ref().is_some_and(stands))
+        virtual_time.with(|moment| !moment.plays && (!works || moment.step.is_empty()))
     });
     let missing = move || {
         if is_stopped.get() {
@@ -177,7 +193,7 @@ fn Now(feed: Feed, trial: Trial) -> impl IntoView {
 
 /// The texts of a step.
 #[derive(Clone, Debug, Default, PartialEq)]
-struct Shown {
+struct StepTexts {
     title: String,
     predict: String,
     who: &'static str,
@@ -185,8 +201,8 @@ struct Shown {
     terms: Vec<String>,
 }
 
-impl Shown {
-    fn of(step: Step) -> Self {
+impl StepTexts {
+    fn new(step: Step) -> Self {
         let (who, words) = match step.taker {
             Taker::Person => ("Do: ", step.words),
             Taker::Page => ("", step.words),
@@ -205,14 +221,15 @@ impl Shown {
 /// The two buttons that lead through an experiment.
 #[component]
 fn Buttons(
-    feed: Feed,
+    guide: GuideState,
+    controls: Controls,
     trial: Trial,
     next: Option<Experiment>,
     own_cluster: NodeRef<html::A>,
 ) -> impl IntoView {
     let (phase, obstacle) = (trial.phase, trial.obstacle);
     let next = StoredValue::new(next);
-    let may_not = move || feed.fixed().is_some() || trial.is_checking.get();
+    let may_not = move || trial.action.is_refused() || trial.is_checking.get();
     let is_free = move || obstacle.with(Option::is_none);
     // Always the same element, so that it keeps the focus and its place.
     let hook = move || match phase.get() {
@@ -252,13 +269,10 @@ fn Buttons(
                     link.click();
                 }
             }
-            Some(it) => it.remove(feed.cluster(), trial.action),
+            Some(it) => it.remove(controls, trial.action),
         },
         Phase::Announces | Phase::Explains => trial.next(),
-        Phase::Over => open(
-            feed,
-            next.with_value(|it| it.as_ref().map(|it| it.id.clone())),
-        ),
+        Phase::Over => guide.open(next.with_value(|it| it.as_ref().map(|it| it.id.clone()))),
         Phase::Asks => trial
             .action
             .say("Do the step first, or press Do it for me.".to_owned()),

@@ -2,34 +2,59 @@
 
 mod lesson;
 mod obstacle;
-mod pointer;
-pub mod trial;
+pub mod pointer;
+mod trial;
 
 use leptos::prelude::*;
 
 use self::lesson::Lesson;
-use crate::feed::Feed;
+use crate::controls::Controls;
+use crate::live::{Client, VirtualTime};
 use crate::parts::focus::focus_first;
+use crate::shown::Shown;
+use crate::shown::player::Player;
 use client::cluster::experiments::{self, CHANGED, Experiment};
 use view_model::summary::Summary;
 
 /// The experiment that the welcome's main button starts.
 const FIRST: &str = "leader-crash";
 
-/// Opens an experiment and focuses its main button.
-fn open(feed: Feed, id: Option<String>) {
-    feed.experiment.set(id);
-    // Wait until it is drawn.
-    request_animation_frame(|| _ = focus_first(".guide .main"));
+/// What the rest of the page knows of the guide.
+#[derive(Clone, Copy, Default)]
+pub struct GuideState {
+    /// The open experiment.
+    pub experiment: RwSignal<Option<String>>,
+    /// Its current step.
+    pub step: RwSignal<usize>,
+    /// Whether that waits for an action. The map must show the present then.
+    pub asks: RwSignal<bool>,
+    /// The test ids of what the step refers to.
+    pub pointed: RwSignal<String>,
+}
+
+impl GuideState {
+    /// Opens an experiment and focuses its main button.
+    fn open(self, id: Option<String>) {
+        self.experiment.set(id);
+        // Wait until it is drawn.
+        request_animation_frame(|| _ = focus_first(".guide .main"));
+    }
 }
 
 #[component]
-pub fn Guide(feed: Feed, summary: Memo<Summary>) -> impl IntoView {
+pub fn Guide(
+    guide: GuideState,
+    client: Client,
+    controls: Controls,
+    player: Player,
+    virtual_time: VirtualTime,
+    summary: Memo<Summary>,
+) -> impl IntoView {
     let library = RwSignal::new(experiments::list());
     let changed = window_event_listener_untyped(CHANGED, move |_| library.set(experiments::list()));
     on_cleanup(move || changed.remove());
-    let wanted = feed.cluster().settings().experiment;
-    let chosen = feed.experiment;
+    let wanted = client.cluster().settings().experiment;
+    let chosen = guide.experiment;
     // Whether the experiment that is opened next starts at once.
     let begins = StoredValue::new(false);
     let opened = Memo::new(move |_| {
@@ -54,9 +79,9 @@ pub fn Guide(feed: Feed, summary: Memo<Summary>) -> impl IntoView {
                 Some(it) => {
                     let next = library.with_untracked(|all| after(all, &it.id));
                     let begins = begins.try_update_value(std::mem::take).unwrap_or_default();
-                    view! { <Lesson feed it next begins /> }.into_any()
+                    view! { <Lesson guide client controls player virtual_time it next begins /> }.into_any()
                 }
-                None => view! { <Welcome feed summary library begins /> }.into_any(),
+                None => view! { <Welcome guide shown=player.shown summary library begins /> }.into_any(),
             }}
         </aside>
     }
@@ -70,7 +95,8 @@ fn after(all: &[Experiment], id: &str) -> Option<Experiment> {
 
 #[component]
 fn Welcome(
-    feed: Feed,
+    guide: GuideState,
+    shown: Shown,
     summary: Memo<Summary>,
     library: RwSignal<Vec<Experiment>>,
     begins: StoredValue<bool>,
@@ -78,14 +104,14 @@ fn Welcome(
     let hint = move || {
         // The main button already leads through that one.
         let is_offered = summary.with(|s| s.guide == Some(FIRST));
-        match is_offered || feed.past.with(Option::is_some) {
+        match is_offered || shown.is_past() {
             true => String::new(),
             false => summary.with(|s| s.hint.clone()),
         }
     };
     let start = move |_| {
         begins.set_value(true);
-        open(feed, Some(FIRST.to_owned()));
+        guide.open(Some(FIRST.to_owned()));
     };
     let more = RwSignal::new(false);
     let of = move |basic: bool| {
@@ -96,13 +122,13 @@ fn Welcome(
         <div class="page">
             <h2>"A Raft cluster in your browser"</h2>
             <p>
-                {feed.offers.words.nodes}
+                {shown.offers.words.nodes}
                 " The nodes elect a leader, which copies every write to the others. If it crashes, the others elect a new one, and no acknowledged \
                  write is lost."
             </p>
             <h3>"Experiments"</h3>
             <ul class="library">
-                <For each=move || of(true) key=|it| it.id.clone() let:it><Choice feed it /></For>
+                <For each=move || of(true) key=|it| it.id.clone() let:it><Choice guide it /></For>
             </ul>
             <button class="disclose" type="button" data-testid="more-experiments" aria-controls="more-experiments"
                 aria-expanded=move || more.get().to_string()
@@ -110,7 +136,7 @@ fn Welcome(
                 "More experiments"
             </button>
             <ul class="library" id="more-experiments" hidden=move || !more.get()>
-                <For each=move || of(false) key=|it| it.id.clone() let:it><Choice feed it /></For>
+                <For each=move || of(false) key=|it| it.id.clone() let:it><Choice guide it /></For>
             </ul>
             <p class="hint" data-testid="hint">
                 {move || (!hint().is_empty()).then_some("Or try this: ")} {hint}
@@ -125,12 +151,12 @@ fn Welcome(
 }
 
 #[component]
-fn Choice(feed: Feed, it: Experiment) -> impl IntoView {
+fn Choice(guide: GuideState, it: Experiment) -> impl IntoView {
     let id = it.id.clone();
     view! {
         <li>
             <button type="button" data-testid=format!("experiment-{}", it.id)
-                on:click=move |_| open(feed, Some(id.clone()))>
+                on:click=move |_| guide.open( Some(id.clone()))>
                 {it.title}
             </button>
         </li>

@@ -5,9 +5,9 @@ use serde::Deserialize;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 
+use crate::controls::Controls;
 use crate::parts::action::ActionStatus;
-use client::cluster::Cluster;
-use view_model::nodes::verb::Verb;
+use view_model::summary;
 
 #[wasm_bindgen]
 extern "C" {
@@ -40,28 +40,31 @@ pub enum Help {
 }
 
 impl Obstacle {
+    /// What helps, if the bar could offer the same.
+    fn usual_help(&self) -> Option<summary::Help> {
+        match self.help {
+            Help::Start => Some(summary::Help::Start(self.node)),
+            Help::Resume => Some(summary::Help::Resume(self.node)),
+            Help::Heal => Some(summary::Help::Heal),
+            Help::Unload | Help::Move => None,
+        }
+    }
+
     /// The label of the button that helps.
     pub fn label(&self) -> String {
-        match self.help {
-            Help::Start => format!("Start node {}", self.node),
-            Help::Resume => format!("Resume node {}", self.node),
-            Help::Heal => "Heal all links".to_owned(),
-            Help::Unload => "Stop the load".to_owned(),
-            Help::Move => "Open in a new cluster".to_owned(),
+        match self.usual_help() {
+            Some(help) => help.label(),
+            None if self.help == Help::Unload => "Stop the load".to_owned(),
+            None => "Open in a new cluster".to_owned(),
         }
     }
 
     /// Does what the label says, except for `Move`: that is a link.
-    pub fn remove(&self, cluster: Cluster, action: ActionStatus) {
-        match self.help {
-            Help::Start => action.order(cluster, Verb::Start, self.node),
-            Help::Resume => action.order(cluster, Verb::Resume, self.node),
-            Help::Heal => action.take(async move {
-                cluster.nodes()?.heal().await?;
-                Ok("All links work.".to_owned())
-            }),
-            Help::Unload => cluster.stop_load(),
-            Help::Move => {}
+    pub fn remove(&self, controls: Controls, action: ActionStatus) {
+        match self.usual_help() {
+            Some(help) => controls.help(action, help),
+            None if self.help == Help::Unload => controls.stop_load(),
+            None => {}
         }
     }
 }

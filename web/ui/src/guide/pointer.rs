@@ -3,32 +3,26 @@
 use leptos::prelude::*;
 use leptos::web_sys::Element;
 
-use super::trial::Trial;
-use crate::feed::Feed;
 use crate::parts::focus::bring_into_view;
 use crate::parts::highlight::all;
 use crate::parts::reveal::reveal;
+use model::Status;
 
 const POINTED: &str = "data-pointed";
 
 /// Follows the current step. The elements may come and go with the cluster.
-pub fn follow(feed: Feed, trial: Trial) {
-    let at = Memo::new(move |_| {
-        let now = trial
-            .progress
-            .with(|p| p.now.as_ref().map(|it| it.at.clone()));
-        now.unwrap_or_default()
-    });
+pub fn follow(pointed: RwSignal<String>, status: RwSignal<Status>, tools: RwSignal<bool>) {
     Effect::new(move |before: Option<String>| {
-        feed.status.track();
-        feed.tools.track();
-        let at = at.get();
+        let at = pointed.get();
+        if !at.is_empty() {
+            status.track();
+            tools.track();
+        }
         // Only once, so that a person can look at something else.
         let is_new = before.as_ref() != Some(&at);
         point(&at, is_new);
         at
     });
-    on_cleanup(|| point("", false));
 }
 
 fn point(at: &str, is_new: bool) {

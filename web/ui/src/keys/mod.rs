@@ -1,90 +1,52 @@
-//! The table of keys as one node has them, and where other nodes differ. It shows what
-//! [`source`] has read. For a moment of the past, it shows what had been read by then, and says how
-//! much is known about that moment.
-//!
-//! [`recent`] shows the keys that changed last. [`compare`] finds the differences between nodes, and
-//! [`sentences`] puts them into words.
+//! The table of keys as one node has them, and where other nodes differ. For a moment of the past,
+//! it shows what had been read by then, and says how much is known about that moment. [`recent`]
+//! shows the keys that changed last.
 
-mod own;
 pub mod recent;
-pub mod source;
-
-use std::sync::Arc;
 
 use leptos::html;
 use leptos::prelude::*;
 
-use self::source::{Ask, KeySource, Rows};
-use crate::feed::Feed;
-use crate::feed::as_of::AsOf;
-use crate::feed::visibility::in_sight;
-use crate::parts::time::time_of_day;
+use crate::controls::Controls;
+use crate::controls::read_target::ReplicaChooser;
+use crate::parts::visibility::in_sight;
 use crate::parts::visible_text;
-use crate::write::read_target::ReplicaChooser;
-use view_model::history::readings::{Pair, ROWS_MAX, Then};
+use crate::shown::Shown;
+use crate::shown::as_of::AsOf;
+use crate::shown::keys::KeySource;
 use view_model::keys::cells::cell;
-use view_model::keys::compare::{Marked, Stands};
-use view_model::keys::past_remark::words;
+use view_model::keys::compare::Marked;
 use view_model::keys::sentences;
 use view_model::text::{figures, invisible};
 
 /// Maximum length of a key in the table, in characters. The tooltip has more.
 const KEY_SHOWN: usize = 120;
 
-/// What the table shows for a moment of the past.
-#[derive(Clone, Debug, PartialEq)]
-struct Past {
-    rows: Vec<Arc<Pair>>,
-    remark: String,
-}
-
 #[component]
-pub fn Keys(feed: Feed, source: KeySource) -> impl IntoView {
+pub fn Keys(shown: Shown, controls: Controls, source: KeySource) -> impl IntoView {
     let panel = NodeRef::<html::Section>::new();
     let seen = in_sight(panel);
     Effect::new(move |_| source.seen.set(seen.get()));
     let KeySource {
         prefix,
         choice,
-        ask,
-        shown,
         compares,
         ..
     } = source;
-
-    let past = Memo::new(move |_| {
-        let at_ms = feed.keys_ms()?;
-        Some(
-            prefix.with(|prefix| feed.shown_history(|h| past(h.readings.at(at_ms), at_ms, prefix))),
-        )
-    });
-    let looks_back = Memo::new(move |_| past.with(Option::is_some));
-    let rows = Memo::new(move |_| {
-        let plain = |rows: &[Arc<Pair>]| rows.iter().cloned().map(Marked::plain).collect();
-        if let Some(rows) = past.with(|past| past.as_ref().map(|it| plain(&it.rows))) {
-            return rows;
-        }
-        let compared = match compares.get() {
-            true => source.compared.with(|it| it.rows.clone()),
-            false => None,
-        };
-        compared.unwrap_or_else(|| shown.with(|s| plain(&s.rows)))
-    });
+    let looks_back = Memo::new(move |_| shown.is_past());
+    let rows = Memo::new(move |_| source.rows());
+    let remark = Memo::new(move |_| source.remark());
     let total = Memo::new(move |_| {
         let node = choice.node.get();
-        feed.shown(|s| {
+        shown.status(|s| {
             let id = node.unwrap_or(s.leader);
             s.nodes.iter().find(|n| n.id == id).map(|n| n.keys)
         })
     });
     let count = move || match total.get() {
-        _ if !feed.offers.details => String::new(),
+        _ if !shown.offers.details => String::new(),
         Some(n) => figures::count(n, "key", "keys"),
         None => String::new(),
-    };
-    let outdated = move || {
-        let fails = ask.with(|a| a.obstacle.is_some()) || shown.with(|s| s.error.is_some());
-        fails && !looks_back.get()
     };
     let places = move || 0..rows.with(Vec::len);
     view! {
@@ -92,7 +54,7 @@ pub fn Keys(feed: Feed, source: KeySource) -> impl IntoView {
             <div class="head">
                 <h2 id="keys-title">"All keys"</h2>
                 <span class="count">{count}</span>
-                <AsOf feed />
+                <AsOf shown />
             </div>
             <div class="choosers">
                 <label class="grow">
@@ -100,11 +62,11 @@ pub fn Keys(feed: Feed, source: KeySource) -> impl IntoView {
                     <input class="data" data-testid="prefix" bind:value=prefix spellcheck="false"
                         autocapitalize="off" />
                 </label>
-                <ReplicaChooser feed choice of="keys" idle=looks_back />
+                <ReplicaChooser controls choice of="keys" idle=looks_back />
             </div>
-            {feed.offers.details.then(|| view! { <Comparison feed source /> })}
+            {shown.offers.details.then(|| view! { <Comparison source /> })}
             <div class="scroll" tabindex="0" role="group" aria-labelledby="keys-title">
-                <table data-testid="keys" class:outdated=outdated>
+                <table data-testid="keys" class:outdated=move || source.is_outdated()>
                     <thead>
                         <tr>
                             <th scope="col">"Key"</th>
@@ -122,46 +84,20 @@ pub fn Keys(feed: Feed, source: KeySource) -> impl IntoView {
                 </table>
             </div>
             <p class="told" data-testid="keys-told">
-                {move || match past.get() {
-                    Some(past) => visible_text::sentence(&past.remark),
-                    None => remark(ask, shown),
+                {move || match remark.get() {
+                    Ok(remark) => visible_text::sentence(&remark),
+                    Err(error) => view! { {error.message} " " <code translate="no">{error.code.name()}</code> }.into_any(),
                 }}
             </p>
         </section>
     }
 }
 
-/// What is known about the keys that begin with `prefix` at a moment.
-fn past(then: Then<'_>, at_ms: f64, prefix: &str) -> Past {
-    let rows = match then {
-        Then::Was(it) | Then::HadBeen(it, _) => &it.rows[..],
-        Then::Unread | Then::Forgotten => &[],
-    };
-    let here = rows.iter().filter(|it| it.key.starts_with(prefix));
-    Past {
-        rows: here.cloned().collect(),
-        remark: words(then, at_ms, prefix, time_of_day),
-    }
-}
-
 /// A switch to compare nodes, and the result.
 #[component]
-fn Comparison(feed: Feed, source: KeySource) -> impl IntoView {
-    let KeySource {
-        compares, compared, ..
-    } = source;
-    let said = Memo::new(move |_| {
-        let node = source.choice.node.get();
-        match (compares.get(), feed.past.with(Option::is_some)) {
-            (false, _) => (String::new(), false),
-            (true, false) => compared.with(|it| (it.sentence.clone(), it.alarm)),
-            // For the past, only the digests and the rows of one node are known.
-            (true, true) => feed.shown(|s| {
-                let stands = Stands::new(&s.nodes, node.unwrap_or(s.leader), None);
-                stands.map_or_else(Default::default, |it| (sentences::past(&it), it.alarm()))
-            }),
-        }
-    });
+fn Comparison(source: KeySource) -> impl IntoView {
+    let compares = source.compares;
+    let said = Memo::new(move |_| source.comparison());
     view! {
         <div class="comparison">
             <label class="check">
@@ -231,24 +167,4 @@ fn Marks(row: Memo<Option<Marked>>) -> impl IntoView {
             {words}
         </td>
     }
-}
-
-/// A remark about the rows. An empty table says why it is empty.
-fn remark(ask: Memo<Ask>, shown: RwSignal<Rows>) -> AnyView {
-    if let Some(why) = ask.with(|a| a.obstacle.clone()) {
-        return why.into_any();
-    }
-    shown.with(|s| match &s.error {
-        Some(error) => {
-            view! { {error.message.clone()} " " <code translate="no">{error.code.name()}</code> }
-                .into_any()
-        }
-        None if s.more => {
-            format!("Only the first {ROWS_MAX} are shown. Type a longer prefix to see others.")
-                .into_any()
-        }
-        None if s.rows.is_empty() && ask.with(|a| a.prefix.is_empty()) => "No keys yet.".into_any(),
-        None if s.rows.is_empty() => "No key begins with this prefix.".into_any(),
-        None => ().into_any(),
-    })
 }

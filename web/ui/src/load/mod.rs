@@ -7,7 +7,7 @@ use std::time::Duration;
 use leptos::prelude::*;
 use leptos::web_sys::SubmitEvent;
 
-use crate::feed::Feed;
+use crate::live::Client;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::chooser::{chooser, numbers, sizes};
 use client::load::plan::Plan;
@@ -63,23 +63,23 @@ impl Draft {
 }
 
 #[component]
-pub fn Load(feed: Feed) -> impl IntoView {
+pub fn Load(client: Client) -> impl IntoView {
     view! {
         <section class="load" aria-labelledby="load-title">
             <h2 class="unseen" id="load-title">"Load"</h2>
-            <Generator feed />
+            <Generator client />
         </section>
     }
 }
 
 #[component]
-fn Generator(feed: Feed) -> impl IntoView {
+fn Generator(client: Client) -> impl IntoView {
     let action = ActionStatus::keeping();
     let draft = Draft::new();
     // A script can start the load, too.
-    let figures = RwSignal::new(feed.cluster().load_figures());
+    let figures = RwSignal::new(client.cluster().load_figures());
     let look = move || {
-        let next = feed.cluster().load_figures();
+        let next = client.cluster().load_figures();
         let ended = |it: &Option<Figures>| it.as_ref().is_none_or(|it| !it.running);
         if let Some(last) = &next
             && ended(&next)
@@ -102,7 +102,7 @@ fn Generator(feed: Feed) -> impl IntoView {
             Ok(plan) => plan,
             Err(error) => return action.refuse(error.message),
         };
-        let cluster = feed.cluster();
+        let cluster = client.cluster();
         action.take(async move {
             cluster.start_load(plan).await?;
             figures.try_set(cluster.load_figures());
@@ -111,7 +111,7 @@ fn Generator(feed: Feed) -> impl IntoView {
     };
     let stop = move |_| {
         match runs.get_untracked() {
-            true => feed.cluster().stop_load(),
+            true => client.cluster().stop_load(),
             false => action.say("No load runs.".to_owned()),
         };
     };
@@ -120,7 +120,7 @@ fn Generator(feed: Feed) -> impl IntoView {
             <Fields draft />
             <div class="acts">
                 <button class="primary" type="submit" data-testid="load-start"
-                    aria-disabled=move || runs.get().then_some("true").or_else(|| feed.fixed())>"Start"</button>
+                    aria-disabled=move || runs.get().then_some("true").or_else(|| action.disabled())>"Start"</button>
                 <button type="button" data-testid="load-stop" on:click=stop
                     aria-disabled=move || (!runs.get()).then_some("true")>"Stop"</button>
             </div>

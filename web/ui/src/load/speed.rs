@@ -3,7 +3,7 @@
 
 use leptos::prelude::*;
 
-use crate::feed::Feed;
+use crate::live::Client;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::chooser::{chooser, numbers, sizes};
 use model::speed::{Figures, Kind, Load};
@@ -15,7 +15,7 @@ const OPS: [(u64, u64); 4] = [(1, 300), (16, 3_000), (64, 10_000), (256, 20_000)
 const SIZES: [(u64, &str); 3] = [(16, "16 B"), (256, "256 B"), (4_096, "4 KiB")];
 
 #[component]
-pub fn Speed(feed: Feed) -> impl IntoView {
+pub fn Speed(client: Client, measured: RwSignal<Option<(Load, Figures)>>) -> impl IntoView {
     let action = ActionStatus::keeping();
     let kind = RwSignal::new(Kind::Put);
     let in_flight = RwSignal::new(64_u64);
@@ -34,7 +34,7 @@ pub fn Speed(feed: Feed) -> impl IntoView {
             value_bytes: size.get_untracked() as usize,
             kind: kind.get_untracked(),
         };
-        let cluster = feed.cluster();
+        let cluster = client.cluster();
         busy.set(true);
         action.take(async move {
             let figures = cluster.bench(load, true).await;
@@ -57,7 +57,7 @@ pub fn Speed(feed: Feed) -> impl IntoView {
                     {chooser("In flight", "speed-in-flight", numbers(&OPS.map(|(many, _)| many)), in_flight)}
                     {chooser("Values", "speed-size", sizes(&SIZES), size)}
                     <button type="button" data-testid="measure"
-                        aria-disabled=move || busy.get().then_some("true").or_else(|| feed.fixed()) on:click=measure>
+                        aria-disabled=move || busy.get().then_some("true").or_else(|| action.disabled()) on:click=measure>
                         "Measure"
                     </button>
                 </div>
@@ -66,7 +66,7 @@ pub fn Speed(feed: Feed) -> impl IntoView {
                 "Measures this cluster from this tab for a few seconds, with keys "<code translate="no">"bench/…"</code>
                 ", and compares it with what this browser does without a cluster."
             </p>
-            {move || feed.measured.get().map(|(load, figures)| view! { <Bars load figures name=feed.offers.words.measured /> })}
+            {move || measured.get().map(|(load, figures)| view! { <Bars load figures name=client.offers().words.measured /> })}
             <ActionMessage action hook="speed-told" />
         </div>
     }

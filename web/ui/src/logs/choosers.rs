@@ -4,24 +4,29 @@ use leptos::prelude::*;
 use leptos::web_sys::SubmitEvent;
 
 use super::cursor::told_of;
-use super::entry::Looked;
 use super::scroll::Scroll;
-use crate::feed::Feed;
 use crate::parts::action::ActionStatus;
+use crate::shown::Shown;
+use crate::shown::entry::EntrySelection;
 use view_model::logs::input::wanted;
 use view_model::logs::window::View;
 
 /// Results are shown at `place`.
 #[component]
-pub fn Choosers(feed: Feed, scroll: Scroll, looked: Looked, action: ActionStatus) -> impl IntoView {
+pub fn Choosers(
+    shown: Shown,
+    scroll: Scroll,
+    selection: EntrySelection,
+    action: ActionStatus,
+) -> impl IntoView {
     let typed = RwSignal::new(String::new());
     let go = move |event: SubmitEvent| {
         event.prevent_default();
         match wanted(&typed.get_untracked(), scroll.kept.get_untracked()) {
             Ok(index) => {
                 scroll.centre(index);
-                looked.cursor.set(Some(index));
-                action.say(untrack(|| told_of(feed, index)));
+                selection.cursor.set(Some(index));
+                action.say(untrack(|| told_of(shown, index)));
             }
             Err(why) => action.refuse(why),
         }

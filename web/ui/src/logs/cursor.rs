@@ -5,11 +5,11 @@ use leptos::html;
 use leptos::prelude::*;
 use leptos::web_sys::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 
-use super::entry::Looked;
 use super::pinch::Pinch;
 use super::scroll::Scroll;
-use crate::feed::Feed;
 use crate::parts::swipe::own_swipes;
+use crate::shown::Shown;
+use crate::shown::entry::EntrySelection;
 use view_model::logs::segments::entry_words;
 use view_model::logs::window::View;
 use view_model::text::figures::grouped;
@@ -30,8 +30,8 @@ struct Press {
 }
 
 /// Describes an entry as the leader has it or, without a leader, the node with the longest log.
-pub fn told_of(feed: Feed, index: u64) -> String {
-    let words = feed.shown(|s| {
+pub fn told_of(shown: Shown, index: u64) -> String {
+    let words = shown.status(|s| {
         let leads = s.nodes.iter().find(|n| n.id == s.leader);
         let most = || s.nodes.iter().max_by_key(|n| n.last_index);
         leads.or_else(most).map(|n| entry_words(n, index))
@@ -40,13 +40,13 @@ pub fn told_of(feed: Feed, index: u64) -> String {
 }
 
 #[component]
-pub fn Cursor(feed: Feed, scroll: Scroll, looked: Looked) -> impl IntoView {
+pub fn Cursor(shown: Shown, scroll: Scroll, selection: EntrySelection) -> impl IntoView {
     let Scroll { kept, window, .. } = scroll;
     let slider = NodeRef::<html::Div>::new();
     let pointed = RwSignal::new(None::<u64>);
     // The window follows the cursor.
     Effect::new(move |_| {
-        if let Some(index) = looked.cursor.get() {
+        if let Some(index) = selection.cursor.get() {
             scroll.reveal(index);
         }
     });
@@ -100,12 +100,12 @@ pub fn Cursor(feed: Feed, scroll: Scroll, looked: Looked) -> impl IntoView {
             }
         }
         let width = f64::from(slider.client_width().max(1));
-        let entries = window.with_untracked(|it| it.len()) as f64 * by / width;
+        let entries = window.with_untracked(|it| it.entries()) as f64 * by / width;
         scroll.begin_at(held.from.saturating_add_signed(-entries.round() as i64));
     };
     let click = move |event: MouseEvent| {
         if !pressed.get_value().is_some_and(|it| it.is_drag) {
-            looked.ask(under(&event));
+            selection.ask(under(&event));
         }
     };
     let wheel = move |event: WheelEvent| {
@@ -120,16 +120,16 @@ pub fn Cursor(feed: Feed, scroll: Scroll, looked: Looked) -> impl IntoView {
     let last = Memo::new(move |_| kept.get().last);
     // Until an entry is chosen, the cursor is at the newest one in view.
     let value = move || {
-        let chosen = looked.cursor.get();
+        let chosen = selection.cursor.get();
         chosen.unwrap_or_else(|| last.get().min(window.get().to))
     };
     // The chosen entry may have been compacted since, and be out of view.
     let now = move || value().clamp(first.get(), last.get());
     let go = move |to: u64| {
         let to = to.clamp(first.get_untracked(), last.get_untracked());
-        looked.cursor.set(Some(to));
+        selection.cursor.set(Some(to));
     };
-    let step = move |by: i64| match looked.cursor.get_untracked() {
+    let step = move |by: i64| match selection.cursor.get_untracked() {
         Some(index) => go(index.saturating_add_signed(by)),
         None => go(untrack(value)),
     };
@@ -156,15 +156,15 @@ pub fn Cursor(feed: Feed, scroll: Scroll, looked: Looked) -> impl IntoView {
             }
             "+" | "=" => zoom(0.5),
             "-" => zoom(2.0),
-            "Enter" | " " => looked.ask(untrack(value)),
-            "Escape" if looked.cursor.with_untracked(Option::is_some) => looked.close(),
+            "Enter" | " " => selection.ask(untrack(value)),
+            "Escape" if selection.cursor.with_untracked(Option::is_some) => selection.close(),
             _ => return,
         }
         event.prevent_default();
     };
-    let text = Memo::new(move |_| told_of(feed, value()));
+    let text = Memo::new(move |_| told_of(shown, value()));
     let place = Memo::new(move |_| {
-        let index = looked.cursor.get()?;
+        let index = selection.cursor.get()?;
         let (left, width) = window.get().place(index, index)?;
         Some((format!("{left:.3}%"), format!("{width:.3}%")))
     });
@@ -172,7 +172,7 @@ pub fn Cursor(feed: Feed, scroll: Scroll, looked: Looked) -> impl IntoView {
         <div class="entries" id=CURSOR role="slider" tabindex="0" aria-label="Entry of the log"
             data-testid="log-cursor" node_ref=slider use:own_swipes
             aria-valuemin=first aria-valuemax=last aria-valuenow=now aria-valuetext=text
-            title=move || pointed.get().map(|index| told_of(feed, index))
+            title=move || pointed.get().map(|index| told_of(shown, index))
             on:pointerdown=press on:pointermove=point on:click=click
             on:pointerup=move |event| pinch.release(&event) on:pointercancel=move |event| pinch.release(&event)
             on:pointerleave=move |_| pointed.set(None) on:wheel=wheel on:keydown=keys>

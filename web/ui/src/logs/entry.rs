@@ -1,100 +1,38 @@
-//! One entry of the log as each node has it: its contents, and when it went through each step. The
-//! nodes are asked only when a person chooses an entry. For a moment of the past, no node is asked,
-//! and only what is known about that moment is shown.
+//! One entry of the log as each node has it: its contents, and when it went through each step. For
+//! a moment of the past, only what the statuses say is shown.
 
 use leptos::prelude::*;
 
-use crate::feed::Feed;
-use crate::panes::{Pane, Panes};
-use crate::parts::action::{ActionMessage, ActionStatus};
+use crate::parts::action::ActionMessage;
 use crate::parts::time::time_of_day;
 use crate::parts::visible_text;
+use crate::shown::Shown;
+use crate::shown::entry::EntrySelection;
 use model::EntryAt;
 use view_model::logs::entry::{EARLIER, UNKNOWN, known, sentences, table};
 use view_model::text::figures::grouped;
-use view_model::text::node_names::subject;
-
-/// The chosen entry.
-#[derive(Clone, Copy)]
-pub struct Looked {
-    feed: Feed,
-    panes: Panes,
-    action: ActionStatus,
-    /// The position of the cursor.
-    pub cursor: RwSignal<Option<u64>>,
-    /// The entry that is shown, with the nodes' answers, or `None` if no node was asked.
-    shown: RwSignal<Option<(u64, Option<Vec<EntryAt>>)>>,
-}
-
-impl Looked {
-    pub fn new(feed: Feed, panes: Panes) -> Self {
-        Self {
-            feed,
-            panes,
-            action: ActionStatus::keeping(),
-            cursor: RwSignal::new(None),
-            shown: RwSignal::new(None),
-        }
-    }
-
-    /// Asks the nodes for an entry and shows it. For the past, shows what is known.
-    pub fn ask(self, index: u64) {
-        let index = index.max(1);
-        self.cursor.set(Some(index));
-        self.panes.show(Pane::Entry);
-        let is_past = self.feed.past.with_untracked(Option::is_some);
-        let (false, Ok(nodes)) = (is_past, self.feed.cluster().nodes()) else {
-            self.shown.set(Some((index, None)));
-            return self.action.clear();
-        };
-        self.action.take(async move {
-            let told = nodes.entry(index).await;
-            // Otherwise, another entry or none has been chosen in the meantime.
-            if self.cursor.try_get_untracked().flatten() == Some(index) {
-                let found = told.as_deref().unwrap_or_default().to_vec();
-                self.shown.set(Some((index, Some(found))));
-            }
-            let told = told?;
-            // Compare with the answers: the page may learn only later that a node has stopped.
-            let silent = self.feed.status.with_untracked(|s| {
-                let ids = s.nodes.iter().map(|n| n.id);
-                let answered = |id: &u64| told.iter().any(|it| it.node == *id);
-                ids.filter(|id| !answered(id)).collect::<Vec<_>>()
-            });
-            Ok(match silent.as_slice() {
-                [] => String::new(),
-                _ => format!("{} did not answer.", subject(&silent)),
-            })
-        });
-    }
-
-    pub fn close(self) {
-        self.cursor.set(None);
-        self.shown.set(None);
-        self.panes.close_entry();
-        self.action.clear();
-    }
-}
 
 #[component]
-pub fn Entry(looked: Looked) -> impl IntoView {
-    let shown = looked.shown;
-    let index = Memo::new(move |_| shown.with(|s| s.as_ref().map(|(index, _)| *index)));
+pub fn Entry(shown: Shown, selection: EntrySelection) -> impl IntoView {
+    let index = Memo::new(move |_| selection.index());
+    let answers = Memo::new(move |_| selection.answers());
     let title = move || index.get().map(|index| format!("Entry {}", grouped(index)));
     let step = move |by: i64| {
         if let Some(index) = index.get_untracked() {
-            looked.ask(index.saturating_add_signed(by));
+            selection.ask(index.saturating_add_signed(by));
         }
     };
-    let live = Memo::new(move |_| looked.feed.past.with(Option::is_none));
-    // Back in the present, ask the nodes for the entry that was chosen in the past.
-    Effect::new(move |_| {
-        let unasked =
-            shown.with_untracked(|s| s.as_ref().filter(|it| it.1.is_none()).map(|it| it.0));
-        if let (true, Some(index)) = (live.get(), unasked) {
-            looked.ask(index);
-        }
-    });
+    let contents = move || {
+        let index = index.get()?;
+        Some(match answers.get() {
+            Some(told) => view! { <Inside told /> }.into_any(),
+            None => {
+                let told =
+                    shown.status(|status| known(status, index, |id| shown.command(id, index)));
+                view! { <Known shown told /> }.into_any()
+            }
+        })
+    };
     view! {
         <div class="entry" data-testid="entry" hidden=move || index.get().is_none()>
             <div class="head">
@@ -105,27 +43,24 @@ pub fn Entry(looked: Looked) -> impl IntoView {
                     <button type="button" data-testid="entry-after"
                         on:click=move |_| step(1)>"Next"</button>
                     <button type="button" data-testid="entry-close"
-                        on:click=move |_| looked.close()>"Close"</button>
+                        on:click=move |_| selection.close()>"Close"</button>
                 </div>
             </div>
-            {move || shown.with(|s| s.as_ref().map(|(index, told)| match told {
-                Some(told) if live.get() => view! { <Inside told=told.clone() /> }.into_any(),
-                _ => view! { <Known feed=looked.feed told=looked.feed.shown(|s| known(s, *index, |id| looked.feed.command(id, *index))) /> }.into_any(),
-            }))}
+            {contents}
         </div>
-        <ActionMessage action=looked.action hook="entry-told" />
+        <ActionMessage action=selection.action hook="entry-told" />
     }
 }
 
 /// What is known without a request.
 #[component]
-fn Known(feed: Feed, told: Vec<EntryAt>) -> impl IntoView {
+fn Known(shown: Shown, told: Vec<EntryAt>) -> impl IntoView {
     let sentences = sentences(&told).into_iter();
     view! {
         <div data-testid="entry-is">
             {sentences.map(|it| view! { <p>{visible_text::sentence(&it)}</p> }).collect_view()}
         </div>
-        <p class="hint" hidden=feed.foreign>
+        <p class="hint" hidden=shown.foreign>
             "You can see the content and steps only of the live cluster's entries."
         </p>
     }

@@ -1,8 +1,7 @@
 //! The logs, one row per node, aligned by index. A cursor chooses an entry to look at.
 //!
-//! [`window`] decides which indices are in view. [`scroll`] moves that window for the wheel, the
-//! [`overview`], the [`choosers`] and the [`cursor`]. Each [`row`] draws its [`segments`].
-//! [`entry`] shows the chosen entry, and [`trace`] its way through the cluster.
+//! [`scroll`] moves the indices in view for the wheel, the [`overview`], the [`choosers`] and the
+//! [`cursor`]. Each [`row`] draws a log, and [`entry`] shows the chosen entry.
 
 mod choosers;
 mod cursor;
@@ -18,26 +17,26 @@ use leptos::{ev, html};
 
 use self::choosers::Choosers;
 use self::cursor::Cursor;
-use self::entry::Looked;
 use self::overview::Overview;
 use self::row::Row;
 use self::scroll::Scroll;
-use crate::feed::Feed;
-use crate::feed::visibility::in_sight;
 use crate::parts::action::{ActionMessage, ActionStatus};
+use crate::parts::visibility::in_sight;
+use crate::shown::Shown;
+use crate::shown::entry::EntrySelection;
 use view_model::logs::window::Window;
 use view_model::text::figures::grouped;
 
 #[component]
-pub fn Logs(feed: Feed, looked: Looked) -> impl IntoView {
+pub fn Logs(shown: Shown, selection: EntrySelection) -> impl IntoView {
     let panel = NodeRef::<html::Section>::new();
     let rows = NodeRef::<html::Div>::new();
-    let follows = feed.follows(in_sight(panel));
-    let scroll = Scroll::new(feed, follows);
+    let follows = shown.follows(in_sight(panel));
+    let scroll = Scroll::new(shown, follows);
     let window = scroll.window;
     // The rows have their names on the left, in rem.
     const NAMES: f64 = 1.75;
-    let has_commands = Memo::new(move |_| feed.has_commands());
+    let has_commands = Memo::new(move |_| shown.has_commands());
     let fit = move || {
         let width = rows.get_untracked().map_or(0, |r| r.client_width());
         let rem = rem();
@@ -68,16 +67,16 @@ pub fn Logs(feed: Feed, looked: Looked) -> impl IntoView {
             <div class="head">
                 <h2 id="logs-title">"Logs"</h2>
                 <span class="count" title="Visible indices" data-testid="logs-range">{ends}</span>
-                <Choosers feed scroll looked action />
+                <Choosers shown scroll selection action />
             </div>
             <div class="scroller" on:wheel=wheel>
                 <div class="rows" node_ref=rows>
                     <ol data-testid="logs">
-                        <For each=move || feed.shown_ids.get() key=|id| *id let:id>
-                            <Row feed id window follows />
+                        <For each=move || shown.ids.get() key=|id| *id let:id>
+                            <Row shown id window follows />
                         </For>
                     </ol>
-                    <Cursor feed scroll looked />
+                    <Cursor shown scroll selection />
                 </div>
                 <Overview scroll />
             </div>

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
-use crate::feed::Feed;
+use crate::shown::Shown;
 use model::{NodeStatus, Progress, State};
 use view_model::logs::segments::{LOOKS, Segment, SegmentKind, known_words, segments, words};
 use view_model::logs::window::Window;
@@ -18,23 +18,23 @@ const CELLS_MAX: u64 = 64;
 const COMMANDS_MAX: u64 = 32;
 
 #[component]
-pub fn Row(feed: Feed, id: u64, window: Memo<Window>, follows: Memo<bool>) -> impl IntoView {
-    let node = feed.node(id, follows);
+pub fn Row(shown: Shown, id: u64, window: Memo<Window>, follows: Memo<bool>) -> impl IntoView {
+    let node = shown.node(id, follows);
     let known = Memo::new(move |before: Option<&Option<Progress>>| {
         if let (false, Some(before)) = (follows.get(), before) {
             return *before;
         }
-        feed.shown(|s| progress::known(s, id))
+        shown.status(|s| progress::known(s, id))
     });
     let parts = Memo::new(move |_| {
         let (window, node) = (window.get(), node.get());
-        if window.len() > COMMANDS_MAX || !feed.has_commands() {
+        if window.entries() > COMMANDS_MAX || !shown.has_commands() {
             return segments(&node, window)
                 .into_iter()
                 .map(|it| (it, None))
                 .collect();
         }
-        with_commands(&node, window, |index| feed.command(id, index))
+        with_commands(&node, window, |index| shown.command(id, index))
     });
     // A mark is on the line after an entry, or before it.
     let mark = move |class: &'static str, line: Option<u64>| {
@@ -45,7 +45,7 @@ pub fn Row(feed: Feed, id: u64, window: Memo<Window>, follows: Memo<bool>) -> im
     let applied = move || mark("applied", after(node.with(|n| n.applied)));
     let matched = move || mark("match", known.get().and_then(|p| after(p.matched)));
     let next = move || mark("next", known.get().map(|p| p.next));
-    let cells = move || match window.get().len() {
+    let cells = move || match window.get().entries() {
         many if many <= CELLS_MAX => "track cells",
         _ => "track",
     };

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use leptos::web_sys::WheelEvent;
 
-use crate::feed::Feed;
+use crate::shown::Shown;
 use view_model::logs::input::sideways;
 use view_model::logs::window::{Kept, View, Window};
 
@@ -31,7 +31,7 @@ pub struct Scroll {
 }
 
 impl Scroll {
-    pub fn new(feed: Feed, follows: Memo<bool>) -> Self {
+    pub fn new(shown: Shown, follows: Memo<bool>) -> Self {
         let view = RwSignal::new(View::default());
         let room = RwSignal::new(ENTRIES);
         let zoom = RwSignal::new(1.0);
@@ -39,7 +39,7 @@ impl Scroll {
             (false, Some(before)) => *before,
             _ => {
                 let in_sight = (room.get() as f64 * zoom.get()).round() as u64;
-                feed.shown(|status| Kept::new(status, in_sight))
+                shown.status(|status| Kept::new(status, in_sight))
             }
         });
         Self {
@@ -109,7 +109,7 @@ impl Scroll {
         }
         self.zoom.set(zoom);
         let entries = self.kept.get_untracked().in_sight as f64;
-        let from = now.from as f64 + part * (now.len() as f64 - entries);
+        let from = now.from as f64 + part * (now.entries() as f64 - entries);
         self.begin_at(from.round() as u64);
         true
     }
@@ -134,7 +134,7 @@ impl Scroll {
             WheelEvent::DOM_DELTA_PAGE => width,
             _ => 1.0,
         };
-        let entries = self.window.with_untracked(|w| w.len()) as f64;
+        let entries = self.window.with_untracked(|w| w.entries()) as f64;
         let turned = self.rest.get_value() + turned * unit * entries / width.max(1.0);
         self.rest.set_value(turned.fract());
         self.turn(|view, kept, now| view.scrolled(turned as i64, kept, now));

@@ -10,8 +10,9 @@ use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::HtmlElement;
 use tabraft::check::trace::Fate;
 
-use crate::feed::Feed;
+use crate::shown::Shown;
 use model::activity::{Flight, MessageKind};
+use model::simulated::Moment;
 use view_model::map::ring::{Frame, Link, Way, way};
 use view_model::replay::{Message, Says};
 use view_model::trace::Letter;
@@ -27,7 +28,7 @@ const KIND_MAX: usize = 18;
 const VOTE: [f64; 2] = [0.5, 0.62];
 
 #[component]
-pub fn Dots(feed: Feed, links: Vec<Link>, frame: Frame, follows: Memo<bool>) -> impl IntoView {
+pub fn Dots(shown: Shown, links: Vec<Link>, frame: Frame, follows: Memo<bool>) -> impl IntoView {
     let sky = NodeRef::<leptos::html::Div>::new();
     let ways = StoredValue::new(links.clone());
     // Between more than five nodes, there is only room for signs.
@@ -36,40 +37,35 @@ pub fn Dots(feed: Feed, links: Vec<Link>, frame: Frame, follows: Memo<bool>) -> 
         let Some(sky) = sky.get() else {
             return;
         };
-        feed.flights.with(|flights| {
-            // The map shows the past or every single message, or isn't visible.
-            let is_slow = feed
-                .virtual_time
-                .with_untracked(|t| t.as_ref().is_some_and(|t| t.is_slow()));
-            let is_live = feed.past.with_untracked(Option::is_none) && !is_slow;
-            if !is_live || !follows.get_untracked() {
+        let flights = shown.flights();
+        // The map shows every single message, or isn't visible.
+        if untrack(|| shown.simulation(Moment::is_slow) || !follows.get()) {
+            return;
+        }
+        for flight in &flights {
+            if sky.child_element_count() >= DOTS_MAX {
                 return;
             }
-            for flight in flights {
-                if sky.child_element_count() >= DOTS_MAX {
-                    return;
-                }
-                if let Some(way) = way(&links, frame, (flight.from, flight.to)) {
-                    fly(&sky, flight, way);
-                }
+            if let Some(way) = way(&links, frame, (flight.from, flight.to)) {
+                fly(&sky, flight, way);
             }
-        });
+        }
     });
     let labels = move || {
         let way = |from, to| ways.with_value(|links| way(links, frame, (from, to)));
-        let scene = feed.scene().unwrap_or_default();
+        let scene = shown.scene().unwrap_or_default();
         let of_scene = scene.messages.iter().filter_map(|it| {
             let way = way(it.from, it.to)?;
             Some(Label::of_scene(*it, scene.at_ms, way, is_short))
         });
-        let of_line = feed.letter().and_then(|it| {
+        let of_line = shown.letter().and_then(|it| {
             let way = way(it.from, it.to)?;
             Some(Label::of_line(&it, way, is_short))
         });
         of_scene.chain(of_line).collect::<Vec<_>>()
     };
     view! {
-        <div class="dots" node_ref=sky aria-hidden="true" hidden=move || feed.past.with(Option::is_some)></div>
+        <div class="dots" node_ref=sky aria-hidden="true" hidden=move || shown.is_past()></div>
         <div class="votes" class:short=is_short aria-hidden="true" translate="no">
             // New elements for each moment, because each moves only once.
             <For each=labels key=|it| it.key let:label>{label.draw()}</For>
@@ -182,7 +178,7 @@ fn fly(sky: &HtmlElement, flight: &Flight, way: Way) {
 
 /// Explains the shapes, and the arc around a node.
 #[component]
-pub fn DotsLegend(feed: Feed) -> impl IntoView {
+pub fn DotsLegend(shown: Shown) -> impl IntoView {
     let words = |kind| match kind {
         MessageKind::Heartbeat => "heartbeat",
         MessageKind::Append => "entries",
@@ -190,7 +186,7 @@ pub fn DotsLegend(feed: Feed) -> impl IntoView {
         MessageKind::Snapshot => "snapshot",
     };
     view! {
-        <p class="legend dots-legend" aria-hidden="true" hidden=move || feed.viewing.get()>
+        <p class="legend dots-legend" aria-hidden="true" hidden=move || shown.viewing.get()>
             {MessageKind::ALL.map(|kind| view! {
                 <span class="message"><i class=kind.name()></i>{words(kind)}</span>
             }).collect_view()}

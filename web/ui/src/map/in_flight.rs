@@ -2,9 +2,8 @@
 
 use leptos::prelude::*;
 
-use super::selected::{Selected, Selection};
-use crate::feed::Feed;
-use model::activity::Flight;
+use crate::controls::selected::{Selected, Selection};
+use crate::shown::Shown;
 use model::simulated::Coming;
 use view_model::map::ring::{Frame, Link, way};
 
@@ -22,30 +21,17 @@ fn part(event: &Coming, sent_ms: f64, now_ms: f64) -> f64 {
 }
 
 #[component]
-pub fn InFlight(feed: Feed, links: Vec<Link>, frame: Frame, selected: Selected) -> impl IntoView {
+pub fn InFlight(shown: Shown, links: Vec<Link>, frame: Frame, selected: Selected) -> impl IntoView {
     let links = StoredValue::new(links);
     let flying = Memo::new(move |_| {
-        feed.virtual_time.with(|t| {
-            let coming = t.iter().flat_map(|t| &t.events.coming);
-            coming
-                .filter(|it| it.flight.is_some())
-                .cloned()
-                .collect::<Vec<_>>()
-        })
+        let mut coming = shown.simulation(|moment| moment.events.coming.clone());
+        coming.retain(|event| event.flight.is_some());
+        coming
     });
-    let now = Memo::new(move |_| feed.virtual_time.with(|t| t.as_ref().map_or(0.0, |t| t.ms)));
+    let now = Memo::new(move |_| shown.simulation(|moment| moment.ms));
     let message = move |event: Coming| {
-        let (
-            sent_ms,
-            Flight {
-                from,
-                to,
-                kind,
-                reply,
-                ..
-            },
-        ) = event.flight?;
-        let way = links.with_value(|links| way(links, frame, (from, to)))?;
+        let (sent_ms, flight) = event.flight?;
+        let way = links.with_value(|links| way(links, frame, (flight.from, flight.to)))?;
         let id = event.id;
         let title = event.what.clone();
         let place = Memo::new(move |_| way.at(part(&event, sent_ms, now.get())));
@@ -54,12 +40,12 @@ pub fn InFlight(feed: Feed, links: Vec<Link>, frame: Frame, selected: Selected) 
                 style:left=move || format!("{:.2}%", place.get().0) style:top=move || format!("{:.2}%", place.get().1)
                 style=("--turn", format!("{:.0}deg", way.degrees))
                 on:click=move |_| selected.toggle(Selection::Message(id))>
-                <i class=kind.name() class:reply=reply></i>
+                <i class=flight.kind.name() class:reply=flight.reply></i>
             </button>
         })
     };
     view! {
-        <div class="in-flight" hidden=move || feed.past.with(Option::is_some)>
+        <div class="in-flight" hidden=move || shown.is_past()>
             <For each=move || flying.get() key=|it| (it.id, it.at_ms.to_bits()) let:event>{message(event)}</For>
         </div>
     }

@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 
 use super::node::word;
-use super::partition::Choice;
-use crate::feed::Feed;
+use crate::controls::partition::Choice;
+use crate::shown::Shown;
 use model::{NodeStatus, State};
 use view_model::map::ring::{self, Frame, Label};
 use view_model::nodes::look::Look;
@@ -14,7 +14,7 @@ use view_model::text::figures::short_id;
 
 #[component]
 pub fn NodeLabels(
-    feed: Feed,
+    shown: Shown,
     ids: Vec<u64>,
     frame: Frame,
     follows: Memo<bool>,
@@ -25,14 +25,14 @@ pub fn NodeLabels(
         let at = ring::place(i, count);
         let label = Label::new(at, count);
         let (left, top) = frame.percent(label.place(at));
-        view! { <NodeLabel feed id label left top follows choice /> }
+        view! { <NodeLabel shown id label left top follows choice /> }
     });
     view! { <div class="labels" aria-hidden="true" translate="no">{labels.collect_view()}</div> }
 }
 
 #[component]
 fn NodeLabel(
-    feed: Feed,
+    shown: Shown,
     id: u64,
     label: Label,
     left: f64,
@@ -40,7 +40,7 @@ fn NodeLabel(
     follows: Memo<bool>,
     choice: Choice,
 ) -> impl IntoView {
-    let node = feed.node(id, follows);
+    let node = shown.node(id, follows);
     let look = Memo::new(move |_| node.with(Look::from_node));
     let side = move || {
         let side = choice.is_open().then(|| choice.side(id));
@@ -51,14 +51,14 @@ fn NodeLabel(
         term => format!("term {term}"),
     };
     let vote = move || match node.with(|it| (it.term, it.vote)) {
-        (term, _) if term == 0 || !feed.offers.details => String::new(),
+        (term, _) if term == 0 || !shown.offers.details => String::new(),
         // Another program may just not have written it.
-        (_, 0) if feed.foreign.get() => String::new(),
+        (_, 0) if shown.foreign.get() => String::new(),
         (_, 0) => "hasn't voted".to_owned(),
         (_, vote) => format!("voted for {}", short_id(vote)),
     };
     let entry = move || {
-        let (class, words) = match feed.scene()?.entry.get(&id)? {
+        let (class, words) = match shown.scene()?.entry.get(&id)? {
             EntryState::Missing => ("entry-missing", "not yet"),
             EntryState::InMemory => ("entry-in-memory", "in memory"),
             EntryState::Stored => ("entry-stored", "on disk"),
@@ -68,11 +68,11 @@ fn NodeLabel(
             view! { <p class=format!("followed {class}") data-testid=format!("map-entry-{id}")>{words}</p> },
         )
     };
-    let here = Memo::new(move |_| node.with(|n| n.here) && !feed.viewing.get());
+    let here = Memo::new(move |_| node.with(|n| n.here) && !shown.viewing.get());
     view! {
         <div class=move || format!("{} {}", label.side.class(), look.get().class()) data-node=id
             style:left=format!("{left:.2}%") style:top=format!("{top:.2}%")>
-            <p class="word" data-testid=format!("map-role-{id}")>{move || word(feed, id, look.get())}{side}</p>
+            <p class="word" data-testid=format!("map-role-{id}")>{move || word(shown, id, look.get())}{side}</p>
             {(label.lines > 1).then(|| view! {
                 {entry}
                 <p class="term" data-testid=format!("map-term-{id}")>{term}</p>
@@ -81,7 +81,7 @@ fn NodeLabel(
             // The table says it, too.
             {(label.lines > 3).then(|| view! {
                 <p class="tab" class:here=here data-testid=format!("map-tab-{id}")>
-                    {move || node.with(|it| tab(it, feed))}
+                    {move || node.with(|it| tab(it, shown))}
                 </p>
             })}
         </div>
@@ -89,11 +89,11 @@ fn NodeLabel(
 }
 
 /// The tab that hosts the node, if any and if known.
-pub fn tab(node: &NodeStatus, feed: Feed) -> String {
-    let viewing = feed.viewing.get();
+pub fn tab(node: &NodeStatus, shown: Shown) -> String {
+    let viewing = shown.viewing.get();
     let is_hosted = matches!(node.state, State::Running | State::Paused);
     let is_known = !viewing || !node.tab.is_empty();
-    if feed.offers.control && is_hosted && is_known {
+    if shown.offers.control && is_hosted && is_known {
         whereabouts::words(node, viewing)
     } else {
         String::new()

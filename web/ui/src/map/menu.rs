@@ -4,31 +4,33 @@ use leptos::html;
 use leptos::prelude::*;
 use leptos::web_sys::KeyboardEvent;
 
-use super::cut_off::{CutOffButton, apart};
 use super::label::tab;
-use super::link_list::Editor;
-use super::links::{CutButton, Ways};
-use super::selected::{Actions, Selected, Selection};
-use crate::feed::Feed;
+use crate::controls::Controls;
+use crate::controls::cut_off::CutOffButton;
+use crate::controls::link_buttons::LinkMenu;
+use crate::controls::selected::{Actions, Selected, Selection};
+use crate::controls::simulation::EventActions;
+use crate::controls::verb_button::MenuVerbs;
 use crate::nodes::role::NodeRole;
 use crate::parts::action::{ActionMessage, ActionStatus};
-use crate::parts::event_actions::EventActions;
 use crate::parts::focus::{focus, focus_first};
 use crate::parts::reveal::go_to;
-use crate::parts::verb::run;
-use crate::parts::verb_button::common_verbs;
+use crate::shown::Shown;
 use model::simulated::Coming;
-use view_model::nodes::allowed_verbs::AllowedVerbs;
 use view_model::nodes::look::Look;
-use view_model::nodes::verb::Verb;
 use view_model::text::node_names::name;
 
 /// The menu that is open, if any. It closes when an action has succeeded, and `below` says what was done.
 #[component]
-pub fn Menu(feed: Feed, selected: Selected, below: ActionStatus) -> impl IntoView {
-    let is_member = move |id: u64| feed.shown_members.with(|all| all.contains(&id));
+pub fn Menu(
+    shown: Shown,
+    controls: Controls,
+    selected: Selected,
+    below: ActionStatus,
+) -> impl IntoView {
+    let is_member = move |id: u64| shown.members.with(|all| all.contains(&id));
     move || {
-        let it = selected.get().filter(|_| !feed.viewing.get())?;
+        let it = selected.get().filter(|_| !shown.viewing.get())?;
         let is_there = match it {
             Selection::Node(id) => is_member(id),
             Selection::Link(a, b) => is_member(a) && is_member(b),
@@ -44,23 +46,18 @@ pub fn Menu(feed: Feed, selected: Selected, below: ActionStatus) -> impl IntoVie
         };
         let (title, inside) = match it {
             Selection::Node(id) => {
-                let inside = view! { <NodeMenu feed id actions /> }.into_any();
+                let inside = view! { <NodeMenu shown controls id actions /> }.into_any();
                 (format!("Node {}", name(id)), inside)
             }
             Selection::Link(a, b) => {
-                let pair = (a, b);
-                let ways = Ways::memo(feed, pair);
-                let inside = view! {
-                    <CutButton feed pair ways actions />
-                    <Editor feed pair ways menu=actions />
-                };
+                let inside = view! { <LinkMenu controls pair=(a, b) actions /> };
                 (format!("Link {a}–{b}"), inside.into_any())
             }
             Selection::Message(id) => {
-                let event = coming(feed, id)?;
+                let event = untrack(|| coming(shown, id))?;
                 let (_, flight) = event.flight?;
                 let title = format!("From node {} to node {}", flight.from, flight.to);
-                let inside = view! { <MessageMenu feed event selected /> }.into_any();
+                let inside = view! { <MessageMenu shown controls event selected /> }.into_any();
                 (title, inside)
             }
             Selection::Split => return None,
@@ -98,23 +95,23 @@ fn Popover(title: String, selected: Selected, children: Children) -> impl IntoVi
     }
 }
 
-fn coming(feed: Feed, id: u64) -> Option<Coming> {
-    feed.virtual_time.with_untracked(|t| {
-        let mut coming = t.iter().flat_map(|t| &t.events.coming);
+fn coming(shown: Shown, id: u64) -> Option<Coming> {
+    shown.simulation(|moment| {
+        let mut coming = moment.events.coming.iter();
         coming.find(|it| it.id == id).cloned()
     })
 }
 
 /// A message of a simulated cluster. The menu closes when it has arrived.
 #[component]
-fn MessageMenu(feed: Feed, event: Coming, selected: Selected) -> impl IntoView {
+fn MessageMenu(
+    shown: Shown,
+    controls: Controls,
+    event: Coming,
+    selected: Selected,
+) -> impl IntoView {
     let id = event.id;
-    let is_there = Memo::new(move |_| {
-        feed.virtual_time.with(|t| {
-            let mut coming = t.iter().flat_map(|t| &t.events.coming);
-            coming.any(|it| it.id == id)
-        })
-    });
+    let is_there = Memo::new(move |_| coming(shown, id).is_some());
     Effect::new(move |_| {
         if !is_there.get() {
             selected.close();
@@ -124,20 +121,17 @@ fn MessageMenu(feed: Feed, event: Coming, selected: Selected) -> impl IntoView {
     view! {
         <p>{event.what}</p>
         <p class="hint">{event.exactly}</p>
-        <EventActions feed id is_message=true then />
+        <EventActions controls id is_message=true then />
     }
 }
 
 #[component]
-fn NodeMenu(feed: Feed, id: u64, actions: Actions) -> impl IntoView {
-    let node = feed.node(id, Memo::new(|_| true));
+fn NodeMenu(shown: Shown, controls: Controls, id: u64, actions: Actions) -> impl IntoView {
+    let node = shown.node(id, Memo::new(|_| true));
     let look = Memo::new(move |_| node.with(Look::from_node));
-    let allowed = Memo::new(move |_| feed.status.with(|s| AllowedVerbs::new(s, id)));
-    let apart = apart(feed);
-    let verbs = common_verbs(allowed).map(|verb| view! { <VerbItem feed allowed verb actions /> });
     let about = move || {
         node.with(|n| {
-            let place = match tab(n, feed) {
+            let place = match tab(n, shown) {
                 none if none.is_empty() => none,
                 tab => format!("It runs in {tab}. "),
             };
@@ -155,58 +149,15 @@ fn NodeMenu(feed: Feed, id: u64, actions: Actions) -> impl IntoView {
         go_to(&format!("[data-testid=more-{id}]"));
     };
     view! {
-        <NodeRole feed id look />
+        <NodeRole shown id look />
         <p class="hint">{about}</p>
         <div class="acts">
-            {verbs.into_iter().collect_view()}
-            <CutOffButton feed id actions apart words=true />
+            <MenuVerbs node=controls.node(id) actions />
+            <CutOffButton controls id actions words=true />
             <button type="button" data-testid=format!("details-{id}") on:click=show_row>
                 "In the table"
             </button>
         </div>
         <ActionMessage action=actions.inside />
     }
-}
-
-/// A button for a verb that can be undone, so it doesn't ask first. If the verb doesn't apply, it says why.
-#[component]
-fn VerbItem(
-    feed: Feed,
-    allowed: Memo<AllowedVerbs>,
-    verb: Signal<Verb>,
-    actions: Actions,
-) -> impl IntoView {
-    let id = allowed.with_untracked(|s| s.id);
-    let obstacle = Memo::new(move |_| allowed.with(|s| s.obstacle(verb.get())));
-    let act = move |_| {
-        if let Some(why) = obstacle.get_untracked() {
-            return actions.inside.say(format!("Node {id} {why}."));
-        }
-        let (verb, cluster) = (verb.get_untracked(), feed.cluster());
-        actions.take(async move {
-            let said = run(verb, cluster, id).await?;
-            Ok(done(verb, id).unwrap_or(said))
-        });
-    };
-    view! {
-        <button type="button" on:click=act
-            data-testid=move || format!("{}-{id}", verb.get().hook())
-            title=move || verb.get().meaning()
-            aria-disabled=move || obstacle.get().map(|_| "true")>
-            {move || verb.get().label()}
-        </button>
-    }
-}
-
-/// What a verb did, as a whole sentence: outside of the menu, nothing else names the node.
-fn done(verb: Verb, id: u64) -> Option<String> {
-    let did = match verb {
-        Verb::Crash => "has crashed",
-        Verb::Stop => "has stopped",
-        Verb::Start => "has started",
-        Verb::Pause => "is paused",
-        Verb::Resume => "continues",
-        _ => return None,
-    };
-    Some(format!("Node {id} {did}."))
 }

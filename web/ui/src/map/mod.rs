@@ -1,21 +1,16 @@
 //! The map: the nodes on a ring, the links between them, the messages on their way, and controls to
 //! cause faults.
 //!
-//! [`node`] draws a node, and [`label`] says what it does. [`links`] draws the links and [`dots`] the messages, or
-//! [`in_flight`] those of a simulated cluster. A click on a node or a link opens its [`menu`]. [`partition`] and
-//! [`cut_off`] separate nodes. [`selected`] knows what is open, and [`picture`] draws the map for slides.
-//! [`tally`] counts the copies of a write.
+//! [`node`] draws a node, and [`label`] says what it does. [`links`] draws the links and [`dots`]
+//! the messages, or [`in_flight`] those of a simulated cluster. A click on a node or a link opens
+//! its [`menu`]. [`tally`] counts the copies of a write.
 
-mod cut_off;
-pub mod dots;
-pub mod in_flight;
+mod dots;
+mod in_flight;
 mod label;
-pub mod link_list;
-pub mod links;
-pub mod menu;
+mod links;
+mod menu;
 mod node;
-pub mod partition;
-mod selected;
 mod tally;
 
 use leptos::html;
@@ -24,28 +19,30 @@ use leptos::prelude::*;
 use self::dots::{Dots, DotsLegend};
 use self::in_flight::InFlight;
 use self::label::NodeLabels;
-use self::links::{LinkButtons, LinkLine};
+use self::links::LinkLine;
 use self::menu::Menu;
 use self::node::{MapNode, NodeButtons};
-use self::partition::{Choice, PartitionButton, PartitionForm};
-use self::selected::Selected;
 use self::tally::Tally;
-use crate::feed::Feed;
-use crate::feed::replay::Replay;
-use crate::feed::visibility::in_sight;
+use crate::controls::Controls;
+use crate::controls::link_buttons::{Heal, LinkButtons};
+use crate::controls::partition::{Choice, PartitionButton, PartitionForm};
+use crate::controls::selected::Selected;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus::bring_into_view;
 use crate::parts::save::save_picture;
+use crate::parts::visibility::in_sight;
+use crate::replay::Replay;
+use crate::shown::Shown;
 use view_model::map::picture::{Picture, draw};
 use view_model::map::ring::{self, Frame};
 
 #[component]
-pub fn Map(feed: Feed, replay: Replay) -> impl IntoView {
+pub fn Map(shown: Shown, controls: Controls, replay: Replay) -> impl IntoView {
     let action = ActionStatus::passing();
     let selected = Selected::new();
-    let choice = Choice::new(feed, selected);
+    let choice = Choice::new(controls, shown.viewing, selected);
     let panel = NodeRef::<html::Section>::new();
-    let follows = feed.follows(in_sight(panel));
+    let follows = shown.follows(in_sight(panel));
     // On a phone, whoever writes a key has scrolled the map away.
     Effect::new(move |was_on: Option<bool>| {
         let is_on = replay.is_on();
@@ -61,7 +58,7 @@ pub fn Map(feed: Feed, replay: Replay) -> impl IntoView {
         <section class="map" aria-labelledby="map-title" node_ref=panel>
             <div class="head">
                 <h2 id="map-title">"Cluster"</h2>
-                {feed.offers.control.then(|| view! {
+                {shown.offers.control.then(|| view! {
                     <p class="hint" hidden=move || replay.is_on()>"Click a node or a link"</p>
                     <p class="place" data-testid="replay-place" hidden=move || !replay.is_on()>{move || replay.place()}</p>
                     // Shown while a link has the focus.
@@ -73,10 +70,10 @@ pub fn Map(feed: Feed, replay: Replay) -> impl IntoView {
             </div>
             // The geometry depends only on the membership. Everything else updates by itself.
             {move || {
-                let ids = feed.shown_members.get();
+                let ids = shown.members.get();
                 let links = ring::links(&ids);
                 let frame = Frame::around(ids.len());
-                let lines = links.iter().map(|&link| view! { <LinkLine feed link /> });
+                let lines = links.iter().map(|&link| view! { <LinkLine shown link /> });
                 let ring = match ids.len() {
                     0..=3 => "ring few",
                     4 | 5 => "ring",
@@ -85,45 +82,45 @@ pub fn Map(feed: Feed, replay: Replay) -> impl IntoView {
                 let count = ids.len();
                 let nodes = ids.iter().enumerate().map(|(i, &id)| {
                     let at = ring::place(i, count);
-                    view! { <MapNode feed id at count follows choice /> }
+                    view! { <MapNode shown id at count follows choice /> }
                 });
                 view! {
                     <div class="stage">
-                        <Tally feed />
+                        <Tally shown />
                         <div class=ring class:choosing=move || choice.is_open()
                             style=("--shape", frame.shape()) style=("--unit", frame.unit())>
                             <svg viewBox=frame.view_box() translate="no" aria-hidden="true">
                                 {lines.collect_view()}
                                 {nodes.collect_view()}
                             </svg>
-                            <NodeLabels feed ids=ids.clone() frame follows choice />
-                            {feed.offers.control.then(|| view! {
-                                <Dots feed links=links.clone() frame follows />
-                                {feed.offers.time.then(|| view! {
-                                    <InFlight feed links=links.clone() frame selected />
+                            <NodeLabels shown ids=ids.clone() frame follows choice />
+                            {shown.offers.control.then(|| view! {
+                                <Dots shown links=links.clone() frame follows />
+                                {shown.offers.time.then(|| view! {
+                                    <InFlight shown links=links.clone() frame selected />
                                 })}
-                                <div hidden=move || feed.viewing.get()>
-                                    <LinkButtons feed links=links.clone() frame action selected />
-                                    <NodeButtons feed ids=ids.clone() frame selected choice />
+                                <div hidden=move || shown.viewing.get()>
+                                    <LinkButtons controls links=links.clone() frame action selected />
+                                    <NodeButtons shown ids=ids.clone() frame selected choice />
                                 </div>
                             })}
                         </div>
                     </div>
                 }
             }}
-            {feed.offers.control.then(|| view! {
+            {shown.offers.control.then(|| view! {
                 <div class="caption">
-                    <DotsLegend feed />
+                    <DotsLegend shown />
                     <ActionMessage action hook="map-told" />
                     <p class="slow" hidden=move || !replay.is_on() data-testid="replay">{move || replay.words()}</p>
                 </div>
-                <div class="foot" hidden=move || feed.viewing.get()>
-                    <SavePicture feed replay action />
+                <div class="foot" hidden=move || shown.viewing.get()>
+                    <SavePicture shown replay action />
                     <PartitionButton choice />
-                    <Heal feed action />
+                    <Heal controls action />
                 </div>
-                <Menu feed selected below=action />
-                <PartitionForm feed choice told=action />
+                <Menu shown controls selected below=action />
+                <PartitionForm controls choice told=action />
             })}
         </section>
     }
@@ -131,7 +128,7 @@ pub fn Map(feed: Feed, replay: Replay) -> impl IntoView {
 
 /// Saves what the map and the logs show, or a whole replay.
 #[component]
-fn SavePicture(feed: Feed, replay: Replay, action: ActionStatus) -> impl IntoView {
+fn SavePicture(shown: Shown, replay: Replay, action: ActionStatus) -> impl IntoView {
     let save = move |_| {
         let scenes = replay.scenes();
         let drawn = match scenes.is_empty() {
@@ -142,7 +139,7 @@ fn SavePicture(feed: Feed, replay: Replay, action: ActionStatus) -> impl IntoVie
                     .collect::<Vec<_>>(),
             ),
             true => untrack(|| {
-                feed.shown(|status| {
+                shown.status(|status| {
                     draw(&[Picture {
                         status,
                         words: "",
@@ -158,27 +155,6 @@ fn SavePicture(feed: Feed, replay: Replay, action: ActionStatus) -> impl IntoVie
         <button type="button" class="save" data-testid="save-picture" on:click=save
             title="Saves the map and the logs as an SVG. During a replay, it is animated">
             "Save picture"
-        </button>
-    }
-}
-
-#[component]
-fn Heal(feed: Feed, action: ActionStatus) -> impl IntoView {
-    let faulty = Memo::new(move |_| feed.faults.with(|f| !f.is_empty()));
-    let heal = move |_| {
-        if !faulty.get_untracked() {
-            return action.say("All links work.".to_owned());
-        }
-        let cluster = feed.cluster();
-        action.take(async move {
-            cluster.nodes()?.heal().await?;
-            Ok("All links work.".to_owned())
-        });
-    };
-    view! {
-        <button type="button" data-testid="heal" on:click=heal title="Makes all links work again"
-            aria-disabled=move || (!faulty.get()).then_some("true")>
-            "Heal"
         </button>
     }
 }

@@ -4,11 +4,11 @@
 use leptos::prelude::*;
 use tabraft::node::ELECTION_TICKS;
 
-use super::partition::Choice;
-use super::selected::{Selected, Selection};
-use crate::feed::Feed;
+use crate::controls::partition::Choice;
+use crate::controls::selected::{Selected, Selection};
 use crate::parts::look::shape;
 use crate::parts::swipe::own_swipes;
+use crate::shown::Shown;
 use model::{NodeStatus, Role, State};
 use view_model::map::ring::{self, Frame};
 use view_model::nodes::look::Look;
@@ -39,15 +39,15 @@ struct Votes {
 
 #[component]
 pub fn MapNode(
-    feed: Feed,
+    shown: Shown,
     id: u64,
     at: ring::Point,
     count: usize,
     follows: Memo<bool>,
     choice: Choice,
 ) -> impl IntoView {
-    let node = feed.node(id, follows);
-    let campaign = Memo::new(move |_| node.with(|node| campaign(feed, node)));
+    let node = shown.node(id, follows);
+    let campaign = Memo::new(move |_| node.with(|node| campaign(shown, node)));
     let look = Memo::new(move |_| node.with(Look::from_node));
     let votes = Memo::new(move |_| campaign.with(|it| it.votes));
     let timer = Memo::new(move |_| campaign.with(|it| it.timer));
@@ -83,10 +83,10 @@ pub fn MapNode(
     }
 }
 
-fn campaign(feed: Feed, node: &NodeStatus) -> Campaign {
-    let is_now = feed.past.with(Option::is_none);
-    let election = feed.timers.with(|all| all.get(&node.id).copied());
-    let election = election.filter(|_| is_now && node.state == State::Running);
+fn campaign(shown: Shown, node: &NodeStatus) -> Campaign {
+    let election = shown
+        .timer(node.id)
+        .filter(|_| node.state == State::Running);
     let waits = matches!(
         node.role,
         Role::Follower | Role::Candidate | Role::Precandidate
@@ -97,7 +97,7 @@ fn campaign(feed: Feed, node: &NodeStatus) -> Campaign {
             let left = it.timeout.saturating_sub(it.elapsed).min(LONGEST_TICKS);
             f64::from(left) / f64::from(LONGEST_TICKS)
         }),
-        votes: match feed.scene().filter(|_| asks) {
+        votes: match shown.scene().filter(|_| asks) {
             Some(scene) => scene.votes.get(&node.id).map(|granted| Votes {
                 granted: granted.len(),
                 rejected: 0,
@@ -113,11 +113,8 @@ fn campaign(feed: Feed, node: &NodeStatus) -> Campaign {
 }
 
 /// The role in one word. For a node that has ended, says whether it has crashed or was stopped.
-pub fn word(feed: Feed, id: u64, look: Look) -> &'static str {
-    match look == Look::Stopped && feed.has_crashed(id) {
-        true => "crashed",
-        false => look.class(),
-    }
+pub fn word(shown: Shown, id: u64, look: Look) -> &'static str {
+    look.or_crashed(Look::class, || shown.has_crashed(id))
 }
 
 /// A dot for each voter: full for its vote, crossed out if it refused, and empty until it answers.
@@ -140,7 +137,7 @@ fn dots(votes: Votes) -> impl IntoView {
 /// A button over each node that opens its menu. While a partition is being chosen, clicks choose sides.
 #[component]
 pub fn NodeButtons(
-    feed: Feed,
+    shown: Shown,
     ids: Vec<u64>,
     frame: Frame,
     selected: Selected,
@@ -151,8 +148,8 @@ pub fn NodeButtons(
     let buttons = ids.into_iter().enumerate().map(|(i, id)| {
         let (left, top) = frame.percent(ring::place(i, count));
         let words = move || {
-            let look = feed.shown(|s| s.nodes.iter().find(|n| n.id == id).map(Look::from_node));
-            let word = look.map_or("", |look| word(feed, id, look));
+            let look = shown.status(|s| s.nodes.iter().find(|n| n.id == id).map(Look::from_node));
+            let word = look.map_or("", |look| word(shown, id, look));
             format!("Node {}, {word}: open its menu", name(id))
         };
         view! {

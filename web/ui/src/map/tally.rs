@@ -2,12 +2,12 @@
 
 use leptos::prelude::*;
 
-use crate::feed::Feed;
+use crate::shown::Shown;
 
 #[component]
-pub fn Tally(feed: Feed) -> impl IntoView {
+pub fn Tally(shown: Shown) -> impl IntoView {
     move || {
-        let scene = feed.scene().filter(|it| !it.entry.is_empty())?;
+        let scene = shown.scene().filter(|it| !it.entry.is_empty())?;
         let (copies, all, needed) = (scene.copies, scene.voters, scene.status.quorum as usize);
         let boxes = (1..=all).map(|n| {
             let is_stored = n <= copies;

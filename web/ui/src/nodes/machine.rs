@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 
 use super::facts::Fact;
-use crate::feed::Feed;
 use crate::parts::look::RoleMark;
+use crate::shown::Shown;
 use client::cluster::kinds::facts::{self, NodeFacts, Value};
 use view_model::nodes::look::Look;
 use view_model::text::figures::{bytes, grouped};
@@ -31,15 +31,10 @@ fn words(value: &Value) -> String {
 }
 
 #[component]
-pub fn Machine(feed: Feed, id: u64) -> impl IntoView {
-    let node = feed.node(id, Memo::new(|_| true));
+pub fn Machine(shown: Shown, id: u64) -> impl IntoView {
+    let node = shown.node(id, Memo::new(|_| true));
     let look = Memo::new(move |_| node.with(Look::from_node));
-    let own = Memo::new(move |_| {
-        feed.facts.with(|all| {
-            let found = all.iter().find(|it| it.node == id);
-            found.cloned().unwrap_or_default()
-        })
-    });
+    let own = Memo::new(move |_| shown.facts(id));
     let plain = |n: u64| n.to_string();
     view! {
         <article class=move || format!("card {}", look.get().class()) id=format!("card-{id}") tabindex="-1"

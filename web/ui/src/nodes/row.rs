@@ -6,18 +6,16 @@ use leptos::prelude::*;
 
 use super::facts::Facts;
 use super::followers::Followers;
-use super::more::More;
 use super::role::{NodeRole, word};
-use crate::feed::Feed;
-use crate::feed::visibility::in_sight;
+use crate::controls::Controls;
+use crate::controls::more::More;
+use crate::controls::verb_button::RowVerbs;
 use crate::parts::action::ActionStatus;
-use crate::parts::question::Asked;
-use crate::parts::verb_button::{VerbButton, common_verbs};
+use crate::parts::visibility::in_sight;
+use crate::shown::Shown;
 use model::NodeStatus;
-use view_model::nodes::allowed_verbs::AllowedVerbs;
 use view_model::nodes::log_range::{log_range, short_log_range};
 use view_model::nodes::look::Look;
-use view_model::nodes::verb::Verb;
 use view_model::nodes::{progress, whereabouts};
 use view_model::text::figures;
 use view_model::text::node_names::name;
@@ -50,24 +48,33 @@ pub const HEADS: [(&str, &str, &str); 10] = [
 ];
 
 #[component]
-pub fn Row(feed: Feed, id: u64, action: ActionStatus) -> impl IntoView {
+pub fn Row(shown: Shown, controls: Controls, id: u64, action: ActionStatus) -> impl IntoView {
     let row = NodeRef::<html::Tbody>::new();
-    let node = feed.node(id, feed.follows(in_sight(row)));
+    let node = shown.node(id, shown.follows(in_sight(row)));
     let look = Memo::new(move |_| node.with(Look::from_node));
-    let allowed = Memo::new(move |_| feed.status.with(|s| AllowedVerbs::new(s, id)));
+    let controls = controls.node(id);
     let open = RwSignal::new(false);
     view! {
         <tbody class=move || format!("card {}", look.get().class()) node_ref=row
             id=format!("card-{id}") tabindex="-1"
-            aria-label=move || format!("Node {}, {}", name(id), word(feed, id, look.get()))
+            aria-label=move || format!("Node {}, {}", name(id), word(shown, id, look.get()))
             aria-describedby=format!("problem-{id}")
             data-node=id data-testid=format!("node-{id}")>
             <tr>
                 <th scope="row" class="id" title=name(id)><span class="unseen">"Node "</span>{figures::short_id(id)}</th>
-                <td class="role"><NodeRole feed id look /></td>
-                <td class="where" data-testid="where">{move || node.with(|n| whereabouts::words(n, feed.viewing.get()))}</td>
-                <Figures feed node id />
-                <td class="actions"><Buttons feed allowed action open /></td>
+                <td class="role"><NodeRole shown id look /></td>
+                <td class="where" data-testid="where">{move || node.with(|n| whereabouts::words(n, shown.viewing.get()))}</td>
+                <Figures shown node id />
+                <td class="actions">
+                    <div class="acts" role="group" aria-label=format!("Actions on node {id}")>
+                        <RowVerbs node=controls action />
+                        <button class="disclose" type="button" data-testid=format!("more-{id}")
+                            aria-expanded=move || open.get().to_string() aria-controls=format!("more-panel-{id}")
+                            on:click=move |_| open.update(|open| *open = !*open)>
+                            "More"
+                        </button>
+                    </div>
+                </td>
             </tr>
             <tr id=format!("more-panel-{id}") hidden=move || !open.get()>
                 <td colspan=HEADS.len().to_string()>
@@ -77,7 +84,7 @@ pub fn Row(feed: Feed, id: u64, action: ActionStatus) -> impl IntoView {
                                 <Facts node />
                                 <Followers node />
                             </div>
-                            <More feed allowed />
+                            <More node=controls />
                         </div>
                     </Show>
                 </td>
@@ -87,7 +94,7 @@ pub fn Row(feed: Feed, id: u64, action: ActionStatus) -> impl IntoView {
 }
 
 #[component]
-fn Figures(feed: Feed, node: Memo<NodeStatus>, id: u64) -> impl IntoView {
+fn Figures(shown: Shown, node: Memo<NodeStatus>, id: u64) -> impl IntoView {
     // If this page has heard nothing from a node, or another program hasn't written it, show dashes: a 0 would look like
     // lost data.
     let figure = move |of: fn(&NodeStatus) -> u64| {
@@ -103,7 +110,7 @@ fn Figures(feed: Feed, node: Memo<NodeStatus>, id: u64) -> impl IntoView {
         vote => figures::short_id(vote),
     };
     let matched = Memo::new(move |_| {
-        let known = feed.shown(|s| progress::known(s, id));
+        let known = shown.status(|s| progress::known(s, id));
         let matched = known.as_ref().and_then(progress::answered);
         matched.map_or("–".to_owned(), figures::grouped)
     });
@@ -114,30 +121,5 @@ fn Figures(feed: Feed, node: Memo<NodeStatus>, id: u64) -> impl IntoView {
         <td class="applied">{figure(|n| n.applied)}</td>
         <td class="log" title=move || node.with(log_range)>{move || node.with(short_log_range)}</td>
         <td class="match">{matched}</td>
-    }
-}
-
-#[component]
-fn Buttons(
-    feed: Feed,
-    allowed: Memo<AllowedVerbs>,
-    action: ActionStatus,
-    open: RwSignal<bool>,
-) -> impl IntoView {
-    let id = allowed.with_untracked(|s| s.id);
-    let asked = Asked::new(None);
-    let [end, run, hold] = common_verbs(allowed);
-    view! {
-        <div class="acts" role="group" aria-label=format!("Actions on node {id}")>
-            <VerbButton feed allowed action asked verb=end />
-            <VerbButton feed allowed action asked verb=run />
-            <VerbButton feed allowed action asked verb=hold />
-            <VerbButton feed allowed action asked verb=Verb::OpenTab />
-            <button class="disclose" type="button" data-testid=format!("more-{id}")
-                aria-expanded=move || open.get().to_string() aria-controls=format!("more-panel-{id}")
-                on:click=move |_| open.update(|open| *open = !*open)>
-                "More"
-            </button>
-        </div>
     }
 }

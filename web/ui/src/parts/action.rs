@@ -7,12 +7,8 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 
 use super::linked_text::linked;
-use super::verb::run;
 use super::visible_text;
-use crate::feed::viewing::Viewing;
-use client::cluster::Cluster;
-use model::ApiError;
-use view_model::nodes::verb::Verb;
+use model::{ApiError, Code};
 
 /// The result of an action as a sentence, with an optional link.
 #[derive(Clone, Debug, PartialEq)]
@@ -33,6 +29,14 @@ impl From<String> for Said {
         }
     }
 }
+
+/// Why actions are refused while a saved run is shown.
+const REASON: &str =
+    "A saved run is shown and cannot be changed. Go back to the live cluster first.";
+
+/// Whether a saved run is shown. The page provides it as a context, and actions are refused then.
+#[derive(Clone, Copy)]
+pub struct Viewing(pub Memo<bool>);
 
 /// How long a passing place shows that an action succeeded.
 const TOLD_FOR: Duration = Duration::from_secs(8);
@@ -67,7 +71,7 @@ impl ActionStatus {
             taken: StoredValue::new(0),
             passing: false,
             names_nodes: false,
-            viewing: Viewing::here(),
+            viewing: use_context(),
         }
     }
 
@@ -97,12 +101,30 @@ impl ActionStatus {
 
     /// Whether the live cluster is shown, so that actions are possible. If not, says why.
     pub fn may_act(self) -> bool {
-        let refusal = self.viewing.and_then(Viewing::refusal);
-        let may_act = refusal.is_none();
-        if let Some(error) = refusal {
-            self.fail(error);
+        let is_refused = untrack(|| self.is_refused());
+        if is_refused {
+            self.fail(ApiError::new(Code::SavedRun, REASON));
         }
-        may_act
+        !is_refused
+    }
+
+    /// Whether a saved run is shown.
+    pub fn is_refused(self) -> bool {
+        self.viewing.is_some_and(|viewing| viewing.0.get())
+    }
+
+    /// The attribute `aria-disabled` for controls that change the live cluster.
+    pub fn disabled(self) -> Option<&'static str> {
+        self.is_refused().then_some("true")
+    }
+
+    /// The result of an action on a node, as this place shows it.
+    pub fn about_node(self, id: u64, done: String) -> String {
+        if self.names_nodes {
+            format!("Node {id}: {done}")
+        } else {
+            done
+        }
     }
 
     /// Runs an action that doesn't change the cluster, even while a saved run is shown.
@@ -172,17 +194,6 @@ impl ActionStatus {
             Outcome::Done(said) => said.entry,
             _ => None,
         })
-    }
-
-    /// Runs a verb on a node.
-    pub fn order(self, cluster: Cluster, verb: Verb, id: u64) {
-        self.take(async move {
-            let done = run(verb, cluster, id).await?;
-            Ok(match self.names_nodes {
-                true => format!("Node {id}: {done}"),
-                false => done,
-            })
-        });
     }
 }
 

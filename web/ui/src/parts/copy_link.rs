@@ -6,7 +6,7 @@ use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 
 use super::action::{ActionStatus, Said};
-use crate::feed::Feed;
+use crate::live::Client;
 use client::page::address;
 
 #[wasm_bindgen]
@@ -16,16 +16,22 @@ extern "C" {
 }
 
 /// What people should know before they pass the link on.
-pub fn about_link(feed: Feed) -> String {
+pub fn about_link(client: Client) -> String {
     let local =
         address::other_name().map(|_| " It only opens on this machine, while this server runs.");
-    format!("{}{}", feed.offers.words.link, local.unwrap_or_default())
+    format!(
+        "{}{}",
+        client.offers().words.link,
+        local.unwrap_or_default()
+    )
 }
 
 /// Copies the link and also shows it, because a browser may refuse to copy.
 #[component]
 pub fn CopyLink(
-    feed: Feed,
+    client: Client,
+    /// The open experiment.
+    experiment: RwSignal<Option<String>>,
     action: ActionStatus,
     hook: &'static str,
     /// Whether the result includes [`about_link`], because there is no room for it beside the button.
@@ -33,8 +39,8 @@ pub fn CopyLink(
     explains: bool,
 ) -> impl IntoView {
     let copy = move |_| {
-        let experiment = feed.experiment.get_untracked();
-        let cluster = feed.cluster();
+        let experiment = experiment.get_untracked();
+        let cluster = client.cluster();
         action.take_anyway(async move {
             let link = cluster.share_link(experiment.as_deref()).await?;
             let copied = match write_text(&link) {
@@ -45,7 +51,7 @@ pub fn CopyLink(
                 true => "Copied:",
                 false => "The browser does not allow copying. Copy the link from here:",
             };
-            let about = explains.then(|| about_link(feed) + " ");
+            let about = explains.then(|| about_link(client) + " ");
             Ok(Said {
                 sentence: about.unwrap_or_default() + sentence,
                 link: Some((link.clone(), link)),
@@ -53,5 +59,5 @@ pub fn CopyLink(
             })
         });
     };
-    view! { <button type="button" data-testid=hook title=about_link(feed) on:click=copy>"Copy a link to this"</button> }
+    view! { <button type="button" data-testid=hook title=about_link(client) on:click=copy>"Copy a link to this"</button> }
 }

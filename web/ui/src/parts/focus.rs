@@ -9,7 +9,7 @@ use leptos::web_sys::{
 };
 use wasm_bindgen::JsCast;
 
-use crate::feed::Feed;
+use model::Status;
 
 /// Distance between an element that is scrolled into view and the edge.
 const MARGIN: f64 = 24.0;
@@ -84,7 +84,7 @@ type LastHeld = StoredValue<Option<Held>, LocalStorage>;
 /// the focus: the card, or the heading of that section. For example, a node's card disappears when
 /// the node is wiped. If something above the focused element grows, such as a new leader's card,
 /// the page scrolls along.
-pub fn keep(feed: Feed) {
+pub fn keep(status: RwSignal<Status>) {
     let held = LastHeld::new_local(None);
     window_event_listener(ev::focusin, move |event| {
         let target = event.target();
@@ -101,7 +101,7 @@ pub fn keep(feed: Feed) {
         look_when_drawn(held);
     });
     Effect::new(move |_| {
-        feed.status.track();
+        status.track();
         look_when_drawn(held);
     });
 }

@@ -2,19 +2,16 @@
 
 use leptos::prelude::*;
 
-use crate::feed::Feed;
 use model::Work;
 
 #[component]
-pub fn Working(feed: Feed) -> impl IntoView {
-    let what = Memo::new(move |_| {
-        feed.work
-            .with(|w| w.as_ref().map(|w| w.what.clone()).unwrap_or_default())
-    });
-    let done = Memo::new(move |_| feed.work.with(|w| w.as_ref().and_then(share)));
+pub fn Working(work: RwSignal<Option<Work>>) -> impl IntoView {
+    let what =
+        Memo::new(move |_| work.with(|w| w.as_ref().map(|w| w.what.clone()).unwrap_or_default()));
+    let done = Memo::new(move |_| work.with(|w| w.as_ref().and_then(share)));
     view! {
         <div class="working" data-testid="working"
-            hidden=move || feed.work.with(Option::is_none)>
+            hidden=move || work.with(Option::is_none)>
             <label>
                 <span role="status">{what} "…"</span>
                 // Without a value, the bar shows that the remaining time is unknown.

@@ -1,6 +1,6 @@
 //! Swipes that the page handles itself.
 
-use leptos::prelude::{GetValue, SetValue, StoredValue};
+use leptos::prelude::*;
 use leptos::web_sys::{Element, Touch, TouchEvent};
 use wasm_bindgen::prelude::*;
 

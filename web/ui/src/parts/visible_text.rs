@@ -1,5 +1,5 @@
-//! Shows keys and values with signs for invisible characters. The stylesheet draws the sign in place of the character, which
-//! stays in the text, so that copying works.
+//! Shows keys and values with signs for invisible characters. The stylesheet draws the sign in
+//! place of the character, which stays in the text, so that copying works.
 
 use leptos::prelude::*;
 

@@ -4,8 +4,9 @@ use std::fmt;
 
 use leptos::prelude::*;
 
-use crate::feed::Feed;
+use crate::live::Client;
 use crate::parts::action::{ActionMessage, ActionStatus};
+use crate::shown::Shown;
 use client::cluster::kinds::room::server::{Device, Room};
 use client::cluster::kinds::room::teacher::Skipped;
 use model::{ApiError, Status};
@@ -45,11 +46,11 @@ pub fn seats(ids: &[u64], status: &Status) -> Vec<Seat> {
 }
 
 #[component]
-pub fn Devices(feed: Feed, room: Memo<Room>) -> impl IntoView {
+pub fn Devices(client: Client, shown: Shown, room: Memo<Room>) -> impl IntoView {
     let action = ActionStatus::keeping();
     let is_teacher = room.with_untracked(|it| it.is_teacher);
     let names = move || {
-        let members = feed.members.get();
+        let members = shown.members.get();
         let matters =
             |it: &Device| it.is_present() || it.nodes.iter().any(|id| members.contains(id));
         let devices = room.get().devices.into_iter().filter(matters);
@@ -58,7 +59,7 @@ pub fn Devices(feed: Feed, room: Memo<Room>) -> impl IntoView {
     let failed = StoredValue::new(Vec::new());
     let spread = move |_| {
         action.take(async move {
-            let (nodes, mut skipped) = (feed.cluster().nodes()?, Vec::new());
+            let (nodes, mut skipped) = (client.cluster().nodes()?, Vec::new());
             let voters = nodes.spread_votes(&failed.get_value(), &mut skipped).await;
             let mut reasons = String::new();
             for Skipped { device, reason } in skipped {
@@ -96,7 +97,7 @@ pub fn Devices(feed: Feed, room: Memo<Room>) -> impl IntoView {
                     </tr>
                 </thead>
                 <tbody>
-                    <For each=names key=String::clone let:name><Row feed room name action is_teacher /></For>
+                    <For each=names key=String::clone let:name><Row client shown room name action is_teacher /></For>
                 </tbody>
             </table>
         </div>
@@ -105,7 +106,8 @@ pub fn Devices(feed: Feed, room: Memo<Room>) -> impl IntoView {
 
 #[component]
 fn Row(
-    feed: Feed,
+    client: Client,
+    shown: Shown,
     room: Memo<Room>,
     name: String,
     action: ActionStatus,
@@ -116,7 +118,8 @@ fn Row(
         let found = room.with(|room| room.devices.iter().find(|it| it.name == name).cloned());
         found.unwrap_or_default()
     });
-    let seats = Memo::new(move |_| device.with(|device| feed.shown(|it| seats(&device.nodes, it))));
+    let seats =
+        Memo::new(move |_| device.with(|device| shown.status(|it| seats(&device.nodes, it))));
     let kind = move || match device.get() {
         it if it.is_teacher => "teacher".to_owned(),
         it => it.kind.unwrap_or("away".to_owned()),
@@ -133,7 +136,7 @@ fn Row(
     let add = move |learner| {
         let name = device.get_untracked().name;
         action.take(async move {
-            let id = feed.cluster().nodes()?.add_on(&name, learner).await?;
+            let id = client.cluster().nodes()?.add_on(&name, learner).await?;
             Ok(format!("Device {name} runs node {id}."))
         });
     };
@@ -141,13 +144,13 @@ fn Row(
         let id = seat.id;
         let promote = move |_| {
             action.take(async move {
-                feed.cluster().nodes()?.promote(id).await?;
+                client.cluster().nodes()?.promote(id).await?;
                 Ok(format!("Node {id} votes."))
             });
         };
         let remove = move |_| {
             action.take(async move {
-                feed.cluster().nodes()?.take_away(id).await?;
+                client.cluster().nodes()?.take_away(id).await?;
                 Ok(format!("Node {id} was removed."))
             });
         };

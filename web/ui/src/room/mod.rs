@@ -5,18 +5,19 @@ mod devices;
 use leptos::prelude::*;
 
 use self::devices::{Devices, seats};
-use crate::feed::Feed;
+use crate::live::Client;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::reveal::go_to;
+use crate::shown::Shown;
 use client::cluster::kinds::room::server::Room;
 
 /// The room as it is now.
-pub fn follow(feed: Feed) -> Memo<Room> {
+pub fn follow(client: Client) -> Memo<Room> {
     let changed = Trigger::new();
     window_event_listener_untyped("tabraftroom", move |_| changed.notify());
     Memo::new(move |_| {
         changed.track();
-        feed.cluster().room().unwrap_or_default()
+        client.cluster().room().unwrap_or_default()
     })
 }
 
@@ -25,13 +26,11 @@ fn present(room: &Room) -> usize {
 }
 
 #[component]
-pub fn RoomBar(feed: Feed, room: Memo<Room>) -> impl IntoView {
-    feed.draws_all.set(true);
+pub fn RoomBar(shown: Shown, room: Memo<Room>, tools: RwSignal<bool>) -> impl IntoView {
     // A lesson begins with the invitation.
-    feed.tools
-        .set(room.with_untracked(|it| it.is_teacher && present(it) == 1));
+    tools.set(room.with_untracked(|it| it.is_teacher && present(it) == 1));
     let me = Memo::new(move |_| {
-        let seats = room.with(|room| feed.shown(|it| seats(room.own_nodes(), it)));
+        let seats = room.with(|room| shown.status(|it| seats(room.own_nodes(), it)));
         let seats: Vec<String> = seats.iter().map(ToString::to_string).collect();
         let name = room.with(|it| it.me.clone());
         match seats.is_empty() {
@@ -43,7 +42,7 @@ pub fn RoomBar(feed: Feed, room: Memo<Room>) -> impl IntoView {
         }
     });
     view! {
-        <div class="run room-bar" role="region" aria-label="This device" hidden=feed.viewing>
+        <div class="run room-bar" role="region" aria-label="This device" hidden=shown.viewing>
             <p>
                 <strong data-testid="room-me">{me}</strong>
                 <span class="hint">" Everyone in the room can read and write."</span>
@@ -56,8 +55,8 @@ pub fn RoomBar(feed: Feed, room: Memo<Room>) -> impl IntoView {
 }
 
 #[component]
-pub fn RoomPanel(feed: Feed) -> impl IntoView {
-    let room = follow(feed);
+pub fn RoomPanel(client: Client, shown: Shown) -> impl IntoView {
+    let room = follow(client);
     let Room { code, url, .. } = room.get_untracked();
     view! {
         <section class="room" aria-labelledby="room-title">
@@ -70,19 +69,19 @@ pub fn RoomPanel(feed: Feed) -> impl IntoView {
                      devices apart: use a phone's hotspot."
                 </p>
             </div>
-            <Devices feed room />
+            <Devices client shown room />
         </section>
     }
 }
 
 #[component]
-pub fn RoomReset(feed: Feed) -> impl IntoView {
+pub fn RoomReset(client: Client) -> impl IntoView {
     let action = ActionStatus::keeping();
     let is_sure = RwSignal::new(false);
     let reset = move |_| match is_sure.get_untracked() {
         false => action.refuse("Tick the box first."),
         true => action.take(async move {
-            feed.cluster().nodes()?.reset_room().await?;
+            client.cluster().nodes()?.reset_room().await?;
             Ok("The room begins again.".to_owned())
         }),
     };

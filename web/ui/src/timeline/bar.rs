@@ -10,12 +10,14 @@ use super::playback::{ContinueHere, Playback};
 use super::rows::{glyph, percent};
 use super::scrub::{SLIDER, Scrub, to_mark};
 use super::verdict::Lines;
-use crate::feed::Feed;
-use crate::feed::replay::Replay;
+use crate::live::{Client, VirtualTime};
 use crate::panes::Panes;
 use crate::parts::focus::focus_first;
 use crate::parts::time::time_of_day;
+use crate::replay::Replay;
+use crate::shown::player::Player;
 use browser::clock;
+use model::settings::Settings;
 use view_model::logs::segments::LOOKS;
 use view_model::summary::Summary;
 use view_model::text::figures;
@@ -24,14 +26,17 @@ use view_model::timeline::bands::{Band, Phase};
 
 #[component]
 pub fn TimeBar(
-    feed: Feed,
+    player: Player,
+    client: Client,
+    virtual_time: VirtualTime,
+    settings: RwSignal<Settings>,
     time: View,
     summary: Memo<Summary>,
     panes: Panes,
     replay: Replay,
 ) -> impl IntoView {
     let picture = time.picture;
-    let is_past = Memo::new(move |_| feed.past.with(Option::is_some));
+    let is_past = Memo::new(move |_| player.shown.is_past());
     let now = RwSignal::new(clock::cluster_ms());
     let tick = move || {
         if is_past.get_untracked() {
@@ -39,15 +44,13 @@ pub fn TimeBar(
         }
     };
     set_interval(tick, Duration::from_secs(1));
-    let moment = move || match feed.past_ms() {
+    let moment = move || match player.shown.past_ms() {
         None => {
-            let step = feed
-                .virtual_time
-                .with(|t| t.as_ref().map(|t| t.step.clone()));
+            let step = virtual_time.with(|moment| Some(moment.step.clone()));
             let step = step.filter(|it| !it.is_empty());
             step.unwrap_or_else(|| "Drag to look back".to_owned())
         }
-        Some(at_ms) if feed.viewing.get() => time_of_day(at_ms),
+        Some(at_ms) if player.shown.viewing.get() => time_of_day(at_ms),
         Some(at_ms) => {
             now.track();
             let ago = match clock::cluster_ms() - at_ms {
@@ -59,7 +62,7 @@ pub fn TimeBar(
     };
     let go = move |later: bool| match untrack(|| replay.is_on()) {
         true => replay.step(if later { 1 } else { -1 }),
-        false => to_mark(feed, picture, later),
+        false => to_mark(player, picture, later),
     };
     let title = move || match is_past.get() {
         true => {
@@ -70,7 +73,7 @@ pub fn TimeBar(
         false => moment(),
     };
     let live = move |_| {
-        feed.back_to_now();
+        player.back_to_now();
         focus_first(&format!("#{SLIDER}"));
     };
     // Who led when. Two nodes can lead at the same time, in different terms.
@@ -95,8 +98,8 @@ pub fn TimeBar(
     };
     view! {
         <section class="time" aria-label="Time" class:back=is_past class:slow=move || replay.is_on() data-testid="time">
-            <Show when=move || feed.foreign.get()><Lines feed /></Show>
-            <Show when=move || feed.offers.time && !feed.viewing.get()><Playback feed panes /></Show>
+            <Show when=move || player.shown.foreign.get()><Lines player /></Show>
+            <Show when=move || player.shown.offers.time && !player.shown.viewing.get()><Playback player client virtual_time panes /></Show>
             <button type="button" data-testid="mark-before" aria-label="Previous event"
                 title="Goes to the previous event, such as a crash or a new leader"
                 on:click=move |_| go(false)>"◀"</button>
@@ -107,30 +110,30 @@ pub fn TimeBar(
             <div class="track lane">
                 {leaders}
                 {ends}
-                <Scrub feed picture summary />
+                <Scrub player picture summary />
             </div>
             <p data-testid="past-moment" title=title>{moment}</p>
-            <Show when=move || feed.offers.time && !feed.viewing.get()><ContinueHere feed /></Show>
+            <Show when=move || player.shown.offers.time && !player.shown.viewing.get()><ContinueHere player client /></Show>
             <button type="button" data-testid="live" on:click=live
-                class:primary=move || is_past.get() && !feed.offers.time
+                class:primary=move || is_past.get() && !player.shown.offers.time
                 aria-disabled=move || (!is_past.get()).then_some("true")>
-                {move || if feed.viewing.get() { "End" } else { "Live" }}
+                {move || if player.shown.viewing.get() { "End" } else { "Live" }}
             </button>
-            {feed.offers.disks.then(|| view! { <SlowMotion feed /> })}
+            {player.shown.offers.disks.then(|| view! { <SlowMotion client settings viewing=player.shown.viewing /> })}
         </section>
     }
 }
 
 /// Leads to a simulated copy of the cluster.
 #[component]
-fn SlowMotion(feed: Feed) -> impl IntoView {
+fn SlowMotion(client: Client, settings: RwSignal<Settings>, viewing: Memo<bool>) -> impl IntoView {
     let link = move || {
-        feed.settings.track();
-        feed.cluster().slow_motion_link().ok()
+        settings.track();
+        client.cluster().slow_motion_link().ok()
     };
     view! {
         <a data-testid="slow-motion" target="_blank" rel="noopener" href=link
-            hidden=move || feed.viewing.get()
+            hidden=viewing
             title="Copies the nodes and their logs into a simulator in a new tab. There, you can slow time down, \
                    stop it and go back. This cluster isn't affected.">"Simulate"</a>
     }

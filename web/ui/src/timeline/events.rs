@@ -6,9 +6,10 @@ use std::time::Duration;
 use leptos::html;
 use leptos::prelude::*;
 
-use crate::feed::Feed;
-use crate::feed::visibility::in_sight;
+use crate::live::Client;
 use crate::parts::time::{exact, time_of_day};
+use crate::parts::visibility::in_sight;
+use crate::shown::player::Player;
 use browser::clock;
 use model::Event;
 use view_model::history::events::EVENTS_MAX;
@@ -29,7 +30,7 @@ const KINDS: [&str; 9] = [
 ];
 
 #[component]
-pub fn Events(feed: Feed) -> impl IntoView {
+pub fn Events(player: Player, client: Client) -> impl IntoView {
     // `None` shows all events. Node 0 is the page itself.
     let node = RwSignal::new(None::<u64>);
     let kind = RwSignal::new(None::<String>);
@@ -53,12 +54,12 @@ pub fn Events(feed: Feed) -> impl IntoView {
         let wanted = |e: &Arc<Event>| {
             node.is_none_or(|n| e.node == n) && kind.as_ref().is_none_or(|k| e.kind == *k)
         };
-        feed.shown_events(|list| {
+        player.events(|list| {
             let wanted = list.filter(|e| wanted(e)).take(EVENTS_MAX);
             wanted.cloned().collect::<Vec<_>>()
         })
     };
-    let full = move || feed.shown_events(|list| list.take(EVENTS_MAX).count() == EVENTS_MAX);
+    let full = move || player.events(|list| list.take(EVENTS_MAX).count() == EVENTS_MAX);
     view! {
         <section class="events" aria-labelledby="events-title" node_ref=panel>
             <div class="head">
@@ -73,12 +74,12 @@ pub fn Events(feed: Feed) -> impl IntoView {
                             on:change=move |ev| node.set(event_target_value(&ev).parse().ok())>
                             <option value="all">"all"</option>
                             <option value="0">"page"</option>
-                            <For each=move || feed.shown_ids.get() key=|id| *id let:id>
+                            <For each=move || player.shown.ids.get() key=|id| *id let:id>
                                 <option value=id.to_string()>{name(id)}</option>
                             </For>
                         </select>
                     </label>
-                    <label hidden=feed.foreign>
+                    <label hidden=player.shown.foreign>
                         <span>"Kind"</span>
                         <select data-testid="events-kind"
                             on:change=move |ev| {
@@ -94,7 +95,7 @@ pub fn Events(feed: Feed) -> impl IntoView {
             <ol class="scroll" tabindex="0" aria-labelledby="events-title" data-testid="events">
                 // Events of a saved run and of the live cluster can have the same numbers.
                 <For each=rows key=|event| (event.at_ms.to_bits(), event.seq) let:event>
-                    <Row feed event now />
+                    <Row player client event now />
                 </For>
             </ol>
         </section>
@@ -102,14 +103,14 @@ pub fn Events(feed: Feed) -> impl IntoView {
 }
 
 #[component]
-fn Row(feed: Feed, event: Arc<Event>, now: RwSignal<f64>) -> impl IntoView {
+fn Row(player: Player, client: Client, event: Arc<Event>, now: RwSignal<f64>) -> impl IntoView {
     let at = event.at_ms;
-    let virtual_ms = feed.cluster().virtual_ms(at);
+    let virtual_ms = client.cluster().virtual_ms(at);
     // "12 s ago" makes no sense while the past is shown, or while time can stand still.
     let when = Memo::new(move |_| {
         // A saved run may be from another cluster.
-        let virtual_ms = virtual_ms.filter(|_| !feed.viewing.get());
-        match (virtual_ms, feed.past.with(Option::is_some)) {
+        let virtual_ms = virtual_ms.filter(|_| !player.shown.viewing.get());
+        match (virtual_ms, player.shown.is_past()) {
             (Some(ms), _) => format!("{:.3}", ms / 1_000.0),
             (None, true) => time_of_day(at),
             (None, false) => figures::ago(now.get() - at),
@@ -123,7 +124,7 @@ fn Row(feed: Feed, event: Arc<Event>, now: RwSignal<f64>) -> impl IntoView {
     view! {
         <li data-node=event.node data-kind=event.kind.clone()>
             <button type="button" title=format!("{}: show this moment", exact(at))
-                on:click=move |_| feed.look_at(at)>
+                on:click=move |_| player.look_at(at)>
                 <time>{when}</time>
             </button>
             <span class="from">{who}</span>

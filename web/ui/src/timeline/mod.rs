@@ -1,8 +1,7 @@
 //! The timeline: who led when, what happened to the nodes and their links, and how fast writes were
 //! acknowledged, on one time axis. A person can choose a moment, and the other views then show it.
 //!
-//! - [`axis`], [`bands`] and [`charts`] calculate what is drawn where, and [`picture`] combines them.
-//! - [`rows`] and [`scrub`] draw it and let people choose a moment.
+//! - [`rows`] and [`scrub`] draw a [`Picture`] and let people choose a moment.
 //! - [`bar`] is the time bar at the foot of the page, and [`run_bar`] is shown while a saved run is
 //!   open. [`verdict`] is for the runs of other programs.
 //! - [`playback`] controls the time of a simulated cluster, and [`steps`] lists its single events.
@@ -24,9 +23,10 @@ use leptos::prelude::*;
 
 use self::rows::{Charts, Legend, Row, Times};
 use self::scrub::Pointer;
-use crate::feed::Feed;
-use crate::feed::visibility::in_sight;
 use crate::parts::time::time_of_day;
+use crate::parts::visibility::in_sight;
+use crate::shown::player::Player;
+use crate::signal::set_if_changed;
 use browser::clock;
 use view_model::timeline::axis::Zoom;
 use view_model::timeline::picture::Picture;
@@ -38,8 +38,8 @@ const DRAW_EVERY_BUSY_MS: f64 = 2_000.0;
 /// Redraw only when time has moved on by this share of the width, because less wouldn't be visible.
 const PIXEL: f64 = 1.0 / 600.0;
 
-/// Which part of the history is in view, and what it looks like. The time bar and the timeline share
-/// it.
+/// Which part of the history is in view, and what it looks like. The time bar and the timeline
+/// share it.
 #[derive(Clone, Copy)]
 pub struct View {
     pub zoom: RwSignal<Zoom>,
@@ -47,7 +47,7 @@ pub struct View {
 }
 
 impl View {
-    pub fn new(feed: Feed) -> Self {
+    pub fn new(player: Player, busy: RwSignal<bool>) -> Self {
         let (zoom, picture) = (
             RwSignal::new(Zoom::Minutes10),
             RwSignal::new(Picture::default()),
@@ -55,42 +55,45 @@ impl View {
         // A run that is over looks the same at each of its moments.
         let drawn = StoredValue::new(None::<Zoom>);
         let draw = move || {
-            let whole = feed.foreign.get_untracked().then(|| zoom.get_untracked());
+            let whole = player
+                .shown
+                .foreign
+                .get_untracked()
+                .then(|| zoom.get_untracked());
             if whole == Some(Zoom::All) && drawn.get_value() == whole {
                 return;
             }
             drawn.set_value(whole);
             let (before, past) = (
                 picture.with_untracked(|p| p.span),
-                untrack(|| feed.past_ms()),
+                untrack(|| player.shown.past_ms()),
             );
-            let (zoom, now) = (zoom.get_untracked(), feed.latest_ms());
-            let next =
-                feed.shown_history(|h| Picture::new(h, zoom, now, past, before, time_of_day));
-            if picture.with_untracked(|p| *p != next) {
-                picture.set(next);
-            }
+            let (zoom, now) = (zoom.get_untracked(), player.latest_ms());
+            let next = player.history(|h| Picture::new(h, zoom, now, past, before, time_of_day));
+            set_if_changed(picture, next);
         };
         Effect::new(move |_| {
             zoom.track();
-            feed.past.track();
+            // Draw again at every moment of the past.
+            player.shown.past_ms();
             draw();
         });
         Effect::new(move |_| {
-            feed.run.track();
+            // And for every run.
+            player.run();
             drawn.set_value(None);
             draw();
         });
         Effect::new(move |_| {
-            if feed.viewing.get() {
+            if player.shown.viewing.get() {
                 zoom.set(Zoom::All);
             }
         });
         let tick = move || {
             // While the past is shown, the timeline stands still.
-            let stands = feed.past.with_untracked(Option::is_some);
+            let stands = untrack(|| player.shown.is_past());
             let span = picture.with_untracked(|p| p.span);
-            let least_ms = match feed.busy.get_untracked() {
+            let least_ms = match busy.get_untracked() {
                 true => DRAW_EVERY_BUSY_MS,
                 false => 0.0,
             };
@@ -108,7 +111,7 @@ impl View {
 }
 
 #[component]
-pub fn Timeline(feed: Feed, time: View) -> impl IntoView {
+pub fn Timeline(player: Player, time: View) -> impl IntoView {
     let zoom = time.zoom;
     // Drawn only while it is in view.
     let panel = NodeRef::<html::Section>::new();
@@ -145,12 +148,12 @@ pub fn Timeline(feed: Feed, time: View) -> impl IntoView {
             <div class="plot" hidden=empty>
                 <ol data-testid="timeline">
                     <For each=move || ids.get() key=|id| *id let:id>
-                        <Row feed picture id />
+                        <Row player picture id />
                     </For>
                 </ol>
                 <Charts picture />
                 <Times picture />
-                <Pointer feed picture />
+                <Pointer player picture />
             </div>
             <Legend picture />
         </section>

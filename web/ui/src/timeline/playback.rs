@@ -3,9 +3,9 @@
 
 use leptos::prelude::*;
 
-use crate::feed::Feed;
+use crate::live::{Client, VirtualTime};
 use crate::panes::{Pane, Panes};
-use crate::parts::event_actions::direct;
+use crate::shown::player::Player;
 use model::simulated::{RunName, ToSimulation};
 
 /// The speeds to choose from, relative to real time.
@@ -19,31 +19,36 @@ const SPEEDS: [(&str, f64); 6] = [
 ];
 
 #[component]
-pub fn Playback(feed: Feed, panes: Panes) -> impl IntoView {
-    let moment = feed.virtual_time;
-    let plays = Memo::new(move |_| moment.with(|t| t.as_ref().is_some_and(|t| t.plays)));
-    let speed = Memo::new(move |_| moment.with(|t| t.as_ref().map_or(1.0, |t| t.speed)));
-    let seconds = move || {
-        let ms = moment.with(|t| t.as_ref().map_or(0.0, |t| t.ms));
-        format!("{:.3} s", ms / 1_000.0)
-    };
+pub fn Playback(
+    player: Player,
+    client: Client,
+    virtual_time: VirtualTime,
+    panes: Panes,
+) -> impl IntoView {
+    let plays = Memo::new(move |_| virtual_time.with(|moment| moment.plays));
+    let speed = Memo::new(move |_| {
+        virtual_time
+            .with(|moment| Some(moment.speed))
+            .unwrap_or(1.0)
+    });
+    let seconds = move || format!("{:.3} s", virtual_time.with(|moment| moment.ms) / 1_000.0);
     // If the views show the past, time continues from there.
     let proceed = move |word: &ToSimulation| {
-        if let Some(ms) = feed.past_run_ms() {
-            direct(feed, &ToSimulation::GoTo(ms));
+        if let Some(ms) = player.past_run_ms() {
+            client.direct(&ToSimulation::GoTo(ms));
         } else {
             // A replay may be on.
-            feed.back_to_now();
+            player.back_to_now();
         }
-        direct(feed, word);
+        client.direct(word);
     };
     let toggle = move |_| {
-        let plays = plays.get_untracked() && feed.past_run_ms().is_none();
+        let plays = plays.get_untracked() && player.past_run_ms().is_none();
         proceed(&ToSimulation::Play(!plays, speed.get_untracked()));
     };
     let choose = move |value: String| {
         if let Ok(speed) = value.parse() {
-            direct(feed, &ToSimulation::Play(plays.get_untracked(), speed));
+            client.direct(&ToSimulation::Play(plays.get_untracked(), speed));
         }
     };
     let step = move |word: &ToSimulation| {
@@ -65,22 +70,18 @@ pub fn Playback(feed: Feed, panes: Panes) -> impl IntoView {
                 }).collect_view()}
             </select>
             <span class="data" data-testid="virtual-time">{seconds}</span>
-            <RunChoice feed />
+            <RunChoice client virtual_time />
         </div>
     }
 }
 
 /// Chooses between the runs, once there are several.
 #[component]
-fn RunChoice(feed: Feed) -> impl IntoView {
-    let moment = feed.virtual_time;
-    let runs = Memo::new(move |_| {
-        let known = moment.with(|t| t.as_ref().map(|t| (t.run, t.runs.clone())));
-        known.unwrap_or_default()
-    });
+fn RunChoice(client: Client, virtual_time: VirtualTime) -> impl IntoView {
+    let runs = Memo::new(move |_| virtual_time.with(|moment| (moment.run, moment.runs.clone())));
     let open = move |value: String| {
         if let Ok(run) = value.parse() {
-            direct(feed, &ToSimulation::Open(run));
+            client.direct(&ToSimulation::Open(run));
         }
     };
     let options = move || {
@@ -107,14 +108,11 @@ fn name(run: &RunName) -> String {
 
 /// Continues a simulated cluster from the moment that the views show.
 #[component]
-pub fn ContinueHere(feed: Feed) -> impl IntoView {
-    let shown = Memo::new(move |_| {
-        feed.past
-            .with(|past| past.as_ref().is_some_and(|it| it.scene.is_none()))
-    });
+pub fn ContinueHere(player: Player, client: Client) -> impl IntoView {
+    let shown = Memo::new(move |_| player.shown.is_past() && player.shown.scene().is_none());
     let go = move |_| {
-        if let Some(ms) = feed.past_run_ms() {
-            direct(feed, &ToSimulation::GoTo(ms));
+        if let Some(ms) = player.past_run_ms() {
+            client.direct(&ToSimulation::GoTo(ms));
         }
     };
     view! {

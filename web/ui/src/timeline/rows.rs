@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 
-use crate::feed::Feed;
 use crate::parts::time::time_of_day;
+use crate::shown::player::Player;
 use view_model::history::marks::MarkKind;
 use view_model::logs::segments::LOOKS;
 use view_model::text::figures::{duration_in_short, grouped};
@@ -16,7 +16,7 @@ use view_model::timeline::picture::Picture;
 const RIM: f64 = 95.0;
 
 #[component]
-pub fn Row(feed: Feed, picture: RwSignal<Picture>, id: u64) -> impl IntoView {
+pub fn Row(player: Player, picture: RwSignal<Picture>, id: u64) -> impl IntoView {
     let row = Memo::new(move |_| picture.with(|p| p.row(id)));
     let name = match id {
         0 => "cluster".to_owned(),
@@ -28,7 +28,7 @@ pub fn Row(feed: Feed, picture: RwSignal<Picture>, id: u64) -> impl IntoView {
             <div class="track lane">
                 {move || row.with(|r| r.bands.iter().map(band).collect_view())}
                 {move || row.with(|r| r.links.iter().map(links).collect_view())}
-                {move || row.with(|r| r.marks.iter().map(|m| mark(feed, m)).collect_view())}
+                {move || row.with(|r| r.marks.iter().map(|m| mark(player, m)).collect_view())}
             </div>
             <span class="unseen">{move || row.with(|r| r.words.clone())}</span>
         </li>
@@ -70,13 +70,13 @@ fn links(band: &Band<Links>) -> impl IntoView + use<> {
 
 /// A click on a mark goes to its moment. With the keyboard, Page Up and Page Down on the slider do
 /// the same.
-fn mark(feed: Feed, mark: &Placed) -> impl IntoView + use<> {
+fn mark(player: Player, mark: &Placed) -> impl IntoView + use<> {
     let at_ms = mark.at_ms;
     view! {
         <button type="button" tabindex="-1" class="at"
             style:left=percent(mark.left) data-kind=mark.kind.class()
             title=mark.words.clone() aria-label=mark.words.clone()
-            on:click=move |_| feed.look_at(at_ms)>
+            on:click=move |_| player.look_at(at_ms)>
             {glyph(mark.kind)}
         </button>
     }

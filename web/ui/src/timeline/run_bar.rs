@@ -3,29 +3,29 @@
 use leptos::html;
 use leptos::prelude::*;
 
-use crate::feed::Feed;
 use crate::parts::focus::{focus, focus_first};
 use crate::parts::time::{day_and_time, time_of_day};
+use crate::shown::player::Player;
 use view_model::run::Run;
 
 /// A line at the top of the page while a saved run is shown.
 #[component]
-pub fn RunBar(feed: Feed) -> impl IntoView {
-    let about = move || feed.run.with(|run| run.as_deref().map(words));
-    let settings = move || feed.run.with(|run| run.as_deref().map(settings));
-    let moment = move || feed.past_ms().map(time_of_day);
+pub fn RunBar(player: Player) -> impl IntoView {
+    let about = move || player.run().as_deref().map(words);
+    let settings = move || player.run().as_deref().map(settings);
+    let moment = move || player.shown.past_ms().map(time_of_day);
     let back = NodeRef::<html::Button>::new();
     // The run has just been opened.
     Effect::new(move |_| focus(back.get().as_ref()));
     let close = move |_| {
-        feed.close_run();
+        player.close_run();
         focus_first("[data-testid=open-run]");
     };
     view! {
-        <p class="run" role="status" data-testid="run-reading" hidden=move || feed.reading.with(Option::is_none)>
-            {move || feed.reading.get()}
+        <p class="run" role="status" data-testid="run-reading" hidden=move || player.reading.with(Option::is_none)>
+            {move || player.reading.get()}
         </p>
-        <Show when=move || feed.viewing.get()>
+        <Show when=move || player.shown.viewing.get()>
             <div class="run" role="region" aria-label="A saved run is shown" data-testid="run">
                 <p>
                     <strong role="status" data-testid="run-about">{about}</strong>
@@ -34,9 +34,9 @@ pub fn RunBar(feed: Feed) -> impl IntoView {
                         ". Nothing here can be changed."
                     </span>
                 </p>
-                <button class:primary=move || !feed.foreign.get() type="button" data-testid="close-run" node_ref=back
+                <button class:primary=move || !player.shown.foreign.get() type="button" data-testid="close-run" node_ref=back
                     on:click=close>
-                    {move || if feed.foreign.get() { "Close" } else { "Back to the live cluster" }}
+                    {move || if player.shown.foreign.get() { "Close" } else { "Back to the live cluster" }}
                 </button>
             </div>
         </Show>

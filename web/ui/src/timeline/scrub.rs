@@ -5,9 +5,9 @@ use leptos::prelude::*;
 use leptos::web_sys::{KeyboardEvent, PointerEvent};
 
 use super::rows::percent;
-use crate::feed::Feed;
 use crate::parts::swipe::own_swipes;
 use crate::parts::time::time_of_day;
+use crate::shown::player::Player;
 use browser::clock;
 use view_model::history::marks::MarkKind;
 use view_model::summary::Summary;
@@ -22,7 +22,7 @@ const TREMBLE_PX: i32 = 8;
 /// A click or drag at a part of the width goes to its moment.
 #[derive(Clone, Copy)]
 struct Drag {
-    feed: Feed,
+    player: Player,
     picture: RwSignal<Picture>,
     area: NodeRef<html::Div>,
     is_pressed: StoredValue<bool>,
@@ -33,9 +33,9 @@ struct Drag {
 }
 
 impl Drag {
-    fn new(feed: Feed, picture: RwSignal<Picture>) -> Self {
+    fn new(player: Player, picture: RwSignal<Picture>) -> Self {
         Self {
-            feed,
+            player,
             picture,
             area: NodeRef::new(),
             is_pressed: StoredValue::new(false),
@@ -65,7 +65,7 @@ impl Drag {
         self.finger
             .set_value(is_finger.then(|| (event.client_x(), event.client_y())));
         if !is_finger {
-            self.feed.look_back(self.moment_of(event));
+            self.player.look_back(self.moment_of(event));
         }
     }
 
@@ -77,13 +77,13 @@ impl Drag {
         });
         if self.is_pressed.get_value() && drags {
             self.finger.set_value(None);
-            self.feed.look_back(at_ms);
+            self.player.look_back(at_ms);
         }
     }
 
     fn release(self, event: &PointerEvent) {
         if self.is_pressed.get_value() && event.pointer_type() == "touch" {
-            self.feed.look_back(self.moment_of(event));
+            self.player.look_back(self.moment_of(event));
         }
         self.end();
     }
@@ -95,17 +95,17 @@ impl Drag {
 
 /// The slider in the time bar. It also works with keys.
 #[component]
-pub fn Scrub(feed: Feed, picture: RwSignal<Picture>, summary: Memo<Summary>) -> impl IntoView {
-    let drag = Drag::new(feed, picture);
+pub fn Scrub(player: Player, picture: RwSignal<Picture>, summary: Memo<Summary>) -> impl IntoView {
+    let drag = Drag::new(player, picture);
     let keys = move |event: KeyboardEvent| {
         if event.ctrl_key() || event.alt_key() || event.meta_key() {
             return;
         }
-        if press_key(feed, picture, &event.key()) {
+        if press_key(player, picture, &event.key()) {
             event.prevent_default();
         }
     };
-    let shown = move || feed.past_ms();
+    let shown = move || player.shown.past_ms();
     // Seconds since the first sample.
     let seconds = move |at_ms: f64| {
         let first = picture.with(|p| p.first_ms).unwrap_or(at_ms);
@@ -129,13 +129,13 @@ pub fn Scrub(feed: Feed, picture: RwSignal<Picture>, summary: Memo<Summary>) -> 
             on:pointerdown=move |event| drag.press(&event) on:pointermove=move |event| drag.point(&event)
             on:pointerup=move |event| drag.release(&event) on:pointercancel=move |_| drag.end()
             on:pointerleave=move |_| drag.pointed.set(None) on:keydown=keys></div>
-        <Moments feed picture drag />
+        <Moments player picture drag />
     }
 }
 
 /// The lines for the moment that is shown, and the one under the pointer.
 #[component]
-fn Moments(feed: Feed, picture: RwSignal<Picture>, drag: Drag) -> impl IntoView {
+fn Moments(player: Player, picture: RwSignal<Picture>, drag: Drag) -> impl IntoView {
     let line = move |at_ms: f64| picture.with(|p| percent(p.span.at(at_ms)));
     let contradictions = move || {
         picture.with(|p| {
@@ -150,15 +150,15 @@ fn Moments(feed: Feed, picture: RwSignal<Picture>, drag: Drag) -> impl IntoView 
         <div class="over" aria-hidden="true">
             {contradictions}
             {move || drag.pointed.get().map(|at| view! { <i class="pointed" style:left=line(at)></i> })}
-            {move || feed.past_ms().map(|at| view! { <i class="moment" style:left=line(at)></i> })}
+            {move || player.shown.past_ms().map(|at| view! { <i class="moment" style:left=line(at)></i> })}
         </div>
     }
 }
 
 /// Lets people choose a moment in the whole plot. The time bar's slider does the same with keys.
 #[component]
-pub fn Pointer(feed: Feed, picture: RwSignal<Picture>) -> impl IntoView {
-    let drag = Drag::new(feed, picture);
+pub fn Pointer(player: Player, picture: RwSignal<Picture>) -> impl IntoView {
+    let drag = Drag::new(player, picture);
     let grid = move || {
         picture.with(|p| {
             let ticks = p.ticks.iter().map(|at| percent(p.span.at(*at)));
@@ -174,11 +174,11 @@ pub fn Pointer(feed: Feed, picture: RwSignal<Picture>) -> impl IntoView {
             on:pointerleave=move |_| drag.pointed.set(None)>
             {grid}
         </div>
-        <Moments feed picture drag />
+        <Moments player picture drag />
         <p class="told" data-testid="timeline-told">
-            {move || match drag.pointed.get().or_else(|| feed.past_ms()) {
+            {move || match drag.pointed.get().or_else(|| player.shown.past_ms()) {
                 Some(at) => {
-                    let words = feed.shown_history(|h| picture::words(h, at));
+                    let words = player.history(|h| picture::words(h, at));
                     format!("{}: {words}.", time_of_day(at))
                 }
                 None => "Click or drag to look back.".to_owned(),
@@ -188,27 +188,29 @@ pub fn Pointer(feed: Feed, picture: RwSignal<Picture>) -> impl IntoView {
 }
 
 /// Goes to the next or previous event.
-pub fn to_mark(feed: Feed, picture: RwSignal<Picture>, later: bool) {
-    press_key(feed, picture, if later { "PageUp" } else { "PageDown" });
+pub fn to_mark(player: Player, picture: RwSignal<Picture>, later: bool) {
+    press_key(player, picture, if later { "PageUp" } else { "PageDown" });
 }
 
 /// Returns whether the key does anything here.
-fn press_key(feed: Feed, picture: RwSignal<Picture>, key: &str) -> bool {
-    let at_ms = untrack(|| feed.past_ms()).unwrap_or_else(|| feed.latest_ms());
+fn press_key(player: Player, picture: RwSignal<Picture>, key: &str) -> bool {
+    let at_ms = untrack(|| player.shown.past_ms()).unwrap_or_else(|| player.latest_ms());
     let step_ms = picture.with_untracked(|p| p.span.step_ms());
-    let to_mark = |later: bool| feed.shown_history(|h| picture::neighbour(h, at_ms, later));
+    let to_mark = |later: bool| player.history(|h| picture::neighbour(h, at_ms, later));
     match key {
-        "ArrowLeft" | "ArrowDown" if feed.foreign.get_untracked() => feed.step_line(false),
-        "ArrowRight" | "ArrowUp" if feed.foreign.get_untracked() => feed.step_line(true),
-        "ArrowLeft" | "ArrowDown" => feed.look_back(at_ms - step_ms),
-        "ArrowRight" | "ArrowUp" => feed.look_back(at_ms + step_ms),
-        "PageDown" => feed.look_at(to_mark(false).unwrap_or(f64::MIN)),
+        "ArrowLeft" | "ArrowDown" if player.shown.foreign.get_untracked() => {
+            player.step_line(false)
+        }
+        "ArrowRight" | "ArrowUp" if player.shown.foreign.get_untracked() => player.step_line(true),
+        "ArrowLeft" | "ArrowDown" => player.look_back(at_ms - step_ms),
+        "ArrowRight" | "ArrowUp" => player.look_back(at_ms + step_ms),
+        "PageDown" => player.look_at(to_mark(false).unwrap_or(f64::MIN)),
         "PageUp" => match to_mark(true) {
-            Some(at_ms) => feed.look_at(at_ms),
-            None => feed.back_to_now(),
+            Some(at_ms) => player.look_at(at_ms),
+            None => player.back_to_now(),
         },
-        "Home" => feed.look_back(f64::MIN),
-        "End" | "Escape" => feed.back_to_now(),
+        "Home" => player.look_back(f64::MIN),
+        "End" | "Escape" => player.back_to_now(),
         _ => return false,
     }
     true

@@ -2,33 +2,33 @@
 
 use leptos::prelude::*;
 
-use crate::feed::Feed;
+use crate::controls::Controls;
+use crate::controls::simulation::{EventActions, Timers};
+use crate::live::{Client, VirtualTime};
 use crate::panes::{Pane, Panes};
-use crate::parts::event_actions::{EventActions, direct};
-use model::State;
 use model::simulated::{Coming, Events, Happened, Mistake, ToSimulation};
 
 #[component]
-pub fn Steps(feed: Feed, panes: Panes) -> impl IntoView {
-    let moment = feed.virtual_time;
+pub fn Steps(
+    client: Client,
+    controls: Controls,
+    virtual_time: VirtualTime,
+    panes: Panes,
+) -> impl IntoView {
     // It says here what is wrong.
-    let is_broken =
-        Memo::new(move |_| moment.with(|t| t.as_ref().is_some_and(|t| !t.violation.is_empty())));
+    let is_broken = Memo::new(move |_| virtual_time.with(|moment| !moment.violation.is_empty()));
     Effect::new(move |_| {
         if is_broken.get() {
             panes.show(Pane::Steps);
         }
     });
-    let is_slow = Memo::new(move |_| moment.with(|t| t.as_ref().is_some_and(|t| t.is_slow())));
-    let events = Memo::new(move |_| {
-        let listed = moment.with(|t| t.as_ref().map(|t| t.events.clone()));
-        listed.unwrap_or_default()
-    });
+    let is_slow = Memo::new(move |_| virtual_time.with(|moment| moment.is_slow()));
+    let events = Memo::new(move |_| virtual_time.with(|moment| moment.events.clone()));
     let past = move || events.with(|it| it.past.iter().rev().map(happened).collect_view());
     let is_empty = move |count: fn(&Events) -> usize| events.with(|it| count(it) == 0);
     view! {
         <section class="steps" aria-label="Steps">
-            <BreakRaft feed />
+            <BreakRaft client virtual_time />
             <p class="hint" hidden=move || is_slow.get()>
                 "Pause, or slow down to 0.05×, to see every message and disk write."
             </p>
@@ -39,10 +39,10 @@ pub fn Steps(feed: Feed, panes: Panes) -> impl IntoView {
                 </p>
                 <ol data-testid="coming">
                     <For each=move || events.get().coming key=|it| (it.id, it.at_ms.to_bits()) let:event>
-                        <Next feed event />
+                        <Next controls event />
                     </For>
                 </ol>
-                <Timers feed />
+                <Timers controls />
             </div>
             <div class="happened" hidden=move || !is_slow.get()>
                 <h3>"Just happened"</h3>
@@ -65,57 +65,28 @@ fn time(ms: f64) -> String {
 }
 
 #[component]
-fn Next(feed: Feed, event: Coming) -> impl IntoView {
+fn Next(controls: Controls, event: Coming) -> impl IntoView {
     view! {
         <li title=event.exactly.clone()>
             <span class="data">{time(event.at_ms)}</span>
             <span>{event.what.clone()}</span>
-            <EventActions feed id=event.id is_message=event.is_message />
+            <EventActions controls id=event.id is_message=event.is_message />
         </li>
-    }
-}
-
-/// The election timers: when one expires, its node starts an election.
-#[component]
-fn Timers(feed: Feed) -> impl IntoView {
-    let ids = Memo::new(move |_| {
-        let timers = feed.timers.with(|all| {
-            let running = all.iter().filter(|(_, it)| it.timeout > 0);
-            running.map(|(id, _)| *id).collect::<Vec<_>>()
-        });
-        let expires = |id: &u64| {
-            feed.status.with(|s| {
-                let node = s.nodes.iter().find(|it| it.id == *id);
-                *id != s.leader && node.is_some_and(|it| it.state == State::Running)
-            })
-        };
-        timers.into_iter().filter(expires).collect::<Vec<_>>()
-    });
-    view! {
-        <p class="timers" hidden=move || ids.with(Vec::is_empty)>
-            "Let an election timer expire: "
-            <For each=move || ids.get() key=|id| *id let:id>
-                <button type="button" data-testid=format!("expire-{id}")
-                    on:click=move |_| direct(feed, &ToSimulation::ExpireTimer(id))>{format!("Node {id}")}</button>
-            </For>
-        </p>
     }
 }
 
 /// Lets people plant a bug, and says which promise a bug has broken.
 #[component]
-fn BreakRaft(feed: Feed) -> impl IntoView {
-    let moment = feed.virtual_time;
-    let bug = Memo::new(move |_| moment.with(|t| t.as_ref().and_then(|t| t.bug.clone())));
-    let violation = Memo::new(move |_| moment.with(|t| t.as_ref().map(|t| t.violation.clone())));
+fn BreakRaft(client: Client, virtual_time: VirtualTime) -> impl IntoView {
+    let bug = Memo::new(move |_| virtual_time.with(|moment| moment.bug.clone()));
+    let violation = Memo::new(move |_| virtual_time.with(|moment| Some(moment.violation.clone())));
     // The list is there once the simulation has reported a moment.
-    let has_begun =
-        Memo::new(move |_| moment.with(|t| t.as_ref().is_some_and(|t| !t.runs.is_empty())));
+    let has_begun = Memo::new(move |_| virtual_time.with(|moment| !moment.runs.is_empty()));
     let mistakes = Memo::new(move |_| match has_begun.get() {
-        true => feed.cluster().mistakes(),
+        true => client.cluster().mistakes(),
         false => Vec::new(),
     });
-    let plant = move |name: String| direct(feed, &ToSimulation::Break(name));
+    let plant = move |name: String| client.direct(&ToSimulation::Break(name));
     let options = move || {
         let planted = bug.get().map(|it| it.name);
         let option = |it: Mistake| {

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 
-use crate::feed::Feed;
-use crate::logs::entry::Looked;
+use crate::shown::entry::EntrySelection;
+use crate::shown::player::Player;
 use view_model::trace::{Found, Verdict};
 
 /// How long each line is shown while the run plays.
@@ -15,26 +15,24 @@ const LISTED_MAX: usize = 20;
 
 /// The first broken promise, with its usual causes, and the others. It takes the place of the guide.
 #[component]
-pub fn Findings(feed: Feed, looked: Looked) -> impl IntoView {
+pub fn Findings(player: Player, selection: EntrySelection) -> impl IntoView {
     // The logs show the entry that is wrong.
     Effect::new(move |_| {
-        let index = feed
-            .run
-            .with(|run| run.as_deref()?.verdict.as_ref()?.findings.first()?.index);
+        let index = player
+            .run()
+            .and_then(|run| run.verdict.as_ref()?.findings.first()?.index);
         if index.is_some() {
-            looked.cursor.set(index);
+            selection.cursor.set(index);
         }
     });
     let chosen = RwSignal::new(None);
     let verdict = move || {
-        feed.run.with(|run| {
-            Some(view(
-                feed,
-                looked,
-                chosen,
-                run.as_deref()?.verdict.as_ref()?,
-            ))
-        })
+        Some(view(
+            player,
+            selection,
+            chosen,
+            player.run()?.verdict.as_ref()?,
+        ))
     };
     view! {
         <section class="guide verdict" aria-label="What the checks say" data-testid="trace-verdict">{verdict}</section>
@@ -44,7 +42,12 @@ pub fn Findings(feed: Feed, looked: Looked) -> impl IntoView {
 /// The finding that somebody has pressed.
 type Chosen = RwSignal<Option<Found>>;
 
-fn view(feed: Feed, looked: Looked, chosen: Chosen, verdict: &Verdict) -> impl IntoView + use<> {
+fn view(
+    player: Player,
+    selection: EntrySelection,
+    chosen: Chosen,
+    verdict: &Verdict,
+) -> impl IntoView + use<> {
     let all: Vec<Found> = verdict
         .findings
         .iter()
@@ -71,7 +74,7 @@ fn view(feed: Feed, looked: Looked, chosen: Chosen, verdict: &Verdict) -> impl I
             }
         })
     };
-    let line = |it| line(feed, looked, chosen, it);
+    let line = |it| line(player, selection, chosen, it);
     let began = verdict.beginning.as_ref().map(line);
     let found: Vec<_> = verdict.findings.iter().take(LISTED_MAX).map(line).collect();
     let more = verdict.findings.len().saturating_sub(LISTED_MAX);
@@ -105,11 +108,16 @@ fn list(title: &'static str, sentences: &[String]) -> impl IntoView + use<> {
     (!items.is_empty()).then(|| view! { <h3>{title}</h3><ol class="remarks">{items}</ol> })
 }
 
-fn line(feed: Feed, looked: Looked, chosen: Chosen, found: &Found) -> impl IntoView + use<> {
+fn line(
+    player: Player,
+    selection: EntrySelection,
+    chosen: Chosen,
+    found: &Found,
+) -> impl IntoView + use<> {
     let (what, found) = (capital(&found.what), found.clone());
     let go = move |_| {
-        feed.look_at(found.at_ms);
-        looked.cursor.set(found.index);
+        player.look_at(found.at_ms);
+        selection.cursor.set(found.index);
         chosen.set(Some(found.clone()));
     };
     view! {
@@ -139,12 +147,12 @@ fn capital(sentence: &str) -> String {
 
 /// Goes through the run line by line.
 #[component]
-pub fn Lines(feed: Feed) -> impl IntoView {
+pub fn Lines(player: Player) -> impl IntoView {
     let plays = RwSignal::new(false);
     let step = move || {
-        let before = feed.past_ms();
-        feed.step_line(true);
-        if feed.past_ms() == before {
+        let before = player.shown.past_ms();
+        player.step_line(true);
+        if player.shown.past_ms() == before {
             plays.set(false);
         }
     };
@@ -152,13 +160,13 @@ pub fn Lines(feed: Feed) -> impl IntoView {
         if let Some(timer) = timer.flatten() {
             timer.clear();
         }
-        let runs = plays.get() && feed.viewing.get();
+        let runs = plays.get() && player.shown.viewing.get();
         runs.then(|| set_interval_with_handle(move || untrack(step), LINE).ok())
             .flatten()
     });
     let go = move |later| {
         plays.set(false);
-        feed.step_line(later);
+        player.step_line(later);
     };
     view! {
         <button type="button" data-testid="line-before" aria-label="Previous line" on:click=move |_| go(false)>"‹ Line"</button>

@@ -4,21 +4,27 @@ use leptos::html;
 use leptos::prelude::*;
 use leptos::web_sys::KeyboardEvent;
 
-use super::bar::TOOLS;
-use super::bar::shortcuts::{Shortcuts, ShortcutsButton};
-use super::feed::Feed;
-use super::files::moving::Moving;
-use super::files::reset::Reset;
-use super::files::{ClusterFiles, Link, Runs};
-use super::keys::Keys;
-use super::keys::source::KeySource;
-use super::load::speed::Speed;
-use super::map::link_list::LinkList;
-use super::nodes::glossary::Glossary;
-use super::parts::focus::{focus, focus_first};
-use super::room::{RoomPanel, RoomReset};
-use super::settings::SettingsPanel;
-use super::write::judge::History;
+use crate::bar::TOOLS;
+use crate::bar::shortcuts::{Shortcuts, ShortcutsButton};
+use crate::controls::Controls;
+use crate::controls::link_list::LinkList;
+use crate::files::moving::Moving;
+use crate::files::reset::Reset;
+use crate::files::{ClusterFiles, Link, Runs};
+use crate::keys::Keys;
+use crate::live::Client;
+use crate::load::speed::Speed;
+use crate::nodes::glossary::Glossary;
+use crate::parts::focus::{focus, focus_first};
+use crate::room::{RoomPanel, RoomReset};
+use crate::settings::SettingsPanel;
+use crate::shown::Shown;
+use crate::shown::keys::KeySource;
+use crate::write::judge::History;
+use model::Work;
+use model::settings::Settings;
+use model::speed::{Figures, Load};
+use view_model::history;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Tool {
@@ -81,12 +87,24 @@ impl Tool {
 }
 
 #[component]
-pub fn Tools(feed: Feed, keys: KeySource, shortcuts: Shortcuts) -> impl IntoView {
-    let has_room = feed.cluster().room().is_some();
+pub fn Tools(
+    open: RwSignal<bool>,
+    client: Client,
+    shown: Shown,
+    controls: Controls,
+    keys: KeySource,
+    shortcuts: Shortcuts,
+    settings: RwSignal<Settings>,
+    work: RwSignal<Option<Work>>,
+    measured: RwSignal<Option<(Load, Figures)>>,
+    history: StoredValue<history::History>,
+    experiment: RwSignal<Option<String>>,
+) -> impl IntoView {
+    let has_room = client.cluster().room().is_some();
     let front = RwSignal::new(if has_room { Tool::Room } else { Tool::Keys });
     let first = NodeRef::<html::Button>::new();
     Effect::new(move |before: Option<bool>| {
-        let is_open = feed.tools.get();
+        let is_open = open.get();
         if is_open && before != Some(true) {
             // Drawn only from now on.
             request_animation_frame(move || {
@@ -102,7 +120,7 @@ pub fn Tools(feed: Feed, keys: KeySource, shortcuts: Shortcuts) -> impl IntoView
         is_open
     });
     let close = move || {
-        feed.tools.set(false);
+        open.set(false);
         focus_first("#tools-open");
     };
     let escape = move |event: KeyboardEvent| {
@@ -110,11 +128,11 @@ pub fn Tools(feed: Feed, keys: KeySource, shortcuts: Shortcuts) -> impl IntoView
             close();
         }
     };
-    let shown = ALL
+    let offered = ALL
         .into_iter()
         .filter(|tool| has_room || *tool != Tool::Room)
-        .filter(|tool| feed.offers.control || !tool.needs_control());
-    let buttons = shown.clone().map(|tool| {
+        .filter(|tool| client.offers().control || !tool.needs_control());
+    let buttons = offered.clone().map(|tool| {
         view! {
             <button type="button" aria-controls=tool.id() data-testid=format!("open-{}", tool.id())
                 aria-expanded=move || (front.get() == tool).to_string()
@@ -123,26 +141,26 @@ pub fn Tools(feed: Feed, keys: KeySource, shortcuts: Shortcuts) -> impl IntoView
             </button>
         }
     });
-    let panels = shown.map(|tool| {
+    let panels = offered.map(|tool| {
         let inside = match tool {
-            Tool::Room => view! { <RoomPanel feed /> }.into_any(),
-            Tool::Keys => view! { <Keys feed source=keys /> }.into_any(),
-            Tool::Links => view! { <LinkList feed /> }.into_any(),
-            Tool::Settings => view! { <SettingsPanel feed /> }.into_any(),
-            Tool::Speed => view! { <Speed feed /> }.into_any(),
+            Tool::Room => view! { <RoomPanel client shown /> }.into_any(),
+            Tool::Keys => view! { <Keys shown controls source=keys /> }.into_any(),
+            Tool::Links => view! { <LinkList controls viewing=shown.viewing /> }.into_any(),
+            Tool::Settings => view! { <SettingsPanel client settings /> }.into_any(),
+            Tool::Speed => view! { <Speed client measured /> }.into_any(),
             Tool::Files => view! {
                 <div class="list">
-                    {feed.offers.control.then(|| view! { <ClusterFiles feed /> })}
-                    <Runs feed />
-                    <Link feed />
-                    <History feed />
+                    {client.offers().control.then(|| view! { <ClusterFiles client work /> })}
+                    <Runs client history />
+                    <Link client experiment />
+                    <History client />
                 </div>
             }
             .into_any(),
-            Tool::Machines => view! { <Moving feed /> }.into_any(),
+            Tool::Machines => view! { <Moving client work /> }.into_any(),
             Tool::Words => view! { <Glossary /> }.into_any(),
-            Tool::Reset if has_room => view! { <RoomReset feed /> }.into_any(),
-            Tool::Reset => view! { <Reset feed /> }.into_any(),
+            Tool::Reset if has_room => view! { <RoomReset client /> }.into_any(),
+            Tool::Reset => view! { <Reset client /> }.into_any(),
         };
         view! {
             <div class="tool" id=tool.id() hidden=move || front.get() != tool>
@@ -151,7 +169,7 @@ pub fn Tools(feed: Feed, keys: KeySource, shortcuts: Shortcuts) -> impl IntoView
         }
     });
     view! {
-        <section class="tools" id=TOOLS aria-label="Tools" hidden=move || !feed.tools.get()
+        <section class="tools" id=TOOLS aria-label="Tools" hidden=move || !open.get()
             on:keydown=escape>
             <nav aria-label="Tools">
                 <button class="primary" type="button" data-testid="tools-close" node_ref=first

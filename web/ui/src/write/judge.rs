@@ -1,29 +1,30 @@
 //! The verdict of the linearizability checker, and the history behind it as a file.
 
 use leptos::prelude::*;
+use tabraft::check::journal::Standing;
 
-use crate::feed::Feed;
+use crate::live::Client;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::save;
 use view_model::linearizability::sentence;
 
 /// The verdict on this tab's operations, beside the tabs.
 #[component]
-pub fn Verdict(feed: Feed) -> impl IntoView {
-    let broken = move || feed.standing.with(|it| it.broken.is_some());
+pub fn Verdict(verdict: RwSignal<Standing>) -> impl IntoView {
+    let broken = move || verdict.with(|it| it.broken.is_some());
     view! {
         <p class="verdict" class:bad=broken data-testid="verdict" aria-live="polite"
             title="This tab's puts, gets, deletes and compare-and-swaps">
-            {move || feed.standing.with(sentence)}
+            {move || verdict.with(sentence)}
         </p>
     }
 }
 
 /// Saves the operations that the verdict is about.
 #[component]
-pub fn History(feed: Feed) -> impl IntoView {
+pub fn History(client: Client) -> impl IntoView {
     let action = ActionStatus::keeping();
-    let save = move |_| action.take_anyway(save::save_history(feed.cluster()));
+    let save = move |_| action.take_anyway(save::save_history(client.cluster()));
     view! {
         <div class="item" role="group" aria-labelledby="history-title">
             <h3 id="history-title">"Operations"</h3>

@@ -1,7 +1,6 @@
 //! The form to put, get, delete and compare-and-swap a key.
 
 pub mod judge;
-pub mod read_target;
 
 use std::future::Future;
 
@@ -10,11 +9,13 @@ use leptos::prelude::*;
 use leptos::wasm_bindgen::{JsCast, JsValue};
 use leptos::web_sys::{HtmlInputElement, HtmlTextAreaElement, KeyboardEvent, SubmitEvent};
 
-use self::read_target::{Choice, ReplicaChooser, word};
-use crate::feed::Feed;
-use crate::feed::replay::Replay;
+use crate::controls::Controls;
+use crate::controls::read_target::{Choice, ReplicaChooser, word};
+use crate::live::Client;
 use crate::parts::action::{ActionMessage, ActionStatus, Said};
 use crate::parts::focus::focus;
+use crate::replay::Replay;
+use crate::shown::Shown;
 use browser::clock;
 use model::{ApiError, Consistency, Written};
 use view_model::text::figures;
@@ -86,7 +87,11 @@ impl Example {
 /// `show_steps` shows how the entry with this index went through the cluster.
 #[component]
 pub fn Write(
-    feed: Feed,
+    client: Client,
+    shown: Shown,
+    controls: Controls,
+    /// Gets the key of each put.
+    typed: StoredValue<String>,
     replay: Replay,
     show_steps: impl Fn(u64) + Copy + Send + 'static,
 ) -> impl IntoView {
@@ -104,7 +109,7 @@ pub fn Write(
             return false;
         };
         // Until the nodes are drawn, the field isn't at its final position.
-        if begun == Some(true) || feed.ids.with(Vec::is_empty) {
+        if begun == Some(true) || shown.ids.with(Vec::is_empty) {
             return begun.unwrap_or_default();
         }
         request_animation_frame(move || {
@@ -119,19 +124,19 @@ pub fn Write(
 
     let put = move |event: SubmitEvent| {
         event.prevent_default();
-        let (cluster, key, value) = (feed.cluster(), key.get_untracked(), value.get_untracked());
+        let (cluster, key, value) = (client.cluster(), key.get_untracked(), value.get_untracked());
         replay.give_way();
-        feed.typed.set_value(key.clone());
+        typed.set_value(key.clone());
         let began_ms = clock::cluster_ms();
         action.take(timed(async move {
             let w = cluster.put(&key, value.into(), choice.call()).await?;
             replay.follow(w.index, began_ms);
-            Ok(feed.written("Written", w))
+            Ok(written(client, "Written", w))
         }));
     };
     let get = move |_| {
         replay.give_way();
-        let (cluster, key) = (feed.cluster(), key.get_untracked());
+        let (cluster, key) = (client.cluster(), key.get_untracked());
         let call = choice.call();
         action.take(timed(async move {
             let found = cluster.get(&key, call).await?;
@@ -145,13 +150,13 @@ pub fn Write(
     };
     let delete = move |_| {
         replay.give_way();
-        let (cluster, key) = (feed.cluster(), key.get_untracked());
+        let (cluster, key) = (client.cluster(), key.get_untracked());
         action.take(timed(async move {
             let w = cluster.delete(&key, choice.call()).await?;
             Ok(if w.effect {
-                feed.written("Deleted", w)
+                written(client, "Deleted", w)
             } else {
-                feed.written("Nothing to delete", w)
+                written(client, "Nothing to delete", w)
             })
         }));
     };
@@ -161,7 +166,7 @@ pub fn Write(
             <div class="head">
                 <h2 id="write-title">"Write a key"</h2>
                 <Routed choice />
-                <Pace feed />
+                <Pace shown />
             </div>
             <form on:submit=put autocomplete="off">
                 <div class="fields">
@@ -183,8 +188,8 @@ pub fn Write(
                             a_value.click(&field.value(), move || field.select());
                         }
                         spellcheck="false" autocapitalize="off"></textarea>
-                    <button class="primary" type="submit" data-testid="put" aria-disabled=move || feed.fixed()>"Put"</button>
-                    <button type="button" data-testid="get" aria-disabled=move || feed.fixed() on:click=get>"Get"</button>
+                    <button class="primary" type="submit" data-testid="put" aria-disabled=move || action.disabled()>"Put"</button>
+                    <button type="button" data-testid="get" aria-disabled=move || action.disabled() on:click=get>"Get"</button>
                     <button class="disclose" type="button" data-testid="write-more" aria-controls="write-panel"
                         aria-expanded=move || more.get().to_string() on:click=move |_| more.update(|open| *open = !*open)>
                         "More"
@@ -193,9 +198,9 @@ pub fn Write(
                 // The result contains keys and values.
                 <div class="answer" translate="no">
                     // The other panels may show a moment before this write.
-                    <b hidden=move || feed.past.with(Option::is_none) || action.entry().is_none()>"By now:"</b>
+                    <b hidden=move || !shown.is_past() || action.entry().is_none()>"By now:"</b>
                     <ActionMessage action hook="result" />
-                    {feed.offers.logs.then(|| view! {
+                    {client.offers().logs.then(|| view! {
                         <button type="button" data-testid="steps-open" hidden=move || action.entry().is_none()
                             title="Shows when each node received, stored and applied it"
                             on:click=move |_| {
@@ -209,10 +214,10 @@ pub fn Write(
                 </div>
                 <div class="popover" id="write-panel" hidden=move || !more.get()>
                     <div class="choosers">
-                        <button type="button" data-testid="delete" aria-disabled=move || feed.fixed() on:click=delete>"Delete"</button>
-                        <ReplicaChooser feed choice of="write" />
+                        <button type="button" data-testid="delete" aria-disabled=move || action.disabled() on:click=delete>"Delete"</button>
+                        <ReplicaChooser controls choice of="write" />
                     </div>
-                    <CompareAndSwap feed replay key value choice action />
+                    <CompareAndSwap client replay key value choice action />
                 </div>
             </form>
         </section>
@@ -242,10 +247,11 @@ fn Routed(choice: Choice) -> impl IntoView {
 
 /// How fast this tab's writes are.
 #[component]
-fn Pace(feed: Feed) -> impl IntoView {
-    let rate = move || figures::grouped(feed.shown_pace().writes_per_s.round() as u64);
+fn Pace(shown: Shown) -> impl IntoView {
+    let rate = move || figures::grouped(shown.pace().writes_per_s.round() as u64);
     let median = move || {
-        feed.shown_pace()
+        shown
+            .pace()
             .median_ms
             .map_or("–".to_owned(), figures::duration)
     };
@@ -259,7 +265,7 @@ fn Pace(feed: Feed) -> impl IntoView {
 
 #[component]
 fn CompareAndSwap(
-    feed: Feed,
+    client: Client,
     replay: Replay,
     key: RwSignal<String>,
     value: RwSignal<String>,
@@ -270,7 +276,7 @@ fn CompareAndSwap(
     let absent = RwSignal::new(false);
     let swap = move |_| {
         replay.give_way();
-        let (cluster, key, value) = (feed.cluster(), key.get_untracked(), value.get_untracked());
+        let (cluster, key, value) = (client.cluster(), key.get_untracked(), value.get_untracked());
         let expected = (!absent.get_untracked()).then(|| expected.get_untracked());
         action.take(timed(async move {
             let w = cluster
@@ -282,11 +288,13 @@ fn CompareAndSwap(
                 )
                 .await?;
             Ok(match (w.effect, expected) {
-                (true, _) => feed.written("Swapped", w),
-                (false, None) => feed.written("Not swapped because the key exists; decided", w),
-                (false, Some(_)) => {
-                    feed.written("Not swapped because the key has another value; decided", w)
-                }
+                (true, _) => written(client, "Swapped", w),
+                (false, None) => written(client, "Not swapped because the key exists; decided", w),
+                (false, Some(_)) => written(
+                    client,
+                    "Not swapped because the key has another value; decided",
+                    w,
+                ),
             })
         }));
     };
@@ -302,20 +310,18 @@ fn CompareAndSwap(
                     <input type="checkbox" data-testid="expect-absent" bind:checked=absent />
                     <span>"Key must not exist"</span>
                 </label>
-                <button type="button" data-testid="cas" aria-disabled=move || feed.fixed() on:click=swap>"Compare and swap"</button>
+                <button type="button" data-testid="cas" aria-disabled=move || action.disabled() on:click=swap>"Compare and swap"</button>
             </div>
     }
 }
 
-impl Feed {
-    /// "Written at index 812 in term 5". Some clusters number their writes in another way.
-    fn written(self, what: &str, w: Written) -> Said {
-        let position = self.offers.words.position;
-        Said {
-            sentence: format!("{what} at {position} {} in term {}", w.index, w.term),
-            link: None,
-            entry: Some(w.index),
-        }
+/// "Written at index 812 in term 5". Some clusters number their writes in another way.
+fn written(client: Client, what: &str, w: Written) -> Said {
+    let position = client.offers().words.position;
+    Said {
+        sentence: format!("{what} at {position} {} in term {}", w.index, w.term),
+        link: None,
+        entry: Some(w.index),
     }
 }
 

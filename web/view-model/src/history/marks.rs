@@ -207,7 +207,6 @@ impl Marks {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
     use crate::history::tests::led;
     use model::event::Occurrence;

@@ -97,7 +97,6 @@ impl Meter {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
 
     #[test]

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use serde::{Deserialize, Serialize};
 
-use super::pace::Tally;
+use super::pace::{Pace, Tally};
 
 /// Maximum number of entries. Beyond that, older neighbours are merged in pairs.
 pub const RATES_MAX: usize = 1_200;
@@ -124,6 +124,14 @@ impl Rates {
         (at_ms <= rate.to_ms).then_some(rate)
     }
 
+    /// How fast writes were at a moment.
+    pub fn pace_at(&self, at_ms: f64) -> Pace {
+        self.at(at_ms).map_or_else(Pace::default, |rate| Pace {
+            writes_per_s: rate.per_second(),
+            median_ms: (rate.writes > 0).then_some(rate.median_ms),
+        })
+    }
+
     /// The entries that overlap the time between two moments.
     pub fn between(&self, from_ms: f64, to_ms: f64) -> impl Iterator<Item = &Rate> {
         let first = self.0.partition_point(|r| r.to_ms <= from_ms);
@@ -133,7 +141,6 @@ impl Rates {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
 
     fn tally(writes: u64, median_ms: f64) -> Tally {

@@ -69,7 +69,6 @@ fn differences(before: &Reading, after: &Reading) -> usize {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
     use crate::history::readings::tests::{rows, two};
     use crate::history::readings::{Readings, Source};

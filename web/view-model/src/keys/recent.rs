@@ -5,8 +5,9 @@ use std::sync::Arc;
 
 use crate::history::readings::Pair;
 
-/// Brings the rows that are new or have changed to the front, and drops those that are gone. All keys are read together every
-/// half second. Of those that changed in between, the one that was typed comes first.
+/// Brings the rows that are new or have changed to the front, and drops those that are gone. All
+/// keys are read together every half second. Of those that changed in between, the one that was
+/// typed comes first.
 pub fn arranged(
     before: &VecDeque<Arc<Pair>>,
     rows: &[Arc<Pair>],
@@ -21,7 +22,6 @@ pub fn arranged(
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
 
     #[test]

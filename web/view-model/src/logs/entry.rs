@@ -95,7 +95,8 @@ pub fn table(told: &[EntryAt]) -> Vec<StepRow> {
                     let mut all = e.earlier.iter();
                     all.any(|name| names.contains(&name.as_str()))
                 };
-                // Only the leader did these. A node that has started since doesn't know whether it led then.
+                // Only the leader did these. A node that has started since doesn't know whether it
+                // led then.
                 let may_have_led = match *names {
                     ["sent"] => earlier(&["received"]),
                     ["replied"] => earlier(&["applied"]),
@@ -117,7 +118,6 @@ pub fn table(told: &[EntryAt]) -> Vec<StepRow> {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
     use model::Step;
 

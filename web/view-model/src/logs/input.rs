@@ -36,7 +36,6 @@ pub fn sideways(x: f64, y: f64, shift: bool) -> Option<f64> {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
 
     #[test]

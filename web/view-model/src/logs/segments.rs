@@ -130,7 +130,6 @@ pub fn entry_words(node: &NodeStatus, index: u64) -> String {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
 
     fn node(first: u64, last: u64, commit: u64, terms: &[(u64, u64)]) -> NodeStatus {

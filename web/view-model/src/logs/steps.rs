@@ -63,7 +63,6 @@ pub fn cell(at_ms: Option<f64>) -> String {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
 
     #[test]

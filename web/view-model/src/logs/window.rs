@@ -177,7 +177,7 @@ pub struct Window {
 }
 
 impl Window {
-    pub fn len(self) -> u64 {
+    pub fn entries(self) -> u64 {
         (self.to - self.from).saturating_add(1)
     }
 
@@ -188,7 +188,7 @@ impl Window {
     /// Where an index begins, in percent of the width.
     pub fn at(self, index: u64) -> f64 {
         let before = index.clamp(self.from, self.to.saturating_add(1)) - self.from;
-        100.0 * before as f64 / self.len() as f64
+        100.0 * before as f64 / self.entries() as f64
     }
 
     /// Where the line before an index is, in percent of the width, if it is in view.
@@ -199,7 +199,7 @@ impl Window {
 
     /// The index at a position from 0 to 1 of the width.
     pub fn index_at(self, part: f64) -> u64 {
-        let after = (part.clamp(0.0, 1.0) * self.len() as f64) as u64;
+        let after = (part.clamp(0.0, 1.0) * self.entries() as f64) as u64;
         self.from.saturating_add(after).min(self.to)
     }
 
@@ -213,9 +213,9 @@ impl Window {
     /// This window as the thumb of a scroll bar for `whole`, which must contain it: its position
     /// and its length, both from 0 to 1.
     pub fn thumb(self, whole: Window) -> (f64, f64) {
-        let way = whole.len().saturating_sub(self.len());
+        let way = whole.entries().saturating_sub(self.entries());
         let gone = self.from.saturating_sub(whole.from);
-        let part = self.len() as f64 / whole.len() as f64;
+        let part = self.entries() as f64 / whole.entries() as f64;
         (gone as f64 / way.max(1) as f64, part)
     }
 }

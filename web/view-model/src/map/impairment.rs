@@ -253,7 +253,6 @@ fn share(percent: f64, what: &str) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
 
     fn fault(loss: f64, doubled: f64, delay: f64, jitter: f64) -> LinkFault {

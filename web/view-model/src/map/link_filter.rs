@@ -41,7 +41,6 @@ impl LinkFilter {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
     use model::LinkFault;
 

@@ -5,3 +5,4 @@ pub mod link_filter;
 pub mod picture;
 pub mod ring;
 pub mod sides;
+pub mod ways;

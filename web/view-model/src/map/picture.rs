@@ -234,7 +234,6 @@ fn escaped(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
     use model::{Role, State};
 

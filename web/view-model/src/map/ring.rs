@@ -1,5 +1,5 @@
-//! The positions of nodes, their labels and links on the map, around the origin. Labels are outside the ring,
-//! where no link passes.
+//! The positions of nodes, their labels and links on the map, around the origin. Labels are outside
+//! the ring, where no link passes.
 
 use std::f64::consts::TAU;
 
@@ -22,8 +22,8 @@ const LABEL: f64 = 84.0;
 /// Distance between a node's rim and a label beside or below it. The election timer is in between.
 const BESIDE: f64 = 14.0;
 const BELOW: f64 = 9.0;
-/// With more than four nodes, labels beside them make room for links: they move up or down by this part of the
-/// node's distance from the middle.
+/// With more than four nodes, labels beside them make room for links: they move up or down by this
+/// part of the node's distance from the middle.
 const OUTWARD: f64 = 0.115;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -193,7 +193,8 @@ impl Frame {
         format!("{:.3}", 2.0 * self.half / self.height)
     }
 
-    /// The length of 1 on the map, for the stylesheet. It must be used in a container as wide as the map.
+    /// The length of 1 on the map, for the stylesheet. It must be used in a container as wide as
+    /// the map.
     pub fn unit(&self) -> String {
         format!("{:.4}cqw", self.width_percent(1.0))
     }
@@ -278,7 +279,8 @@ pub fn links(ids: &[u64]) -> Vec<Link> {
     links
 }
 
-/// The way of a message: its ends, in percent of the map's width and height, and its direction in degrees.
+/// The way of a message: its ends, in percent of the map's width and height, and its direction in
+/// degrees.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Way {
     pub ends: [(f64, f64); 2],
@@ -311,7 +313,6 @@ pub fn way(links: &[Link], frame: Frame, (from, to): (u64, u64)) -> Option<Way> 
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
 
     #[test]

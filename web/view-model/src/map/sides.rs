@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::ways::Ways;
 use model::{FaultyLink, NodeStatus};
 
 /// One side. Each has its own number and shape.
@@ -156,9 +157,23 @@ pub fn in_words(groups: &[Vec<u64>]) -> String {
     words.collect::<Vec<_>>().join(" | ")
 }
 
+/// The members whose links are all cut, in both directions.
+pub fn cut_off(members: &[u64], faults: &[FaultyLink]) -> Vec<u64> {
+    let is_cut = |pair| {
+        let ways = Ways::new(pair, faults);
+        ways.there.is_cut() && ways.back.is_cut()
+    };
+    let is_alone = |&id: &u64| {
+        members.len() > 1
+            && members
+                .iter()
+                .all(|&other| other == id || is_cut((id, other)))
+    };
+    members.iter().copied().filter(is_alone).collect()
+}
+
 #[cfg(test)]
 mod tests {
-
     use super::*;
     use crate::history::tests::cut;
 

@@ -41,7 +41,6 @@ fn short(index: u64) -> String {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
     use model::State;
 

@@ -44,6 +44,20 @@ impl Look {
         }
     }
 
+    /// What `word` says, or "crashed". A status doesn't tell a crashed node from a stopped one, but
+    /// events do.
+    pub fn or_crashed(
+        self,
+        word: fn(Self) -> &'static str,
+        has_crashed: impl Fn() -> bool,
+    ) -> &'static str {
+        if self == Self::Stopped && has_crashed() {
+            "crashed"
+        } else {
+            word(self)
+        }
+    }
+
     /// The word that people read.
     pub fn word(self) -> &'static str {
         match self {

@@ -24,7 +24,6 @@ pub fn answered(progress: &Progress) -> Option<u64> {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
     use model::{Role, State};
 

@@ -22,7 +22,6 @@ pub fn words(node: &NodeStatus, viewing: bool) -> String {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
 
     fn node(state: State, here: bool, tab: &str) -> NodeStatus {

@@ -11,9 +11,11 @@ use model::{Event, Role, State, Status};
 
 /// How many steps are remembered. Older ones are dropped.
 pub const STEPS_MAX: usize = 256;
-/// A campaign that failed belongs to the same replay if the winner's began at most this many milliseconds later.
+/// A campaign that failed belongs to the same replay if the winner's began at most this many
+/// milliseconds later.
 const FAILED_BEFORE_MS: f64 = 2_000.0;
-/// A node asks all others within this many milliseconds. It asks again after an election timeout at the earliest.
+/// A node asks all others within this many milliseconds. It asks again after an election timeout at
+/// the earliest.
 const ASKING_MS: f64 = 50.0;
 /// With more scenes, campaigns that failed earlier are left out.
 const SCENES_MAX: usize = 10;
@@ -157,8 +159,8 @@ impl Elections {
         steps.iter().any(is_won)
     }
 
-    /// The last election that a node won, as scenes. It begins with its cause, if that is known. Empty if there
-    /// was none, or if this page has missed the winner's campaign.
+    /// The last election that a node won, as scenes. It begins with its cause, if that is known.
+    /// Empty if there was none, or if this page has missed the winner's campaign.
     pub fn last(&self, known: Known<'_>) -> Vec<Scene> {
         let steps: Vec<_> = self.0.iter().copied().collect();
         let Some(end) = steps.iter().rposition(is_won) else {
@@ -190,8 +192,8 @@ fn is_won(step: &ElectionStep) -> bool {
     step.what == ElectionAct::Became(Role::Leader)
 }
 
-/// Where a node's campaign for a term begins: when it asks whether it could win, if it does. `None` if this page
-/// has missed the campaign.
+/// Where a node's campaign for a term begins: when it asks whether it could win, if it does. `None`
+/// if this page has missed the campaign.
 fn beginning(steps: &[ElectionStep], node: u64, term: u64) -> Option<usize> {
     let mut start = steps.iter().position(|it| {
         let campaigns = matches!(
@@ -387,7 +389,8 @@ impl Known<'_> {
         None
     }
 
-    /// Why the first campaign began, as far as this page knows. Corrects the state of a leader that has just died.
+    /// Why the first campaign began, as far as this page knows. Corrects the state of a leader that
+    /// has just died.
     fn cause(self, first: &Chapter, nodes: &mut BTreeMap<u64, NodeThen>) -> Option<String> {
         let id = first.node;
         let leader = self.leader_before(id, first.term);
@@ -395,8 +398,8 @@ impl Known<'_> {
             .events
             .iter()
             .any(|it| (it.code, it.node, it.term + 1) == ("leader-ended", id, first.term));
-        // Only a node whose election timeout has ended asks whether it could win. When a page has just opened the
-        // cluster, it makes one ask at once, but then no leader was known.
+        // Only a node whose election timeout has ended asks whether it could win. When a page has
+        // just opened the cluster, it makes one ask at once, but then no leader was known.
         let waited = first.part == Part::AsksWhetherItCouldWin;
         let Some(leader) = leader else {
             return match (waited, heard_of_death) {

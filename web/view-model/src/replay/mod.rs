@@ -138,7 +138,6 @@ impl Scene {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
     use model::NodeStatus;
 

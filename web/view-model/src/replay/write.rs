@@ -182,7 +182,8 @@ fn follow(index: u64, known: Known<'_>) -> Option<Vec<Scene>> {
     Some(scenes)
 }
 
-/// The cluster when the entry at `index` had come this far. Everything before it was committed, as far as nodes had it.
+/// The cluster when the entry at `index` had come this far. Everything before it was committed, as
+/// far as nodes had it.
 fn then(known: Known<'_>, index: u64, so_far: &Way) -> Status {
     let mut then = known.now.clone();
     let reaches = |of: &BTreeSet<u64>, id: u64| {
@@ -211,7 +212,6 @@ fn then(known: Known<'_>, index: u64, so_far: &Way) -> Status {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
     use model::{Progress, Step};
 

@@ -73,7 +73,6 @@ fn with_code(mut node: NodeStatus) -> NodeStatus {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
 
     #[test]

@@ -67,7 +67,6 @@ pub fn hides_leader(status: &Status) -> bool {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
 
     fn status(leader: u64, running: [bool; 3]) -> Status {

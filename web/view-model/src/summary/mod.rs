@@ -57,6 +57,20 @@ pub enum Help {
     Continue(Option<u64>),
 }
 
+impl Help {
+    /// The label of its button.
+    pub fn label(self) -> String {
+        match self {
+            Self::Start(id) => format!("Start node {id}"),
+            Self::StartAll => "Start all nodes".to_owned(),
+            Self::Resume(id) => format!("Resume node {id}"),
+            Self::Heal => "Heal all links".to_owned(),
+            Self::Continue(Some(_)) => "Continue".to_owned(),
+            Self::Continue(None) => "Begin anew".to_owned(),
+        }
+    }
+}
+
 #[derive(Clone, Debug, PartialEq)]
 pub struct Summary {
     pub badge: Badge,
@@ -151,7 +165,8 @@ pub fn offline() -> Summary {
     Summary::new(Badge::Offline, "This device can't see which nodes run.")
 }
 
-/// Describes the run of another program. Its lines say who leads, but not whether the nodes are well.
+/// Describes the run of another program. Its lines say who leads, but not whether the nodes are
+/// well.
 pub fn from_trace(status: &Status) -> Summary {
     let leads = |it: &&NodeStatus| it.state == State::Running && it.role == Role::Leader;
     let leaders = status.nodes.iter().filter(leads);

@@ -20,7 +20,8 @@ pub fn count(n: u64, one: &str, many: &str) -> String {
     format!("{} {}", grouped(n), if n == 1 { one } else { many })
 }
 
-/// What a node is called, for narrow places: its last characters, such as "…016" for an id of 16 digits.
+/// What a node is called, for narrow places: its last characters, such as "…016" for an id of 16
+/// digits.
 pub fn short_id(id: u64) -> String {
     let name = name(id);
     match name.chars().count() {
@@ -97,7 +98,6 @@ pub fn duration_in_short(ms: f64) -> String {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
 
     #[test]

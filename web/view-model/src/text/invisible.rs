@@ -87,7 +87,6 @@ fn sign(c: char, before: Option<char>, after: Option<char>) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
 
     #[test]

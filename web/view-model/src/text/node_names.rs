@@ -1,4 +1,5 @@
-//! Names nodes. Most have only their id, but nodes of other programs' runs have names, or ids from 0 on.
+//! Names nodes. Most have only their id, but nodes of other programs' runs have names, or ids from
+//! 0 on.
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -13,7 +14,8 @@ thread_local! {
     static RUNS: Cell<u64> = const { Cell::new(0) };
 }
 
-/// Begins the names of another run, and returns its first id. Runs never share ids, so a view never shows an old name.
+/// Begins the names of another run, and returns its first id. Runs never share ids, so a view never
+/// shows an old name.
 pub fn begin() -> u64 {
     RUNS.set(RUNS.get() + 1);
     NAMED + RUNS.get() * NODES_MAX

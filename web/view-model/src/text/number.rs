@@ -173,7 +173,6 @@ fn joined(number: &str) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
 
     #[test]

@@ -118,7 +118,6 @@ impl Span {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
 
     const NOW: f64 = 1_000_000.0;

@@ -110,7 +110,6 @@ fn round_up(value: f64) -> f64 {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
 
     const SPAN: Span = Span {

@@ -102,7 +102,6 @@ pub fn words(history: &History, at_ms: f64) -> String {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
     use crate::history::pace::Tally;
     use crate::history::tests::led;

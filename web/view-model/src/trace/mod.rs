@@ -1,5 +1,5 @@
-//! Turns the run of any Raft into a [`Run`], so that all views can show it. Each line is a moment of its own. [`words`] says
-//! what it has changed, and [`commands`] has the contents of the logs.
+//! Turns the run of any Raft into a [`Run`], so that all views can show it. Each line is a moment
+//! of its own. [`words`] says what it has changed, and [`commands`] has the contents of the logs.
 
 pub mod commands;
 mod words;
@@ -101,7 +101,8 @@ pub struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
-    /// `first_id` is from [`node_names::begin`]. Of a long run, it shows the time around the first finding, or else the end.
+    /// `first_id` is from [`node_names::begin`]. Of a long run, it shows the time around the first
+    /// finding, or else the end.
     pub fn new(recording: &'a Recording, verdict: &'a trace::Verdict, first_id: u64) -> Self {
         let first = verdict.violations.first().map(|it| it.finding.place);
         let (mut count, mut found) = (0, None);
@@ -296,7 +297,8 @@ impl<'a> Reader<'a> {
         });
     }
 
-    /// Notes who is a member, according to the node that has committed most. Returns the number of voters.
+    /// Notes who is a member, according to the node that has committed most. Returns the number of
+    /// voters.
     fn mark_members(&mut self) -> usize {
         let nodes = self.replay.nodes();
         let has_voters = |it: &&trace::Node| it.voters.as_ref().is_some_and(|it| !it.is_empty());
@@ -353,7 +355,6 @@ impl<'a> Reader<'a> {
         Some(Run {
             about: About {
                 cluster: name,
-
                 ..About::default()
             },
             history: History {
@@ -398,7 +399,8 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// A node's status, as far as the trace tells. Numbers that it hasn't told are 0, which the views show as unknown.
+/// A node's status, as far as the trace tells. Numbers that it hasn't told are 0, which the views
+/// show as unknown.
 fn status(node: &trace::Node, id: u64, id_of: impl Fn(&str) -> u64) -> NodeStatus {
     let mut status = NodeStatus::unknown(id);
     let (state, role) = match node.role {

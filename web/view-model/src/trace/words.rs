@@ -5,8 +5,8 @@ use tabraft::check::trace::{Fate, Message};
 use crate::text::node_names;
 use model::{NodeStatus, Role, State};
 
-/// "term 3", "candidate", "votes for 2". `first` is the first index at which the log has changed. `shown` turns an index
-/// into one of the program.
+/// "term 3", "candidate", "votes for 2". `first` is the first index at which the log has changed.
+/// `shown` turns an index into one of the program.
 pub fn changes(
     was: &NodeStatus,
     is: &NodeStatus,

@@ -7,7 +7,7 @@ use leptos::prelude::*;
 use tabraft::check::text;
 use tabraft::check::trace::{Place, Recording, lines};
 
-use super::Feed;
+use super::Player;
 use browser::{clock, deflate};
 use client::page::linked_file;
 use client::page::saved_file::{TRACE_MAX, too_large};
@@ -18,15 +18,15 @@ use view_model::trace;
 /// Why a file can't be opened.
 const NO_TRACE: &str = "The file is neither one that tabraft has made, nor the run of another Raft. Each line of such a run has \
      a message, or a JSON object like {\"id\": 1, \"state\": \"leader\", \"currentTerm\": 2}. Nothing was changed.";
-/// For how many milliseconds a run is read before the page gets a turn, and how many lines are read between two looks at
-/// the clock.
+/// For how many milliseconds a run is read before the page gets a turn, and how many lines are read
+/// between two looks at the clock.
 const TURN_MS: f64 = 100.0;
 const LINES_AT_ONCE: usize = 64;
 /// How often a program that still runs is asked for more, in milliseconds.
 const FOLLOW_MS: f64 = 300.0;
 
-impl Feed {
-    /// Reads the run of another program, and lets the page breathe meanwhile.
+impl Player {
+    /// Reads the run of another program, and gives the page turns meanwhile.
     pub(super) async fn read_trace(self, files: Vec<(String, Vec<u8>)>) -> Result<(), String> {
         let (mut names, mut contents) = (Vec::new(), Vec::new());
         let mut room = TRACE_MAX;
@@ -59,13 +59,15 @@ impl Feed {
         }
         drop(contents);
         recording.finish();
-        let run = self.run_of(&recording, name, node_names::begin()).await;
+        let run = self
+            .prepare_run(&recording, name, node_names::begin())
+            .await;
         self.open_run(run?);
         Ok(())
     }
 
     /// Judges a recording, and prepares its moments.
-    async fn run_of(
+    async fn prepare_run(
         self,
         recording: &Recording,
         name: String,
@@ -105,7 +107,7 @@ impl Feed {
         let followed = self.follow_linked(&paths).await;
         self.reading.set(None);
         if let Err(why) = followed {
-            self.cluster().notice(why);
+            self.client.cluster().notice(why);
         }
     }
 
@@ -153,10 +155,10 @@ impl Feed {
                 recording.finish();
             }
             if end > 0 || !goes_on {
-                let run = self.run_of(&recording, name(path), first_id).await;
+                let run = self.prepare_run(&recording, name(path), first_id).await;
                 match (run, is_open) {
                     // Somebody may have closed it.
-                    _ if is_open && !self.foreign.get_untracked() => return Ok(()),
+                    _ if is_open && !self.shown.foreign.get_untracked() => return Ok(()),
                     (Ok(run), true) => self.continue_run(run),
                     (Ok(run), false) => {
                         self.open_run(run);
@@ -166,7 +168,7 @@ impl Feed {
                     (Err(_), _) => self.reading.set(Some("Reading the run…".to_owned())),
                 }
             }
-            if !goes_on || is_open && !self.foreign.get_untracked() {
+            if !goes_on || is_open && !self.shown.foreign.get_untracked() {
                 return Ok(());
             }
             let took_ms = clock::ticking_ms() - began_ms;
@@ -180,8 +182,8 @@ impl Feed {
     /// Shows more of the run that is shown. Whoever looks at its end continues to see its end.
     fn continue_run(self, run: Run) {
         let end_ms = self.latest_ms();
-        let is_at_end = untrack(|| self.past_ms()).is_none_or(|it| it >= end_ms);
-        self.run.set(Some(Arc::new(run)));
+        let is_at_end = untrack(|| self.shown.past_ms()).is_none_or(|it| it >= end_ms);
+        self.shown.run.set(Some(Arc::new(run)));
         if is_at_end {
             self.look_at(f64::INFINITY);
         }

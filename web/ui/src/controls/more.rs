@@ -2,10 +2,10 @@
 
 use leptos::prelude::*;
 
-use crate::feed::Feed;
+use super::NodeControls;
+use super::question::{Asked, Question};
+use super::verb_button::VerbButton;
 use crate::parts::action::{ActionMessage, ActionStatus};
-use crate::parts::question::{Asked, Question};
-use crate::parts::verb_button::VerbButton;
 use view_model::nodes::allowed_verbs::AllowedVerbs;
 use view_model::nodes::verb::Verb;
 
@@ -30,25 +30,20 @@ const DAMAGE: [Verb; 3] = [
 ];
 
 #[component]
-pub fn More(feed: Feed, allowed: Memo<AllowedVerbs>) -> impl IntoView {
+pub fn More(node: NodeControls) -> impl IntoView {
     view! {
         <div class="groups">
-            <Group feed allowed name="Cluster" verbs=&CLUSTER />
-            <Group feed allowed name="Snapshot" verbs=&SNAPSHOT />
-            <Group feed allowed name="Disk" verbs=&DISK />
-            <Group feed allowed name="Damage" verbs=&DAMAGE />
+            <Group node name="Cluster" verbs=&CLUSTER />
+            <Group node name="Snapshot" verbs=&SNAPSHOT />
+            <Group node name="Disk" verbs=&DISK />
+            <Group node name="Damage" verbs=&DAMAGE />
         </div>
     }
 }
 
 #[component]
-fn Group(
-    feed: Feed,
-    allowed: Memo<AllowedVerbs>,
-    name: &'static str,
-    verbs: &'static [Verb],
-) -> impl IntoView {
-    let id = allowed.with_untracked(|s| s.id);
+fn Group(node: NodeControls, name: &'static str, verbs: &'static [Verb]) -> impl IntoView {
+    let NodeControls { id, allowed, .. } = node;
     let action = ActionStatus::keeping();
     let asked = Asked::new(None);
     // The remedy is already next to the problem, and two buttons with the same name would be
@@ -57,7 +52,7 @@ fn Group(
     let buttons = move |verb: Verb| {
         view! {
             <Show when=move || remedy.get() != Some(verb)>
-                <VerbButton feed allowed action asked verb />
+                <VerbButton node action asked verb />
             </Show>
         }
     };
@@ -68,7 +63,7 @@ fn Group(
                 {verbs.iter().map(|verb| buttons(*verb)).collect_view()}
                 <ActionMessage action />
             </div>
-            <Question feed allowed asked action />
+            <Question node asked action />
         </div>
     }
 }

@@ -1,4 +1,5 @@
-//! The keys that this page has written last. A scan returns only the first keys by name, so these are read one by one.
+//! The keys that this page has written last. A scan returns only the first keys by name, so these
+//! are read one by one.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -6,7 +7,7 @@ use std::sync::Arc;
 use futures_util::future::join_all;
 use leptos::prelude::*;
 
-use crate::feed::Feed;
+use client::cluster::Cluster;
 use model::Call;
 use view_model::history::readings::Pair;
 use view_model::keys::cells::pair;
@@ -22,13 +23,13 @@ impl OwnKeys {
     /// Reads those that exist and are `wanted`.
     pub async fn read(
         self,
-        feed: Feed,
+        cluster: &Cluster,
+        typed: String,
         call: Call,
         wanted: impl Fn(&str) -> bool,
     ) -> Vec<Arc<Pair>> {
-        let cluster = feed.cluster();
         let mut keys = self.0.get_value();
-        for key in [feed.typed.get_value(), cluster.last_written()] {
+        for key in [typed, cluster.last_written()] {
             if !keys.contains(&key) {
                 keys.push_back(key);
             }

@@ -6,8 +6,6 @@ use leptos::web_sys::{Element, IntersectionObserver, IntersectionObserverEntry};
 use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::*;
 
-use super::Feed;
-
 /// Whether any part of `view` is in the window. True until the browser reports otherwise.
 pub fn in_sight<E>(view: NodeRef<E>) -> RwSignal<bool>
 where
@@ -33,11 +31,4 @@ where
         }
     });
     seen
-}
-
-impl Feed {
-    /// Whether a view should follow updates. While the cluster is busy, only visible views do.
-    pub fn follows(self, seen: RwSignal<bool>) -> Memo<bool> {
-        Memo::new(move |_| seen.get() || !self.busy.get())
-    }
 }

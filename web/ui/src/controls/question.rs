@@ -4,10 +4,9 @@ use leptos::html;
 use leptos::prelude::*;
 use leptos::web_sys::KeyboardEvent;
 
-use super::action::ActionStatus;
-use super::focus::focus;
-use crate::feed::Feed;
-use view_model::nodes::allowed_verbs::AllowedVerbs;
+use super::NodeControls;
+use crate::parts::action::ActionStatus;
+use crate::parts::focus::focus;
 use view_model::nodes::verb::Verb;
 use view_model::nodes::warning::warning;
 
@@ -16,28 +15,17 @@ pub type Asked = RwSignal<Option<Verb>>;
 
 /// Asks, and focuses the answer that changes nothing.
 #[component]
-pub fn Question(
-    feed: Feed,
-    allowed: Memo<AllowedVerbs>,
-    asked: Asked,
-    action: ActionStatus,
-) -> impl IntoView {
+pub fn Question(node: NodeControls, asked: Asked, action: ActionStatus) -> impl IntoView {
     move || {
         asked.get().map(|verb| {
-            view! { <Answers feed allowed asked action verb /> }
+            view! { <Answers node asked action verb /> }
         })
     }
 }
 
 #[component]
-fn Answers(
-    feed: Feed,
-    allowed: Memo<AllowedVerbs>,
-    asked: Asked,
-    action: ActionStatus,
-    verb: Verb,
-) -> impl IntoView {
-    let id = allowed.with_untracked(|s| s.id);
+fn Answers(node: NodeControls, asked: Asked, action: ActionStatus, verb: Verb) -> impl IntoView {
+    let NodeControls { id, allowed, .. } = node;
     let hook = verb.hook();
     let text = Memo::new(move |_| allowed.with(|s| warning(verb, s)));
     let keep = NodeRef::<html::Button>::new();
@@ -45,7 +33,7 @@ fn Answers(
     let close = move || asked.set(None);
     let confirm = move |_| {
         close();
-        action.order(feed.cluster(), verb, id);
+        node.order(action, verb);
     };
     let escape = move |event: KeyboardEvent| {
         if event.key() == "Escape" {

@@ -6,10 +6,10 @@ use leptos::prelude::*;
 use leptos::web_sys::{Element, KeyboardEvent, PointerEvent, SubmitEvent};
 use wasm_bindgen::JsCast;
 
+use super::Controls;
 use super::cut_off::CutOff;
-use super::node::word;
 use super::selected::{Actions, Selected, Selection};
-use crate::feed::Feed;
+use crate::live::Live;
 use crate::parts::action::ActionStatus;
 use view_model::map::sides::{self, Side, Sides, in_words};
 use view_model::nodes::look::Look;
@@ -20,20 +20,24 @@ const THREE: usize = 3;
 /// The sides being chosen. The form and the map show and change the same ones.
 #[derive(Clone, Copy)]
 pub struct Choice {
-    feed: Feed,
+    live: Live,
+    /// Whether a saved run is shown.
+    viewing: Memo<bool>,
     selected: Selected,
     sides: RwSignal<Sides>,
-    /// The side of the node where a drag on the map began. Other nodes that the pointer reaches move to that side.
+    /// The side of the node where a drag on the map began. Other nodes that the pointer reaches
+    /// move to that side.
     dragged: StoredValue<Option<Side>>,
 }
 
 impl Choice {
-    pub fn new(feed: Feed, selected: Selected) -> Self {
+    pub fn new(controls: Controls, viewing: Memo<bool>, selected: Selected) -> Self {
         let dragged = StoredValue::new(None);
         window_event_listener(ev::pointerup, move |_| dragged.set_value(None));
         window_event_listener(ev::pointercancel, move |_| dragged.set_value(None));
         Self {
-            feed,
+            live: controls.live,
+            viewing,
             selected,
             sides: RwSignal::new(Sides::new()),
             dragged,
@@ -41,7 +45,7 @@ impl Choice {
     }
 
     pub fn is_open(self) -> bool {
-        self.selected.is(Selection::Split) && !self.feed.viewing.get()
+        self.selected.is(Selection::Split) && !self.viewing.get()
     }
 
     /// The side of a node. Nodes that were added after the choice began are on the second side.
@@ -66,7 +70,8 @@ impl Choice {
     }
 
     pub fn begin_drag(self, id: u64, event: &PointerEvent) {
-        // A finger belongs to the element that it touched first. The other nodes must notice it, too.
+        // A finger belongs to the element that it touched first. The other nodes must notice it,
+        // too.
         let touched = event.target().and_then(|it| it.dyn_into::<Element>().ok());
         let touched = touched.filter(|it| it.has_pointer_capture(event.pointer_id()));
         if let Some(Err(error)) = touched.map(|it| it.release_pointer_capture(event.pointer_id())) {
@@ -89,13 +94,13 @@ impl Choice {
         if untrack(|| self.selected.is(Selection::Split)) {
             return self.selected.leave();
         }
-        let members = self.feed.members.get_untracked();
+        let members = self.live.members.get_untracked();
         let in_force = self
-            .feed
+            .live
             .faults
             .with_untracked(|faults| sides::in_force(&members, faults));
         let chosen = in_force.unwrap_or_else(|| {
-            self.feed.status.with_untracked(|status| {
+            self.live.status.with_untracked(|status| {
                 sides::around(status.leader, &members, &sides::voters(&status.nodes))
             })
         });
@@ -105,7 +110,7 @@ impl Choice {
 
     /// The sides of the current members.
     fn of_members(self) -> Sides {
-        let members = self.feed.members.get();
+        let members = self.live.members.get();
         members.into_iter().map(|id| (id, self.side(id))).collect()
     }
 }
@@ -123,7 +128,7 @@ pub fn PartitionButton(choice: Choice) -> impl IntoView {
 
 /// The form. It closes after a cut, because it covers other panels. The result is shown at `told`.
 #[component]
-pub fn PartitionForm(feed: Feed, choice: Choice, told: ActionStatus) -> impl IntoView {
+pub fn PartitionForm(controls: Controls, choice: Choice, told: ActionStatus) -> impl IntoView {
     let actions = Actions {
         selected: choice.selected,
         inside: told,
@@ -131,7 +136,9 @@ pub fn PartitionForm(feed: Feed, choice: Choice, told: ActionStatus) -> impl Int
     };
     let outlook = Memo::new(move |_| {
         let sides = choice.of_members();
-        feed.status
+        controls
+            .live
+            .status
             .with(|status| sides::outlook(&sides, &sides::voters(&status.nodes)))
     });
     let cut = move |event: SubmitEvent| {
@@ -140,7 +147,7 @@ pub fn PartitionForm(feed: Feed, choice: Choice, told: ActionStatus) -> impl Int
         if groups.len() < 2 {
             return told.refuse("All nodes are on one side. Put at least one on another.");
         }
-        let cluster = feed.cluster();
+        let cluster = controls.client.cluster();
         actions.take(async move {
             let groups: Vec<Vec<u64>> = groups.into_iter().map(|(_, ids)| ids).collect();
             let said = format!("Network split: {}.", in_words(&groups));
@@ -157,10 +164,10 @@ pub fn PartitionForm(feed: Feed, choice: Choice, told: ActionStatus) -> impl Int
     view! {
         <div id="partition" class="over-map" hidden=move || !choice.is_open() on:keydown=escape>
             <Show when=move || choice.is_open()>
-                <CutOff feed actions />
+                <CutOff controls actions />
                 <form class="sides" aria-label="Partition" on:submit=cut>
-                    <For each=move || feed.members.get() key=|id| *id let:id>
-                        <SideOf feed id choice />
+                    <For each=move || controls.live.members.get() key=|id| *id let:id>
+                        <SideOf controls id choice />
                     </For>
                     <p class="hint">
                         "On the map, press a node to change its side, or drag from one node to others."
@@ -176,15 +183,18 @@ pub fn PartitionForm(feed: Feed, choice: Choice, told: ActionStatus) -> impl Int
 }
 
 #[component]
-fn SideOf(feed: Feed, id: u64, choice: Choice) -> impl IntoView {
+fn SideOf(controls: Controls, id: u64, choice: Choice) -> impl IntoView {
     let role = Memo::new(move |_| {
-        feed.status.with(|status| {
+        controls.live.status.with(|status| {
             let node = status.nodes.iter().find(|it| it.id == id);
-            node.map_or("", |it| word(feed, id, Look::from_node(it)))
+            node.map_or("", |it| {
+                Look::from_node(it).or_crashed(Look::class, || controls.live.has_crashed(id))
+            })
         })
     });
     let radios = Side::ALL.map(|side| {
-        let too_few = move || side == Side::Third && feed.members.with(|ids| ids.len() < THREE);
+        let too_few =
+            move || side == Side::Third && controls.live.members.with(|ids| ids.len() < THREE);
         view! {
             <label class="check" hidden=too_few>
                 <input type="radio" name=format!("side-of-{id}") value=side.number().to_string()

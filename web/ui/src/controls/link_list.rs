@@ -4,29 +4,28 @@ use leptos::html;
 use leptos::prelude::*;
 use leptos::web_sys::{KeyboardEvent, SubmitEvent};
 
-use super::links::Ways;
+use super::Controls;
 use super::selected::Actions;
-use crate::feed::Feed;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus::focus;
-use client::cluster::Cluster;
-use model::{ApiError, FaultyLink, LinkFault};
+use model::{ApiError, LinkFault};
 use view_model::map::impairment::{ImpairmentKind, KINDS, MEASURES, Measure, deed, words};
 use view_model::map::link_filter::{LISTED_MAX, LinkFilter};
 use view_model::map::ring::{self, Link};
+use view_model::map::ways::Ways;
 
 /// The link in the list whose form is open, if any.
 type Edited = RwSignal<Option<(u64, u64)>>;
 
 #[component]
-pub fn LinkList(feed: Feed) -> impl IntoView {
+pub fn LinkList(controls: Controls, viewing: Memo<bool>) -> impl IntoView {
     let edited = Edited::new(None);
     let pairs = Memo::new(move |_| {
-        let links = feed.members.with(|ids| ring::links(ids));
+        let links = controls.live.members.with(|ids| ring::links(ids));
         links.iter().map(Link::pair).collect::<Vec<_>>()
     });
     let count = move || {
-        let faulty = feed.faults.with(Vec::len);
+        let faulty = controls.live.faults.with(Vec::len);
         match faulty {
             0 => "all work".to_owned(),
             n => format!("{n} of {} directions impaired", 2 * pairs.with(Vec::len)),
@@ -39,7 +38,7 @@ pub fn LinkList(feed: Feed) -> impl IntoView {
         if many.get() {
             let which = filter.get();
             // Keep the link that is being edited.
-            feed.faults.with(|faults| {
+            controls.live.faults.with(|faults| {
                 pairs.retain(|pair| which.has(*pair, faults) || edited.get() == Some(*pair))
             });
         }
@@ -47,7 +46,7 @@ pub fn LinkList(feed: Feed) -> impl IntoView {
     });
     let choose = move |ev| filter.set(LinkFilter::named(&event_target_value(&ev)));
     let choices = move || {
-        let of = feed.members.get().into_iter().map(LinkFilter::Of);
+        let of = controls.live.members.get().into_iter().map(LinkFilter::Of);
         let all = [LinkFilter::Impaired]
             .into_iter()
             .chain(of)
@@ -75,10 +74,10 @@ pub fn LinkList(feed: Feed) -> impl IntoView {
                 </label>
             </div>
             <p class="hint" hidden=move || !pairs.with(Vec::is_empty)>"A single node has no links."</p>
-            <div hidden=move || feed.viewing.get() || pairs.with(Vec::is_empty)>
+            <div hidden=move || viewing.get() || pairs.with(Vec::is_empty)>
                 <ul class="links" data-testid="links" aria-label="Links by direction">
                     <For each=move || shown.get() key=|pair| *pair let:pair>
-                        <Item feed pair edited />
+                        <Item controls pair edited />
                     </For>
                 </ul>
                 <p class="hint" hidden=move || !shown.with(Vec::is_empty)>
@@ -90,9 +89,9 @@ pub fn LinkList(feed: Feed) -> impl IntoView {
 }
 
 #[component]
-fn Item(feed: Feed, pair: (u64, u64), edited: Edited) -> impl IntoView {
+fn Item(controls: Controls, pair: (u64, u64), edited: Edited) -> impl IntoView {
     let (a, b) = pair;
-    let ways = Ways::memo(feed, pair);
+    let ways = controls.ways(pair);
     let there = Memo::new(move |_| ways.get().there);
     let back = Memo::new(move |_| ways.get().back);
     let open = Memo::new(move |_| edited.get() == Some(pair));
@@ -123,7 +122,7 @@ fn Item(feed: Feed, pair: (u64, u64), edited: Edited) -> impl IntoView {
             </div>
             <div id=form.clone() hidden=move || !open.get()>
                 <Show when=move || open.get()>
-                    <Editor feed pair ways />
+                    <Editor controls pair ways />
                 </Show>
             </div>
         </li>
@@ -226,8 +225,8 @@ impl Draft {
 
 /// The form for a link, in the list or in the link's menu on the map.
 #[component]
-pub fn Editor(
-    feed: Feed,
+pub(super) fn Editor(
+    controls: Controls,
     pair: (u64, u64),
     ways: Memo<Ways>,
     #[prop(optional)] menu: Option<Actions>,
@@ -274,11 +273,10 @@ pub fn Editor(
         match draft.kind.get_untracked().fault(|of| draft.typed(of)) {
             Ok(fault) => {
                 let direction = draft.direction.get_untracked();
-                let cluster = feed.cluster();
                 done.set_value(None);
                 asked.set_value(Some((direction, fault)));
                 let change = async move {
-                    let said = apply(cluster, pair, direction, fault).await?;
+                    let said = apply(controls, pair, direction, fault).await?;
                     // The form may be closed by now.
                     done.try_set_value(Some((direction, fault)));
                     Ok(said)
@@ -333,7 +331,7 @@ pub fn Editor(
 
 /// Sets one direction or both. The sentence says how the link behaves now.
 async fn apply(
-    cluster: Cluster,
+    controls: Controls,
     (a, b): (u64, u64),
     direction: Direction,
     fault: LinkFault,
@@ -343,9 +341,7 @@ async fn apply(
         Direction::There => vec![(a, b)],
         Direction::Back => vec![(b, a)],
     };
-    let directions = directions.into_iter();
-    let links = directions.map(|(from, to)| FaultyLink { from, to, fault });
-    cluster.nodes()?.set_links(links.collect()).await?;
+    controls.set_links(directions, fault).await?;
     let does = deed(&fault);
     Ok(match direction {
         Direction::Both => format!("The link {a}–{b} {does}, both ways."),

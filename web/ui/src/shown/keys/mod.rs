@@ -1,10 +1,14 @@
-//! Reads keys for the page. The table shows what was read here, and makes no requests itself.
+//! Reads keys for the page. Views show what was read here, through [`table`], and make no requests
+//! themselves.
 //!
 //! This follows the chosen node with at most two requests per second, one at a time, and fewer
 //! while the cluster is busy. The timeline keeps what was read. To compare nodes, it looks at
 //! their statuses at the same pace. Equal digests mean equal data. Only a node with another
 //! digest is asked for its rows: once for each state that it reaches, and only while the table is
 //! visible and shows the present.
+
+mod own;
+mod table;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -14,9 +18,12 @@ use futures_util::future::join_all;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
-use super::own::OwnKeys;
-use crate::feed::Feed;
-use crate::write::read_target::Choice;
+use self::own::OwnKeys;
+use super::Shown;
+use crate::controls::read_target::Choice;
+use crate::live::Client;
+use crate::signal::set_if_changed;
+use browser::clock;
 use model::{ApiError, Call, Consistency, NodeStatus, State, Status};
 use view_model::history::readings::{Pair, ROWS_MAX, Source};
 use view_model::keys::cells::pair;
@@ -32,8 +39,8 @@ const AFTER_FAILURE: Duration = Duration::from_secs(2);
 
 /// A request for keys. When it changes, the keys are read again.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Ask {
-    pub prefix: String,
+struct Ask {
+    prefix: String,
     node: Option<u64>,
     consistency: Consistency,
     /// The node whose rows are read: the chosen one or the leader. 0 while there is none.
@@ -41,17 +48,17 @@ pub struct Ask {
     /// That node's applied index and digest.
     version: (u64, String),
     /// Why a request would be pointless now.
-    pub obstacle: Option<String>,
+    obstacle: Option<String>,
 }
 
 /// The result of a read.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Rows {
-    pub rows: Vec<Arc<Pair>>,
-    pub more: bool,
+struct Rows {
+    rows: Vec<Arc<Pair>>,
+    more: bool,
     /// If there are more: those of them that this page has written last.
-    pub own: Vec<Arc<Pair>>,
-    pub error: Option<ApiError>,
+    own: Vec<Arc<Pair>>,
+    error: Option<ApiError>,
 }
 
 /// The work that is due.
@@ -77,42 +84,47 @@ struct Memory {
 /// The keys as they were read. Cheap to copy.
 #[derive(Clone, Copy)]
 pub struct KeySource {
-    feed: Feed,
+    client: Client,
+    shown: Shown,
     pub prefix: RwSignal<String>,
     pub choice: Choice,
     /// Whether to compare nodes.
     pub compares: RwSignal<bool>,
-    pub ask: Memo<Ask>,
-    pub shown: RwSignal<Rows>,
-    pub compared: RwSignal<Compared>,
+    ask: Memo<Ask>,
+    latest: RwSignal<Rows>,
+    compared: RwSignal<Compared>,
     /// Whether the table is visible.
     pub seen: RwSignal<bool>,
     /// `None` while nothing is in progress. Otherwise the work that has become due in the meantime.
     under_way: StoredValue<Option<Due>>,
     memory: StoredValue<Memory>,
     own: OwnKeys,
+    /// The key that was typed for the last write.
+    pub typed: StoredValue<String>,
 }
 
 impl KeySource {
-    pub fn new(feed: Feed) -> Self {
+    pub fn new(client: Client, shown: Shown) -> Self {
         let (prefix, choice) = (RwSignal::new(String::new()), Choice::new());
         let seen = RwSignal::new(true);
         let source = Self {
-            feed,
+            client,
+            shown,
             prefix,
             choice,
             compares: RwSignal::new(false),
-            ask: Memo::new(move |_| asked(feed, prefix, choice)),
-            shown: RwSignal::new(Rows::default()),
+            ask: Memo::new(move |_| asked(shown, prefix, choice)),
+            latest: RwSignal::new(Rows::default()),
             compared: RwSignal::new(Compared::default()),
             seen,
             under_way: StoredValue::new(None),
             memory: StoredValue::new(Memory::default()),
             own: OwnKeys::default(),
+            typed: StoredValue::default(),
         };
         Effect::new(move |_| {
             source.ask.track();
-            feed.outdate_keys();
+            source.outdate();
             source.make_due(Due {
                 read: true,
                 look: true,
@@ -120,10 +132,10 @@ impl KeySource {
         });
         // The nodes to compare and their progress, or `None` while the comparison isn't visible.
         let replicas = Memo::new(move |_| {
-            (source.compares.get() && seen.get() && feed.past.with(Option::is_none)).then(|| {
+            (source.compares.get() && seen.get() && !shown.is_past()).then(|| {
                 let of = |n: &NodeStatus| (n.id, n.state, n.member, n.applied, n.digest.clone());
                 let nodes = |s: &Status| s.nodes.iter().map(of).collect::<Vec<_>>();
-                feed.status.with(nodes)
+                shown.live.status.with(nodes)
             })
         });
         Effect::new(move |_| match replicas.with(Option::is_some) {
@@ -134,6 +146,17 @@ impl KeySource {
             false => source.compared.set(Compared::default()),
         });
         source
+    }
+
+    /// Records that the keys may have changed.
+    fn outdate(self) {
+        let now_ms = clock::cluster_ms();
+        self.shown
+            .live
+            .history
+            .write_value()
+            .readings
+            .outdate(now_ms);
     }
 
     fn make_due(self, due: Due) {
@@ -147,7 +170,7 @@ impl KeySource {
     }
 
     fn is_comparing(self) -> bool {
-        let live = self.feed.past.with_untracked(Option::is_none);
+        let live = self.shown.past.with_untracked(Option::is_none);
         live && self.compares.get_untracked() && self.seen.get_untracked()
     }
 
@@ -166,7 +189,7 @@ impl KeySource {
                 failed |= looked.is_err();
                 open = looked.unwrap_or(true);
             }
-            let after = match (failed, self.feed.busy.get_untracked()) {
+            let after = match (failed, self.shown.live.busy.get_untracked()) {
                 (true, _) => AFTER_FAILURE,
                 (_, false) => EVERY,
                 (_, true) if self.seen.get_untracked() => EVERY_BUSY,
@@ -187,15 +210,15 @@ impl KeySource {
         });
     }
 
-    /// Reads the keys, then shows and records the answer. Returns whether that must be done again, because it failed or
-    /// nobody can see the page.
+    /// Reads the keys, then shows and records the answer. Returns whether that must be done again,
+    /// because it failed or nobody can see the page.
     async fn read(self, ask: &Ask) -> bool {
         if document().hidden() {
             return true;
         }
-        let cluster = self.feed.cluster();
+        let cluster = self.client.cluster();
         // Looking at keys must not change a simulated run, as linearizable reads would.
-        let (node, consistency) = match self.feed.offers.time {
+        let (node, consistency) = match self.shown.offers.time {
             true => (Some(ask.replica), Consistency::Stale),
             false => (ask.node, ask.consistency),
         };
@@ -219,7 +242,10 @@ impl KeySource {
                         && next.is_some_and(|(next, _)| key.as_bytes() >= &next[..])
                 };
                 Rows {
-                    own: self.own.read(self.feed, call, is_left_out).await,
+                    own: self
+                        .own
+                        .read(&cluster, self.typed.get_value(), call, is_left_out)
+                        .await,
                     rows: pairs.iter().take(ROWS_MAX).map(pair).collect(),
                     more: pairs.len() > ROWS_MAX,
                     error: None,
@@ -230,7 +256,7 @@ impl KeySource {
                 self.memory.update_value(|memory| memory.shown = None);
                 Rows {
                     error: Some(error),
-                    ..self.shown.get_untracked()
+                    ..self.latest.get_untracked()
                 }
             }
         };
@@ -240,15 +266,17 @@ impl KeySource {
                 node: ask.node,
                 stale: ask.consistency == Consistency::Stale,
             };
-            self.feed.record_keys(source, &next.rows, next.more);
+            let (now_ms, history) = (clock::cluster_ms(), self.shown.live.history);
+            history
+                .write_value()
+                .readings
+                .add(now_ms, source, next.rows.clone(), next.more);
             // The node has changed in the meantime, and the answer may not include that.
             if self.under_way.get_value().is_some_and(|it| it.read) {
-                self.feed.outdate_keys();
+                self.outdate();
             }
         }
-        if self.shown.with_untracked(|s| *s != next) {
-            self.shown.set(next);
-        }
+        set_if_changed(self.latest, next);
         failed
     }
 
@@ -262,7 +290,7 @@ impl KeySource {
         if document().hidden() {
             return Ok(true);
         }
-        let nodes = self.feed.status.with_untracked(|s| s.nodes.clone());
+        let nodes = self.shown.live.status.with_untracked(|s| s.nodes.clone());
         let stands = self.memory.try_update_value(|memory| {
             memory.attend_to(&ask.prefix);
             if ask.obstacle.is_some() {
@@ -293,7 +321,7 @@ impl KeySource {
         });
         let mut problem = None;
         if !unread.is_empty() {
-            let cluster = self.feed.cluster();
+            let cluster = self.client.cluster();
             let answers = unread.into_iter().map(async |(digest, id)| {
                 let call = Call {
                     node: Some(id),
@@ -326,16 +354,14 @@ impl KeySource {
 
     fn stands_at(self, id: u64, digest: &str) -> bool {
         let here = |s: &Status| s.nodes.iter().any(|n| n.id == id && n.digest == digest);
-        self.feed.status.with_untracked(here)
+        self.shown.live.status.with_untracked(here)
     }
 
     fn show(self, stands: &Stands, settled: bool) {
         let next = self.memory.with_value(|memory| {
             compare::compare(stands, memory.shown.as_deref(), &memory.known, settled)
         });
-        if self.compared.with_untracked(|shown| *shown != next) {
-            self.compared.set(next);
-        }
+        set_if_changed(self.compared, next);
     }
 }
 
@@ -350,13 +376,13 @@ impl Memory {
     }
 }
 
-fn asked(feed: Feed, prefix: RwSignal<String>, choice: Choice) -> Ask {
+fn asked(shown: Shown, prefix: RwSignal<String>, choice: Choice) -> Ask {
     let (node, consistency) = (choice.node.get(), choice.consistency.get());
-    feed.status.with(|status| {
+    shown.live.status.with(|status| {
         let id = match node {
             Some(id) => id,
             // Any member can forward to the leader, even to one that this page can't reach.
-            None if !feed.offers.control => {
+            None if !shown.offers.control => {
                 let running = status.nodes.iter().filter(|n| n.state == State::Running);
                 let furthest = running.max_by_key(|n| n.applied);
                 furthest.map_or(status.leader, |n| n.id)

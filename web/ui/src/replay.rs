@@ -1,5 +1,6 @@
-//! Shows the last election or write again in slow motion, from what the nodes recorded. The real one takes some
-//! milliseconds, and nobody could follow it. All views show its scenes, like any other moment of the past.
+//! Shows the last election or write again in slow motion, from what the nodes recorded. The real
+//! one takes some milliseconds, and nobody could follow it. All views show its scenes, like any
+//! other moment of the past.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -7,18 +8,20 @@ use std::time::Duration;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
-use super::Feed;
-use super::program::is_whole;
+use crate::guide::GuideState;
+use crate::live::{Client, Live};
+use crate::parts::program::is_whole;
 use crate::preference::REPLAYS;
+use crate::shown::player::Player;
 use browser::clock;
-use model::simulated::Moment;
 use model::{NodeStatus, Role, State};
 use view_model::replay::election::Known;
 use view_model::replay::{Scene, write};
 
 /// Afterwards, wait for what the nodes and the browser report.
 const REPORTED: Duration = Duration::from_millis(600);
-/// If the guide waits for an action, this may be what it waits for. It notices that within this time.
+/// If the guide waits for an action, this may be what it waits for. It notices that within this
+/// time.
 const NOTICED: Duration = Duration::from_millis(800);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -36,7 +39,12 @@ struct Tape {
 
 #[derive(Clone, Copy)]
 pub struct Replay {
-    feed: Feed,
+    client: Client,
+    live: Live,
+    player: Player,
+    guide: GuideState,
+    /// Whether the tools cover the map.
+    tools: RwSignal<bool>,
     latest: RwSignal<Option<Tape>>,
     /// The one that is shown, and the place of the scene.
     shown: RwSignal<Option<(Tape, usize)>>,
@@ -51,12 +59,22 @@ pub struct Replay {
 }
 
 impl Replay {
-    /// Replays the first election and the first write from now on, in a room all elections, and in an experiment
-    /// everything. That doesn't happen while the page is busy, shows the past or waits for an action, or simulated time
-    /// is slow.
-    pub fn new(feed: Feed) -> Self {
+    /// Replays the first election and the first write from now on, in a room all elections, and in
+    /// an experiment everything. That doesn't happen while the page is busy, shows the past or
+    /// waits for an action, or simulated time is slow.
+    pub fn new(
+        client: Client,
+        live: Live,
+        player: Player,
+        guide: GuideState,
+        tools: RwSignal<bool>,
+    ) -> Self {
         let replay = Self {
-            feed,
+            client,
+            live,
+            player,
+            guide,
+            tools,
             latest: RwSignal::new(None),
             shown: RwSignal::new(None),
             runs: RwSignal::new(false),
@@ -65,7 +83,7 @@ impl Replay {
             requests: StoredValue::new(0),
         };
         Effect::new(move |before: Option<u64>| {
-            let now = feed.elected.get();
+            let now = live.elected.get();
             // The first one formed the cluster while the page was opened.
             let is_watched = before.is_some_and(|it| it > 0 && it < now);
             if now > 0 {
@@ -79,13 +97,13 @@ impl Replay {
             now
         });
         Effect::new(move |_| {
-            if feed.guide_asks.get() {
+            if guide.asks.get() {
                 replay.end();
             }
         });
         // What changes now is what people want to see.
         let present = Memo::new(move |_| {
-            feed.status.with(|it| {
+            live.status.with(|it| {
                 let runs = |n: &&NodeStatus| n.state == State::Running;
                 (it.leader, it.term, it.nodes.iter().filter(runs).count())
             })
@@ -99,7 +117,7 @@ impl Replay {
             now
         });
         Effect::new(move |before: Option<usize>| {
-            let now = feed.guide_step.get();
+            let now = guide.step.get();
             // What the guide says next is about the present.
             if before.is_some_and(|it| it < now) && !replay.runs.get_untracked() {
                 replay.end();
@@ -109,9 +127,10 @@ impl Replay {
         replay
     }
 
-    /// Calls `f` once the nodes have reported what has just happened, and the page's whole program is there.
+    /// Calls `f` once the nodes have reported what has just happened, and the page's whole program
+    /// is there.
     fn soon(self, f: impl FnOnce() + 'static) {
-        let guide_asks = self.feed.guide_asks;
+        let guide_asks = self.guide.asks;
         set_timeout(
             move || {
                 if !is_whole() {
@@ -127,50 +146,47 @@ impl Replay {
     }
 
     fn election(self) -> Tape {
-        let feed = self.feed;
-        let (voters, cluster) = feed.status.with_untracked(|it| {
+        let live = self.live;
+        let (voters, cluster) = live.status.with_untracked(|it| {
             let votes = |n: &&NodeStatus| n.member && n.role != Role::Learner;
             (it.nodes.iter().filter(votes).count(), it.cluster.clone())
         });
-        let scenes = feed.history.with_value(|history| {
-            feed.events.with_untracked(|events| {
-                let known = Known {
-                    history,
-                    events,
-                    voters,
-                    cluster: &cluster,
-                };
-                feed.elections.with_value(|all| all.last(known))
-            })
-        });
-        Tape::new(What::Election, scenes)
+        let known = Known {
+            history: &live.history.read_value(),
+            events: &live.events.read_untracked(),
+            voters,
+            cluster: &cluster,
+        };
+        Tape::new(What::Election, live.elections.read_value().last(known))
     }
 
-    /// A person reads or writes a key, and wants to see the result. An earlier write isn't replayed by itself any more.
+    /// A person reads or writes a key, and wants to see the result. An earlier write isn't replayed
+    /// by itself any more.
     pub fn give_way(self) {
         self.requests.update_value(|count| *count += 1);
         self.end();
     }
 
-    /// Follows a write that this page has just made, to the entry at this index. `began_ms` is when it was made.
+    /// Follows a write that this page has just made, to the entry at this index. `began_ms` is when
+    /// it was made.
     pub fn follow(self, index: u64, began_ms: f64) {
-        let feed = self.feed;
-        if !feed.offers.logs || feed.busy.get_untracked() {
+        let live = self.live;
+        if !self.client.offers().logs || live.busy.get_untracked() {
             return;
         }
         let requests = self.requests.get_value();
         self.soon(move || {
             spawn_local(async move {
-                let Ok(nodes) = feed.cluster().nodes() else {
+                let Ok(nodes) = self.client.cluster().nodes() else {
                     return;
                 };
                 // Without answers, there is nothing to show.
                 let told = nodes.entry(index).await.unwrap_or_default();
                 // What the page shows may be older than the write.
-                let Ok(now) = feed.cluster().fresh_status().await else {
+                let Ok(now) = self.client.cluster().fresh_status().await else {
                     return;
                 };
-                let before = feed.history.with_value(|it| {
+                let before = live.history.with_value(|it| {
                     let sample = it.at(began_ms)?;
                     Some(sample.status(&now.cluster))
                 });
@@ -193,27 +209,27 @@ impl Replay {
         }
         let what = tape.what;
         self.latest.set(Some(tape));
-        let feed = self.feed;
+        let live = self.live;
         // Where time can be stopped or slowed down, people follow the real messages.
-        let is_fast = feed.virtual_time.with_untracked(|time| {
-            let slow = |it: &Moment| !it.plays || it.speed < 1.0;
-            !time.as_ref().is_some_and(slow)
+        let is_slow = untrack(|| {
+            live.virtual_time
+                .with(|moment| !moment.plays || moment.speed < 1.0)
         });
         let is_first = self.seen.with_value(|seen| !seen.contains(&what));
-        let is_for_all = what == What::Election && feed.cluster().room().is_some();
-        let is_expected = feed.experiment.with_untracked(Option::is_some)
+        let is_for_all = what == What::Election && self.client.cluster().room().is_some();
+        let is_expected = self.guide.experiment.with_untracked(Option::is_some)
             || (is_first || is_for_all) && REPLAYS.is_on().unwrap_or(true);
-        let is_free = feed.past.with_untracked(Option::is_none)
-            && !feed.busy.get_untracked()
-            && !feed.guide_asks.get_untracked()
-            && !feed.tools.get_untracked()
+        let is_free = untrack(|| !self.player.shown.is_past())
+            && !live.busy.get_untracked()
+            && !self.guide.asks.get_untracked()
+            && !self.tools.get_untracked()
             && !document().hidden();
         // If the cluster has failed in the meantime, that is what people must see.
-        let works = feed.status.with_untracked(|it| {
+        let works = live.status.with_untracked(|it| {
             let running = it.nodes.iter().filter(|n| n.state == State::Running);
             it.leader != 0 && running.count() as u64 >= it.quorum
         });
-        if is_watched && is_fast && is_expected && is_free && works {
+        if is_watched && !is_slow && is_expected && is_free && works {
             self.seen.update_value(|seen| seen.push(what));
             self.play();
         }
@@ -236,7 +252,7 @@ impl Replay {
             return self.end();
         };
         let shown_ms = scene.read_ms();
-        self.feed.show_scene(scene);
+        self.player.show_scene(scene);
         let mine = self.timer.try_update_value(|n| {
             *n += 1;
             *n
@@ -281,13 +297,13 @@ impl Replay {
     pub fn end(self) {
         self.runs.set(false);
         if untrack(|| self.is_on()) {
-            self.feed.back_to_now();
+            self.player.back_to_now();
         }
     }
 
     /// Whether the page shows one of its scenes.
     pub fn is_on(self) -> bool {
-        self.feed.scene().is_some()
+        self.player.shown.scene().is_some()
     }
 
     /// All scenes, if the page shows one of them.
@@ -312,7 +328,7 @@ impl Replay {
 
     /// Whether there is anything to show. An earlier moment has its own controls.
     pub fn is_offered(self) -> bool {
-        self.is_on() || self.feed.past.with(Option::is_none) && self.latest.with(Option::is_some)
+        self.is_on() || !self.player.shown.is_past() && self.latest.with(Option::is_some)
     }
 
     /// "Slow replay, 2 of 5". `None` if it isn't shown.
@@ -327,7 +343,7 @@ impl Replay {
     }
 
     pub fn words(self) -> String {
-        let Some(scene) = self.feed.scene() else {
+        let Some(scene) = self.player.shown.scene() else {
             return String::new();
         };
         match scene.after_ms < 0.5 {

@@ -1,6 +1,6 @@
 //! Runs the actions on one node.
 
-use super::save;
+use crate::parts::save;
 use client::cluster::Cluster;
 use model::{ApiError, Place, Stored};
 use view_model::nodes::verb::Verb;

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::feed::Feed;
+use super::Controls;
 use model::{Call, Consistency};
 
 /// A person's choice, as signals.
@@ -47,7 +47,7 @@ pub fn word(consistency: Consistency) -> &'static str {
 /// chosen.
 #[component]
 pub fn ReplicaChooser(
-    feed: Feed,
+    controls: Controls,
     choice: Choice,
     of: &'static str,
     #[prop(optional)] idle: Option<Memo<bool>>,
@@ -80,7 +80,7 @@ pub fn ReplicaChooser(
             <select data-testid=format!("{of}-from") prop:value=chosen on:change=choose
                 disabled=idle>
                 <option value="leader">"leader"</option>
-                <For each=move || feed.members.get() key=|id| *id let:id>
+                <For each=move || controls.live.members.get() key=|id| *id let:id>
                     <option value=id.to_string()>"node " {id}</option>
                 </For>
             </select>

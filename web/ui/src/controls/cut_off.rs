@@ -2,48 +2,37 @@
 
 use leptos::prelude::*;
 
+use super::Controls;
 use super::selected::Actions;
-use crate::feed::Feed;
-use client::cluster::Cluster;
-use model::{ApiError, FaultyLink, LinkFault};
-use view_model::map::sides::to_reconnect;
+use model::{ApiError, LinkFault};
+use view_model::map::sides::{self, to_reconnect};
 use view_model::text::node_names::nodes;
 
 /// One button per node that cuts it off from all others, or reconnects it.
 #[component]
-pub fn CutOff(feed: Feed, actions: Actions) -> impl IntoView {
-    let apart = apart(feed);
+pub fn CutOff(controls: Controls, actions: Actions) -> impl IntoView {
     view! {
         <div class="cut-off" role="group" aria-label="Cut off nodes">
             <span class="label">"Cut off node"</span>
-            <For each=move || feed.members.get() key=|id| *id let:id>
-                <CutOffButton feed id actions apart />
+            <For each=move || controls.live.members.get() key=|id| *id let:id>
+                <CutOffButton controls id actions />
             </For>
         </div>
     }
 }
 
-/// The nodes that are cut off from all others.
-pub fn apart(feed: Feed) -> Memo<Vec<u64>> {
-    Memo::new(move |_| {
-        let ids = feed.members.get();
-        feed.faults.with(|faults| {
-            ids.into_iter()
-                .filter(|id| alone(*id, feed, faults))
-                .collect()
-        })
-    })
-}
-
 /// With `words`, the button says what it does. Otherwise it shows the node's number.
 #[component]
 pub fn CutOffButton(
-    feed: Feed,
+    controls: Controls,
     id: u64,
     actions: Actions,
-    apart: Memo<Vec<u64>>,
+
     #[prop(optional)] words: bool,
 ) -> impl IntoView {
+    let apart = Memo::new(move |_| {
+        sides::cut_off(&controls.live.members.get(), &controls.live.faults.read())
+    });
     let cut = Memo::new(move |_| apart.with(|a| a.contains(&id)));
     let label = move || {
         if cut.get() {
@@ -58,13 +47,12 @@ pub fn CutOffButton(
         (true, true) => "Reconnect".to_owned(),
     };
     let act = move |_| {
-        let cluster = feed.cluster();
-        let ids = feed.members.get_untracked();
+        let ids = controls.live.members.get_untracked();
         let apart = apart.get_untracked();
         if cut.get_untracked() {
-            actions.take(reconnect(cluster, id, ids, apart));
+            actions.take(reconnect(controls, id, ids, apart));
         } else {
-            actions.take(cut_off(cluster, id, ids, apart));
+            actions.take(cut_off(controls, id, ids, apart));
         }
     };
     view! {
@@ -75,24 +63,9 @@ pub fn CutOffButton(
     }
 }
 
-/// Whether every link of `id` is cut in both directions.
-fn alone(id: u64, feed: Feed, faults: &[FaultyLink]) -> bool {
-    let is_cut = |from: u64, to: u64| {
-        faults
-            .iter()
-            .any(|f| (f.from, f.to) == (from, to) && f.fault.is_cut())
-    };
-    feed.members.with(|ids| {
-        ids.len() > 1
-            && ids
-                .iter()
-                .all(|&o| o == id || (is_cut(id, o) && is_cut(o, id)))
-    })
-}
-
 /// Nodes that are cut off already stay so: each of them is a group of its own.
 async fn cut_off(
-    cluster: Cluster,
+    controls: Controls,
     id: u64,
     ids: Vec<u64>,
     apart: Vec<u64>,
@@ -103,21 +76,21 @@ async fn cut_off(
     if !rest.is_empty() {
         groups.push(rest);
     }
-    cluster.nodes()?.partition(groups).await?;
+    controls.client.cluster().nodes()?.partition(groups).await?;
     Ok(format!("Node {id} is cut off."))
 }
 
 async fn reconnect(
-    cluster: Cluster,
+    controls: Controls,
     id: u64,
     ids: Vec<u64>,
     apart: Vec<u64>,
 ) -> Result<String, ApiError> {
     let others = to_reconnect(id, &ids, &apart);
     let directions = others.iter().flat_map(|&other| [(id, other), (other, id)]);
-    let fault = LinkFault::default();
-    let links = directions.map(|(from, to)| FaultyLink { from, to, fault });
-    cluster.nodes()?.set_links(links.collect()).await?;
+    controls
+        .set_links(directions.collect(), LinkFault::default())
+        .await?;
     Ok(format!(
         "Node {id} is connected again, to {}.",
         nodes(&others)

@@ -2,14 +2,14 @@
 
 use leptos::prelude::*;
 
-use super::Feed;
+use super::Shown;
 use crate::parts::time::time_of_day;
 
 /// The time of the moment that is shown, next to what it belongs to.
 #[component]
-pub fn AsOf(feed: Feed) -> impl IntoView {
+pub fn AsOf(shown: Shown) -> impl IntoView {
     let as_of = move || {
-        let at_ms = feed.past_ms()?;
+        let at_ms = shown.past_ms()?;
         Some(view! { <span class="as-of">{format!("as of {}", time_of_day(at_ms))}</span> })
     };
     view! { {as_of} }

@@ -1,5 +1,6 @@
-//! What is open next to the map: the menu of a node or a link, or the form that splits the network. There is only
-//! one at a time. It closes when one of its actions has succeeded, and when something else on the page is clicked.
+//! What is open next to the map: the menu of a node or a link, or the form that splits the network.
+//! There is only one at a time. It closes when one of its actions has succeeded, and when something
+//! else on the page is clicked.
 
 use std::future::Future;
 

@@ -1,0 +1,34 @@
+//! Chooses the sentence about the moment that is shown.
+
+use leptos::prelude::*;
+
+use crate::shown::Shown;
+use model::State;
+use view_model::summary::{self, Faults, Summary};
+
+/// `is_offline` says whether this device has lost its connection to a room.
+pub fn describe(shown: Shown, is_offline: bool) -> Summary {
+    if shown.simulation(|moment| !moment.violation.is_empty()) {
+        return summary::broken();
+    }
+    if shown.foreign.get() {
+        return shown.status(summary::from_trace);
+    }
+    if is_offline && !shown.is_past() {
+        return summary::offline();
+    }
+    if !shown.offers.control {
+        return shown.status(summary::machines::sentence);
+    }
+    shown.status(|status| {
+        let stopped = status
+            .nodes
+            .iter()
+            .filter(|node| node.state == State::Stopped);
+        let crashed = stopped
+            .map(|node| node.id)
+            .filter(|id| shown.has_crashed(*id));
+        let crashed = &crashed.collect::<Vec<_>>();
+        shown.faults(|links| summary::sentence(status, &Faults { links, crashed }))
+    })
+}

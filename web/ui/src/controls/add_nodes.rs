@@ -1,0 +1,40 @@
+//! Adds a voter or a learner.
+
+use leptos::prelude::*;
+
+use super::Controls;
+use crate::parts::action::{ActionMessage, ActionStatus};
+
+/// The buttons that add nodes. Beside them are their results and those of the rows' buttons.
+#[component]
+pub fn Adding(controls: Controls, of_rows: ActionStatus) -> impl IntoView {
+    let action = ActionStatus::keeping();
+    let add = move |learner: bool| {
+        let cluster = controls.client.cluster();
+        action.take(async move {
+            let id = cluster.nodes()?.add_node(None, learner).await?;
+            let what = if learner {
+                "is a learner"
+            } else {
+                "is a voter"
+            };
+            Ok(format!("Node {id} has joined and {what}."))
+        });
+    };
+    view! {
+        <div class="acts adding" role="group" aria-label="Add nodes">
+            <button type="button" data-testid="add-node" aria-disabled=move || action.disabled()
+                on:click=move |_| add(false)
+                title="Starts a new node in this tab. It copies the log as a learner, then becomes a voter">
+                "Add node"
+            </button>
+            <button type="button" data-testid="add-learner" aria-disabled=move || action.disabled()
+                on:click=move |_| add(true)
+                title="Starts a node that gets the log but has no vote">
+                "Add learner"
+            </button>
+            <ActionMessage action hook="nodes-told" />
+            <ActionMessage action=of_rows hook="rows-told" />
+        </div>
+    }
+}

@@ -1,0 +1,150 @@
+//! The buttons along the links of the map. A click opens the link's menu. With the keyboard, the
+//! button cuts or restores the link.
+
+use leptos::html;
+use leptos::prelude::*;
+use leptos::web_sys::{HtmlElement, KeyboardEvent, MouseEvent};
+use wasm_bindgen::JsCast;
+
+use super::Controls;
+use super::link_list::Editor;
+use super::selected::{Actions, Selected, Selection};
+use crate::parts::action::ActionStatus;
+use crate::parts::focus::focus;
+use model::{ApiError, LinkFault};
+use view_model::map::ring::{Frame, Link};
+use view_model::shortcuts::letter;
+use view_model::summary::Help;
+
+/// The buttons of all links. They are one stop of the Tab key, and the arrow keys move between
+/// them, because nine nodes have 36 links.
+#[component]
+pub fn LinkButtons(
+    controls: Controls,
+    links: Vec<Link>,
+    frame: Frame,
+    action: ActionStatus,
+    selected: Selected,
+) -> impl IntoView {
+    let current = RwSignal::new(0_usize);
+    let bar = NodeRef::<html::Div>::new();
+    let count = links.len();
+    let pairs: Vec<(u64, u64)> = links.iter().map(Link::pair).collect();
+    let go = move |event: KeyboardEvent| {
+        if event.ctrl_key() || event.alt_key() || event.meta_key() {
+            return;
+        }
+        let now = current.get_untracked();
+        if letter(&event.key(), &event.code()) == Some('C') {
+            if let Some((a, b)) = pairs.get(now) {
+                event.prevent_default();
+                selected.open(Selection::Link(*a, *b));
+            }
+            return;
+        }
+        let next = match event.key().as_str() {
+            "ArrowRight" | "ArrowDown" => (now + 1) % count,
+            "ArrowLeft" | "ArrowUp" => (now + count - 1) % count,
+            "Home" => 0,
+            "End" => count - 1,
+            _ => return,
+        };
+        event.prevent_default();
+        let child = bar
+            .get_untracked()
+            .and_then(|bar| bar.children().item(next as u32));
+        focus(
+            child
+                .and_then(|c| c.dyn_into::<HtmlElement>().ok())
+                .as_ref(),
+        );
+    };
+    let buttons = links.into_iter().enumerate().map(|(i, link)| {
+        view! { <LinkButton controls link frame action selected i current /> }
+    });
+    view! {
+        <div class="link-buttons" role="toolbar" aria-label="Links; arrow keys move between them"
+            node_ref=bar on:keydown=go>
+            {buttons.collect_view()}
+        </div>
+    }
+}
+
+#[component]
+fn LinkButton(
+    controls: Controls,
+    link: Link,
+    frame: Frame,
+    action: ActionStatus,
+    selected: Selected,
+    i: usize,
+    current: RwSignal<usize>,
+) -> impl IntoView {
+    let ways = controls.ways(link.pair());
+    let words = move || ways.get().words(link.pair());
+    let (left, top) = frame.percent(link.at(0.5));
+    let width = frame.width_percent(link.length());
+    let turn = link.degrees();
+    let act = move |event: MouseEvent| {
+        current.set(i);
+        // A click by keyboard or by a screen reader counts no presses of a mouse button.
+        match event.detail() {
+            0 => action.take(set(controls, link.pair(), !ways.get_untracked().is_cut())),
+            _ => selected.toggle(Selection::Link(link.a, link.b)),
+        }
+    };
+    view! {
+        <button type="button" title=format!("Link {}–{}", link.a, link.b) aria-label=words
+            style:left=format!("{left:.2}%") style:top=format!("{top:.2}%")
+            style:width=format!("{width:.2}%") style=("--turn", format!("{turn:.1}deg"))
+            data-testid=format!("link-{}-{}", link.a, link.b)
+            tabindex=move || if current.get() == i { "0" } else { "-1" }
+            on:focus=move |_| current.set(i) on:click=act></button>
+    }
+}
+
+/// A link's menu: a button that does the same, and the link's form.
+#[component]
+pub fn LinkMenu(controls: Controls, pair: (u64, u64), actions: Actions) -> impl IntoView {
+    let ways = controls.ways(pair);
+    let is_cut = move || ways.get().is_cut();
+    let act = move |_| {
+        let cut = !ways.get_untracked().is_cut();
+        actions.take(set(controls, pair, cut));
+    };
+    view! {
+        <button class="primary" type="button" data-testid="cut-link" on:click=act>
+            {move || if is_cut() { "Restore link" } else { "Cut link" }}
+        </button>
+        <Editor controls pair ways menu=actions />
+    }
+}
+
+/// Cuts or restores both directions of a link.
+async fn set(controls: Controls, (a, b): (u64, u64), cut: bool) -> Result<String, ApiError> {
+    let fault = if cut {
+        LinkFault::CUT
+    } else {
+        LinkFault::default()
+    };
+    controls.set_links(vec![(a, b), (b, a)], fault).await?;
+    let how = if cut { "is cut" } else { "works again" };
+    Ok(format!("The link {a}–{b} {how}."))
+}
+
+#[component]
+pub fn Heal(controls: Controls, action: ActionStatus) -> impl IntoView {
+    let faulty = Memo::new(move |_| controls.live.faults.with(|f| !f.is_empty()));
+    let heal = move |_| {
+        if !faulty.get_untracked() {
+            return action.say("All links work.".to_owned());
+        }
+        controls.help(action, Help::Heal);
+    };
+    view! {
+        <button type="button" data-testid="heal" on:click=heal title="Makes all links work again"
+            aria-disabled=move || (!faulty.get()).then_some("true")>
+            "Heal"
+        </button>
+    }
+}

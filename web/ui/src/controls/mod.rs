@@ -1,0 +1,119 @@
+//! The buttons and forms that act on nodes and links.
+//!
+//! They always act on the present, so they need to know it: a button says *Start* if its node is
+//! stopped now. Only this folder can read that from [`Controls`]. Views just pass it on.
+//!
+//! - [`verb`] runs the actions on a node. [`verb_button`] and [`more`] have their buttons, and
+//!   [`question`] asks before destructive ones. [`add_nodes`] adds nodes.
+//! - [`link_buttons`] and [`link_list`] change single links; [`partition`] and [`cut_off`] separate
+//!   nodes. [`selected`] knows which of their menus is open.
+//! - [`read_target`] chooses the node to ask, and [`simulation`] changes the single events of a
+//!   simulated cluster.
+
+pub mod add_nodes;
+pub mod cut_off;
+pub mod link_buttons;
+pub mod link_list;
+pub mod more;
+pub mod partition;
+mod question;
+pub mod read_target;
+pub mod selected;
+pub mod simulation;
+mod verb;
+pub mod verb_button;
+
+use leptos::prelude::*;
+
+use crate::live::{Client, Live};
+use crate::parts::action::ActionStatus;
+use model::{ApiError, FaultyLink, LinkFault};
+use view_model::map::ways::Ways;
+use view_model::nodes::allowed_verbs::AllowedVerbs;
+use view_model::nodes::verb::Verb;
+use view_model::summary::Help;
+
+/// Acts on the cluster. Cheap to copy.
+#[derive(Clone, Copy)]
+pub struct Controls {
+    client: Client,
+    live: Live,
+}
+
+/// Acts on one node.
+#[derive(Clone, Copy)]
+pub struct NodeControls {
+    controls: Controls,
+    pub id: u64,
+    allowed: Memo<AllowedVerbs>,
+}
+
+impl Controls {
+    pub fn new(client: Client, live: Live) -> Self {
+        Self { client, live }
+    }
+
+    pub fn node(self, id: u64) -> NodeControls {
+        let allowed = Memo::new(move |_| AllowedVerbs::new(&self.live.status.read(), id));
+        NodeControls {
+            controls: self,
+            id,
+            allowed,
+        }
+    }
+
+    /// Does what helps the cluster, and shows the result at `action`.
+    pub fn help(self, action: ActionStatus, help: Help) {
+        let cluster = self.client.cluster();
+        action.take(async move {
+            let nodes = cluster.nodes()?;
+            let done = match help {
+                Help::Start(id) => return verb::run(Verb::Start, cluster, id).await,
+                Help::Resume(id) => return verb::run(Verb::Resume, cluster, id).await,
+                Help::StartAll => nodes.start_all().await.map(|_| "Started."),
+                Help::Heal => nodes.heal().await.map(|_| "All links work."),
+                Help::Continue(_) => nodes
+                    .continue_with_rest()
+                    .await
+                    .map(|_| "New nodes continue."),
+            };
+            done.map(str::to_owned)
+        });
+    }
+
+    pub fn stop_load(self) {
+        self.client.cluster().stop_load();
+    }
+
+    /// The present state of a link.
+    fn ways(self, pair: (u64, u64)) -> Memo<Ways> {
+        Memo::new(move |_| Ways::new(pair, &self.live.faults.read()))
+    }
+
+    /// Gives all these directions, from sender to receiver, the same fault.
+    async fn set_links(
+        self,
+        directions: Vec<(u64, u64)>,
+        fault: LinkFault,
+    ) -> Result<(), ApiError> {
+        let links = directions
+            .into_iter()
+            .map(|(from, to)| FaultyLink { from, to, fault });
+        self.client
+            .cluster()
+            .nodes()?
+            .set_links(links.collect())
+            .await
+    }
+}
+
+impl NodeControls {
+    async fn run(self, verb: Verb) -> Result<String, ApiError> {
+        verb::run(verb, self.controls.client.cluster(), self.id).await
+    }
+
+    /// Runs a verb, and shows the result at `action`.
+    fn order(self, action: ActionStatus, verb: Verb) {
+        action.take(async move { Ok(action.about_node(self.id, self.run(verb).await?)) });
+    }
+}

@@ -1,0 +1,179 @@
+//! The cluster as it is now, as signals. Only [`updates`] sets them.
+//!
+//! Views that draw the cluster get nothing from here. They get [`Shown`](crate::shown::Shown).
+
+pub mod updates;
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
+
+use leptos::prelude::*;
+use tabraft::check::journal::Standing;
+use tabraft::node::Election;
+
+use browser::clock;
+use client::cluster::Cluster;
+use client::cluster::kinds::Offers;
+use client::cluster::kinds::facts::NodeFacts;
+use model::activity::Flight;
+use model::reset::Stage;
+use model::settings::Settings;
+use model::simulated::{Moment, ToSimulation};
+use model::speed::{Figures, Load};
+use model::{Event, FaultyLink, NodeStatus, Status, Work};
+use view_model::history::pace::Pace;
+use view_model::history::{History, events};
+use view_model::replay::election::Elections;
+
+/// The page's client of the cluster. Cheap to copy.
+#[derive(Clone, Copy)]
+pub struct Client(StoredValue<Cluster, LocalStorage>);
+
+impl Client {
+    pub fn new(cluster: Cluster) -> Self {
+        Self(StoredValue::new_local(cluster))
+    }
+
+    pub fn cluster(self) -> Cluster {
+        self.0.get_value()
+    }
+
+    /// What this kind of cluster offers.
+    pub fn offers(self) -> Offers {
+        self.cluster().offers()
+    }
+
+    /// Sends a command to a simulated cluster. It only fails if the simulation has ended, and then
+    /// the page says so.
+    pub fn direct(self, command: &ToSimulation) {
+        if let Err(error) = self.cluster().direct(command) {
+            leptos::logging::warn!("{}", error.message);
+        }
+    }
+}
+
+/// The time of a simulated cluster.
+#[derive(Clone, Copy)]
+pub struct VirtualTime(RwSignal<Option<Moment>>);
+
+impl VirtualTime {
+    /// Returns the default of `T` if the cluster isn't simulated, or hasn't begun.
+    pub fn with<T: Default>(self, read: impl FnOnce(&Moment) -> T) -> T {
+        self.0
+            .with(|moment| moment.as_ref().map(read))
+            .unwrap_or_default()
+    }
+}
+
+/// The nodes and links, and what this page has recorded of them.
+#[derive(Clone, Copy)]
+pub struct Live {
+    pub status: RwSignal<Status>,
+    /// Ids of the members, ascending. Changes only with the membership.
+    pub members: Memo<Vec<u64>>,
+    /// What is known of the nodes besides their status.
+    pub facts: RwSignal<Vec<NodeFacts>>,
+    pub faults: RwSignal<Vec<FaultyLink>>,
+    /// Newest first.
+    pub events: RwSignal<VecDeque<Arc<Event>>>,
+    /// Messages between nodes during about the last quarter of a second.
+    pub flights: RwSignal<Vec<Flight>>,
+    /// The election timer and votes of each node.
+    pub timers: RwSignal<BTreeMap<u64, Election>>,
+    pub virtual_time: VirtualTime,
+    pub pace: RwSignal<Pace>,
+    /// Whether the cluster is busy, so that views are updated less often.
+    pub busy: RwSignal<bool>,
+    /// What the signals above have shown so far.
+    pub history: StoredValue<History>,
+    pub elections: StoredValue<Elections>,
+    /// How many elections were won since the page was opened.
+    pub elected: RwSignal<u64>,
+}
+
+impl Live {
+    pub fn new(cluster: &Cluster) -> Self {
+        let status = RwSignal::new(cluster.status());
+        let live = Self {
+            status,
+            members: Memo::new(move |_| {
+                status.with(|status| sorted_ids(status, |node| node.member))
+            }),
+            facts: RwSignal::default(),
+            faults: RwSignal::new(cluster.faults()),
+            events: RwSignal::default(),
+            flights: RwSignal::default(),
+            timers: RwSignal::default(),
+            virtual_time: VirtualTime(RwSignal::new(cluster.moment())),
+            pace: RwSignal::default(),
+            busy: RwSignal::default(),
+            history: StoredValue::default(),
+            elections: StoredValue::default(),
+            elected: RwSignal::default(),
+        };
+        live.history.write_value().is_fine = cluster.offers().time;
+        live.add_events(cluster.events(0));
+        live
+    }
+
+    /// Adds the present state to the history.
+    pub fn record(self) {
+        let now_ms = clock::cluster_ms();
+        let (status, faults) = (self.status.read_untracked(), self.faults.read_untracked());
+        self.history.write_value().record(now_ms, &status, &faults);
+    }
+
+    /// `new` is oldest first.
+    fn add_events(self, new: Vec<Event>) {
+        for event in &new {
+            self.history.write_value().marks.on_event(event);
+        }
+        self.events.update(|list| events::add(list, new));
+    }
+
+    /// Whether a node that doesn't run has crashed, as far as this page knows.
+    pub fn has_crashed(self, id: u64) -> bool {
+        // The history is recorded with the events.
+        self.events.track();
+        self.history
+            .with_value(|history| history.marks.has_crashed(id, f64::INFINITY))
+    }
+}
+
+/// What the client reports about itself. None of it is recorded. Views take the one signal that
+/// they show.
+#[derive(Clone, Copy)]
+pub struct Reports {
+    pub notices: RwSignal<Vec<String>>,
+    /// Any tab can change them.
+    pub settings: RwSignal<Settings>,
+    /// A long operation in progress.
+    pub work: RwSignal<Option<Work>>,
+    /// Whether the operations of this tab are linearizable.
+    pub verdict: RwSignal<Standing>,
+    /// The latest result of `bench`.
+    pub measured: RwSignal<Option<(Load, Figures)>>,
+    /// The progress of a full reset, once one has begun.
+    pub reset: RwSignal<Option<Stage>>,
+}
+
+impl Reports {
+    pub fn new(cluster: &Cluster) -> Self {
+        Self {
+            notices: RwSignal::new(cluster.notices()),
+            settings: RwSignal::new(cluster.settings()),
+            work: RwSignal::new(cluster.progress()),
+            verdict: RwSignal::new(cluster.standing()),
+            measured: RwSignal::new(None),
+            reset: RwSignal::new(cluster.reset_stage()),
+        }
+    }
+}
+
+/// Ids of the nodes that `wanted` selects, ascending.
+pub fn sorted_ids(status: &Status, wanted: impl Fn(&NodeStatus) -> bool) -> Vec<u64> {
+    let nodes = status.nodes.iter().filter(|node| wanted(node));
+    let mut ids: Vec<u64> = nodes.map(|node| node.id).collect();
+    ids.sort_unstable();
+    ids
+}

@@ -1,0 +1,216 @@
+//! Turns the cluster's updates into signals, and records them.
+//!
+//! Updates arrive as fast as the cluster works: ten statuses per second from each node, and
+//! thousands of events and answers under load. All of them arrive on the thread that also runs the
+//! client. So an update only sets a mark ([`Due`]), and an animation frame reads the marks:
+//! statuses at most 10 times per second, events at most 4 times, and both less often while the
+//! cluster is busy. After a slow frame, the next one waits three times as long as that frame took,
+//! up to a limit, because the client on this thread comes first.
+
+use std::cell::RefCell;
+use std::mem::take;
+use std::rc::Rc;
+use std::time::Duration;
+
+use leptos::prelude::*;
+use tabraft::check::journal::Standing;
+
+use super::{Live, Reports, sorted_ids};
+use crate::signal::set_if_changed;
+use browser::clock;
+use client::cluster::Cluster;
+use model::Status;
+use view_model::history::EVERY_MS;
+use view_model::replay::election::Elections;
+use view_model::schedule::Due;
+
+const PACE_EVERY: Duration = Duration::from_millis(500);
+/// Hidden tabs get no animation frames, so they use a timer.
+const HIDDEN_EVERY: Duration = Duration::from_millis(500);
+/// After a frame, drawing pauses for `REST` times as long as the frame took, but at most for
+/// `REST_MAX_MS`.
+const REST: f64 = 3.0;
+const REST_MAX_MS: f64 = 200.0;
+
+struct Updates {
+    cluster: Cluster,
+    live: Live,
+    reports: Reports,
+    due: RefCell<Due>,
+}
+
+/// Keeps the signals up to date for the lifetime of the page. Calls `on_jump` when a simulated
+/// cluster has gone to another moment.
+pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl Fn() + 'static) {
+    let updates = Rc::new(Updates {
+        cluster: cluster.clone(),
+        live,
+        reports,
+        due: RefCell::default(),
+    });
+    // Also records while nothing is drawn: in hidden tabs, and what was skipped because it came too
+    // early.
+    live.record();
+    set_interval(
+        move || live.record(),
+        Duration::from_millis(EVERY_MS as u64),
+    );
+    let metered = updates.clone();
+    set_interval(move || metered.measure_pace(), PACE_EVERY);
+    cluster.subscribe(Box::new(move |update| match update {
+        // Nobody sees them.
+        model::Update::Activity(..) if document().hidden() => {}
+        // Handle these at once: a hidden tab may not draw a frame for a long time.
+        model::Update::Reset => reports.reset.set(updates.cluster.reset_stage()),
+        model::Update::Moment => live.virtual_time.0.set(updates.cluster.moment()),
+        model::Update::Measured(load, figures) => reports.measured.set(Some((*load, *figures))),
+        model::Update::Jumped { keeps_ms, past } => {
+            updates.jump(*keeps_ms, past);
+            on_jump();
+        }
+        _ => {
+            let now = clock::ticking_ms();
+            let needs_frame = updates.due.borrow_mut().note(update, now);
+            if needs_frame {
+                updates.clone().schedule();
+            }
+        }
+    }));
+}
+
+impl Updates {
+    fn measure_pace(&self) {
+        let now = clock::ticking_ms();
+        let pace = self.due.borrow_mut().meter.pace(now);
+        let tally = self.due.borrow_mut().meter.tally();
+        let (now_ms, every_ms) = (clock::cluster_ms(), PACE_EVERY.as_millis() as f64);
+        self.live
+            .history
+            .write_value()
+            .rates
+            .add(now_ms, every_ms, tally);
+        set_if_changed(self.live.pace, pace);
+    }
+
+    /// Replaces everything after `keeps_ms` by these statuses.
+    fn jump(&self, keeps_ms: f64, past: &[(f64, Status)]) {
+        let live = self.live;
+        self.due.borrow_mut().forget();
+        live.history.write_value().rewind(keeps_ms);
+        for (at_ms, status) in past {
+            live.history.write_value().record(*at_ms, status, &[]);
+        }
+        live.elections.set_value(Elections::default());
+        live.events
+            .update(|list| list.retain(|event| event.at_ms <= keeps_ms));
+        live.flights.set(Vec::new());
+    }
+
+    fn schedule(self: Rc<Self>) {
+        if document().hidden() {
+            let unseen = move || {
+                self.set_signals();
+                self.schedule_rest();
+            };
+            return set_timeout(unseen, HIDDEN_EVERY);
+        }
+        let now = clock::ticking_ms();
+        let wait_ms = self.due.borrow().wait_ms(now);
+        if wait_ms >= 1.0 {
+            // The tab may be hidden by then.
+            set_timeout(|| self.schedule(), Duration::from_millis(wait_ms as u64));
+        } else {
+            request_animation_frame(|| self.on_frame());
+        }
+    }
+
+    fn on_frame(self: Rc<Self>) {
+        let began = clock::ticking_ms();
+        self.set_signals();
+        // The browser lays out and paints the page before it runs this.
+        let ended = move || {
+            let now = clock::ticking_ms();
+            self.due.borrow_mut().rests_until = now + (REST * (now - began)).min(REST_MAX_MS);
+            self.schedule_rest();
+        };
+        set_timeout(ended, Duration::ZERO);
+    }
+
+    /// Schedules another frame if anything is left or new.
+    fn schedule_rest(self: Rc<Self>) {
+        let left = self.due.borrow().left();
+        self.due.borrow_mut().called = left;
+        if left {
+            self.schedule();
+        }
+    }
+
+    /// Sets the signals that are due.
+    fn set_signals(&self) {
+        let Self {
+            cluster,
+            live,
+            reports,
+            ..
+        } = self;
+        let now = clock::ticking_ms();
+        let ids = sorted_ids(&live.status.read_untracked(), |_| true);
+        let mut due = self.due.borrow_mut();
+        let (status, events, flights) = due.take_turn(now);
+        let (faults, notices) = (take(&mut due.faults), take(&mut due.notices));
+        let (work, verdict) = (take(&mut due.work), take(&mut due.judged));
+        // Forget nodes that are gone.
+        due.elections.retain(|id, _| ids.contains(id));
+        let (timers, steps) = (due.elections.clone(), take(&mut due.steps));
+        drop(due);
+
+        set_if_changed(live.timers, timers);
+        if live.elections.write_value().add(&steps) {
+            live.elected.update(|count| *count += 1);
+        }
+        if status {
+            let next = cluster.status();
+            self.due.borrow_mut().effort.look(now, &next);
+            let busy = self.due.borrow().effort.busy;
+            set_if_changed(live.busy, busy);
+            set_if_changed(live.status, next);
+            set_if_changed(live.facts, cluster.facts());
+            set_if_changed(reports.settings, cluster.settings());
+        }
+        if faults {
+            live.faults.set(cluster.faults());
+        }
+        if status || faults {
+            live.record();
+        }
+        if notices {
+            reports.notices.set(cluster.notices());
+        }
+        if work {
+            reports.work.set(cluster.progress());
+        }
+        if verdict {
+            self.set_verdict(cluster.standing());
+        }
+        if !flights.is_empty() {
+            live.flights.set(flights.into_iter().collect());
+        }
+        if !events.is_empty() {
+            live.add_events(events);
+        }
+    }
+
+    /// The first contradiction is recorded, too.
+    fn set_verdict(&self, next: Standing) {
+        let is_first = self.reports.verdict.read_untracked().broken.is_none();
+        if let Some(broken) = next.broken.as_ref().filter(|_| is_first) {
+            let (now_ms, what) = (clock::cluster_ms(), broken.to_string());
+            self.live
+                .history
+                .write_value()
+                .marks
+                .contradict(now_ms, &what);
+        }
+        set_if_changed(self.reports.verdict, next);
+    }
+}

@@ -1,0 +1,92 @@
+//! The entry of the log that a person has chosen. The nodes are asked for it only then. For a
+//! moment of the past, no node is asked.
+
+use leptos::prelude::*;
+
+use super::Shown;
+use crate::live::Client;
+use crate::panes::{Pane, Panes};
+use crate::parts::action::ActionStatus;
+use model::EntryAt;
+use view_model::text::node_names::subject;
+
+/// The chosen entry.
+#[derive(Clone, Copy)]
+pub struct EntrySelection {
+    client: Client,
+    shown: Shown,
+    panes: Panes,
+    pub action: ActionStatus,
+    /// The position of the cursor.
+    pub cursor: RwSignal<Option<u64>>,
+    /// The entry that is shown, with the nodes' answers, or `None` if no node was asked.
+    entry: RwSignal<Option<(u64, Option<Vec<EntryAt>>)>>,
+}
+
+impl EntrySelection {
+    pub fn new(client: Client, shown: Shown, panes: Panes) -> Self {
+        let selection = Self {
+            client,
+            shown,
+            panes,
+            action: ActionStatus::keeping(),
+            cursor: RwSignal::new(None),
+            entry: RwSignal::new(None),
+        };
+        // Back in the present, ask the nodes for the entry that was chosen in the past.
+        Effect::new(move |_| {
+            if let (false, Some((index, None))) = (shown.is_past(), selection.entry.get_untracked())
+            {
+                selection.ask(index);
+            }
+        });
+        selection
+    }
+
+    pub fn index(self) -> Option<u64> {
+        Some(self.entry.read().as_ref()?.0)
+    }
+
+    /// What the nodes have answered. `None` for the past.
+    pub fn answers(self) -> Option<Vec<EntryAt>> {
+        self.entry.get()?.1.filter(|_| !self.shown.is_past())
+    }
+
+    /// Asks the nodes for an entry and shows it. For the past, shows what is known.
+    pub fn ask(self, index: u64) {
+        let index = index.max(1);
+        self.cursor.set(Some(index));
+        self.panes.show(Pane::Entry);
+        let is_past = self.shown.past.with_untracked(Option::is_some);
+        let (false, Ok(nodes)) = (is_past, self.client.cluster().nodes()) else {
+            self.entry.set(Some((index, None)));
+            return self.action.clear();
+        };
+        self.action.take(async move {
+            let told = nodes.entry(index).await;
+            // Otherwise, another entry or none has been chosen in the meantime.
+            if self.cursor.try_get_untracked().flatten() == Some(index) {
+                let found = told.as_deref().unwrap_or_default().to_vec();
+                self.entry.set(Some((index, Some(found))));
+            }
+            let told = told?;
+            // Compare with the answers: the page may learn only later that a node has stopped.
+            let silent = self.shown.live.status.with_untracked(|s| {
+                let ids = s.nodes.iter().map(|n| n.id);
+                let answered = |id: &u64| told.iter().any(|it| it.node == *id);
+                ids.filter(|id| !answered(id)).collect::<Vec<_>>()
+            });
+            Ok(match silent.as_slice() {
+                [] => String::new(),
+                _ => format!("{} did not answer.", subject(&silent)),
+            })
+        });
+    }
+
+    pub fn close(self) {
+        self.cursor.set(None);
+        self.entry.set(None);
+        self.panes.close_entry();
+        self.action.clear();
+    }
+}

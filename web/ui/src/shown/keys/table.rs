@@ -1,0 +1,121 @@
+//! The keys at the moment that is shown. For the past, they are what had been read by then.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use leptos::prelude::*;
+
+use super::KeySource;
+use crate::parts::time::time_of_day;
+use model::ApiError;
+use view_model::history::readings::{Pair, ROWS_MAX, Then};
+use view_model::keys::compare::{Marked, Stands};
+use view_model::keys::recent::arranged;
+use view_model::keys::{past_remark, sentences};
+
+impl KeySource {
+    /// Calls `read` with what is known about a moment of the past, and its time. `None` for the
+    /// present.
+    fn with_past<T>(self, read: impl FnOnce(Then<'_>, f64) -> T) -> Option<T> {
+        // The keys of a scene are read only after its write.
+        let scene_ms = self.shown.scene().map(|scene| scene.keys_ms);
+        let at_ms = scene_ms.or_else(|| self.shown.past_ms())?;
+        Some(
+            self.shown
+                .history(|history| read(history.readings.at(at_ms), at_ms)),
+        )
+    }
+
+    fn past_rows(self) -> Option<Vec<Arc<Pair>>> {
+        self.with_past(|then, _| match then {
+            Then::Was(reading) | Then::HadBeen(reading, _) => reading.rows.clone(),
+            Then::Unread | Then::Forgotten => Vec::new(),
+        })
+    }
+
+    /// The keys that begin with the prefix, by name.
+    pub fn rows(self) -> Vec<Marked> {
+        if let Some(mut rows) = self.past_rows() {
+            rows.retain(|row| row.key.starts_with(&*self.prefix.read()));
+            return rows.into_iter().map(Marked::plain).collect();
+        }
+        let compared = self.compares.get().then(|| self.compared.get().rows);
+        let plain = || {
+            self.latest
+                .get()
+                .rows
+                .into_iter()
+                .map(Marked::plain)
+                .collect()
+        };
+        compared.flatten().unwrap_or_else(plain)
+    }
+
+    /// The keys, newest first.
+    pub fn newest(self) -> Memo<Vec<Arc<Pair>>> {
+        let present = Memo::new(move |before: Option<&VecDeque<Arc<Pair>>>| {
+            let rows = self
+                .latest
+                .with(|latest| [&latest.rows[..], &latest.own].concat());
+            arranged(
+                before.unwrap_or(&VecDeque::new()),
+                &rows,
+                &self.typed.get_value(),
+            )
+        });
+        Memo::new(move |_| self.past_rows().unwrap_or_else(|| present.get().into()))
+    }
+
+    /// Whether there are more keys than were read.
+    pub fn has_more(self) -> bool {
+        let past = self.with_past(|then, _| matches!(then, Then::Was(reading) | Then::HadBeen(reading, _) if reading.more));
+        past.unwrap_or_else(|| self.latest.read().more)
+    }
+
+    /// Whether the keys can't be read now, so that the rows are old.
+    pub fn is_outdated(self) -> bool {
+        let fails = self.ask.read().obstacle.is_some() || self.latest.read().error.is_some();
+        fails && !self.shown.is_past()
+    }
+
+    /// A remark about the rows. An empty table says why it is empty.
+    ///
+    /// # Errors
+    /// That of the last read.
+    pub fn remark(self) -> Result<String, ApiError> {
+        let prefix = self.prefix.get();
+        let past =
+            self.with_past(|then, at_ms| past_remark::words(then, at_ms, &prefix, time_of_day));
+        if let Some(remark) = past.or_else(|| self.ask.get().obstacle) {
+            return Ok(remark);
+        }
+        let latest = self.latest.get();
+        Ok(match latest.error {
+            Some(error) => return Err(error),
+            None if latest.more => {
+                format!("Only the first {ROWS_MAX} are shown. Type a longer prefix to see others.")
+            }
+            None if !latest.rows.is_empty() => String::new(),
+            None if prefix.is_empty() => "No keys yet.".to_owned(),
+            None => "No key begins with this prefix.".to_owned(),
+        })
+    }
+
+    /// How the nodes compare, in a sentence, and whether they have diverged.
+    pub fn comparison(self) -> (String, bool) {
+        match (self.compares.get(), self.shown.is_past()) {
+            (false, _) => (String::new(), false),
+            (true, false) => self
+                .compared
+                .with(|compared| (compared.sentence.clone(), compared.alarm)),
+            // For the past, only the digests and the rows of one node are known.
+            (true, true) => self.shown.status(|status| {
+                let reference = self.choice.node.get().unwrap_or(status.leader);
+                let stands = Stands::new(&status.nodes, reference, None);
+                stands.map_or_else(Default::default, |stands| {
+                    (sentences::past(&stands), stands.alarm())
+                })
+            }),
+        }
+    }
+}

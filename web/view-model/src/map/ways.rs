@@ -1,0 +1,87 @@
+//! Both directions of a link: their state, their words and their line.
+
+use super::impairment::{ImpairmentKind, words};
+use super::ring::Link;
+use model::{FaultyLink, LinkFault};
+
+/// Half the gap in the line of a cut link.
+const BREAK: f64 = 11.0;
+
+/// Half the distance between the two parts of a double line.
+const APART: f64 = 2.0;
+
+/// The state of a link, separately for each direction.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct Ways {
+    /// From the first end to the second.
+    pub there: LinkFault,
+    pub back: LinkFault,
+}
+
+impl Ways {
+    pub fn new((a, b): (u64, u64), faults: &[FaultyLink]) -> Self {
+        let find = |from: u64, to: u64| {
+            let found = faults.iter().find(|f| (f.from, f.to) == (from, to));
+            found.map(|f| f.fault).unwrap_or_default()
+        };
+        Self {
+            there: find(a, b),
+            back: find(b, a),
+        }
+    }
+
+    pub fn is_cut(self) -> bool {
+        self.there.is_cut() || self.back.is_cut()
+    }
+
+    fn alike(self) -> bool {
+        self.there == self.back
+    }
+
+    /// What the button along the line will do.
+    pub fn words(self, (a, b): (u64, u64)) -> String {
+        let link = if self.is_cut() {
+            format!("Restore the link {a}–{b}")
+        } else {
+            format!("Cut the link {a}–{b}")
+        };
+        if self.alike() {
+            return match ImpairmentKind::from_fault(&self.there) {
+                ImpairmentKind::Works => link,
+                ImpairmentKind::Cut => format!("{link}, which is cut"),
+                _ => format!("{link}, both ways {}", words(&self.there)),
+            };
+        }
+        let ways = [(a, b, self.there), (b, a, self.back)];
+        let faulty = ways
+            .iter()
+            .filter(|(_, _, fault)| ImpairmentKind::from_fault(fault) != ImpairmentKind::Works);
+        let faulty: Vec<String> = faulty
+            .map(|(from, to, fault)| format!("{} from {from} to {to}", words(fault)))
+            .collect();
+        format!("{link}, {}", faulty.join(", "))
+    }
+}
+
+/// The SVG path: a cut leaves a gap, and a link that doubles messages has two lines.
+pub fn course(link: Link, part: (f64, f64), mark: f64, kind: ImpairmentKind) -> String {
+    let (x, y) = (link.to.x - link.from.x, link.to.y - link.from.y);
+    let apart = APART / link.length();
+    let line = |from: f64, to: f64, aside: f64| {
+        let (from, to) = (link.at(from), link.at(to));
+        let (dx, dy) = (-y * aside, x * aside);
+        format!(
+            "M{:.1} {:.1}L{:.1} {:.1}",
+            from.x + dx,
+            from.y + dy,
+            to.x + dx,
+            to.y + dy
+        )
+    };
+    let gap = BREAK / link.length();
+    match kind {
+        ImpairmentKind::Cut => line(part.0, mark - gap, 0.0) + &line(mark + gap, part.1, 0.0),
+        ImpairmentKind::Doubling => line(part.0, part.1, apart) + &line(part.0, part.1, -apart),
+        _ => line(part.0, part.1, 0.0),
+    }
+}
