@@ -28,7 +28,8 @@ function restAtOnce() {
   let problem = "the server doesn't answer";
   try {
     request.send();
-    if (request.status === 200) return Uint8Array.from(request.response, (character) => character.charCodeAt(0));
+    const text = request.response;
+    if (request.status === 200) return new Uint8Array(text.length).map((_, at) => text.charCodeAt(at));
     problem = `the server answers ${request.status}`;
   } catch {
     // There is no connection.
