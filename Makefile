@@ -17,15 +17,16 @@ WASM := --target wasm32-unknown-unknown
 WEB := browser storage host simulation client ui
 
 BROWSER_TESTS := cargo test --test browser
+MAIN_CASES := TABRAFT_DIST="$(CURDIR)/target/page" $(BROWSER_TESTS) -- --main
 
 # $(call stage,format) prints the stage and the time since the start.
 START := $(shell date +%s)
 minutes = $$(( ($$(date +%s) - $(START)) / 60 )) min $$(( ($$(date +%s) - $(START)) % 60 )) s
 stage = @echo "== $(1)  [$(minutes)]"
 
-# $(call both,first,second) runs two commands at once, and fails if one fails. The second gets what the first leaves of the
-# processor. Unlike `&`, a pipe lets Ctrl-C end both.
-both = { $(1); } >&2 | nice -n 19 $(2)
+# $(call both,first,second,niceness) runs two commands at once, and fails if one fails. Without a niceness, the second gets
+# only what the first leaves of the processor. Unlike `&`, a pipe lets Ctrl-C end both.
+both = { $(1); } >&2 | nice -n $(or $(3),19) $(2)
 
 # $(call compile,serve) installs these tools and compiles the page for development. The last crates keep only one core busy,
 # so the other builds wasm-bindgen, if that is necessary. Trunk reports errors in the code.
@@ -74,29 +75,46 @@ package: build ## Make a package of the program `tabraft` that includes the page
 	@$(TOOL) package target/package
 
 .PHONY: test
-test: ## Test that tabraft works: native tests, planted bugs, and the main cases in Chromium
+test: test-native ## Test that tabraft works: native tests, planted bugs, and the main cases in Chromium
+	$(call stage,main browser tests)
+	@$(MAIN_CASES)
+	$(call stage,make test passed)
+
+# Also builds the page for development.
+.PHONY: test-native
+test-native:
 	$(call stage,tools and page)
 	$(call compile,test)
 	@trunk build --dist target/page
 	$(call stage,native tests and planted bugs)
 	@cargo test
-	$(call stage,main browser tests)
-	@TABRAFT_DIST="$(CURDIR)/target/page" $(BROWSER_TESTS) -- --main
-	$(call stage,make test passed)
 
+# The release build often keeps only one core busy, and browsers often wait. So each of them has other work beside it.
+# Beside browsers, that work may get no processor for minutes, and so must have no time limits.
 .PHONY: test-all
-test-all: test ## Test everything: also lints, all browsers, a release build and its installation
-	$(call stage,more tools)
+test-all: ## Test everything: also lints, all browsers, a release build and its installation
+	$(call stage,tools)
 	@web/setup.sh test-all
-	$(call stage,release build; meanwhile lints and unit tests in Chromium)
-	@$(call both,$(release),$(MAKE) lint test-wasm)
-	@$(TOOL) split
-	$(call stage,all other browser tests)
-	@$(BROWSER_TESTS) -- --rest
-	$(call stage,installation)
+	$(call stage,release build; meanwhile native tests and unit tests in Chromium)
+	@$(call both,$(release),$(MAKE) test-native test-programs test-wasm,5)
+	$(call stage,splitting the release; meanwhile lints of the page)
+	@$(call both,$(TOOL) split,$(MAKE) lint-page)
 	@$(TOOL) package target/package
-	@cargo test --test install
+	$(call stage,browser tests; meanwhile other lints and the installation)
+	@$(call both,$(MAIN_CASES) && $(BROWSER_TESTS) -- --rest,$(MAKE) lint-native test-builds)
+	$(call stage,the installed programs)
+	@cargo test --test install -- --skip builds
 	$(call stage,make test-all passed)
+
+# Compiles what `make test-all` runs later.
+.PHONY: test-programs
+test-programs:
+	@cargo test --no-run --test browser --test install
+	@cargo build --bin tabraft-release
+
+.PHONY: test-builds
+test-builds:
+	@cargo test --test install -- builds
 
 # The test runner comes with wasm-bindgen-cli and reads web/webdriver.json. The profile is that of the page, whose crates
 # are then there already. The simulated cluster has other features, so it is tested by itself.
@@ -108,15 +126,18 @@ test-wasm:
 	  cargo test --profile dev $(addprefix -p ,$(filter-out simulation,$(WEB))) $(WASM); \
 	  cargo test --profile dev -p simulation $(WASM)
 
-.PHONY: lint
-lint: ## Check the format, run clippy for native code and wasm32, and ESLint and tsc for JavaScript
+.PHONY: lint lint-page lint-native
+lint: lint-page lint-native ## Check the format, run clippy for native code and wasm32, build the library's docs, and run ESLint and tsc
+lint-page:
 	@web/setup.sh lint
 	@NODE_PATH="$(SHARE)/eslint/node_modules" "$(SHARE)/eslint/node_modules/.bin/eslint" --config web/eslint.config.cjs www web tests
 	@"$(SHARE)/typescript/node_modules/.bin/tsc" --project web
+	@cargo clippy $(addprefix -p ,$(WEB)) --all-targets $(WASM) -- -D warnings
+lint-native: setup-rust
 	@cargo fmt --all --check
 	@cargo clippy --workspace $(addprefix --exclude ,$(WEB)) --all-targets -- -D warnings
 	@cargo clippy -p protobuf-build --all-features -- -D warnings
-	@cargo clippy $(addprefix -p ,$(WEB)) --all-targets $(WASM) -- -D warnings
+	@RUSTDOCFLAGS="-D warnings" cargo doc --no-deps -p tabraft
 
 .PHONY: fmt
 fmt: setup-rust ## Format the code

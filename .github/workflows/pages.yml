@@ -61,7 +61,7 @@ jobs:
           restore-keys: cargo-${{ runner.os }}-${{ env.RUST_VERSION }}-
 
       - name: Test
-        run: make test test-all
+        run: make test-all
 
       - name: Build the page
         run: make build

@@ -33,7 +33,7 @@ jobs:
 
       # This also installs the package and opens its page.
       - name: Test
-        run: make test test-all
+        run: make test-all
 
       - name: Pack the page
         run: tar -czf "target/package/tabraft-page-${GITHUB_REF_NAME#v}.tar.gz" -C dist .

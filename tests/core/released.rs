@@ -4,6 +4,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use base64::prelude::{BASE64_STANDARD, Engine};
 use serde_json::Value;
 use tabraft::check::edn::read;
 use tabraft::check::linear::{Verdict, check};
@@ -47,7 +48,7 @@ impl Released {
                 .map(|row| {
                     let key = row[0].as_u64().expect("a key isn't a number");
                     let bytes = row[1]["bytes"].as_str().expect("a value isn't bytes");
-                    (key, from_base64(bytes))
+                    (key, BASE64_STANDARD.decode(bytes).expect("no base64"))
                 })
                 .collect()
         };
@@ -62,25 +63,6 @@ impl Released {
         let hex = meta["identity"].as_str().expect("there is no identity");
         u64::from_str_radix(hex, 16).expect("the identity isn't hexadecimal")
     }
-}
-
-fn from_base64(text: &str) -> Vec<u8> {
-    const DIGITS: &[u8] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    let (mut bytes, mut bits, mut have) = (Vec::new(), 0u32, 0);
-    for digit in text.bytes().take_while(|it| *it != b'=') {
-        let digit = DIGITS
-            .iter()
-            .position(|it| *it == digit)
-            .expect("no base64");
-        bits = bits << 6 | digit as u32;
-        have += 6;
-        if have >= 8 {
-            have -= 8;
-            bytes.push((bits >> have) as u8);
-            bits &= (1 << have) - 1;
-        }
-    }
-    bytes
 }
 
 /// Each node recovers everything that was committed.

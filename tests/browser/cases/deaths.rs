@@ -72,7 +72,7 @@ pub async fn kill_leader_renderer(case: &Case) -> Result<()> {
 
 /// Does the same with only Raft's election timeouts.
 pub async fn kill_leader_renderer_plain(case: &Case) -> Result<()> {
-    kill_leader_renderer_with(case, PLAIN).await
+    kill_leader_renderer_with(case, &format!("{PLAIN}&view=none")).await
 }
 
 async fn kill_leader_renderer_with(case: &Case, query: &str) -> Result<()> {
@@ -258,7 +258,7 @@ pub async fn kill_whole_browser(case: &Case) -> Result<()> {
 
 /// Does the same with only Raft's election timeouts.
 pub async fn kill_whole_browser_plain(case: &Case) -> Result<()> {
-    kill_whole_browser_with(case, PLAIN).await
+    kill_whole_browser_with(case, &format!("{PLAIN}&view=none")).await
 }
 
 async fn kill_whole_browser_with(case: &Case, query: &str) -> Result<()> {

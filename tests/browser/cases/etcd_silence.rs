@@ -5,12 +5,18 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use anyhow::{Context, Result, ensure};
+use axum::body::Body;
+use hyper::body::Incoming;
+use hyper::server::conn::http1;
+use hyper::service::service_fn;
+use hyper::{Method, Request, Response};
+use hyper_util::rt::TokioIo;
 use serde_json::{Value, json};
 use tabraft_browser_tests::case::Case;
 use tabraft_browser_tests::etcd::Trio;
+use tabraft_browser_tests::http;
 use tabraft_browser_tests::tab::error_of;
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::{TcpListener, TcpStream};
+use tokio::net::TcpListener;
 
 use super::etcd::{leave, open};
 
@@ -43,8 +49,13 @@ impl Middleman {
         tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
                 let me = serving.clone();
-                // Ignore errors, because the client may have disconnected.
-                tokio::spawn(async move { drop(me.pass(stream).await) });
+                tokio::spawn(async move {
+                    let service = service_fn(|request| me.pass(request));
+                    // A browser repeats a request by itself if a connection that it has reused closes.
+                    let mut server = http1::Builder::new();
+                    let server = server.keep_alive(false);
+                    server.serve_connection(TokioIo::new(stream), service).await
+                });
             }
         });
         Ok(me)
@@ -63,55 +74,18 @@ impl Middleman {
         self.with(path, |it| it.on)
     }
 
-    /// Forwards one request. The connection closes after the answer.
-    async fn pass(&self, mut client: TcpStream) -> Result<()> {
-        let mut bytes = Vec::new();
-        let head = loop {
-            if let Some(end) = bytes.windows(4).position(|it| it == b"\r\n\r\n") {
-                break String::from_utf8(bytes.drain(..end + 4).collect())?;
-            }
-            ensure!(
-                client.read_buf(&mut bytes).await? > 0,
-                "the connection has no request"
-            );
-        };
-        let mut length = 0;
-        let mut lines = vec![];
-        for line in head.lines().filter(|it| !it.is_empty()) {
-            let (name, value) = line.split_once(':').unwrap_or((line, ""));
-            match name.to_ascii_lowercase().as_str() {
-                "connection" => continue,
-                "content-length" => length = value.trim().parse()?,
-                _ => {}
-            }
-            lines.push(line);
-        }
-        while bytes.len() < length {
-            ensure!(
-                client.read_buf(&mut bytes).await? > 0,
-                "the request is incomplete"
-            );
-        }
-        let mut words = head.split_whitespace();
-        let is_post = words.next() == Some("POST");
-        let path = words.next().context("the request has no path")?;
-        let is_lost = is_post
-            && self.with(path, |it| {
-                it.on += 1;
-                let is_lost = it.losing > 0;
-                it.losing = it.losing.saturating_sub(1);
+    /// Forwards one request. An error closes the connection without an answer.
+    async fn pass(&self, request: Request<Incoming>) -> Result<Response<Incoming>> {
+        let is_lost = request.method() == Method::POST
+            && self.with(request.uri().path(), |passed| {
+                passed.on += 1;
+                let is_lost = passed.losing > 0;
+                passed.losing = passed.losing.saturating_sub(1);
                 is_lost
             });
-        let mut etcd = TcpStream::connect(&self.etcd).await?;
-        let head = format!("{}\r\nConnection: close\r\n\r\n", lines.join("\r\n"));
-        etcd.write_all(head.as_bytes()).await?;
-        etcd.write_all(&bytes).await?;
-        if is_lost {
-            etcd.read_to_end(&mut vec![]).await?;
-            return Ok(());
-        }
-        tokio::io::copy(&mut etcd, &mut client).await?;
-        Ok(())
+        let response = http::send(&self.etcd, request.map(Body::new)).await?;
+        ensure!(!is_lost, "the answer is lost");
+        Ok(response)
     }
 }
 

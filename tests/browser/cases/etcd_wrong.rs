@@ -4,13 +4,14 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use anyhow::{Context, Result, ensure};
+use axum::Router;
+use axum::http::{Method, StatusCode, Uri};
 use serde_json::Value;
 use tabraft_browser_tests::case::Case;
 use tabraft_browser_tests::etcd::Trio;
 use tabraft_browser_tests::etcd::imitation::{Imitation, V3_6_14};
 use tabraft_browser_tests::tab::{ApiError, Tab, error_of};
 use tabraft_browser_tests::wait::{SOON, eventually};
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpListener;
 
 /// A server that pretends to be etcd. It answers every request with the same body, and POST requests with
@@ -22,34 +23,26 @@ struct Impostor {
 }
 
 impl Impostor {
-    async fn start(status: u16, body: &'static str) -> Result<Self> {
+    async fn start(status: StatusCode, body: &'static str) -> Result<Self> {
         let listener = TcpListener::bind("127.0.0.1:0").await?;
         let url = format!("http://{}", listener.local_addr()?);
         let writes = Arc::new(AtomicUsize::new(0));
         let count = writes.clone();
-        tokio::spawn(async move {
-            while let Ok((mut stream, _)) = listener.accept().await {
-                let count = count.clone();
-                tokio::spawn(async move {
-                    let mut request = vec![0; 8_192];
-                    let read = stream.read(&mut request).await.unwrap_or(0);
-                    let request = String::from_utf8_lossy(&request[..read]).into_owned();
-                    if request.starts_with("POST /v3/kv") {
-                        count.fetch_add(1, Ordering::Relaxed);
-                    }
-                    let is_post = request.starts_with("POST");
-                    let status = if is_post { status } else { 200 };
-                    let answer = format!(
-                        "HTTP/1.1 {status} so\r\nAccess-Control-Allow-Origin: *\r\n\
-                         Access-Control-Allow-Headers: content-type, authorization\r\n\
-                         Content-Length: {}\r\nConnection: close\r\n\r\n{body}",
-                        body.len()
-                    );
-                    // Ignore errors, because the client may have disconnected.
-                    drop(stream.write_all(answer.as_bytes()).await);
-                });
+        let answer = move |method: Method, uri: Uri| async move {
+            let is_post = method == Method::POST;
+            if is_post && uri.path().starts_with("/v3/kv") {
+                count.fetch_add(1, Ordering::Relaxed);
             }
-        });
+            let headers = [
+                ("access-control-allow-origin", "*"),
+                (
+                    "access-control-allow-headers",
+                    "content-type, authorization",
+                ),
+            ];
+            (if is_post { status } else { StatusCode::OK }, headers, body)
+        };
+        tokio::spawn(axum::serve(listener, Router::new().fallback(answer)).into_future());
         Ok(Self { url, writes })
     }
 }
@@ -82,9 +75,9 @@ pub async fn etcd_wrong_endpoints(case: &Case) -> Result<()> {
         trio.healthy().await?;
     }
     let old = r#"{"etcdserver":"3.3.27","etcdcluster":"3.3.0"}"#;
-    let old = Impostor::start(404, old).await?;
-    let strange = Impostor::start(200, "<html>It works.</html>").await?;
-    let json = Impostor::start(200, "{}").await?;
+    let old = Impostor::start(StatusCode::NOT_FOUND, old).await?;
+    let strange = Impostor::start(StatusCode::OK, "<html>It works.</html>").await?;
+    let json = Impostor::start(StatusCode::OK, "{}").await?;
 
     let cases = [
         (String::new(), "NO_ENDPOINTS", "Name its endpoints"),

@@ -4,10 +4,10 @@ use std::fmt;
 use std::time::Duration;
 
 use anyhow::{Context, Result, bail, ensure};
+use fastrand::Rng;
 use serde_json::json;
 use tabraft_browser_tests::browser::Kind;
 use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::chance::Chance;
 use tabraft_browser_tests::load::{self, Load, Shape};
 use tabraft_browser_tests::processes;
 use tabraft_browser_tests::runner::number_from;
@@ -82,7 +82,7 @@ pub async fn two_long_run(case: &Case) -> Result<()> {
         Kind::Firefox | Kind::WebKit => 5,
     };
     let kills = number_from("KILLS", usual)?;
-    let mut chance = Chance::of(number_from("SEED", 17)?);
+    let mut rng = Rng::with_seed(number_from("SEED", 17)?);
     let mut run = Run::start(case).await?;
     // The deaths of followers, then those of leaders.
     let mut worker = [Downtimes::default(), Downtimes::default()];
@@ -90,9 +90,9 @@ pub async fn two_long_run(case: &Case) -> Result<()> {
     let (mut both, mut handed_back) = (Downtimes::default(), Downtimes::default());
     let mut longest = Downtimes::default();
     for n in 0..kills {
-        let id = chance.below(2) + 1;
+        let id = rng.u64(1..=2);
         // The first four deaths include every kind.
-        let kind = if n < 4 { n * 3 } else { chance.below(10) };
+        let kind = if n < 4 { n * 3 } else { rng.u64(..10) };
         let leads = usize::from(run.client.status().await?.leader == id);
         run.load.forget_gap().await?;
         let downtimes = match kind {
@@ -245,7 +245,9 @@ impl<'a> Run<'a> {
 /// Opens a tab for a replica, in a process that isn't in `not`.
 async fn open(case: &Case, id: u64, not: &[u32]) -> Result<Host> {
     for _ in 0..4 {
-        let tab = case.open_host("main", QUERY, id).await?;
+        let tab = case
+            .open_host("main", &format!("{QUERY}&view=none"), id)
+            .await?;
         let pid = case.browser.renderer_of(&tab.window).await?;
         if !not.contains(&pid) {
             return Ok(Host { tab, pid });

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
+use fastrand::Rng;
 use serde_json::json;
 use tabraft::check::linear::{Initial, Operation, Verdict, check, check_positions};
 use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::chance::Chance;
 use tabraft_browser_tests::ensure_kept;
 use tabraft_browser_tests::operations::{Operations, history};
 use tabraft_browser_tests::runner::number_from;
@@ -66,7 +66,7 @@ struct Client {
 
 struct Run<'a> {
     case: &'a Case,
-    chance: Chance,
+    rng: Rng,
     /// Hosts no replica, runs no operations, and is never killed.
     operator: Tab,
     hosts: Vec<Tab>,
@@ -89,7 +89,7 @@ pub async fn nemesis(case: &Case) -> Result<()> {
         if order.is_empty() {
             order = run.shuffled();
         }
-        let many = 1 + run.chance.below(3) / 2;
+        let many = 1 + run.rng.u64(..3) / 2;
         let from = order.len().saturating_sub(many as usize);
         let faults = order.split_off(from);
         let all = format!("{faults:?}");
@@ -111,11 +111,11 @@ impl<'a> Run<'a> {
         for ids in HOSTS {
             hosts.push(open_host(case, ids).await?);
         }
-        let operator = open_client(case).await?;
+        let operator = open_client(case, "all").await?;
         operator.healthy(NODES as usize).await?;
         let mut run = Self {
             case,
-            chance: Chance::of(seed),
+            rng: Rng::with_seed(seed),
             operator,
             hosts,
             clients: vec![],
@@ -131,7 +131,7 @@ impl<'a> Run<'a> {
 
     async fn new_client(&mut self) -> Result<Client> {
         self.clients_started += 1;
-        let tab = open_client(self.case).await?;
+        let tab = open_client(self.case, "none").await?;
         let name = format!("client-{}", self.clients_started);
         let operations = Operations::start(&tab, &name, NODES).await?;
         Ok(Client { tab, operations })
@@ -139,14 +139,12 @@ impl<'a> Run<'a> {
 
     fn shuffled(&mut self) -> Vec<Fault> {
         let mut order = FAULTS.to_vec();
-        for last in (1..order.len()).rev() {
-            order.swap(last, self.chance.below(last as u64 + 1) as usize);
-        }
+        self.rng.shuffle(&mut order);
         order
     }
 
     fn any_node(&mut self) -> u64 {
-        1 + self.chance.below(NODES)
+        self.rng.u64(1..=NODES)
     }
 
     /// Injects faults together and keeps them for a while. Then ends them and waits until the cluster is
@@ -159,7 +157,7 @@ impl<'a> Run<'a> {
             }
         }
         // Sleep, because there is no condition to wait for. What matters happens in the meantime.
-        let while_ms = 300 + self.chance.below(2_200);
+        let while_ms = self.rng.u64(300..2_500);
         tokio::time::sleep(Duration::from_millis(while_ms)).await;
         self.relent().await?;
         self.operator.healthy(NODES as usize).await?;
@@ -177,12 +175,12 @@ impl<'a> Run<'a> {
         match fault {
             Fault::TerminateWorker => self.of_running("crash", id).await,
             Fault::KillHost => {
-                let n = self.chance.below(HOSTS.len() as u64) as usize;
+                let n = self.rng.usize(..HOSTS.len());
                 self.hosts[n].kill_renderer().await?;
                 Ok(true)
             }
             Fault::KillClient => {
-                let n = self.chance.below(self.clients.len() as u64) as usize;
+                let n = self.rng.usize(..self.clients.len());
                 self.clients[n].tab.kill_renderer().await?;
                 Ok(true)
             }
@@ -191,7 +189,7 @@ impl<'a> Run<'a> {
             Fault::Partition => {
                 let mut sides = [vec![], vec![]];
                 for id in 1..=NODES {
-                    sides[self.chance.below(2) as usize].push(id);
+                    sides[self.rng.usize(..2)].push(id);
                 }
                 self.tolerant("partition", json!([sides])).await
             }
@@ -226,7 +224,7 @@ impl<'a> Run<'a> {
             }
             Fault::RemoveAndAdd => self.remove_and_add(id).await,
             Fault::ReloadTab => {
-                let n = self.chance.below(HOSTS.len() as u64) as usize;
+                let n = self.rng.usize(..HOSTS.len());
                 let answers = self.hosts[n].answers().await;
                 if answers {
                     self.hosts[n].reload().await?;
@@ -395,10 +393,13 @@ fn in_a_line(operation: &Operation) -> String {
 
 async fn open_host(case: &Case, ids: &[u64]) -> Result<Tab> {
     let ids: Vec<String> = ids.iter().map(u64::to_string).collect();
-    let query = format!("{QUERY}&host={}", ids.join(","));
+    // Like the operator, one host has views. More of them would only take time from the nodes.
+    let view = if ids.len() == 1 { "all" } else { "none" };
+    let query = format!("{QUERY}&view={view}&host={}", ids.join(","));
     case.open("main", &query).await
 }
 
-async fn open_client(case: &Case) -> Result<Tab> {
-    case.open("main", &format!("{QUERY}&host=none")).await
+async fn open_client(case: &Case, view: &str) -> Result<Tab> {
+    case.open("main", &format!("{QUERY}&view={view}&host=none"))
+        .await
 }

@@ -86,6 +86,7 @@ pub async fn released_data(case: &Case) -> Result<()> {
             ensure!(found == value, "{key} is {found:?}, not {value:?}");
         }
         tab.put("written later", "1").await?;
+        tab.close().await?;
 
         let pair = open_all(case, &server, "pair", 2).await?;
         ensure!(json!(pair.get("pair").await?) == expected["pair"]["pair"]);
@@ -102,6 +103,7 @@ pub async fn released_data(case: &Case) -> Result<()> {
         let show = format!("{FILE} await tabraft.openRun(file); await tabraft.closeRun()");
         pair.run(&show, json!(fs::read(folder.join("run.tbrf"))?))
             .await?;
+        pair.close().await?;
         if let Ok(simulated) = json_of(&folder.join("simulated.json")) {
             simulated_run(case, &server, &simulated).await?;
         }
@@ -122,7 +124,8 @@ async fn simulated_run(case: &Case, server: &Server, expected: &Value) -> Result
         ensure!(is_same, "{found}, not {expected}");
         Ok(())
     })
-    .await
+    .await?;
+    tab.close().await
 }
 
 /// Opens a stored cluster and starts its nodes, which had been stopped.

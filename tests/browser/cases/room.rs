@@ -164,7 +164,7 @@ pub async fn room_mishaps(case: &Case) -> Result<()> {
 }
 
 async fn over_http(room: &Room<'_>, page: &Tab) -> Result<()> {
-    let curl = async |request, body: &[u8]| room.request(request, LOCAL, "", body).await;
+    let curl = async |request, body: &[u8]| room.request(request, LOCAL, &[], body).await;
     ensure!(curl("PUT /keys/a/%C3%BC%20b", b"hello").await?.0 == 204);
     ensure!(page.get("a/ü b").await?.as_deref() == Some("hello"));
     ensure!(curl("PUT /keys/raw", &[0, 255]).await?.0 == 204);
@@ -231,25 +231,30 @@ pub async fn room_is_closed(case: &Case) -> Result<()> {
                 "d".repeat(32)
             )
         };
-        let upgrade = "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n\
-                       Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n";
-        let foreign = &*format!("{upgrade}Origin: https://other.example\r\n");
+        let upgrade = &[
+            ("Connection", "Upgrade"),
+            ("Upgrade", "websocket"),
+            ("Sec-WebSocket-Version", "13"),
+            ("Sec-WebSocket-Key", "AAAAAAAAAAAAAAAAAAAAAA=="),
+        ][..];
+        let foreign = &*[upgrade, &[("Origin", "https://other.example")]].concat();
+        let cross_site = &[("Sec-Fetch-Site", "cross-site")];
         for (request, host, headers, status) in [
             // No page is open.
-            (&*format!("PUT /keys/k?room={code}"), HOST, "", 503),
-            ("PUT /keys/k", LOCAL, "", 503),
-            ("PUT /keys/k", HOST, "", 403),
+            (&*format!("PUT /keys/k?room={code}"), HOST, &[][..], 503),
+            ("PUT /keys/k", LOCAL, &[], 503),
+            ("PUT /keys/k", HOST, &[], 403),
             ("PUT /keys/k", LOCAL, foreign, 403),
-            ("GET /keys/k", LOCAL, "Sec-Fetch-Site: cross-site\r\n", 403),
+            ("GET /keys/k", LOCAL, cross_site, 403),
             (&socket(&code), HOST, upgrade, 101),
             (&socket(&code), HOST, foreign, 403),
             (&socket(&code), "rebound.example", upgrade, 421),
             (&socket(&code[..7]), HOST, upgrade, 403),
             (&socket(""), LOCAL, upgrade, 403),
-            ("GET /room/invitation.svg", HOST, "", 403),
-            ("GET /", HOST, "", 403),
-            ("GET /", LOCAL, "X-Forwarded-For: 192.0.2.1\r\n", 403),
-            ("GET /../tabraft-room.json", HOST, "", 404),
+            ("GET /room/invitation.svg", HOST, &[], 403),
+            ("GET /", HOST, &[], 403),
+            ("GET /", LOCAL, &[("X-Forwarded-For", "192.0.2.1")], 403),
+            ("GET /../tabraft-room.json", HOST, &[], 404),
         ] {
             let (got, _) = room.request(request, host, headers, b"").await?;
             ensure!(got == status, "{request} at {host} with {headers:?}: {got}");
@@ -267,7 +272,7 @@ pub async fn room_is_closed(case: &Case) -> Result<()> {
                 "Reload",
             ),
         ] {
-            let (got, body) = room.request(request, LOCAL, "", b"").await?;
+            let (got, body) = room.request(request, LOCAL, &[], b"").await?;
             let body = String::from_utf8(body)?;
             ensure!(
                 got == status && body.contains(words),

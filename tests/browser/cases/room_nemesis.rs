@@ -4,11 +4,11 @@
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
+use fastrand::Rng;
 use serde_json::json;
 use tabraft::check::linear::{Initial, Verdict, check, check_positions};
 use tabraft_browser_tests::browser::Kind;
 use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::chance::Chance;
 use tabraft_browser_tests::load::{Load, Shape};
 use tabraft_browser_tests::operations::{Operations, history};
 use tabraft_browser_tests::room::{Room, with_room};
@@ -58,7 +58,7 @@ struct Class {
 
 pub async fn room_faults(case: &Case) -> Result<()> {
     let length = Duration::from_secs(number_from("ROOM_SECONDS", 0)?);
-    let mut chance = Chance::of(number_from("ROOM_SEED", 1)?);
+    let mut rng = Rng::with_seed(number_from("ROOM_SEED", 1)?);
     with_room(case, async |room| {
         let mut class = Class::gather(room).await?;
         let (began, mut count) = (Instant::now(), 0);
@@ -66,8 +66,8 @@ pub async fn room_faults(case: &Case) -> Result<()> {
             let fault = FAULTS[count % FAULTS.len()];
             let leader = class.devices[0].tab.healthy(DEVICES).await?;
             let leader = class.devices.iter().position(|it| it.node == leader);
-            let victim = leader.filter(|_| chance.below(3) > 0);
-            let victim = victim.unwrap_or(chance.below(DEVICES as u64) as usize);
+            let victim = leader.filter(|_| rng.u64(..3) > 0);
+            let victim = victim.unwrap_or(rng.usize(..DEVICES));
             let struck = class.strike(room, fault, victim).await;
             struck.with_context(|| format!("{fault:?} of device {victim}"))?;
             class.writes_go_on(case).await?;

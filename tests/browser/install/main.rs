@@ -1,19 +1,21 @@
 //! Installs the program `tabraft` outside the checkout like a user: from the package, and from a Git repository.
 //! Then a browser opens the page that it serves, and writes a key. Also builds a project that uses the library.
 //!
-//! `make test-all` runs this after it has made a package.
+//! It needs `make package`. `make test-all` runs the `builds` beside the browser cases, and the rest afterwards.
 
 use std::fs;
-use std::io::{BufRead, BufReader, Read, Write};
-use std::net::{TcpListener, TcpStream};
+use std::io::{BufRead, BufReader};
+use std::net::TcpListener;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Command, ExitCode, Stdio};
 use std::time::{Duration, Instant, SystemTime};
 
 use anyhow::{Context, Result, bail, ensure};
+use libtest_mimic::{Arguments, Trial};
 use serde_json::Value;
 use tabraft_browser_tests::browser::{Browser, Kind};
 use tabraft_browser_tests::case::workspace;
+use tabraft_browser_tests::http::{self, Headers};
 use tabraft_browser_tests::tab::Tab;
 
 /// Opens the page and writes a key.
@@ -21,13 +23,36 @@ const WRITE: &str = "while (!window.tabraft) await new Promise((over) => setTime
     await tabraft.ready;
     return (await tabraft.put('key', 'value')).index";
 
-#[tokio::main]
-async fn main() -> Result<()> {
+fn main() -> ExitCode {
+    let trial = |name, test: fn() -> Result<()>| {
+        Trial::test(name, move || {
+            test().map_err(|error| format!("{error:#}").into())
+        })
+    };
+    let trials = vec![
+        trial("taken_port", taken_port),
+        trial("builds", builds),
+        trial("page_from_package", || serves_page("package")),
+        trial("page_from_repository", || serves_page("repository")),
+    ];
+    let arguments = Arguments {
+        test_threads: Some(1),
+        ..Arguments::from_args()
+    };
+    libtest_mimic::run(&arguments, trials).exit_code()
+}
+
+/// Where the program from this source is installed.
+fn root(source: &str) -> PathBuf {
+    Path::new(env!("CARGO_TARGET_TMPDIR")).join(source)
+}
+
+/// Uses the library, and installs the program in both ways.
+fn builds() -> Result<()> {
     let scratch = tempfile::Builder::new()
         .prefix("tabraft-install-")
         .tempdir()?;
     let scratch = scratch.path();
-    taken_port()?;
     let package = package()?;
     run(Command::new("tar")
         .arg("xzf")
@@ -41,12 +66,12 @@ async fn main() -> Result<()> {
 
     let mut install = cargo(&["install", "--locked", "--path"], scratch);
     install.arg(sources.join("web/program"));
-    installed("package", install, scratch).await?;
+    install_from("package", install, scratch)?;
     let install = cargo(
         &["install", "--locked", "--git", &url, "tabraft-cli"],
         scratch,
     );
-    installed("repository", install, scratch).await
+    install_from("repository", install, scratch)
 }
 
 /// Makes a repository of the sources, without the page. Returns its URL.
@@ -93,29 +118,30 @@ fn repository(sources: &Path, scratch: &Path) -> Result<String> {
 /// The copies are dated tomorrow. Otherwise Cargo would compile the same sources again, because Git has just written them.
 fn compiled_crates(scratch: &Path) -> Result<PathBuf> {
     let build = scratch.join("build");
+    let tomorrow = SystemTime::now() + Duration::from_secs(24 * 3600);
     for profile in ["debug", "wasm32-unknown-unknown/debug"] {
-        fs::create_dir_all(build.join(profile))?;
         for part in [".fingerprint", "build", "deps"] {
             let from = workspace().join("target").join(profile).join(part);
             if from.exists() {
-                run(Command::new("cp")
-                    .arg("-R")
-                    .arg(from)
-                    .arg(build.join(profile)))?;
+                copy_dated(&from, &build.join(profile).join(part), tomorrow)?;
             }
         }
     }
-    set_dates(&build, SystemTime::now() + Duration::from_secs(24 * 3600))?;
     Ok(build)
 }
 
-fn set_dates(folder: &Path, date: SystemTime) -> Result<()> {
-    for entry in fs::read_dir(folder)? {
-        let path = entry?.path();
+fn copy_dated(from: &Path, to: &Path, date: SystemTime) -> Result<()> {
+    fs::create_dir_all(to)?;
+    for entry in fs::read_dir(from)? {
+        let entry = entry?;
+        let (path, copy) = (entry.path(), to.join(entry.file_name()));
+        // Native programs are most of the bytes, and the page needs none of them.
+        let is_program = from.ends_with("deps") && path.extension().is_none();
         if path.is_dir() {
-            set_dates(&path, date)?;
-        } else {
-            fs::File::open(path)?.set_modified(date)?;
+            copy_dated(&path, &copy, date)?;
+        } else if !is_program {
+            fs::copy(path, &copy)?;
+            fs::File::open(copy)?.set_modified(date)?;
         }
     }
     Ok(())
@@ -173,38 +199,39 @@ fn library(scratch: &Path, url: &str) -> Result<()> {
     Ok(())
 }
 
-/// Installs the program and uses it.
-async fn installed(what: &str, mut install: Command, scratch: &Path) -> Result<()> {
+fn install_from(source: &str, mut install: Command, scratch: &Path) -> Result<()> {
     let began = Instant::now();
-    let root = scratch.join(what);
     // Cargo.toml has these optimized whatever the environment says.
     for name in ["tabraft", "raft", "raft-proto", "protobuf", "serde_core"] {
         install.arg(format!(
             "--config=profile.release.package.{name}.opt-level=0"
         ));
     }
-    run(install
-        .arg("--quiet")
-        .arg("--root")
-        .arg(&root)
-        .current_dir(scratch))?;
-    let took = began.elapsed().as_secs();
-    let program = root.join("bin/tabraft");
-
-    let mut server = Command::new(&program)
-        .args(["--port", "0"])
-        .current_dir(scratch)
-        .stdout(Stdio::piped())
-        .spawn()?;
-    let outcome = visited(&mut server, &root).await;
-    server.kill()?;
-    server.wait()?;
-    outcome.with_context(|| format!("installed from the {what}"))?;
-    println!("{what}: installed in {took} s, and the page wrote a key");
+    install
+        .args(["--quiet", "--force", "--root"])
+        .arg(root(source));
+    run(install.current_dir(scratch))?;
+    println!("{source}: installed in {} s", began.elapsed().as_secs());
     Ok(())
 }
 
-async fn visited(server: &mut Child, root: &Path) -> Result<()> {
+/// The installed program serves a page that works. Its sources are gone by now.
+#[tokio::main]
+async fn serves_page(source: &str) -> Result<()> {
+    let scratch = tempfile::tempdir()?;
+    let mut server = Command::new(root(source).join("bin/tabraft"))
+        .args(["--port", "0"])
+        .current_dir(&scratch)
+        .stdout(Stdio::piped())
+        .spawn()
+        .context("the program isn't installed: run the test `builds` first")?;
+    let outcome = visit(&mut server, scratch.path()).await;
+    server.kill()?;
+    server.wait()?;
+    outcome
+}
+
+async fn visit(server: &mut Child, scratch: &Path) -> Result<()> {
     let output = server.stdout.take().context("there is no output")?;
     let mut lines = BufReader::new(output).lines();
     let address = loop {
@@ -213,58 +240,46 @@ async fn visited(server: &mut Child, root: &Path) -> Result<()> {
             break address.to_owned();
         }
     };
-    for (what, request, status) in [
+    let send = async |line, headers: Headers<'_>| http::request(&address, line, headers, b"").await;
+    for (line, headers, status) in [
+        ("GET /", &[][..], 200),
+        ("GET /", &[("Host", "rebound.example")], 421),
         (
-            "the page",
-            format!("GET / HTTP/1.1\r\nHost: {address}\r\n"),
-            "200",
+            "GET /worker.js",
+            &[("Origin", "https://other.example")],
+            403,
         ),
-        (
-            "another name",
-            "GET / HTTP/1.1\r\nHost: rebound.example\r\n".to_owned(),
-            "421",
-        ),
-        (
-            "another website",
-            format!(
-                "GET /worker.js HTTP/1.1\r\nHost: {address}\r\nOrigin: https://other.example\r\n"
-            ),
-            "403",
-        ),
-        (
-            "a missing file",
-            format!("GET /../Cargo.toml HTTP/1.1\r\nHost: {address}\r\n"),
-            "404",
-        ),
-        (
-            "a write",
-            format!("POST / HTTP/1.1\r\nHost: {address}\r\nContent-Length: 0\r\n"),
-            "405",
-        ),
+        ("GET /../Cargo.toml", &[], 404),
+        ("POST /", &[], 405),
     ] {
-        let answer = answer(&address, &request)?;
-        ensure!(
-            answer.starts_with(&format!("HTTP/1.1 {status} ")),
-            "{what}: {answer}"
-        );
+        let found = send(line, headers).await?.status();
+        ensure!(found == status, "{line} with {headers:?}: {found}");
     }
     // A forwarded port has another number here. Files are compressed, and sent only if they have changed.
-    let again = "GET / HTTP/1.1\r\nHost: localhost:9000\r\nAccept-Encoding: gzip\r\n";
-    let found = answer(&address, again)?;
-    ensure!(found.contains("content-encoding: gzip"), "{found}");
+    let forwarded = [("Host", "localhost:9000"), ("Accept-Encoding", "gzip")];
+    let page = send("GET /", &forwarded).await?;
+    let header = |name: &str| {
+        let value = page
+            .headers()
+            .get(name)
+            .and_then(|value| value.to_str().ok());
+        value.with_context(|| format!("the page has no {name}"))
+    };
+    ensure!(header("content-encoding")? == "gzip");
+    let policy = header("content-security-policy")?;
     ensure!(
-        found.contains("frame-ancestors 'self' http://localhost:*"),
-        "{found}"
+        policy.contains("frame-ancestors 'self' http://localhost:*"),
+        "{policy}"
     );
-    let tag = found
-        .split("etag: ")
-        .nth(1)
-        .and_then(|it| it.lines().next());
-    let tag = tag.context("the page has no tag")?;
-    let unchanged = answer(&address, &format!("{again}If-None-Match: {tag}\r\n"))?;
-    ensure!(unchanged.starts_with("HTTP/1.1 304 "), "{unchanged}");
+    let again = [
+        forwarded[0],
+        forwarded[1],
+        ("If-None-Match", header("etag")?),
+    ];
+    let unchanged = send("GET /", &again).await?.status();
+    ensure!(unchanged == 304, "{unchanged}");
 
-    let browser = Browser::start(Kind::Chromium, &root.join("browser")).await?;
+    let browser = Browser::start(Kind::Chromium, &scratch.join("browser")).await?;
     let tab = Tab::open_blank(&browser).await?;
     {
         let driver = browser.driver_at(&tab.window).await?;
@@ -274,17 +289,6 @@ async fn visited(server: &mut Child, root: &Path) -> Result<()> {
     browser.kill().await?;
     ensure!(index > 0, "the write has no index");
     Ok(())
-}
-
-/// Sends a request and returns the head of the answer.
-fn answer(address: &str, request: &str) -> Result<String> {
-    let mut connection = TcpStream::connect(address)?;
-    connection.write_all(format!("{request}Connection: close\r\n\r\n").as_bytes())?;
-    let mut answer = vec![];
-    connection.read_to_end(&mut answer)?;
-    let answer = String::from_utf8_lossy(&answer);
-    let head = answer.split("\r\n\r\n").next();
-    Ok(head.unwrap_or_default().to_owned())
 }
 
 /// Cargo as a user runs it, without what the test's own Cargo has set. It doesn't optimize much, and compiles each

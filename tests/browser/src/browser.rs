@@ -218,6 +218,8 @@ impl Browser {
                 "goog:loggingPrefs": { "browser": "ALL" },
                 "goog:chromeOptions": {
                     "binary": binary,
+                    // The page for new tabs is a large one.
+                    "prefs": { "session": { "restore_on_startup": 4, "startup_urls": ["about:blank"] } },
                     // chromedriver adds these two by default. They turn off the throttling of hidden tabs,
                     // and then the tests would prove nothing about hidden tabs.
                     "excludeSwitches": [

@@ -10,7 +10,8 @@ use anyhow::Result;
 pub fn take(share: usize, shares: usize) -> Result<()> {
     use rustix::thread::{CpuSet, sched_getaffinity, sched_setaffinity};
 
-    let allowed = sched_getaffinity(None)?;
+    // These are the cores of the main thread.
+    let allowed = sched_getaffinity(Some(rustix::process::getpid()))?;
     let cores = (0..CpuSet::MAX_CPU).filter(|core| allowed.is_set(*core));
     let shares = shares.min(allowed.count() as usize);
     let mut own = CpuSet::new();

@@ -7,12 +7,12 @@ use std::process::Stdio;
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
+use base64::prelude::{BASE64_STANDARD as BASE64, Engine};
 use serde_json::{Value, json};
 use tempfile::TempDir;
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::TcpStream;
 use tokio::process::{Child, Command};
 
+use crate::http;
 use crate::runner::Missing;
 use crate::wait::eventually;
 
@@ -166,7 +166,7 @@ impl Trio {
 
     /// Puts a key and value of any bytes, which command-line arguments can't contain.
     pub async fn put_bytes(&self, key: &[u8], value: &[u8]) -> Result<()> {
-        let body = json!({ "key": base64(key), "value": base64(value) });
+        let body = json!({ "key": BASE64.encode(key), "value": BASE64.encode(value) });
         self.ask("POST /v3/kv/put", &body.to_string())
             .await
             .map(drop)
@@ -182,17 +182,10 @@ impl Trio {
 
     async fn ask(&self, what: &str, body: &str) -> Result<String> {
         let address = self.url(0).replace("http://", "");
-        let mut stream = TcpStream::connect(&address).await?;
-        // With HTTP 1.0, the answer isn't chunked, and the connection closes at its end.
-        let head = format!(
-            "{what} HTTP/1.0\r\nHost: {address}\r\nContent-Length: {}\r\n\r\n",
-            body.len()
-        );
-        stream.write_all((head + body).as_bytes()).await?;
-        let mut answer = String::new();
-        stream.read_to_string(&mut answer).await?;
-        ensure!(answer.starts_with("HTTP/1.0 200"), "{answer}");
-        Ok(answer)
+        let response = http::request(&address, what, &[], body.as_bytes()).await?;
+        let text = String::from_utf8_lossy(response.body());
+        ensure!(response.status() == 200, "{what}: {text}");
+        Ok(text.into_owned())
     }
 
     /// The number of keys.
@@ -229,41 +222,4 @@ impl Trio {
         });
         logs.collect::<Vec<_>>().join("\n")
     }
-}
-
-const DIGITS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-
-fn base64(bytes: &[u8]) -> String {
-    let mut text = String::new();
-    for chunk in bytes.chunks(3) {
-        let bits = (0..3).fold(0_u32, |bits, n| {
-            bits << 8 | u32::from(*chunk.get(n).unwrap_or(&0))
-        });
-        for n in 0..4 {
-            let digit = DIGITS[(bits >> (18 - 6 * n)) as usize & 63];
-            text.push(if n <= chunk.len() {
-                char::from(digit)
-            } else {
-                '='
-            });
-        }
-    }
-    text
-}
-
-/// Decodes [`base64`]. Invalid text gives arbitrary bytes.
-fn bytes_of(base64: &str) -> Vec<u8> {
-    let (mut bytes, mut bits, mut held) = (vec![], 0_u32, 0);
-    for digit in base64.bytes() {
-        let Some(value) = DIGITS.iter().position(|it| *it == digit) else {
-            break;
-        };
-        bits = bits << 6 | value as u32;
-        held += 6;
-        if held >= 8 {
-            held -= 8;
-            bytes.push((bits >> held) as u8);
-        }
-    }
-    bytes
 }

@@ -19,7 +19,7 @@
 //!   checker
 //! - [`status`]: the type of `tabraft.status()`, and invariants for it
 //! - [`case`]: what each test gets, and what is saved when it fails
-//! - [`chance`]: random numbers from a seed
+//! - [`http`]: sends requests without a browser
 //! - [`runner`]: selects tests, runs them and reports the results; `cores`: gives each its share of the processor
 //! - [`trace`]: records what a browser's threads do
 //! - [`wait`]: waits for conditions, with a timeout
@@ -28,9 +28,9 @@ pub mod axe;
 pub mod browser;
 pub mod build;
 pub mod case;
-pub mod chance;
 mod cores;
 pub mod etcd;
+pub mod http;
 pub mod kind;
 pub mod load;
 pub mod operations;

@@ -37,6 +37,12 @@ const REVEAL: &str = "\
     }\
     return covered || closed.length > 0 ? null : wanted;";
 
+/// Returns whether an element is enabled. If so, scrolls to it: it may be out of view in a panel that scrolls.
+const APPROACH: &str = "\
+    if (arguments[0].ariaDisabled === 'true') return false;\
+    arguments[0].scrollIntoView({ block: 'center', inline: 'center' });\
+    return true;";
+
 /// Whether the error guarantees that the click didn't reach the element.
 fn missed(error: &WebDriverError) -> bool {
     use thirtyfour::error::WebDriverErrorInner as E;
@@ -110,10 +116,8 @@ impl Tab {
             self.rests(name).await?;
             let driver = self.browser.driver_at(&self.window).await?;
             let element = Self::element(&driver, name).await?;
-            let disabled = element.attr("aria-disabled").await?;
-            ensure!(disabled.as_deref() != Some("true"), "it is disabled");
-            // It may be out of view in a panel that scrolls.
-            element.scroll_into_view().await?;
+            let is_enabled = driver.execute(APPROACH, vec![element.to_json()?]).await?;
+            ensure!(is_enabled.convert::<bool>()?, "it is disabled");
             match element.click().await {
                 Err(error) if missed(&error) => Err(error.into()),
                 // Don't retry: the first click may have had an effect.

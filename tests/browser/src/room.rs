@@ -6,13 +6,13 @@ use std::process::Stdio;
 use std::sync::Arc;
 
 use anyhow::{Context, Result};
-use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
-use tokio::net::TcpStream;
+use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::process::{Child, Command};
 
 use crate::browser::{Browser, Kind};
 use crate::build::copy;
 use crate::case::{Case, dist};
+use crate::http::{self, Headers};
 use crate::server::with_collector;
 use crate::tab::Tab;
 
@@ -150,30 +150,12 @@ impl Room<'_> {
         &self,
         request: &str,
         host: &str,
-        headers: &str,
+        headers: Headers<'_>,
         body: &[u8],
     ) -> Result<(u16, Vec<u8>)> {
-        let mut connection = BufReader::new(TcpStream::connect(("127.0.0.1", self.port)).await?);
-        let (port, length) = (self.port, body.len());
-        let head = format!(
-            "{request} HTTP/1.1\r\nHost: {host}:{port}\r\nContent-Length: {length}\r\n{headers}\r\n"
-        );
-        connection
-            .write_all(&[head.as_bytes(), body].concat())
-            .await?;
-        let mut head = String::new();
-        while connection.read_line(&mut head).await? > 2 {}
-        let length = head
-            .lines()
-            .find_map(|it| it.strip_prefix("content-length: "));
-        let mut body = vec![0; length.unwrap_or("0").parse()?];
-        connection.read_exact(&mut body).await?;
-        Ok((
-            head.split(' ')
-                .nth(1)
-                .context("there is no answer")?
-                .parse()?,
-            body,
-        ))
+        let [address, host] = ["127.0.0.1", host].map(|name| format!("{name}:{}", self.port));
+        let headers = [&[("Host", &*host)], headers].concat();
+        let response = http::request(&address, request, &headers, body).await?;
+        Ok((response.status().as_u16(), response.into_body()))
     }
 }

@@ -13,18 +13,20 @@
 //! ```
 //!
 //! A failed test doesn't stop the others. The report at the end names it, with the reason and the folder of its
-//! evidence. A test that lacks a browser or a tool is reported as skipped, and fails in CI.
+//! evidence. A test that lacks a browser or a tool is reported as ignored, and fails in CI.
 
-use std::collections::VecDeque;
 use std::future::Future;
+use std::num::NonZeroUsize;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::pin::Pin;
 use std::process::ExitCode;
-use std::sync::Mutex;
 use std::sync::atomic::Ordering;
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, Result, anyhow, bail};
+use anyhow::{Context, Result, anyhow};
+use clap::Parser;
+use libtest_mimic::{Arguments, Completion, Failed, Trial};
 use tokio::runtime::Runtime;
 
 use crate::browser::{Kind, Purpose};
@@ -89,217 +91,94 @@ pub fn is_ci() -> bool {
     std::env::var_os("CI").is_some_and(|it| !it.is_empty())
 }
 
-/// A part of the tests. Together, the layers include each test once.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Layer {
-    Main,
-    Rest,
-}
-
+#[derive(Parser)]
 struct Options {
-    filters: Vec<String>,
-    /// All tests if `None`.
-    layer: Option<Layer>,
-    jobs: usize,
-    repeat: usize,
-    list: bool,
+    #[command(flatten)]
+    libtest: Arguments,
+    /// Also run the tests whose names contain one of these.
+    more_filters: Vec<String>,
+    /// Run only the most important tests, in Chromium.
+    #[arg(long, conflicts_with = "rest")]
+    main: bool,
+    /// Run all that `--main` leaves out.
+    #[arg(long)]
+    rest: bool,
+    /// Run each test in every browser that it supports.
+    #[arg(long)]
     everywhere: bool,
+    /// How many tests run at a time.
+    #[arg(long, default_value = "2")]
+    jobs: NonZeroUsize,
+    /// How often each test runs.
+    #[arg(long, default_value = "1")]
+    repeat: NonZeroUsize,
 }
 
-fn options() -> Result<Options> {
-    let mut options = Options {
-        filters: vec![],
-        layer: None,
-        jobs: 2,
-        repeat: 1,
-        list: false,
-        everywhere: false,
-    };
-    let mut arguments = std::env::args().skip(1);
-    while let Some(argument) = arguments.next() {
-        let mut number = || -> Result<usize> {
-            let value = arguments
-                .next()
-                .with_context(|| format!("{argument} takes a number"))?;
-            let number = value.parse()?;
-            if number == 0 {
-                bail!("{argument} takes a number greater than 0");
-            }
-            Ok(number)
-        };
-        match argument.as_str() {
-            "--jobs" | "--test-threads" => options.jobs = number()?,
-            "--repeat" => options.repeat = number()?,
-            "--list" => options.list = true,
-            "--main" => options.layer = Some(Layer::Main),
-            "--rest" => options.layer = Some(Layer::Rest),
-            "--everywhere" => options.everywhere = true,
-            // `cargo test` may pass on these options, which are for libtest.
-            "--nocapture" | "--quiet" | "-q" => {}
-            other if other.starts_with('-') => bail!("unknown option {other}"),
-            filter => options.filters.push(filter.to_owned()),
-        }
-    }
-    Ok(options)
+/// The workers that run no test at the moment.
+static WORKERS: Mutex<Vec<Worker>> = Mutex::new(Vec::new());
+
+fn workers() -> MutexGuard<'static, Vec<Worker>> {
+    WORKERS.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// The complete `main` of a test binary. `main` are the most important tests. Tests start in this order.
 pub fn run(main: &'static [Entry], rest: &[&'static [Entry]]) -> ExitCode {
-    let options = match options() {
-        Ok(options) => options,
-        Err(error) => {
-            eprintln!("{error:#}");
-            return ExitCode::from(2);
-        }
-    };
-    let mut chosen = vec![];
-    let main = main.iter().map(|it| (Layer::Main, it));
-    let rest = rest.iter().copied().flatten();
-    for (layer, entry) in main.chain(rest.map(|it| (Layer::Rest, it))) {
-        // With a filter, run the matching tests in all browsers that they support.
-        let kinds = match options.everywhere || !options.filters.is_empty() {
-            true => entry.kinds,
-            false => entry.usual,
-        };
-        for &kind in kinds {
-            // The most important tests run in Chromium first. Other browsers come with the rest.
-            let layer = if kind == Kind::Chromium {
-                layer
-            } else {
-                Layer::Rest
-            };
-            let full = format!("{}/{}", kind.name(), entry.name);
-            let named = options.filters.is_empty()
-                || options
-                    .filters
-                    .iter()
-                    .any(|filter| full.contains(filter.as_str()));
-            if named && options.layer.is_none_or(|it| it == layer) {
-                let one = Chosen { full, kind, entry };
-                chosen.extend((0..options.repeat).map(|_| one.clone()));
+    let mut options = Options::parse();
+    let mut filters = options.more_filters;
+    filters.extend(options.libtest.filter.take());
+    // With a filter, run the matching tests in all browsers that they support.
+    let everywhere = options.everywhere || !filters.is_empty();
+    let (mut beside, mut alone) = (vec![], vec![]);
+    let entries = main.iter().chain(rest.iter().copied().flatten());
+    for (position, entry) in entries.enumerate() {
+        for &kind in if everywhere { entry.kinds } else { entry.usual } {
+            let is_main = position < main.len() && kind == Kind::Chromium;
+            let is_left_out = if is_main { options.rest } else { options.main };
+            let name = format!("{}/{}", kind.name(), entry.name);
+            let is_named = filters.is_empty() || filters.iter().any(|part| name.contains(part));
+            if is_named && !is_left_out {
+                let trials = if entry.alone { &mut alone } else { &mut beside };
+                trials.extend((0..options.repeat.get()).map(|_| trial(name.clone(), kind, entry)));
             }
         }
     }
-    if options.list {
-        chosen.iter().for_each(|it| println!("{}: test", it.full));
+
+    std::thread::spawn(end_browsers_when_interrupted);
+    let jobs = options.libtest.test_threads.unwrap_or(options.jobs.get());
+    let (mut passed, mut failed) = (0, 0);
+    for (trials, jobs) in [(beside, jobs), (alone, 1)] {
+        if trials.is_empty() {
+            continue;
+        }
+        let jobs = jobs.clamp(1, trials.len());
+        workers().extend((0..jobs).map(|share| Worker::new(share, jobs)));
+        options.libtest.test_threads = Some(jobs);
+        let conclusion = libtest_mimic::run(&options.libtest, trials);
+        workers().drain(..).for_each(Worker::end);
+        passed += conclusion.num_passed;
+        failed += conclusion.num_failed;
+    }
+    if options.libtest.list {
         return ExitCode::SUCCESS;
     }
-    if chosen.is_empty() {
-        eprintln!("no case is named so");
-        return ExitCode::from(2);
-    }
-    run_all(chosen, options.jobs)
+    // Other programs may read this line, so nothing else is on it.
+    println!("{passed} passed, {failed} failed");
+    ExitCode::from(u8::from(failed > 0 || passed == 0))
 }
 
-#[derive(Clone)]
-struct Chosen {
-    full: String,
-    kind: Kind,
-    entry: &'static Entry,
-}
-
-fn run_all(chosen: Vec<Chosen>, jobs: usize) -> ExitCode {
-    std::thread::spawn(end_browsers_when_interrupted);
-    let started = Instant::now();
-    let total = chosen.len();
-    println!("\nrunning {total} browser cases, {jobs} at a time");
-    let report = Report::of(total);
-    let (alone, beside): (Vec<_>, Vec<_>) = chosen.into_iter().partition(|it| it.entry.alone);
-    let jobs = jobs.min(beside.len());
-    let queue = Mutex::new(VecDeque::from(beside));
-    std::thread::scope(|threads| {
-        for job in 0..jobs {
-            let (queue, report) = (&queue, &report);
-            threads.spawn(move || {
-                if let Err(error) = cores::take(job, jobs) {
-                    eprintln!("the tests share all cores: {error:#}");
-                }
-                let mut worker = Worker::default();
-                loop {
-                    let next = locked(queue).pop_front();
-                    let Some(one) = next else { break };
-                    report.run(&one, &mut worker);
-                }
-                worker.end();
-            });
-        }
-    });
-    for one in &alone {
-        let mut worker = Worker::default();
-        report.run(one, &mut worker);
-        worker.end();
-    }
-    report.end(started)
-}
-
-/// The results of all tests.
-struct Report {
-    total: usize,
-    ended: Mutex<usize>,
-    skipped: Mutex<usize>,
-    /// The names of failed tests, with the reasons.
-    failed: Mutex<Vec<(String, String)>>,
-}
-
-impl Report {
-    fn of(total: usize) -> Self {
-        Self {
-            total,
-            ended: Mutex::new(0),
-            skipped: Mutex::new(0),
-            failed: Mutex::default(),
-        }
-    }
-
-    fn run(&self, one: &Chosen, worker: &mut Worker) {
-        let name = &one.full;
+fn trial(name: String, kind: Kind, entry: &'static Entry) -> Trial {
+    Trial::ignorable_test(name.clone(), move || {
+        let mut worker = workers().pop().unwrap_or_else(|| Worker::new(0, 1));
         let started = Instant::now();
-        let result = worker.run(one);
-        let seconds = started.elapsed().as_secs_f64();
-        let n = {
-            let mut ended = locked(&self.ended);
-            *ended += 1;
-            *ended
-        };
-        let outcome = match &result {
-            Ok(()) => "ok",
-            Err(error) if error.is::<Missing>() && !is_ci() => "skipped",
-            Err(_) => "FAILED",
-        };
-        println!(
-            "[{n:>3}/{}] {name:<42} {outcome:<7} {seconds:>6.1} s",
-            self.total
-        );
-        if let Err(error) = result {
-            let reason = reason(&error);
-            println!("{reason}");
-            match outcome {
-                "skipped" => *locked(&self.skipped) += 1,
-                _ => locked(&self.failed).push((name.clone(), reason)),
-            }
+        let result = worker.run(kind, entry);
+        workers().push(worker);
+        println!("  {name} took {:.1?}", started.elapsed());
+        match result {
+            Ok(()) => Ok(Completion::Completed),
+            Err(error) if error.is::<Missing>() && !is_ci() => Ok(Completion::ignored_with(error)),
+            Err(error) => Err(Failed::from(reason(&error))),
         }
-    }
-
-    fn end(&self, started: Instant) -> ExitCode {
-        let skipped = *locked(&self.skipped);
-        let failed = locked(&self.failed);
-        println!("\n{:.0} s", started.elapsed().as_secs_f64());
-        for (name, reason) in failed.iter() {
-            println!("failed: {name}\n{reason}");
-        }
-        let passed = self.total - failed.len() - skipped;
-        let skipped = match skipped {
-            0 => String::new(),
-            _ => format!(", {skipped} skipped"),
-        };
-        // Other programs may read this line, so nothing else is on it.
-        println!("{passed} passed, {} failed{skipped}", failed.len());
-        if failed.is_empty() && passed > 0 {
-            ExitCode::SUCCESS
-        } else {
-            ExitCode::FAILURE
-        }
-    }
+    })
 }
 
 /// The chain of causes, one per line.
@@ -338,34 +217,39 @@ pub fn number_from(variable: &str, otherwise: u64) -> Result<u64> {
     }
 }
 
-fn locked<T>(mutex: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(|it| it.into_inner())
-}
-
 /// Runs tests one after the other.
-#[derive(Default)]
 struct Worker {
+    /// Which share of the cores it has, and of how many.
+    share: (usize, usize),
     /// The browser of the last test and the runtime that it needs, because starting both takes longer than many
     /// a test.
     kept: Option<(Runtime, Home)>,
 }
 
 impl Worker {
-    fn run(&mut self, one: &Chosen) -> Result<()> {
+    fn new(share: usize, shares: usize) -> Self {
+        let share = (share, shares);
+        Self { share, kept: None }
+    }
+
+    fn run(&mut self, kind: Kind, entry: &Entry) -> Result<()> {
+        if let Err(error) = cores::take(self.share.0, self.share.1) {
+            eprintln!("the tests share all cores: {error:#}");
+        }
         // Only Chromium isolates each origin completely.
         let (runtime, home) = match self.kept.take() {
-            Some(kept) if one.kind == Kind::Chromium => kept,
+            Some(kept) if kind == Kind::Chromium => kept,
             other => {
                 self.kept = other;
                 let runtime = runtime()?;
-                let home = runtime.block_on(Home::new(Purpose::Test, one.kind))?;
+                let home = runtime.block_on(Home::new(Purpose::Test, kind))?;
                 (runtime, home)
             }
         };
-        let case = runtime.block_on(Case::start_in(home, one.entry.name))?;
-        let result = run_one(one, &case, &runtime);
+        let case = runtime.block_on(Case::start_in(home, entry.name))?;
+        let result = run_one(entry, &case, &runtime);
         let is_kept = result.is_ok()
-            && one.kind == Kind::Chromium
+            && kind == Kind::Chromium
             && !case.browser.was_hurt.load(Ordering::Relaxed)
             && runtime.block_on(case.browser.close_all()).is_ok();
         if is_kept {
@@ -390,12 +274,12 @@ fn runtime() -> Result<Runtime> {
     Ok(builder.enable_all().build()?)
 }
 
-fn run_one(one: &Chosen, case: &Case, runtime: &Runtime) -> Result<()> {
+fn run_one(entry: &Entry, case: &Case, runtime: &Runtime) -> Result<()> {
     let deadline = Duration::from_secs(number_from("CASE_SECONDS", CASE_DEADLINE_S)?);
     // Treat a panic like any other failure: save evidence and continue with the other tests.
     let ended = catch_unwind(AssertUnwindSafe(|| {
         runtime.block_on(async {
-            let body = (one.entry.body)(case);
+            let body = (entry.body)(case);
             let ended = tokio::time::timeout(deadline, body).await;
             ended.unwrap_or_else(|_| Err(anyhow!("the test didn't end within {deadline:?}")))?;
             case.ensure_clean().await

@@ -10,7 +10,7 @@ use std::sync::LazyLock;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
-use tabraft_browser_tests::chance::Chance;
+use fastrand::Rng;
 use tonic::transport::Channel;
 
 use crate::cell::{Cell, Durability, Figures, Op, Shape, Who, quantile, shapes, sorted};
@@ -86,8 +86,8 @@ fn key(n: u64, shape: Shape) -> Vec<u8> {
 /// Random letters, as in `values.js`.
 fn value(n: u64, shape: Shape) -> Vec<u8> {
     static TEXT: LazyLock<Vec<u8>> = LazyLock::new(|| {
-        let mut chance = Chance::of(1);
-        (0..1 << 20).map(|_| 48 + chance.below(64) as u8).collect()
+        let mut rng = Rng::with_seed(1);
+        (0..1 << 20).map(|_| rng.u8(48..112)).collect()
     });
     let bytes = shape.value_bytes as usize;
     let from = n as usize * bytes % (TEXT.len() - bytes - 1);

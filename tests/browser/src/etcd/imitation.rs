@@ -12,11 +12,10 @@ use axum::body::{Body, Bytes};
 use axum::extract::State;
 use axum::http::{HeaderMap, Method, StatusCode, Uri, header};
 use axum::response::Response;
+use base64::prelude::{BASE64_STANDARD as BASE64, Engine};
 use serde_json::{Value, json};
 use tokio::net::TcpListener;
 use tokio::task::JoinHandle;
-
-use super::{base64, bytes_of};
 
 /// How long a member that can't reach the others holds a request before it fails: five seconds plus two
 /// election timeouts.
@@ -526,7 +525,7 @@ impl World {
                     Some(prefix) => (prefix.as_bytes().to_vec(), next(prefix.as_bytes())),
                     None => (vec![], vec![0]),
                 };
-                let key = (base64(&key), base64(&end));
+                let key = (BASE64.encode(&key), BASE64.encode(&end));
                 Ok(
                     json!({ "perm": [{ "permType": "READWRITE", "key": key.0, "range_end": key.1 }] }),
                 )
@@ -660,7 +659,7 @@ impl World {
         };
         let kvs = found.clone().take(limit).map(|(key, pair)| {
             json!({
-                "key": base64(key), "value": base64(&pair.value),
+                "key": BASE64.encode(key), "value": BASE64.encode(&pair.value),
                 "create_revision": pair.created.to_string(),
                 "mod_revision": pair.modified.to_string(),
             })
@@ -699,11 +698,12 @@ fn number(value: &Value) -> usize {
 }
 
 fn of(asked: &Value, name: &str) -> Vec<u8> {
-    bytes_of(asked[name].as_str().unwrap_or_default())
+    let text = asked[name].as_str().unwrap_or_default();
+    BASE64.decode(text).expect("the page sends base64")
 }
 
 fn range(asked: &Value) -> (Vec<u8>, Option<Vec<u8>>) {
-    let end = asked["range_end"].as_str().map(bytes_of);
+    let end = asked["range_end"].as_str().map(|_| of(asked, "range_end"));
     (of(asked, "key"), end)
 }
 
