@@ -24,7 +24,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, etcd_versions::etcd_learners),
     entry!(CHROMIUM, etcd_versions::etcd_many_watches),
     entry!(CHROMIUM, etcd_versions::etcd_watch_of_some_keys),
-    entry!(CHROMIUM, etcd_versions::etcd_limits),
+    entry!(CHROMIUM, etcd_versions::etcd_limits).waiting(),
 ];
 
 const RANGE: &str = "/v3/kv/range";

@@ -107,9 +107,9 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, accessible::axe_finds_nothing),
     entry!(CHROMIUM of ALL, room::room_lesson),
     entry!(CHROMIUM, room::room_mishaps),
-    entry!(CHROMIUM, room_devices::room_with_frozen_device),
-    entry!(CHROMIUM, room_devices::room_after_dropped_connections),
-    entry!(CHROMIUM, room_devices::room_in_slow_network),
+    entry!(CHROMIUM, room_devices::room_with_frozen_device).waiting(),
+    entry!(CHROMIUM, room_devices::room_after_dropped_connections).waiting(),
+    entry!(CHROMIUM, room_devices::room_in_slow_network).waiting(),
     entry!(CHROMIUM, room::room_experiments),
     entry!(CHROMIUM, room::room_of_thirty),
     entry!(CHROMIUM, room::room_is_closed),
@@ -126,7 +126,7 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, deaths::crash_leader_worker_plain),
     entry!(CHROMIUM, deaths::crash_leader_worker_without_succession),
     entry!(CHROMIUM of BOTH, tabs::two_hosts),
-    entry!(CHROMIUM, tabs::tab_asleep),
+    entry!(CHROMIUM, tabs::tab_asleep).waiting(),
     entry!(CHROMIUM, tabs::next_tab_goes_on),
     entry!(CHROMIUM of BOTH, pressure::many_at_once),
     entry!(CHROMIUM, pressure::no_room_in_time),
@@ -134,7 +134,7 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, two_nodes::two_both_die),
     entry!(CHROMIUM, two_nodes::newcomer_without_storage),
     entry!(CHROMIUM, two_nodes::two_of_three_die),
-    entry!(CHROMIUM, two_nodes::stopped_is_not_revived),
+    entry!(CHROMIUM, two_nodes::stopped_is_not_revived).waiting(),
     entry!(CHROMIUM, salvage::e4_e5_lost),
     entry!(CHROMIUM, salvage::commit_lag),
     entry!(CHROMIUM, fencing::same_id_twice),
@@ -223,46 +223,25 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, away::saved_run),
     entry!(CHROMIUM, away::link_for_others),
     entry!(CHROMIUM of BOTH, reset::reset_everything),
-    entry!(CHROMIUM, reset::reset_half_done),
+    entry!(CHROMIUM, reset::reset_half_done).waiting(),
     entry!(CHROMIUM, speed::measured_from_the_page),
     entry!(CHROMIUM, etcd_pages::etcd_pages),
     entry!(CHROMIUM, page_states::page_states),
     entry!(CHROMIUM, page_states::every_view),
     // Its six tabs answer too few operations on one core.
-    Entry {
-        alone: true,
-        ..entry!(CHROMIUM, nemesis::nemesis)
-    },
+    entry!(CHROMIUM, nemesis::nemesis).alone(),
     // It has three browsers, and fills the processor with writes.
-    Entry {
-        alone: true,
-        ..entry!(CHROMIUM, room_devices::room_with_bad_devices)
-    },
+    entry!(CHROMIUM, room_devices::room_with_bad_devices).alone(),
     // It has five browsers of its own.
-    Entry {
-        alone: true,
-        ..entry!(CHROMIUM, room_nemesis::room_faults)
-    },
+    entry!(CHROMIUM, room_nemesis::room_faults).alone(),
     // A busy machine makes the page call functions that a first visit doesn't need.
-    Entry {
-        alone: true,
-        ..entry!(CHROMIUM, parts::first_write_without_the_rest)
-    },
+    entry!(CHROMIUM, parts::first_write_without_the_rest).alone(),
     // Beside another load, an election may be right.
-    Entry {
-        alone: true,
-        ..entry!(CHROMIUM, pressure::large_values_and_heartbeats)
-    },
+    entry!(CHROMIUM, pressure::large_values_and_heartbeats).alone(),
     // It measures how long no write was acknowledged.
-    Entry {
-        alone: true,
-        ..entry!(CHROMIUM of BOTH, long_run::two_long_run)
-    },
+    entry!(CHROMIUM of BOTH, long_run::two_long_run).alone(),
     // It measures memory under a load that needs the whole processor.
-    Entry {
-        alone: true,
-        ..entry!(CHROMIUM, sustained::sustained)
-    },
+    entry!(CHROMIUM, sustained::sustained).alone(),
 ];
 
 /// The longest groups come first. A module that has its own list of tests registers it here.

@@ -13,7 +13,7 @@ use tabraft_browser_tests::wait::all_along;
 use super::slow_disks;
 
 pub const CASES: &[Entry] = &[
-    entry!(CHROMIUM, slow_disks::slow_and_hung_disks),
+    entry!(CHROMIUM, slow_disks::slow_and_hung_disks).waiting(),
     entry!(CHROMIUM, slow_disks::one_of_two_removed),
     entry!(CHROMIUM, slow_disks::stopped_after_a_long_pause),
 ];

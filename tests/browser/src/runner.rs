@@ -1,7 +1,7 @@
 //! Selects tests, runs them, and prints the name, result and duration of each.
 //!
 //! ```text
-//! cargo test --test browser                          all tests, two at a time, in default browsers
+//! cargo test --test browser                          all tests, in default browsers
 //! cargo test --test browser -- --main                only the most important tests, in Chromium
 //! cargo test --test browser -- --rest                all that `--main` leaves out
 //! cargo test --test browser -- --everywhere          all tests, in every browser that they support
@@ -21,7 +21,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::pin::Pin;
 use std::process::ExitCode;
 use std::sync::atomic::Ordering;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, anyhow};
@@ -45,9 +45,31 @@ pub struct Entry {
     pub kinds: &'static [Kind],
     /// The browsers in which it runs by default. For most tests, the browser makes little difference.
     pub usual: &'static [Kind],
-    /// Whether it must run with no other test at the same time, because it measures something.
-    pub alone: bool,
+    pub demand: Demand,
     pub body: Body,
+}
+
+/// What a test needs of the processor.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Demand {
+    /// It mostly waits, so it can run in addition to the others, on what they leave.
+    Little,
+    /// A share of the cores.
+    Share,
+    /// No other test may run at the same time.
+    All,
+}
+
+impl Entry {
+    pub const fn waiting(mut self) -> Self {
+        self.demand = Demand::Little;
+        self
+    }
+
+    pub const fn alone(mut self) -> Self {
+        self.demand = Demand::All;
+        self
+    }
 }
 
 /// The test only runs on request.
@@ -68,7 +90,7 @@ macro_rules! entry {
             name: stringify!($case),
             kinds: $kinds,
             usual: $usual,
-            alone: false,
+            demand: $crate::runner::Demand::Share,
             body: |case| Box::pin($module::$case(case)),
         }
     };
@@ -106,7 +128,7 @@ struct Options {
     /// Run each test in every browser that it supports.
     #[arg(long)]
     everywhere: bool,
-    /// How many tests run at a time.
+    /// How many tests run at a time. Unless this is 1, one more may run that mostly waits.
     #[arg(long, default_value = "2")]
     jobs: NonZeroUsize,
     /// How often each test runs.
@@ -116,9 +138,25 @@ struct Options {
 
 /// The workers that run no test at the moment.
 static WORKERS: Mutex<Vec<Worker>> = Mutex::new(Vec::new());
+static WORKER_RETURNED: Condvar = Condvar::new();
 
 fn workers() -> MutexGuard<'static, Vec<Worker>> {
     WORKERS.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Waits for a worker that fits. A test that needs little prefers the one without a share of the cores.
+fn take_worker(demand: Demand) -> Worker {
+    let mut free = workers();
+    loop {
+        let spare = free.iter().position(|worker| worker.share.is_none());
+        let spare = spare.filter(|_| demand == Demand::Little);
+        if let Some(at) = spare.or(free.iter().position(|worker| worker.share.is_some())) {
+            return free.swap_remove(at);
+        }
+        free = WORKER_RETURNED
+            .wait(free)
+            .unwrap_or_else(PoisonError::into_inner);
+    }
 }
 
 /// The complete `main` of a test binary. `main` are the most important tests. Tests start in this order.
@@ -137,7 +175,11 @@ pub fn run(main: &'static [Entry], rest: &[&'static [Entry]]) -> ExitCode {
             let name = format!("{}/{}", kind.name(), entry.name);
             let is_named = filters.is_empty() || filters.iter().any(|part| name.contains(part));
             if is_named && !is_left_out {
-                let trials = if entry.alone { &mut alone } else { &mut beside };
+                let trials = if entry.demand == Demand::All {
+                    &mut alone
+                } else {
+                    &mut beside
+                };
                 trials.extend((0..options.repeat.get()).map(|_| trial(name.clone(), kind, entry)));
             }
         }
@@ -151,8 +193,10 @@ pub fn run(main: &'static [Entry], rest: &[&'static [Entry]]) -> ExitCode {
             continue;
         }
         let jobs = jobs.clamp(1, trials.len());
-        workers().extend((0..jobs).map(|share| Worker::new(share, jobs)));
-        options.libtest.test_threads = Some(jobs);
+        let shares = (0..jobs).map(|share| Some((share, jobs)));
+        let shares = shares.chain((jobs > 1).then_some(None));
+        workers().extend(shares.map(|share| Worker { share, kept: None }));
+        options.libtest.test_threads = Some(workers().len());
         let conclusion = libtest_mimic::run(&options.libtest, trials);
         workers().drain(..).for_each(Worker::end);
         passed += conclusion.num_passed;
@@ -168,10 +212,12 @@ pub fn run(main: &'static [Entry], rest: &[&'static [Entry]]) -> ExitCode {
 
 fn trial(name: String, kind: Kind, entry: &'static Entry) -> Trial {
     Trial::ignorable_test(name.clone(), move || {
-        let mut worker = workers().pop().unwrap_or_else(|| Worker::new(0, 1));
+        let mut worker = take_worker(entry.demand);
         let started = Instant::now();
-        let result = worker.run(kind, entry);
+        let result = catch_unwind(AssertUnwindSafe(|| worker.run(kind, entry)));
+        let result = result.unwrap_or_else(|_| Err(anyhow!("the runner panicked; see above")));
         workers().push(worker);
+        WORKER_RETURNED.notify_all();
         println!("  {name} took {:.1?}", started.elapsed());
         match result {
             Ok(()) => Ok(Completion::Completed),
@@ -219,21 +265,17 @@ pub fn number_from(variable: &str, otherwise: u64) -> Result<u64> {
 
 /// Runs tests one after the other.
 struct Worker {
-    /// Which share of the cores it has, and of how many.
-    share: (usize, usize),
+    /// Which share of the cores it has, and of how many. Without one, it may use all cores.
+    share: Option<(usize, usize)>,
     /// The browser of the last test and the runtime that it needs, because starting both takes longer than many
     /// a test.
     kept: Option<(Runtime, Home)>,
 }
 
 impl Worker {
-    fn new(share: usize, shares: usize) -> Self {
-        let share = (share, shares);
-        Self { share, kept: None }
-    }
-
     fn run(&mut self, kind: Kind, entry: &Entry) -> Result<()> {
-        if let Err(error) = cores::take(self.share.0, self.share.1) {
+        let (share, shares) = self.share.unwrap_or((0, 1));
+        if let Err(error) = cores::take(share, shares) {
             eprintln!("the tests share all cores: {error:#}");
         }
         // Only Chromium isolates each origin completely.
