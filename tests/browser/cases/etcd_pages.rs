@@ -20,6 +20,8 @@ pub async fn etcd_pages(case: &Case) -> Result<()> {
     tab.run(fill, Value::Null).await?;
     tab.bring_axe().await?;
     tab.press("put").await?;
+    // A faster load would take the processor from axe-core.
+    tab.choose("load-rate", "50").await?;
     tab.press("load-start").await?;
     tab.shows("load-done", "some operations", |it| {
         it.parse().is_ok_and(|done: u64| done > 100)
