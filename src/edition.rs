@@ -1,7 +1,7 @@
 //! Editions: how nodes and simulated clients behaved in earlier builds.
 //!
 //! A saved simulated run contains only its seed and what people did. To open it, the simulator
-//! repeats it and compares a hash of every byte. So every [`Change`] that alters those bytes begins
+//! repeats it and compares a hash of every byte. So every `Change` that alters those bytes begins
 //! a new edition, and a run is repeated without the changes that came after it.
 //!
 //! Going back needs the feature `planted`. Without it, the compiler removes the old behaviour.

@@ -2,10 +2,10 @@
 //! disk's guarantees with every message, write and restart.
 //!
 //! - this file: what is known about all nodes together, and values that must never decrease
-//! - [`elections`]: one leader per term, leader completeness, one vote per term
-//! - [`committed`]: state machine safety, which means equal entries, states and memberships at
+//! - `elections`: one leader per term, leader completeness, one vote per term
+//! - `committed`: state machine safety, which means equal entries, states and memberships at
 //!   equal indices
-//! - [`disks`]: log matching, ownership, complete recovery after a restart, and deletion of old
+//! - `disks`: log matching, ownership, complete recovery after a restart, and deletion of old
 //!   data
 
 mod committed;

@@ -13,9 +13,9 @@
 //! assert_eq!(verdict.violations[0].finding.what, what);
 //! ```
 //!
-//! - [`read`] makes a [`Recording`] of the lines, and judges nothing
-//! - [`state`] judges the reports, [`messages`] the calls. [`finding`] has the rules, [`verdict`] the result
-//! - [`replay`] goes through the lines again, to show each [`node`] and its [`log`]; [`stream`] does so while they are read
+//! - `read` makes a [`Recording`] of the lines, and judges nothing
+//! - `state` judges the reports, `messages` the calls. `finding` has the rules, `verdict` the result
+//! - `replay` goes through the lines again, to show each `node` and its `log`; `stream` does so while they are read
 
 mod finding;
 mod log;
