@@ -96,7 +96,9 @@ test-all: ## Test everything: also lints, all browsers, a release build and its 
 	$(call stage,tools)
 	@web/setup.sh test-all
 	$(call stage,release build; meanwhile native tests and unit tests in Chromium)
-	@$(call both,$(release),$(MAKE) test-native test-programs test-wasm,5)
+	@# Otherwise the program's build script would read the old page while Trunk replaces it.
+	@rm -rf dist
+	@$(call both,$(release),$(MAKE) START=$(START) test-native test-programs test-wasm,5)
 	$(call stage,splitting the release; meanwhile lints of the page)
 	@$(call both,$(TOOL) split,$(MAKE) lint-page)
 	@$(TOOL) package target/package
