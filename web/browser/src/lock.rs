@@ -70,16 +70,6 @@ pub enum LockError {
     Refused(String),
 }
 
-impl LockError {
-    /// An error code for programs.
-    pub fn code(&self) -> &'static str {
-        match self {
-            LockError::Unavailable | LockError::Insecure => "NO_LOCKS",
-            LockError::Framed(_) | LockError::Refused(_) => "LOCK_ERROR",
-        }
-    }
-}
-
 /// How to request a lock that may be taken.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mode {

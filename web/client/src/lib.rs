@@ -1,27 +1,48 @@
 //! The page's side of the cluster. Every tab is a client, whether it hosts nodes or not.
 //!
-//! - [`cluster`]: the [`Cluster`] handle with all its calls, and the kinds of cluster
-//! - [`requests`]: sends reads and writes to the leader
-//! - [`store`]: what every cluster offers its clients, and the linearizability checker
-//! - [`tabs`]: the messages between tabs, and what this tab knows of the cluster
-//! - [`workers`]: the workers of this tab
-//! - [`moving`]: copies pairs between tabs and etcd
-//! - [`bench`] measures speed, [`load`] generates load
-//! - [`console`] implements `window.tabraft`
+//! This crate connects state machines to the browser's channels, workers, locks and timers. The
+//! decisions are made in [`tabraft::client`], [`model::membership`] and [`model::revival`].
+//!
+//! [`Cluster`] has a small handle for each topic. A handle owns its state, and knows only the
+//! handles that it needs. All live as long as the page, so they are `&'static`. Each module uses
+//! only those below it:
+//!
+//! - [`console`]: `window.tabraft`; [`experiments`]: the library of experiments
+//! - [`cluster`]: opens the cluster that the URL names
+//! - [`reset`] deletes everything; [`runs`] saves and opens runs; [`moving`] copies to and from
+//!   etcd
+//! - [`kinds`]: what differs between tabs, rooms, simulated clusters and etcd
+//! - [`control`]: nodes, members, links, disks, snapshots and settings
+//! - [`load`]: generated load and benchmarks; [`time`]: the time of a simulated cluster
+//! - [`data`]: reads and writes, and the linearizability checker
+//! - `requests`, `tabs` and `workers`: messages to nodes, to other tabs and to this tab's workers
+//! - [`state`]: what views show besides the status: notices, events, progress and settings
 //! - [`page`]: the page's address, its files and the data that it keeps
 
-pub mod bench;
 pub mod cluster;
 pub mod console;
+pub mod control;
+pub mod data;
+pub mod error;
+pub mod experiments;
+pub mod kinds;
 pub mod load;
 pub mod moving;
 pub mod page;
-pub mod requests;
-pub mod store;
-pub mod tabs;
-pub mod workers;
+mod requests;
+pub mod reset;
+pub mod runs;
+pub mod state;
+mod tabs;
+pub mod time;
+mod workers;
 
-pub use browser::deadline;
+pub use self::cluster::Cluster;
+
+/// Keeps a handle for as long as the page lives.
+fn leak<T>(handle: T) -> &'static T {
+    Box::leak(Box::new(handle))
+}
 
 #[cfg(test)]
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);

@@ -1,18 +1,39 @@
 //! Carries out what the page asks of a running node.
 
 use tabraft::node::Input;
+use wasm_bindgen_futures::spawn_local;
 
-use super::entry;
 use super::replica::Replica;
-use super::to_page::say;
-use model::protocol::{CommandResult, FromWorker, NodeCommand};
+use super::to_page::reply;
+use model::host::entry;
+use model::protocol::{CommandResult, NodeCommand, WorkerCall};
+use model::{ApiError, Code};
 
 /// The most calls that may wait for a snapshot.
 const AWAITING_MAX: usize = 1_000;
 
 impl Replica {
-    pub(super) fn perform(&self, call: u64, command: NodeCommand) {
-        let yielded = match command {
+    /// Every call gets one reply, unless the node ends first.
+    pub fn handle(&self, id: u64, call: WorkerCall) {
+        match call {
+            WorkerCall::Stop => {
+                let me = self.clone();
+                return spawn_local(async move { me.stop(id).await });
+            }
+            WorkerCall::Pause => self.pause(),
+            WorkerCall::Resume => self.resume(),
+            WorkerCall::Campaign => self.input(Input::Campaign),
+            WorkerCall::Update(faults, live) => {
+                self.0.net.set_faults(&faults);
+                return self.perform(id, NodeCommand::Configure(live));
+            }
+            WorkerCall::Command(command) => return self.perform(id, command),
+        }
+        reply(id, Ok(CommandResult::Nothing));
+    }
+
+    fn perform(&self, call: u64, command: NodeCommand) {
+        let result = match command {
             NodeCommand::Configure(live) => {
                 self.0.live.set(live);
                 self.input(Input::Configure(live.limits));
@@ -24,8 +45,7 @@ impl Replica {
                 let mut awaiting = self.0.awaiting_snapshot.borrow_mut();
                 if awaiting.len() >= AWAITING_MAX {
                     let sentence = "Too many requests are already waiting for a snapshot.";
-                    let result = Err(("BUSY".into(), sentence.into()));
-                    return say(&FromWorker::Did { call, result });
+                    return reply(call, Err(ApiError::new(Code::Busy, sentence)));
                 }
                 awaiting.push((call, applied));
                 drop(awaiting);
@@ -45,10 +65,7 @@ impl Replica {
                 CommandResult::Entry(Box::new(entry::told(&node, &steps, index)))
             }
         };
-        say(&FromWorker::Did {
-            call,
-            result: Ok(yielded),
-        });
+        reply(call, Ok(result));
     }
 
     /// Answers the calls whose snapshot is durable.
@@ -59,10 +76,7 @@ impl Replica {
         let (index, _) = self.0.node.borrow().snapshot();
         awaiting.retain(|(call, wanted)| {
             if index >= *wanted {
-                say(&FromWorker::Did {
-                    call: *call,
-                    result: Ok(CommandResult::Index(index)),
-                });
+                reply(*call, Ok(CommandResult::Index(index)));
             }
             index < *wanted
         });

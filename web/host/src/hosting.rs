@@ -6,17 +6,18 @@ use futures_util::future::join;
 use tabraft::node::{Config, Node};
 use tabraft::wal::{self, Recovered, Replay};
 
-use super::failure::{Failure, damaged, forgotten, no_channel, no_lock};
+use super::failure::{damaged, forgotten, no_channel, no_lock};
 use super::inbox::Inbox;
 use super::net::Net;
 use super::publisher::Publisher;
 use super::replica::Replica;
-use super::to_page::say;
+use super::to_page::send;
 use browser::clock;
 use browser::lock::{self, Held, LockError, Mode};
 use model::event::Occurrence;
 use model::names;
 use model::protocol::{Assignment, FromWorker};
+use model::{ApiError, Code};
 use storage::disk::{self, Disk, Opened, Peek};
 
 /// What the next host of a node starts with.
@@ -31,7 +32,7 @@ pub struct Took {
 ///
 /// # Errors
 /// Why the node can't run here.
-pub async fn host(took: Took) -> Result<Replica, Failure> {
+pub async fn host(took: Took) -> Result<Replica, ApiError> {
     let Took {
         assignment,
         lock,
@@ -39,7 +40,7 @@ pub async fn host(took: Took) -> Result<Replica, Failure> {
     } = took;
     let cluster = assignment.cluster.as_str();
     let identity = u64::from_str_radix(&assignment.identity, 16)
-        .map_err(|_| Failure::new("PROTOCOL", "The page sent an invalid cluster identity."))?;
+        .map_err(|_| ApiError::new(Code::Protocol, "The page sent an invalid cluster identity."))?;
     let inbox = Inbox::open(cluster, assignment.node).map_err(no_channel)?;
     // Successors and tabs that revive nodes wait for the other two locks. This host steals them, because any
     // host or successor that still holds one is out of date.
@@ -67,8 +68,8 @@ pub async fn host(took: Took) -> Result<Replica, Failure> {
         );
         publisher.tell(Occurrence::Problem(sentence), term);
     }
-    let node =
-        Node::new(config, recovered).map_err(|error| Failure::new("DAMAGED", error.to_string()))?;
+    let node = Node::new(config, recovered)
+        .map_err(|error| ApiError::new(Code::Damaged, error.to_string()))?;
     publisher.tell(what, term);
     let net = Net::new(cluster, assignment.node, inbox.links());
     net.set_faults(&assignment.faults);
@@ -91,7 +92,7 @@ async fn find(
     identity: u64,
     assignment: &Assignment,
     peek: Option<Rc<Peek>>,
-) -> Result<Found, Failure> {
+) -> Result<Found, ApiError> {
     let began_ms = clock::ticking_ms();
     let node = assignment.node;
     let opened = disk::take_over(peek, &assignment.cluster, node, assignment.durability).await;
@@ -99,7 +100,7 @@ async fn find(
         disk,
         mut tables,
         replay,
-    } = opened.map_err(|error| Failure::from(&error))?;
+    } = opened?;
     if tables.is_empty() {
         return Err(forgotten(node));
     }
@@ -109,7 +110,7 @@ async fn find(
         Ok(recovered) => recovered,
         Err(_) => {
             let all = disk.tables().await;
-            tables = all.map_err(|error| Failure::from(&error))?;
+            tables = all?;
             wal::replay(identity, node, &tables).map_err(|damage| damaged(node, &damage))?
         }
     };
@@ -132,12 +133,12 @@ async fn find(
 ///
 /// # Errors
 /// The browser's.
-pub async fn take_lock(assignment: &Assignment) -> Result<Option<Held>, Failure> {
+pub async fn take_lock(assignment: &Assignment) -> Result<Option<Held>, ApiError> {
     let free = lock_if_free(assignment).await.map_err(no_lock)?;
     if free.is_some() || !assignment.wait {
         return Ok(free);
     }
-    say(&FromWorker::Waiting);
+    send(&FromWorker::Waiting);
     let name = names::node_lock(&assignment.cluster, assignment.node);
     lock::acquire(&name, Mode::Wait).await.map_err(no_lock)
 }
@@ -152,12 +153,15 @@ pub async fn lock_if_free(assignment: &Assignment) -> Result<Option<Held>, LockE
 }
 
 /// Takes the locks whose release tells others that this host has ended.
-async fn take_life_locks(cluster: &str, node: u64) -> Result<[Held; 2], Failure> {
+async fn take_life_locks(cluster: &str, node: u64) -> Result<[Held; 2], ApiError> {
     let take = async |name: String| {
         let taken = lock::acquire(&name, Mode::Steal).await;
         let held = taken.map_err(no_lock)?;
         held.ok_or_else(|| {
-            Failure::new("LOCK_ERROR", format!("The browser did not provide {name}."))
+            ApiError::new(
+                Code::LockError,
+                format!("The browser did not provide {name}."),
+            )
         })
     };
     let alive = take(names::alive_lock(cluster, node));

@@ -9,20 +9,20 @@ use std::rc::{Rc, Weak};
 
 use wasm_bindgen::JsValue;
 
-use super::budget::Budget;
 use super::links::Links;
 use browser::channel::{Channel, length_of};
+use model::host::budget::Budget;
 use model::names;
 
 /// The most messages to keep while the node is being opened. Further ones are lost, as can happen on any
 /// channel.
 const KEPT_MAX: usize = 1_024;
 
-type Hear = Rc<dyn Fn(&JsValue)>;
+type Listener = Rc<dyn Fn(&JsValue)>;
 
 enum State {
-    Keeps(VecDeque<JsValue>, Budget),
-    Hears(Hear),
+    Buffering(VecDeque<JsValue>, Budget),
+    Listening(Listener),
 }
 
 /// Receives messages until it is dropped.
@@ -36,22 +36,22 @@ impl Inbox {
     /// # Errors
     /// If the browser has no `BroadcastChannel`.
     pub fn open(cluster: &str, node: u64) -> Result<Self, JsValue> {
-        let state = Rc::new(RefCell::new(State::Keeps(
+        let state = Rc::new(RefCell::new(State::Buffering(
             VecDeque::new(),
             Budget::new(KEPT_MAX),
         )));
         let arriving = state.clone();
         let arrive = Rc::new(move |message: JsValue| {
-            let hear = match &mut *arriving.borrow_mut() {
-                State::Keeps(kept, budget) => {
+            let listener = match &mut *arriving.borrow_mut() {
+                State::Buffering(kept, budget) => {
                     if budget.take(length_of(&message)) {
                         kept.push_back(message);
                     }
                     return;
                 }
-                State::Hears(hear) => hear.clone(),
+                State::Listening(listener) => listener.clone(),
             };
-            hear(&message);
+            listener(&message);
         });
         let alone = arrive.clone();
         let channel = Channel::receiver(&names::node_channel(cluster, node), move |it| alone(it))?;
@@ -67,13 +67,13 @@ impl Inbox {
         Rc::downgrade(&self.links)
     }
 
-    /// Passes all messages to `hear` from now on, beginning with those that were kept.
-    pub fn hear(&self, hear: impl Fn(&JsValue) + 'static) {
-        let hear: Hear = Rc::new(hear);
-        let kept = self.state.replace(State::Hears(hear.clone()));
-        if let State::Keeps(kept, _) = kept {
+    /// Passes all messages to `listener` from now on, beginning with those that were kept.
+    pub fn listen(&self, listener: impl Fn(&JsValue) + 'static) {
+        let listener: Listener = Rc::new(listener);
+        let kept = self.state.replace(State::Listening(listener.clone()));
+        if let State::Buffering(kept, _) = kept {
             for message in kept {
-                hear(&message);
+                listener(&message);
             }
         }
     }

@@ -6,21 +6,15 @@
 //! - [`commands`]: carries out what the page asks of a running node
 //! - [`spare`]: stands by to become the next host of a node that dies
 //! - [`succession`]: waits for the leader's death and takes over
-//! - `snapshot_interval`: takes snapshots less often if there are many keys
 //! - [`stopping`]: stops a node gracefully
-//! - [`sleep`]: reacts when the worker was frozen; `backlog`: keeps what arrives during a pause
-//! - [`steps`]: records when each write went through which step; [`entry`] describes a log entry
-//! - `budget`: limits queues in number and bytes
+//! - [`sleep`]: reacts when the worker was frozen
 //! - `inbox`: receives envelopes, even while the node is being opened
 //! - [`net`]: sends envelopes, with link faults
 //! - `links`: the channels between nodes
 //! - [`publisher`]: publishes status and events to all tabs; [`to_page`]: sends messages to the page
 //! - [`failure`]: why a node can't run
 
-mod backlog;
-mod budget;
 mod commands;
-pub mod entry;
 mod failure;
 mod hosting;
 mod inbox;
@@ -29,9 +23,7 @@ pub mod net;
 pub mod publisher;
 pub mod replica;
 mod sleep;
-mod snapshot_interval;
 mod spare;
-pub mod steps;
 mod stopping;
 mod succession;
 mod to_page;

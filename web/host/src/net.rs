@@ -10,11 +10,11 @@ use tabraft::node::Election;
 use tabraft::wire::{Address, Body, ClientId, Envelope, NodeId, RaftKind, RaftMessage};
 use wasm_bindgen::JsValue;
 
-use super::budget::Budget;
 use super::links::{Group, Links};
 use browser::channel::Channel;
 use browser::clock;
 use model::activity::{Activity, ElectionAct, ElectionStep, Flight, MessageKind};
+use model::host::budget::Budget;
 use model::names;
 use model::{FaultyLink, LinkFault};
 

@@ -17,7 +17,7 @@ use model::State;
 use model::activity::Activity;
 use model::event::Occurrence;
 use model::names::{self, TabId};
-use model::protocol::{Assignment, TAB_PROTOCOL, TabMessage, Word};
+use model::protocol::{Assignment, TAB_PROTOCOL, TabEnvelope, TabMessage};
 use model::report::{role_of, status_of};
 
 /// Minimum time between two statuses for pages that follow the node, in milliseconds.
@@ -115,10 +115,10 @@ impl Publisher {
         }
         let mut status = status_of(report, state, self.epoch);
         if !problem.is_empty() {
-            status.problem_code = "STORAGE_STUCK".to_owned();
+            status.problem_code = Some(model::Code::StorageStuck);
         }
         status.problem = problem;
-        self.say(audience, Word::Status(Box::new(status), activity));
+        self.send(audience, TabMessage::Status(Box::new(status), activity));
     }
 
     /// Tells all tabs what the node reports.
@@ -129,25 +129,25 @@ impl Publisher {
 
     /// Tells all tabs what happened to the node.
     pub fn tell(&self, what: Occurrence, term: u64) {
-        let word = Word::Event {
+        let message = TabMessage::Event {
             node: self.node,
             term,
             at_ms: clock::wall_ms(),
             what,
         };
-        self.say(Audience::All, word);
+        self.send(Audience::All, message);
     }
 
-    fn say(&self, audience: Audience, word: Word) {
+    fn send(&self, audience: Audience, message: TabMessage) {
         let channel = match audience {
             Audience::All => &self.all,
             Audience::Followers => &self.followers,
         };
-        let message = TabMessage {
+        let message = TabEnvelope {
             protocol: TAB_PROTOCOL,
             identity: self.identity.clone(),
             from: self.tab.clone(),
-            word,
+            message,
         };
         let sent = message
             .serialize(&serde_wasm_bindgen::Serializer::json_compatible())

@@ -13,15 +13,12 @@ use tabraft::wire::Envelope;
 use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::spawn_local;
 
-use super::backlog::Backlog;
-use super::failure::{Failure, no_channel};
+use super::failure::no_channel;
 use super::inbox::Inbox;
 use super::links;
 use super::net::Net;
 use super::publisher::{Audience, Publisher};
-use super::snapshot_interval::stretched;
-use super::steps::Steps;
-use super::to_page::say;
+use super::to_page::send;
 use browser::channel::{bytes_of, length_of};
 use browser::clock;
 use browser::lock::Held;
@@ -30,8 +27,12 @@ use model::State;
 use model::activity::ElectionAct;
 use model::change::Live;
 use model::event::Occurrence;
-use model::protocol::{Assignment, FromWorker, ToWorker};
+use model::host::backlog::Backlog;
+use model::host::snapshot_interval::stretched;
+use model::host::steps::Steps;
+use model::protocol::{Assignment, FromWorker};
 use model::report::role_of;
+use model::{ApiError, Code};
 use storage::disk::{self, Disk};
 
 /// How long a write may take before the user is told, in milliseconds.
@@ -47,7 +48,7 @@ pub(super) struct Host {
     pub(super) live: Cell<Live>,
     pub(super) node: RefCell<Node>,
     pub(super) disk: Disk,
-    net: Net,
+    pub(super) net: Net,
     publisher: RefCell<Publisher>,
     pub(super) steps: RefCell<Steps>,
     pub(super) succession: RefCell<Succession>,
@@ -116,10 +117,10 @@ impl Replica {
     }
 
     /// Starts to receive messages and to tick. The first lock is the node's own.
-    pub(super) fn begin_life(&self, inbox: Inbox, locks: Vec<Held>) -> Result<(), Failure> {
+    pub(super) fn begin_life(&self, inbox: Inbox, locks: Vec<Held>) -> Result<(), ApiError> {
         // The browser may have closed the database since it was read.
         if let Some(error) = self.0.disk.ended() {
-            return Err((&error).into());
+            return Err(error.into());
         }
         let (me, inbox) = (self.clone(), Rc::new(inbox));
         let turn = Turn::new(move || me.input(Input::Again)).map_err(no_channel)?;
@@ -133,13 +134,15 @@ impl Replica {
                 return;
             }
             select_all(lost).await;
-            me.fail(Failure::new(
-                "LOCK_LOST",
+            me.fail(ApiError::new(
+                Code::LockLost,
                 "Another tab or worker took this node's lock, so the node stopped here.",
             ));
         });
         let me = self.clone();
-        self.0.disk.on_closed(move |error| me.fail(error.into()));
+        self.0
+            .disk
+            .on_closed(move |error| me.fail(error.clone().into()));
         *self.0.life.borrow_mut() = Some(Life {
             _inbox: inbox.clone(),
             _clock: clock,
@@ -148,41 +151,12 @@ impl Replica {
         });
         self.act();
         let me = self.clone();
-        inbox.hear(move |message| me.hear(message));
+        inbox.listen(move |message| me.on_message(message));
         self.publish_now();
         Ok(())
     }
 
-    /// Carries out a command from the page.
-    pub fn obey(&self, word: ToWorker) {
-        match word {
-            ToWorker::Stand(_) | ToWorker::Host(_) => say(&FromWorker::Failed {
-                code: "PROTOCOL".into(),
-                message: "A worker hosts only one node.".into(),
-            }),
-            ToWorker::Stop => {
-                let me = self.clone();
-                spawn_local(async move { me.stop().await });
-            }
-            ToWorker::Pause => {
-                self.0.backlog.borrow_mut().get_or_insert_with(Backlog::new);
-                self.publish_now();
-                say(&FromWorker::Paused);
-            }
-            ToWorker::Resume => {
-                self.resume();
-                say(&FromWorker::Resumed);
-            }
-            ToWorker::Campaign => self.input(Input::Campaign),
-            ToWorker::Faults(faults) => {
-                self.0.net.set_faults(&faults);
-                say(&FromWorker::FaultsSet);
-            }
-            ToWorker::Do { call, command } => self.perform(call, command),
-        }
-    }
-
-    fn hear(&self, message: &JsValue) {
+    fn on_message(&self, message: &JsValue) {
         let input = match bytes_of(message).map(|bytes| Envelope::decode(&bytes)) {
             Some(Ok(mut envelope)) => {
                 links::address(&mut envelope, self.0.node.borrow().id());
@@ -232,8 +206,12 @@ impl Replica {
         self.0.node.borrow_mut().handle(input);
         self.act();
     }
+    pub(super) fn pause(&self) {
+        self.0.backlog.borrow_mut().get_or_insert_with(Backlog::new);
+        self.publish_now();
+    }
 
-    fn resume(&self) {
+    pub(super) fn resume(&self) {
         let backlog = self.0.backlog.borrow_mut().take();
         if let Some(backlog) = backlog {
             self.wake_from_pause();
@@ -306,8 +284,8 @@ impl Replica {
         spawn_local(async move {
             me.await_disk().await;
             let id = me.0.node.borrow().id();
-            me.fail(Failure::new(
-                "REMOVED",
+            me.fail(ApiError::new(
+                Code::Removed,
                 format!(
                     "Node {id} was removed from the cluster at index {index}. You can wipe its \
                      disk."
@@ -343,18 +321,15 @@ impl Replica {
             me.0.writing_since_ms.set(None);
             match written {
                 Ok(()) => me.input(Input::Persisted(batch.seq)),
-                Err(error) => me.fail((&error).into()),
+                Err(error) => me.fail(error.into()),
             }
         });
     }
 
-    fn fail(&self, failure: Failure) {
+    fn fail(&self, failure: ApiError) {
         if self.end() {
             self.0.disk.close();
-            say(&FromWorker::Failed {
-                code: failure.code,
-                message: failure.message,
-            });
+            send(&FromWorker::Failed(failure));
         }
     }
 

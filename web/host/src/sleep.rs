@@ -3,7 +3,7 @@
 use tabraft::node::Input;
 
 use super::replica::Replica;
-use super::to_page::say;
+use super::to_page::send;
 use browser::clock;
 use model::protocol::FromWorker;
 
@@ -20,7 +20,7 @@ impl Replica {
         if ticks >= live.reopen_ticks {
             self.end();
             self.0.disk.close();
-            say(&FromWorker::Overslept { ms: slept_ms });
+            send(&FromWorker::Overslept { ms: slept_ms });
             return false;
         }
         self.woke(ticks);

@@ -49,7 +49,7 @@ impl Spare {
     }
 
     /// Replaces the list of nodes for which it stands by.
-    pub fn stand(&self, orders: Vec<Order>) {
+    pub fn stand_by(&self, orders: Vec<Order>) {
         let mut standby = self.standby.borrow_mut();
         // It has already taken a node, and the page didn't know yet.
         let Some(standby) = &mut *standby else { return };

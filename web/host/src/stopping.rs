@@ -4,9 +4,9 @@ use gloo_timers::future::TimeoutFuture;
 use tabraft::node::Input;
 
 use super::replica::Replica;
-use super::to_page::say;
+use super::to_page::reply;
 use browser::clock::ticking_ms;
-use model::protocol::FromWorker;
+use model::protocol::CommandResult;
 
 /// How long a stopping leader tries to hand over leadership: in ticks, and at most in milliseconds, because the page that
 /// stops it waits only five seconds.
@@ -17,7 +17,7 @@ const TRANSFER_LOOK_MS: u32 = 2;
 
 impl Replica {
     /// A leader hands over leadership first. The current write is finished.
-    pub(super) async fn stop(&self) {
+    pub(super) async fn stop(&self, call: u64) {
         // After a pause or a long sleep, another node leads. Waiting inputs are dropped, as any message may
         // be.
         let was_away = self.0.backlog.borrow_mut().take().is_some() || self.has_overslept();
@@ -36,7 +36,7 @@ impl Replica {
         self.await_disk().await;
         self.0.disk.close();
         drop(life);
-        say(&FromWorker::Stopped);
+        reply(call, Ok(CommandResult::Nothing));
     }
 
     /// Waits until another node leads, because it may need this node's vote. Gives up after

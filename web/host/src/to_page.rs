@@ -4,11 +4,15 @@ use serde::Serialize;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::DedicatedWorkerGlobalScope;
 
-use model::protocol::FromWorker;
+use model::protocol::{FromWorker, Reply};
 
-pub fn say(word: &FromWorker) {
+pub fn reply(call: u64, reply: Reply) {
+    send(&FromWorker::Reply(call, reply));
+}
+
+pub fn send(message: &FromWorker) {
     let scope: DedicatedWorkerGlobalScope = js_sys::global().unchecked_into();
-    let sent = word
+    let sent = message
         .serialize(&serde_wasm_bindgen::Serializer::json_compatible())
         .map_err(JsValue::from)
         .and_then(|message| scope.post_message(&message));

@@ -8,12 +8,12 @@ use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 
-use super::failure::Failure;
 use super::hosting::{self, Took};
 use super::replica::Replica;
 use super::spare::Spare;
-use super::to_page::say;
-use model::protocol::{Assignment, BUILD, FromWorker, ToWorker};
+use super::to_page::{reply, send};
+use model::protocol::{Assignment, BUILD, CommandResult, FromWorker, START_CALL, ToWorker};
+use model::{ApiError, Code};
 
 /// The node, once it is running.
 type Slot = Rc<RefCell<Option<Replica>>>;
@@ -27,34 +27,34 @@ pub fn run() {
         let slot = slot.clone();
         move |took| {
             let node = took.assignment.node;
-            say(&FromWorker::Took { node });
+            send(&FromWorker::Took(node));
             let slot = slot.clone();
             spawn_local(async move { host(took, &slot).await });
         }
     });
     let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
         match serde_wasm_bindgen::from_value(event.data()) {
-            Ok(ToWorker::Stand(orders)) => spare.stand(orders),
+            Ok(ToWorker::StandBy(orders)) => spare.stand_by(orders),
             Ok(ToWorker::Host(assignment)) => {
                 spare.leave();
                 let slot = slot.clone();
                 spawn_local(async move { begin(*assignment, &slot).await });
             }
-            Ok(word) => {
+            Ok(ToWorker::Call(id, call)) => {
                 if let Some(replica) = &*slot.borrow() {
-                    replica.obey(word);
+                    replica.handle(id, call);
                 }
             }
-            Err(error) => say(&FromWorker::Failed {
-                code: "PROTOCOL".into(),
-                message: format!("The page sent a message that this worker does not know: {error}"),
-            }),
+            Err(error) => send(&FromWorker::Failed(ApiError::new(
+                Code::Protocol,
+                format!("The page sent a message that this worker does not know: {error}"),
+            ))),
         }
     });
     scope.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
     // The worker listens for as long as it lives.
     on_message.forget();
-    say(&FromWorker::Ready {
+    send(&FromWorker::Ready {
         build: BUILD.into(),
     });
 }
@@ -69,34 +69,24 @@ async fn begin(assignment: Assignment, slot: &Slot) {
             };
             host(took, slot).await;
         }
-        Ok(None) => say(&FromWorker::HostedElsewhere),
-        Err(failure) => fail(failure),
+        Ok(None) => reply(START_CALL, Err(ApiError::already_running(assignment.node))),
+        Err(failure) => reply(START_CALL, Err(failure)),
     }
 }
 
 async fn host(took: Took, slot: &Slot) {
-    match hosting::host(took).await {
-        Ok(replica) => {
-            *slot.borrow_mut() = Some(replica);
-            say(&FromWorker::Started);
-        }
-        Err(failure) => fail(failure),
-    }
-}
-
-fn fail(failure: Failure) {
-    say(&FromWorker::Failed {
-        code: failure.code,
-        message: failure.message,
-    });
+    let started = hosting::host(took)
+        .await
+        .map(|replica| slot.replace(Some(replica)));
+    reply(START_CALL, started.map(|_| CommandResult::Nothing));
 }
 
 /// Reports panics to the page. A panic ends the node like any crash.
 fn report_panics() {
     std::panic::set_hook(Box::new(|panic| {
-        say(&FromWorker::Failed {
-            code: "PANIC".into(),
-            message: format!("The node's code failed: {panic}"),
-        });
+        send(&FromWorker::Failed(ApiError::new(
+            Code::Panic,
+            format!("The node's code failed: {panic}"),
+        )));
     }));
 }

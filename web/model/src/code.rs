@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
 /// Defines [`Code`] from the names that the console shows.
 macro_rules! codes {
     ($($code:ident = $name:literal,)*) => {
@@ -89,6 +91,7 @@ codes! {
     StorageClosed = "STORAGE_CLOSED",
     StorageError = "STORAGE_ERROR",
     StorageFull = "STORAGE_FULL",
+    StorageStuck = "STORAGE_STUCK",
     TabAsleep = "TAB_ASLEEP",
     TabsSilent = "TABS_SILENT",
     Timeout = "TIMEOUT",
@@ -106,6 +109,39 @@ impl Code {
     pub fn named(name: &str) -> Self {
         let known = Self::ALL.iter().find(|code| code.name() == name);
         known.copied().unwrap_or(Self::Failed)
+    }
+
+    /// Whether a node that failed with this code can't use its stored data any more.
+    pub fn is_lost_disk(self) -> bool {
+        matches!(self, Self::Damaged | Self::Forgotten)
+    }
+}
+
+impl Serialize for Code {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(self.name())
+    }
+}
+
+impl<'de> Deserialize<'de> for Code {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        Ok(Self::named(&String::deserialize(deserializer)?))
+    }
+}
+
+/// For `#[serde(with)]`: no code is the empty string.
+pub(crate) mod optional {
+    use super::*;
+
+    pub fn serialize<S: Serializer>(code: &Option<Code>, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(code.map_or("", Code::name))
+    }
+
+    pub fn deserialize<'de, D: Deserializer<'de>>(
+        deserializer: D,
+    ) -> Result<Option<Code>, D::Error> {
+        let name = String::deserialize(deserializer)?;
+        Ok((!name.is_empty()).then(|| Code::named(&name)))
     }
 }
 

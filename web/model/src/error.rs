@@ -1,12 +1,14 @@
 //! The errors of the console API. Each has a code and a sentence.
 
+use serde::{Deserialize, Serialize};
 use tabraft::kv::Refusal;
 
 use crate::Code;
-use crate::protocol::ErrorParts;
 
 /// An error of the console API, with a `code` for programs and a sentence for users.
-#[derive(Clone, Debug, PartialEq)]
+/// Workers and tabs send it as a pair of the two.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(from = "(Code, String)", into = "(Code, String)")]
 pub struct ApiError {
     pub code: Code,
     pub message: String,
@@ -33,6 +35,10 @@ impl ApiError {
 
     pub fn not_running(id: u64) -> Self {
         Self::new(Code::NotRunning, format!("Node {id} is not running."))
+    }
+
+    pub fn closed() -> Self {
+        Self::new(Code::Closed, "This page has not joined a cluster.")
     }
 
     /// For a node that was running when the call began.
@@ -95,15 +101,6 @@ impl ApiError {
         Self::new(Code::Browser, format!("{what}: {reason}"))
     }
 
-    /// An error from a worker or another tab.
-    pub fn parts(self) -> ErrorParts {
-        (self.code.name().to_owned(), self.message)
-    }
-
-    pub fn of_parts((code, message): ErrorParts) -> Self {
-        Self::new(Code::named(&code), message)
-    }
-
     /// Whether a write that failed with this error had no effect and never will.
     pub fn says_nothing_happened(&self) -> bool {
         matches!(
@@ -122,6 +119,18 @@ impl ApiError {
                 | Code::Unsupported
                 | Code::ValueTooLarge
         )
+    }
+}
+
+impl From<(Code, String)> for ApiError {
+    fn from((code, message): (Code, String)) -> Self {
+        Self::new(code, message)
+    }
+}
+
+impl From<ApiError> for (Code, String) {
+    fn from(error: ApiError) -> Self {
+        (error.code, error.message)
     }
 }
 

@@ -4,13 +4,25 @@
 //! `window.tabraft` returns these types, and all views draw from them. Their fields have the names
 //! of the console API (camelCase in JavaScript). Times are Unix milliseconds.
 //!
+//! # What pages decide
+//!
+//! The first two are state machines, like the core's [node](tabraft::node) and
+//! [client](tabraft::client). The crate `client` connects them to the browser.
+//!
+//! - [`membership`]: adds, promotes, removes and replaces members
+//! - [`revival`]: starts nodes that have died or failed
+//! - [`load`]: the operations of a load generator, and its results
+//! - [`difference`]: what a copy to or from etcd must write
+//! - [`host`]: what a worker keeps beside its node
+//!
 //! # What pages know
 //!
+//! - [`cluster`]: which nodes run, who leads, and why a call can't succeed
 //! - [`status`]: the cluster and its nodes; [`entry`]: one entry of their logs
 //! - [`event`]: what has happened; [`activity`]: what a node does from moment to moment
 //! - [`calls`]: reads and writes; [`error`] and [`code`]: why they and other calls fail
 //! - [`faults`]: faults of links and disks; [`speed`]: speed tests; [`files`]: restored backups
-//! - [`load`]: generated load; [`reset`]: deleting everything
+//! - [`reset`]: deleting everything
 //! - [`settings`]: URL parameters; [`change`]: the settings that can change while the cluster runs
 //! - [`update`]: what views are told when something changes
 //!
@@ -25,18 +37,23 @@
 pub mod activity;
 pub mod calls;
 pub mod change;
+pub mod cluster;
 pub mod code;
+pub mod difference;
 pub mod entry;
 pub mod error;
 pub mod event;
 pub mod faults;
 pub mod files;
+pub mod host;
 pub mod load;
+pub mod membership;
 pub mod merged;
 pub mod names;
 pub mod protocol;
 pub mod report;
 pub mod reset;
+pub mod revival;
 pub mod settings;
 pub mod simulated;
 pub mod speed;
@@ -51,5 +68,5 @@ pub use self::error::ApiError;
 pub use self::event::{Event, Recovery};
 pub use self::faults::{DiskFault, FaultyLink, LinkFault, Place, Stored};
 pub use self::files::{Continued, Restored};
-pub use self::status::{NodeStatus, Progress, Role, State, Status, Traffic, is_lost_disk};
+pub use self::status::{NodeStatus, Progress, Role, State, Status, Traffic};
 pub use self::update::{Update, Work};

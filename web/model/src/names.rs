@@ -1,8 +1,35 @@
 //! The names of channels, locks and databases, by which the tabs of an origin find each other.
 
-/// Identifies a tab: its name (see `client::tabs::tab_name`) and a random part that is chosen when
-/// it opens.
+use crate::simulated::PLACE;
+
+/// Identifies a tab: its name, a dash, and a random number that is chosen when it opens.
 pub type TabId = String;
+
+/// How many tabs can have a name.
+pub const TAB_NAMES: u32 = 26 * 27;
+
+/// A to Z, then AA to ZZ.
+pub fn nth_tab_name(n: u32) -> String {
+    let letter = |n: u32| char::from(b'A' + (n % 26) as u8);
+    match n / 26 {
+        0 => letter(n).to_string(),
+        more => format!("{}{}", letter(more - 1), letter(n)),
+    }
+}
+
+/// The name in a tab's id. Empty if it has none.
+pub fn tab_name(tab: &str) -> &str {
+    match tab.split_once('-') {
+        // Other tabs may send anything.
+        Some((name, _))
+            if name.len() <= 2 && name.bytes().all(|byte| byte.is_ascii_uppercase()) =>
+        {
+            name
+        }
+        _ if tab == PLACE => PLACE,
+        _ => "",
+    }
+}
 
 /// The inbox of a node, for clients.
 pub fn node_channel(cluster: &str, node: u64) -> String {
@@ -110,4 +137,15 @@ pub const ROTATION_DATABASE: &str = "tabraft-rotation";
 pub fn node_of_lock(cluster: &str, lock: &str) -> Option<u64> {
     let prefix = format!("tabraft:{cluster}:node:");
     lock.strip_prefix(&prefix)?.parse().ok()
+}
+
+#[test]
+fn each_tab_has_its_own_name_or_none() {
+    let all: std::collections::BTreeSet<String> = (0..TAB_NAMES).map(nth_tab_name).collect();
+    assert_eq!(all.len(), TAB_NAMES as usize);
+    assert_eq!([0, 25, 26, 701].map(nth_tab_name), ["A", "Z", "AA", "ZZ"]);
+    assert_eq!(["A-00ff", "AB-00ff"].map(tab_name), ["A", "AB"]);
+    for none in ["", "-", "00ff", "-00ff", "ABC-00ff", "a-00ff", "<-00ff"] {
+        assert_eq!(tab_name(none), "", "{none}");
+    }
 }

@@ -6,6 +6,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::ApiError;
 use crate::activity::Activity;
 use crate::change::Live;
 use crate::entry::EntryAt;
@@ -18,7 +19,7 @@ use crate::status::NodeStatus;
 
 /// The version of the messages between page and worker: raise it when one of them changes. Both
 /// must come from the same build, but a cached worker can be older than its page.
-pub const BUILD: &str = concat!(env!("CARGO_PKG_VERSION"), "+9");
+pub const BUILD: &str = concat!(env!("CARGO_PKG_VERSION"), "+10");
 
 /// Everything that a worker needs to host a node.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -67,27 +68,34 @@ pub enum CommandResult {
     Entry(Box<EntryAt>),
 }
 
-/// An error code and a sentence.
-pub type ErrorParts = (String, String);
+/// The result of a call, from a worker or from another tab.
+pub type Reply = Result<CommandResult, ApiError>;
+
+/// The number of the call that starts a node: [`ToWorker::Host`] or [`ToWorker::StandBy`]. Its
+/// reply is `ALREADY_RUNNING` if another host has the node.
+pub const START_CALL: u64 = 0;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum ToWorker {
-    /// Host whichever of these nodes loses its host first. Replaces the previous list.
-    Stand(Vec<Order>),
     Host(Box<Assignment>),
+    /// Host whichever of these nodes loses its host first. Replaces the previous list.
+    StandBy(Vec<Order>),
+    /// Answered with the [`FromWorker::Reply`] that has the same number.
+    Call(u64, WorkerCall),
+}
+
+/// What a page can ask of a worker whose node runs.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub enum WorkerCall {
     /// Hand over leadership, finish the current write, and release the lock and the database.
     Stop,
     Pause,
     Resume,
     /// There is no leader: campaign at once.
     Campaign,
-    /// The faulty links. Answered with [`FromWorker::FaultsSet`].
-    Faults(Vec<FaultyLink>),
-    /// Answered with a [`FromWorker::Did`] that has the same `call`.
-    Do {
-        call: u64,
-        command: NodeCommand,
-    },
+    /// The faulty links and the settings have changed.
+    Update(Vec<FaultyLink>, Live),
+    Command(NodeCommand),
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -96,48 +104,34 @@ pub enum FromWorker {
     Ready {
         build: String,
     },
+    Reply(u64, Reply),
     /// Another host has the node's lock, and this one is waiting for it.
     Waiting,
-    /// Another host has the node's lock, and this one was told not to wait.
-    HostedElsewhere,
-    /// This spare has taken over a node whose host has died.
-    Took {
-        node: u64,
-    },
-    Started,
-    FaultsSet,
-    Paused,
-    Resumed,
-    Stopped,
-    Did {
-        call: u64,
-        result: Result<CommandResult, ErrorParts>,
-    },
+    /// This spare has taken a node whose host has died, and is starting it.
+    Took(u64),
     /// The node slept so long that it must be ended and restarted from its disk.
     Overslept {
         ms: f64,
     },
-    Failed {
-        code: String,
-        message: String,
-    },
+    Failed(ApiError),
 }
 
-/// A message on the tabs' channel.
+/// What is sent on the tabs' channel.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct TabMessage {
+pub struct TabEnvelope {
     pub protocol: u32,
     /// The cluster's identity.
     pub identity: String,
     pub from: TabId,
-    pub word: Word,
+    #[serde(rename = "word")]
+    pub message: TabMessage,
 }
 
 /// The version of the messages between tabs.
 pub const TAB_PROTOCOL: u32 = 8;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub enum Word {
+pub enum TabMessage {
     /// From a new tab. Workers answer with their status, and tabs with the faults they know.
     Hello,
     /// From a worker: the status of its node, and what it has done since the last status. `from` is
@@ -153,7 +147,7 @@ pub enum Word {
     /// From a page: its node has stopped, and why if it gave up.
     Ended {
         node: u64,
-        problem: Option<ErrorParts>,
+        problem: Option<ApiError>,
     },
     /// The links' faults, as far as this tab knows them.
     Links(Links),
@@ -163,7 +157,8 @@ pub enum Word {
     Record,
     /// The record now says that `node` was stopped on purpose, or no longer says so. This is
     /// announced because a tab that would revive the node has no time to read the record.
-    Purpose { node: u64, stopped: bool },
+    #[serde(rename = "Purpose")]
+    Stopped { node: u64, stopped: bool },
     /// All data of this node was deleted.
     Wiped { node: u64 },
     /// To the tab that hosts `node`, which must answer within `timeout_ms`.
@@ -174,11 +169,7 @@ pub enum Word {
         timeout_ms: u32,
     },
     /// To tab `to`: the result of its call.
-    Result {
-        to: TabId,
-        id: u64,
-        result: Result<CommandResult, ErrorParts>,
-    },
+    Result { to: TabId, id: u64, result: Reply },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]

@@ -40,7 +40,7 @@ pub fn status_of(report: &Report, state: State, epoch: u64) -> NodeStatus {
             .collect(),
         problem: String::new(),
         tab: String::new(),
-        problem_code: String::new(),
+        problem_code: None,
     }
 }
 

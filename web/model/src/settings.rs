@@ -1,5 +1,6 @@
 //! The page's settings, read from the URL.
 
+mod current;
 mod links;
 pub mod spelling;
 mod table;
@@ -11,6 +12,7 @@ use std::ops::RangeInclusive;
 use serde::{Deserialize, Serialize};
 use tabraft::node::Limits;
 
+pub use self::current::CurrentSettings;
 pub use self::table::{ALL, Setting, Values};
 
 /// When a disk write counts as complete.

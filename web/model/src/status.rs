@@ -2,6 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::Code;
+
 /// The state of a node's host, independent of its Raft role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
@@ -73,10 +75,9 @@ pub struct NodeStatus {
     /// of a status fill this in, not the node.
     #[serde(default)]
     pub tab: String,
-    /// The error code for `problem` if the host gave up, such as `STORAGE_FULL` or `DAMAGED`.
-    /// Otherwise empty.
-    #[serde(default)]
-    pub problem_code: String,
+    /// The code for `problem`, if it has one. Scripts and files have the empty string for none.
+    #[serde(default, with = "crate::code::optional")]
+    pub problem_code: Option<Code>,
 }
 
 /// What a leader knows about a member's log (raft-rs's `Progress`).
@@ -119,20 +120,19 @@ impl NodeStatus {
             progress: Vec::new(),
             problem: String::new(),
             tab: String::new(),
-            problem_code: String::new(),
+            problem_code: None,
         }
     }
 
     /// Whether its stored data can't be used any more, so that it can't come back under its id.
     /// After any other failure, the data is intact.
     pub fn has_lost_its_disk(&self) -> bool {
-        self.state == State::Failed && is_lost_disk(&self.problem_code)
+        self.state == State::Failed && self.problem_code.is_some_and(Code::is_lost_disk)
     }
-}
 
-/// Whether an error code means that a node's stored data can't be used any more.
-pub fn is_lost_disk(code: &str) -> bool {
-    matches!(code, "DAMAGED" | "FORGOTTEN")
+    pub fn set_problem(&mut self, code: Code, sentence: String) {
+        (self.problem_code, self.problem) = (Some(code), sentence);
+    }
 }
 
 /// The cluster as this tab sees it.

@@ -8,21 +8,21 @@ use crate::speed::{Figures, Load};
 /// Tells views what has changed.
 #[derive(Clone, Debug)]
 pub enum Update {
-    /// Anything in `Cluster::status()` or `Cluster::room()` may have changed.
+    /// Anything in the status or the room may have changed.
     Status,
     /// A host has died. Views should wait a moment, because the successor needs the processor more.
     Died,
     Event(Event),
     /// What a node has done since its last report.
     Activity(u64, Activity),
-    /// `Cluster::faults()` changed.
+    /// The faulty links have changed.
     Faults,
     /// One successful call of this tab's clients, for the rates in the bar.
     Done {
         write: bool,
         latency_ms: f64,
     },
-    /// `Cluster::moment()` changed.
+    /// Simulated time has moved.
     Moment,
     /// A simulated cluster went to another moment. Forget everything after `keeps_ms`, and replace
     /// it by these statuses. All times are in Unix milliseconds.
@@ -30,17 +30,17 @@ pub enum Update {
         keeps_ms: f64,
         past: Vec<(f64, Status)>,
     },
-    /// `Cluster::notices()` changed.
+    /// The notices have changed.
     Notices,
-    /// `Cluster::progress()` changed.
+    /// Long work has progressed.
     Progress,
-    /// `Cluster::standing()` changed.
-    Judged,
-    /// `Cluster::reset_stage()` changed.
+    /// The linearizability checker's result may have changed.
+    Verdict,
+    /// A reset has reached another stage.
     Reset,
     /// The browser has agreed to keep this site's data.
     Kept,
-    /// `Cluster::bench()` has results.
+    /// A benchmark has results.
     Measured(Load, Figures),
 }
 

@@ -9,18 +9,18 @@ use super::stage::{Stage, fault_of, origin_of};
 use browser::channel::bytes_of;
 use model::change::Live;
 use model::names;
-use model::protocol::{TAB_PROTOCOL, TabMessage, Word};
+use model::protocol::{TAB_PROTOCOL, TabEnvelope, TabMessage};
 
 impl Stage {
     /// Handles a message on one of the cluster's channels.
     pub fn hear(&mut self, channel: &str, message: JsValue) {
         if channel == names::tabs_channel(&self.begin.cluster) {
-            if let Ok(message) = serde_wasm_bindgen::from_value::<TabMessage>(message)
+            if let Ok(message) = serde_wasm_bindgen::from_value::<TabEnvelope>(message)
                 && message.protocol == TAB_PROTOCOL
             {
-                match message.word {
-                    Word::Hello => self.reports.repeat(),
-                    Word::Call {
+                match message.message {
+                    TabMessage::Hello => self.reports.repeat(),
+                    TabMessage::Call {
                         id, node, action, ..
                     } => self.call(message.from, id, node, action),
                     _ => {}

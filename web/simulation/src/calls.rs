@@ -10,11 +10,11 @@ use tabraft::wire::NodeId;
 use super::events::flight;
 use super::recording::Act;
 use super::stage::Stage;
-use host::entry;
-use model::DiskFault;
 use model::event::Occurrence;
+use model::host::entry;
 use model::names::TabId;
-use model::protocol::{Action, CommandResult, ErrorParts, NodeCommand, Word};
+use model::protocol::{Action, CommandResult, NodeCommand, Reply, TabMessage};
+use model::{ApiError, Code, DiskFault};
 
 /// A call that waits for its answer.
 pub struct Call {
@@ -29,12 +29,6 @@ pub struct Postponed {
     resumes: BTreeMap<NodeId, u64>,
     /// Calls that wait for a snapshot that covers an index.
     snapshots: Vec<(Call, NodeId, u64)>,
-}
-
-type Done = Result<CommandResult, ErrorParts>;
-
-fn refused(code: &str, sentence: String) -> Done {
-    Err((code.to_owned(), sentence))
 }
 
 impl Stage {
@@ -63,26 +57,23 @@ impl Stage {
         }
     }
 
-    fn answer(&mut self, call: Call, result: Done) {
+    fn answer(&mut self, call: Call, result: Reply) {
         let (to, id) = (call.from, call.id);
         // The page must know what runs before it gets the answer.
         self.publish_moment();
-        self.say(Word::Result { to, id, result });
+        self.send(TabMessage::Result { to, id, result });
     }
 
     /// Why a call has no effect.
-    fn refusal(&self, id: NodeId, action: Action) -> Option<Done> {
+    fn refusal(&self, id: NodeId, action: Action) -> Option<Reply> {
         match (self.running().contains(&id), action) {
-            (true, Action::Start) => {
-                let sentence = format!("Node {id} is already running.");
-                Some(refused("ALREADY_RUNNING", sentence))
-            }
+            (true, Action::Start) => Some(Err(ApiError::already_running(id))),
             (true, _) | (false, Action::Start) => None,
-            (false, _) => Some(refused("NOT_RUNNING", format!("Node {id} is not running."))),
+            (false, _) => Some(Err(ApiError::not_running(id))),
         }
     }
 
-    fn control(&mut self, id: NodeId, action: Action) -> Done {
+    fn control(&mut self, id: NodeId, action: Action) -> Reply {
         match action {
             Action::Start => {
                 // As in a new worker, the disk works again.
@@ -93,7 +84,7 @@ impl Stage {
                 }
                 if !self.running().contains(&id) {
                     let sentence = format!("Node {id} can't start: its disk is full or lost.");
-                    return refused("FAILED", sentence);
+                    return Err(ApiError::new(Code::Failed, sentence));
                 }
             }
             Action::Crash => {
@@ -145,7 +136,7 @@ impl Stage {
         self.world.input(id, Input::Snapshot);
     }
 
-    fn command(&mut self, id: NodeId, command: NodeCommand) -> Done {
+    fn command(&mut self, id: NodeId, command: NodeCommand) -> Reply {
         match command {
             NodeCommand::Configure(live) => self.configure(live),
             NodeCommand::Snapshot => {}
@@ -154,7 +145,7 @@ impl Stage {
             NodeCommand::Entry(index) => {
                 let node = self.world.hosts.get(&id).and_then(Host::node);
                 let Some(node) = node else {
-                    return refused("NOT_RUNNING", format!("Node {id} is not running."));
+                    return Err(ApiError::not_running(id));
                 };
                 let steps = self.steps.entry(id).or_default();
                 let told = entry::told(node, steps, index);
@@ -195,8 +186,7 @@ impl Stage {
             let state = host.map(|host| (&host.state, host.node().map(|node| node.snapshot().0)));
             match state {
                 Some((HostState::Down, _)) | None => {
-                    let sentence = format!("Node {id} has ended.");
-                    self.answer(call, refused("NOT_RUNNING", sentence));
+                    self.answer(call, Err(ApiError::ended(id)));
                 }
                 Some((_, Some(index))) if index >= wanted => {
                     self.answer(call, Ok(CommandResult::Index(index)));

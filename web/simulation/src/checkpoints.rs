@@ -13,9 +13,9 @@ use super::recording::{Place, Recording};
 use super::stage::Stage;
 use super::travel::Repetition;
 use browser::clock;
-use host::steps::Steps;
 use model::FaultyLink;
 use model::change::Live;
+use model::host::steps::Steps;
 
 /// The most checkpoints.
 const KEPT_MAX: u64 = 8;
@@ -202,11 +202,11 @@ mod tests {
         assert!(stage.checkpoints.all.iter().all(|it| sent(it) == Some(0)));
         assert_eq!(stage.world.story.hash(), end);
 
-        stage.obey(ToSimulation::GoTo(25_000.0));
+        stage.handle(ToSimulation::GoTo(25_000.0));
         assert_eq!(times(&stage), [10_000, 30_000, 40_000]);
         assert_eq!(stage.world.story.hash(), middle);
         // Forward, too.
-        stage.obey(ToSimulation::GoTo(43_000.0));
+        stage.handle(ToSimulation::GoTo(43_000.0));
         assert_eq!(times(&stage), [10_000, 30_000]);
         assert_eq!(stage.world.story.hash(), end);
     }
@@ -216,14 +216,14 @@ mod tests {
         let mut stage = stage();
         let end = run(&mut stage, 33_000);
         prepare_all(&mut stage);
-        stage.obey(ToSimulation::GoTo(22_000.0));
+        stage.handle(ToSimulation::GoTo(22_000.0));
         stage.act(Act::Call(1, Action::Crash));
         let other = run(&mut stage, 33_000);
         assert_ne!(other, end);
         prepare_all(&mut stage);
-        stage.obey(ToSimulation::GoTo(31_000.0));
+        stage.handle(ToSimulation::GoTo(31_000.0));
         assert_eq!(run(&mut stage, 33_000), other);
-        stage.obey(ToSimulation::Open(1));
+        stage.handle(ToSimulation::Open(1));
         assert_eq!(stage.world.story.hash(), end);
     }
 

@@ -286,7 +286,7 @@ mod tests {
         }
         stage.list_events();
         assert_eq!(stage.moment.events, Events::default());
-        stage.obey(ToSimulation::Step);
+        stage.handle(ToSimulation::Step);
         stage.list_events();
         assert!(!stage.moment.events.past.is_empty());
         assert!(!stage.moment.events.coming.is_empty());

@@ -15,9 +15,10 @@ use host::publisher::occurrence_of;
 use model::activity::{Activity, ElectionAct, ElectionStep, Flight};
 use model::event::Occurrence;
 use model::names;
-use model::protocol::{TAB_PROTOCOL, TabMessage, Word};
+use model::protocol::{TAB_PROTOCOL, TabEnvelope, TabMessage};
 use model::report::status_of;
 use model::simulated::{CHANNEL, FromSimulation, IDENTITY, Moment, PLACE};
+use model::{ApiError, Code};
 use model::{NodeStatus, State};
 
 /// Minimum time between two routine statuses, in milliseconds.
@@ -70,27 +71,27 @@ impl Reports {
 }
 
 impl Stage {
-    pub(super) fn tell(&self, word: &FromSimulation) {
-        send(CHANNEL, word);
+    pub(super) fn tell(&self, message: &FromSimulation) {
+        send(CHANNEL, message);
     }
 
-    pub(super) fn say(&self, word: Word) {
+    pub(super) fn send(&self, message: TabMessage) {
         // When a run is repeated, nobody waits for anything.
         if self.repetition.is_some() {
             return;
         }
-        let message = TabMessage {
+        let message = TabEnvelope {
             protocol: TAB_PROTOCOL,
             identity: format!("{IDENTITY:016x}"),
             from: PLACE.to_owned(),
-            word,
+            message,
         };
         send(&names::tabs_channel(&self.begin.cluster), &message);
     }
 
     pub(super) fn event(&mut self, node: NodeId, term: u64, what: Occurrence) {
         let at_ms = self.unix_ms();
-        let event = Word::Event {
+        let event = TabMessage::Event {
             node,
             term,
             at_ms,
@@ -99,7 +100,7 @@ impl Stage {
         let ms = self.world.agenda.now() as f64;
         match &mut self.repetition {
             Some(repetition) => repetition.keep_event(ms, event),
-            None => self.say(event),
+            None => self.send(event),
         }
     }
 
@@ -152,7 +153,7 @@ impl Stage {
         let running = self.running();
         for id in self.reports.running.difference(&running) {
             let problem = self.world.hosts.get(id).and_then(problem_of);
-            self.say(Word::Ended { node: *id, problem });
+            self.send(TabMessage::Ended { node: *id, problem });
         }
         // Slow time moves in fractions of a millisecond, too.
         self.moment.ms = self.world.agenda.now() as f64 + self.due_ms.clamp(0.0, 0.999);
@@ -175,7 +176,7 @@ impl Stage {
     }
 
     fn publish_statuses(&mut self) {
-        let mut words = Vec::new();
+        let mut messages = Vec::new();
         for host in self.world.hosts.values() {
             let (Some(node), Some(status)) = (host.node(), status(host)) else {
                 continue;
@@ -191,11 +192,11 @@ impl Stage {
                 steps,
                 data_bytes: Some(node.data_bytes()),
             };
-            words.push(Word::Status(Box::new(status.clone()), activity));
+            messages.push(TabMessage::Status(Box::new(status.clone()), activity));
             self.reports.statuses.insert(host.id, status);
         }
-        for word in words {
-            self.say(word);
+        for message in messages {
+            self.send(message);
         }
     }
 }
@@ -211,8 +212,8 @@ pub fn status(host: &Host) -> Option<NodeStatus> {
     Some(status_of(&node.report(), state, host.life()))
 }
 
-fn problem_of(host: &Host) -> Option<(String, String)> {
+fn problem_of(host: &Host) -> Option<ApiError> {
     let sentence = "Its disk is full, so it stopped. Its data is intact.";
     let is_full = host.disk.full;
-    is_full.then(|| ("STORAGE_FULL".to_owned(), sentence.to_owned()))
+    is_full.then(|| ApiError::new(Code::StorageFull, sentence))
 }

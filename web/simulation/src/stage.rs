@@ -24,9 +24,9 @@ use super::recording::{Act, Place, Runs};
 use super::reports::Reports;
 use super::travel::Repetition;
 use browser::clock;
-use host::steps::Steps;
 use model::FaultyLink;
 use model::change::Live;
+use model::host::steps::Steps;
 use model::settings::SPEEDS;
 use model::simulated::{
     Beginning, CopiedDisk, FromSimulation, IDENTITY, Moment, Start, ToSimulation,
@@ -166,9 +166,9 @@ impl Stage {
     }
 
     /// Carries out what the page says about time, settings and single events.
-    pub fn obey(&mut self, word: ToSimulation) {
+    pub fn handle(&mut self, command: ToSimulation) {
         self.moment.commands += 1;
-        match word {
+        match command {
             // There is one world per worker.
             ToSimulation::Begin(_) => {}
             ToSimulation::Play(plays, speed) => {
@@ -479,15 +479,15 @@ pub mod tests {
         let end = run(&mut stage, 9_000);
         assert_ne!(leader(&stage), Some(old));
 
-        stage.obey(ToSimulation::GoTo(4_000.0));
+        stage.handle(ToSimulation::GoTo(4_000.0));
         assert_eq!(stage.world.story.hash(), middle);
         assert_eq!(run(&mut stage, 9_000), end);
         assert_eq!(stage.runs.number(), 1);
 
-        stage.obey(ToSimulation::GoTo(2_999.0));
+        stage.handle(ToSimulation::GoTo(2_999.0));
         run(&mut stage, 9_000);
         assert_eq!(leader(&stage), Some(old), "it has not crashed here");
-        stage.obey(ToSimulation::Open(1));
+        stage.handle(ToSimulation::Open(1));
         assert_eq!(stage.world.story.hash(), end);
     }
 
@@ -496,13 +496,13 @@ pub mod tests {
         let mut stage = stage();
         let end = run(&mut stage, 5_000);
         let old = leader(&stage).expect("a leader");
-        stage.obey(ToSimulation::GoTo(3_000.0));
+        stage.handle(ToSimulation::GoTo(3_000.0));
         stage.act(Act::Call(old, Action::Crash));
         run(&mut stage, 5_000);
         assert_ne!(leader(&stage), Some(old));
         assert_eq!(stage.runs.number(), 2);
 
-        stage.obey(ToSimulation::Open(1));
+        stage.handle(ToSimulation::Open(1));
         assert_eq!(stage.world.story.hash(), end);
         assert_eq!(stage.world.agenda.now(), 5_000);
         assert_eq!(leader(&stage), Some(old));
@@ -514,12 +514,12 @@ pub mod tests {
         run(&mut stage, 2_000);
         let mut hashes = vec![stage.world.story.hash()];
         for _ in 0..5 {
-            stage.obey(ToSimulation::Step);
+            stage.handle(ToSimulation::Step);
             hashes.push(stage.world.story.hash());
         }
         while let Some(hash) = hashes.pop() {
             assert_eq!(stage.world.story.hash(), hash);
-            stage.obey(ToSimulation::StepBack);
+            stage.handle(ToSimulation::StepBack);
         }
     }
 }

@@ -13,7 +13,7 @@ use super::stage::Stage;
 use browser::clock;
 use host::publisher::occurrence_of;
 use model::NodeStatus;
-use model::protocol::Word;
+use model::protocol::TabMessage;
 use model::simulated::{FromSimulation, Jump, Start};
 
 /// What is said if a run had too many acts to keep them.
@@ -31,14 +31,14 @@ const STATUSES_MAX: usize = 200;
 /// What the page has to learn about the past when a run is repeated. Times are in virtual milliseconds.
 #[derive(Default)]
 pub struct Repetition {
-    events: VecDeque<(f64, Word)>,
+    events: VecDeque<(f64, TabMessage)>,
     statuses: VecDeque<(f64, Vec<NodeStatus>)>,
     /// The last known status of each node.
     last: BTreeMap<NodeId, NodeStatus>,
 }
 
 impl Repetition {
-    pub fn keep_event(&mut self, ms: f64, event: Word) {
+    pub fn keep_event(&mut self, ms: f64, event: TabMessage) {
         keep(&mut self.events, (ms, event), EVENTS_MAX);
     }
 
@@ -196,7 +196,7 @@ impl Stage {
         self.say_jump(known_ms, past.statuses, past.last);
         past.events
             .into_iter()
-            .for_each(|(_, event)| self.say(event));
+            .for_each(|(_, event)| self.send(event));
     }
 
     /// Remembers the nodes' events and statuses, if anything has happened to them.

@@ -49,7 +49,7 @@ pub fn run() {
             }
             Ok(word) => {
                 if let Some(stage) = &mut *stage {
-                    stage.obey(word);
+                    stage.handle(word);
                 }
             }
             Err(error) => say(&FromSimulation::Failed(format!(

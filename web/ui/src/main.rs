@@ -72,7 +72,7 @@ use self::timeline::{Timeline, View};
 use self::tools::Tools;
 use self::write::Write;
 use self::write::judge::Verdict;
-use client::cluster::Cluster;
+use client::Cluster;
 
 /// What a page without views says.
 const PLAIN: &str = "This page shows no views because its address says view=none. Use window.tabraft in the \
@@ -90,7 +90,7 @@ fn main() {
 /// Replaces the loading text of `index.html` by the page, which then follows `cluster`. If views
 /// are switched off, shows only a sentence.
 fn mount(cluster: Cluster) {
-    if !cluster.settings().views {
+    if !cluster.page.settings().views {
         if let Some(text) = document().get_element_by_id("loading-text") {
             text.set_text_content(Some(PLAIN));
             // The page did start, so `loading.js` must not report here that it didn't.
@@ -119,7 +119,7 @@ fn App(client: Client) -> impl IntoView {
     let player = Player::new(client, shown, tools);
     let controls = Controls::new(client, live);
     let guide = GuideState::default();
-    guide.experiment.set(cluster.settings().experiment);
+    guide.experiment.set(cluster.page.settings().experiment);
     updates::subscribe(cluster.clone(), live, reports, move || player.forget_past());
     provide_context(Viewing(shown.viewing));
 
@@ -131,7 +131,7 @@ fn App(client: Client) -> impl IntoView {
     focus::keep(live.status);
     pointer::follow(guide.pointed, live.status, tools);
     open_dropped(client);
-    let linked = cluster.settings().open;
+    let linked = cluster.page.settings().open;
     if !linked.is_empty() {
         spawn_local(player.open_linked(linked));
     }
@@ -145,7 +145,7 @@ fn App(client: Client) -> impl IntoView {
             panes.show(Pane::Events);
         }
     });
-    if offers.time && cluster.opens_a_run() {
+    if offers.time && cluster.time.opens_a_run() {
         panes.show(Pane::Steps);
     }
     if room.is_some() {

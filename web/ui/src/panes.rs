@@ -6,7 +6,7 @@ use leptos::web_sys::{Element, HtmlElement, KeyboardEvent};
 use wasm_bindgen::JsCast;
 
 use crate::parts::focus::bring_into_view;
-use client::cluster::kinds::Offers;
+use client::state::offers::Offers;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Pane {

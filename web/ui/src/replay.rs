@@ -177,13 +177,13 @@ impl Replay {
         let requests = self.requests.get_value();
         self.soon(move || {
             spawn_local(async move {
-                let Ok(nodes) = self.client.cluster().nodes() else {
+                let Ok(control) = self.client.cluster().control() else {
                     return;
                 };
                 // Without answers, there is nothing to show.
-                let told = nodes.entry(index).await.unwrap_or_default();
+                let told = control.nodes.entry(index).await.unwrap_or_default();
                 // What the page shows may be older than the write.
-                let Ok(now) = self.client.cluster().fresh_status().await else {
+                let Ok(now) = self.client.cluster().data.fresh_status().await else {
                     return;
                 };
                 let before = live.history.with_value(|it| {

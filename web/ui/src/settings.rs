@@ -38,8 +38,8 @@ pub fn SettingsPanel(client: Client, settings: RwSignal<Settings>) -> impl IntoV
         }
         let cluster = client.cluster();
         action.take(async move {
-            cluster.nodes()?.configure(change).await?;
-            set_if_changed(settings, cluster.settings());
+            cluster.control()?.settings.configure(change).await?;
+            set_if_changed(settings, cluster.page.settings());
             // Keep what was typed in the meantime.
             typed.update(|typed| typed.retain(|s, value| typing.get(s) != Some(value)));
             Ok("Applied in all tabs, and kept for this cluster.".to_owned())

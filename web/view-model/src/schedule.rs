@@ -138,7 +138,7 @@ impl Due {
                 self.elections.insert(*node, steady(activity.election));
             }
             Update::Progress => self.work = true,
-            Update::Judged => self.judged = true,
+            Update::Verdict => self.judged = true,
             Update::Reset
             | Update::Kept
             | Update::Moment

@@ -13,7 +13,6 @@ use js_sys::{Array, ArrayBuffer, Function, JsString, Reflect, Uint8Array};
 use wasm_bindgen::{JsCast, JsValue};
 
 pub use self::options::{Options, READ, SCAN, TIMED, WRITE};
-use crate::deadline::Deadline;
 use model::ApiError;
 
 /// The longest time a call may take, in milliseconds.
@@ -99,9 +98,9 @@ impl Arguments {
     }
 
     /// The deadline of a call that isn't for data.
-    pub fn deadline(&self, at: u32, default_ms: f64) -> Result<Deadline, ApiError> {
+    pub fn timeout_ms(&self, at: u32, default_ms: f64) -> Result<f64, ApiError> {
         let timeout_ms = self.whole(at, "timeoutMs", 1.0, TIMEOUT_MS_MAX)?;
-        Ok(Deadline::after(timeout_ms.unwrap_or(default_ms)))
+        Ok(timeout_ms.unwrap_or(default_ms))
     }
 
     pub fn flag(&self, at: u32, name: &str) -> Result<Option<bool>, ApiError> {

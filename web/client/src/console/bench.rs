@@ -18,7 +18,7 @@ const VALUE_BYTES_MAX: f64 = 1_048_576.0;
 /// The browser's.
 pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
     method(api, cluster, "bench", |me, args| async move {
-        args.know(0, &["ops", "inFlight", "valueBytes", "op", "floor"])?;
+        args.check_names(0, &["ops", "inFlight", "valueBytes", "op", "floor"])?;
         let whole = |name, most, usual| {
             let given = args.whole(0, name, 1.0, most)?;
             Ok::<_, ApiError>(given.map_or(usual, |given| given as u64))
@@ -31,6 +31,6 @@ pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
             kind: args.choice(0, "op", &ops)?.unwrap_or(Kind::Put),
         };
         let beside = args.flag(0, "floor")?.unwrap_or(true);
-        plain(&me.bench(load, beside).await?)
+        plain(&me.load.bench(load, beside).await?)
     })
 }

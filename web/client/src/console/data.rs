@@ -9,10 +9,10 @@ use wasm_bindgen::JsValue;
 use wasm_bindgen::closure::Closure;
 
 use super::arguments::{Arguments, Options, READ, SCAN, WRITE};
-use super::results::{done, effect, number, placed, plain, raw, settings, shown};
+use super::results::{done, effect, number, placed, plain, raw, settings, shown, unmade};
 use super::{Outcome, method, node_method};
 use crate::cluster::Cluster;
-use crate::cluster::kinds::facts::{NodeFacts, Value};
+use crate::kinds::facts::{NodeFacts, Value};
 use model::{ApiError, Event, Recovery};
 
 /// How many pairs a scan returns by default.
@@ -44,15 +44,18 @@ struct WholeEvent<'a> {
 pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
     method(api, cluster, "put", |me, args| async move {
         let (key, value) = (args.text(0, "key")?, args.bytes(1, "value")?);
-        Ok(placed(me.put(&key, value, args.call(2, &WRITE)?).await?))
+        Ok(placed(
+            me.data.put(&key, value, args.call(2, &WRITE)?).await?,
+        ))
     })?;
     method(api, cluster, "get", |me, args| async move {
         let (call, shown) = (args.call(1, &READ)?, shape(&args, 1)?);
-        let value = me.get(&args.text(0, "key")?, call).await?;
+        let value = me.data.get(&args.text(0, "key")?, call).await?;
         Ok(value.map_or(JsValue::NULL, |value| shown(&value)))
     })?;
     method(api, cluster, "delete", |me, args| async move {
         let written = me
+            .data
             .delete(&args.text(0, "key")?, args.call(1, &WRITE)?)
             .await?;
         effect(written, "existed")
@@ -64,7 +67,7 @@ pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
             _ => Some(args.bytes(1, "expected")?),
         };
         let call = args.call(3, &WRITE)?;
-        let written = me.cas(&key, expected, value, call).await?;
+        let written = me.data.cas(&key, expected, value, call).await?;
         effect(written, "swapped")
     })?;
     method(api, cluster, "scan", |me, args| async move {
@@ -75,7 +78,7 @@ pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
         let limit = args.whole(1, "limit", 1.0, 100_000.0)?;
         let limit = limit.map_or(SCAN_LIMIT, |limit| limit as u32);
         let (call, shown) = (args.call(1, &SCAN)?, shape(&args, 1)?);
-        let pairs = me.scan(&prefix, limit, call).await?;
+        let pairs = me.data.scan(&prefix, limit, call).await?;
         let rows = pairs.iter().map(|(key, value)| {
             let row = Array::of2(&shown(key), &shown(value));
             JsValue::from(row)
@@ -83,36 +86,37 @@ pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
         Ok(rows.collect::<Array>().into())
     })?;
     method(api, cluster, "status", |me, _| async move {
-        let status = plain(&me.fresh_status().await?)?;
-        with_facts(status, &me.facts())
+        let status = plain(&me.data.fresh_status().await?)?;
+        with_facts(status, &me.kind.facts())
     })?;
     node_method(api, cluster, "traffic", |me, _| async move {
         plain(&me.traffic())
     })?;
     method(api, cluster, "watch", |me, args| async move {
         let called = args.function(0, "changed")?;
-        let watch = me.watch(Rc::new(move || {
+        let watch = me.data.watch(Rc::new(move || {
             if let Err(error) = called.call0(&JsValue::UNDEFINED) {
                 web_sys::console::error_1(&error);
             }
         }));
         let watch = Rc::new(Cell::new(Some(watch.await?)));
-        // The watch continues until it is ended, even if the script doesn't keep the function that ends it.
+        // The watch continues until it is ended, even if the script doesn't keep the function that
+        // ends it.
         std::mem::forget(watch.clone());
         let end = Closure::<dyn Fn()>::new(move || drop(watch.take()));
         Ok(end.into_js_value())
     })?;
     method(api, cluster, "signIn", |me, args| async move {
         let (name, password) = (args.text(0, "name")?, args.text(1, "password")?);
-        done(me.sign_in(&name, &password).await)
+        done(me.kind.sign_in(&name, &password).await)
     })?;
     method(api, cluster, "events", |me, args| async move {
-        args.heed(0, &EVENTS)?;
+        args.check_options(0, &EVENTS)?;
         if let Some(index) = args.whole(0, "index", 1.0, 9e15)? {
-            return plain(&me.nodes()?.steps(index as u64).await?);
+            return plain(&me.control()?.nodes.steps(index as u64).await?);
         }
         let since = args.whole(0, "since", 0.0, 9e15)?;
-        let events = me.events(since.unwrap_or(0.0) as u64);
+        let events = me.page.events.since(since.unwrap_or(0.0) as u64);
         let whole = events.iter().map(|event| WholeEvent {
             event,
             code: event.code,
@@ -121,7 +125,7 @@ pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
         plain(&whole.collect::<Vec<_>>())
     })?;
     method(api, cluster, "entry", |me, args| async move {
-        plain(&me.nodes()?.entry(args.node(0, "index")?).await?)
+        plain(&me.control()?.nodes.entry(args.node(0, "index")?).await?)
     })?;
     method(
         api,
@@ -133,21 +137,15 @@ pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
 
 /// Adds the facts that aren't part of a status, in the order of the nodes.
 fn with_facts(status: JsValue, all: &[NodeFacts]) -> Outcome {
-    let failed = |error| {
-        ApiError::browser(
-            "A result could not be created",
-            browser::error::message(&error),
-        )
-    };
-    let nodes = Reflect::get(&status, &"nodes".into()).map_err(failed)?;
+    let nodes = Reflect::get(&status, &"nodes".into()).map_err(unmade)?;
     for (node, of_one) in Array::from(&nodes).iter().zip(all) {
-        Reflect::set(&node, &"name".into(), &of_one.name.as_str().into()).map_err(failed)?;
+        Reflect::set(&node, &"name".into(), &of_one.name.as_str().into()).map_err(unmade)?;
         for fact in &of_one.facts {
             let value = match &fact.value {
                 Value::Text(text) => text.into(),
                 Value::Number(value) | Value::Bytes(value) => number(*value),
             };
-            Reflect::set(&node, &fact.field.into(), &value).map_err(failed)?;
+            Reflect::set(&node, &fact.field.into(), &value).map_err(unmade)?;
         }
     }
     Ok(status)

@@ -9,6 +9,7 @@ use super::arguments::TIMED;
 use super::results::{file, number, object, shown};
 use super::{Outcome, method};
 use crate::cluster::Cluster;
+use browser::deadline::Deadline;
 
 /// How long the check may take by default, in milliseconds.
 const TIMEOUT_MS: f64 = 5_000.0;
@@ -17,8 +18,9 @@ const TIMEOUT_MS: f64 = 5_000.0;
 /// The browser's.
 pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
     method(api, cluster, "check", |me, args| async move {
-        args.heed(0, &TIMED)?;
-        let standing = me.judged(args.deadline(0, TIMEOUT_MS)?).await?;
+        args.check_options(0, &TIMED)?;
+        let deadline = Deadline::after(args.timeout_ms(0, TIMEOUT_MS)?);
+        let standing = me.data.check_all(deadline).await?;
         let mut fields = vec![
             ("linearizable", standing.broken.is_none().into()),
             ("ops", number(standing.operations)),
@@ -30,7 +32,7 @@ pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
         object(&fields)
     })?;
     method(api, cluster, "history", |me, _| async move {
-        let (operations, clock_error_ms) = me.history().await?;
+        let (operations, clock_error_ms) = me.data.history().await?;
         let rows = operations.iter().map(row).collect::<Result<Array, _>>()?;
         object(&[
             ("clockErrorMs", clock_error_ms.into()),
@@ -38,8 +40,7 @@ pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
         ])
     })?;
     method(api, cluster, "exportHistory", |me, _| async move {
-        let history = me.export_history().await?;
-        file(history.blob, history.file_name)
+        file(me.data.export_history().await?.0)
     })
 }
 

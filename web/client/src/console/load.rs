@@ -7,8 +7,8 @@ use super::arguments::Arguments;
 use super::method;
 use super::results::plain;
 use crate::cluster::Cluster;
-use crate::load::plan::{IN_FLIGHT_MAX, KEYS_MAX, Plan, RATE_MAX, SECONDS_MAX, VALUE_BYTES_MAX};
 use model::ApiError;
+use model::load::plan::{IN_FLIGHT_MAX, KEYS_MAX, Plan, RATE_MAX, SECONDS_MAX, VALUE_BYTES_MAX};
 use model::load::{Mix, OperationKind};
 
 /// How long a load runs by default, in seconds.
@@ -18,20 +18,21 @@ const SECONDS: f64 = 10.0;
 /// The browser's.
 pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
     method(api, cluster, "load", |me, args| async move {
-        plain(&me.load(plan(&args)?).await?)
+        plain(&me.load.run(plan(&args)?).await?)
     })?;
     method(api, cluster, "stopLoad", |me, _| async move {
-        me.stop_load();
+        me.load.stop();
         Ok(JsValue::UNDEFINED)
     })?;
     method(api, cluster, "loadFigures", |me, _| async move {
-        me.load_figures()
+        me.load
+            .figures()
             .map_or(Ok(JsValue::NULL), |figures| plain(&figures))
     })
 }
 
 fn plan(args: &Arguments) -> Result<Plan, ApiError> {
-    args.know(
+    args.check_names(
         0,
         &["rate", "inFlight", "mix", "keys", "valueBytes", "seconds"],
     )?;
@@ -56,7 +57,7 @@ fn mix(args: &Arguments) -> Result<Mix, ApiError> {
         return Ok(Mix::PUTS);
     }
     let given = Arguments(js_sys::Array::of1(&given), args.1);
-    given.know(0, &OperationKind::ALL.map(OperationKind::name))?;
+    given.check_names(0, &OperationKind::ALL.map(OperationKind::name))?;
     let mut percent = [0; OperationKind::ALL.len()];
     for (kind, percent) in OperationKind::ALL.iter().zip(&mut percent) {
         let found = given.whole(0, kind.name(), 0.0, 100.0)?;

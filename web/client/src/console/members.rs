@@ -5,12 +5,11 @@ use wasm_bindgen::JsValue;
 
 use super::arguments::{Arguments, Options, TIMED};
 use super::node_method as method;
-use super::results::{done, file, number, object};
+use super::results::{file, number, object};
 use crate::cluster::Cluster;
-use crate::cluster::nodes::members::MEMBERS_TIMEOUT_MS;
-use crate::cluster::nodes::snapshots::SNAPSHOT_TIMEOUT_MS;
-use crate::deadline::Deadline;
+use crate::control::{Control, snapshots};
 use model::ApiError;
+use model::membership::{self, Goal};
 use model::settings::NODES_MAX;
 
 const ADD: Options = Options {
@@ -39,43 +38,42 @@ pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
             first if first.is_undefined() || first.is_null() => (None, 1),
             _ => (Some(args.node(0, "id")?), 1),
         };
-        args.heed(options, &ADD)?;
+        args.check_options(options, &ADD)?;
         let learner = args.flag(options, "learner")?.unwrap_or(false);
-        let deadline = args.deadline(options, MEMBERS_TIMEOUT_MS)?;
-        Ok(number(me.add_node_by(id, learner, deadline).await?))
+        let timeout_ms = args.timeout_ms(options, membership::TIMEOUT_MS)?;
+        Ok(number(
+            me.members
+                .change_within(Goal::Add { id, learner }, timeout_ms)
+                .await?,
+        ))
     })?;
-    method(api, cluster, "promote", |me, args| async move {
-        let (id, deadline) = (args.node(0, "id")?, members_deadline(&args, 1)?);
-        done(me.promote_checked(id, deadline).await)
+    method(api, cluster, "promote", |me, args| {
+        change(me, args, Goal::Promote)
     })?;
-    method(api, cluster, "removeNode", |me, args| async move {
-        let (id, deadline) = (args.node(0, "id")?, members_deadline(&args, 1)?);
-        done(me.remove_node_by(id, deadline).await)
+    method(api, cluster, "removeNode", |me, args| {
+        change(me, args, Goal::Remove)
     })?;
-    method(api, cluster, "replace", |me, args| async move {
-        let (id, deadline) = (args.node(0, "id")?, members_deadline(&args, 1)?);
-        Ok(number(me.replace_by(id, deadline).await?))
+    method(api, cluster, "replace", |me, args| {
+        change(me, args, Goal::Replace)
     })?;
-    method(api, cluster, "transferLeader", |me, args| async move {
-        let (id, deadline) = (args.node(0, "id")?, members_deadline(&args, 1)?);
-        done(me.transfer_leader_by(id, deadline).await)
+    method(api, cluster, "transferLeader", |me, args| {
+        change(me, args, Goal::TransferLeader)
     })?;
     method(api, cluster, "snapshot", |me, args| async move {
-        args.heed(1, &TIMED)?;
+        args.check_options(1, &TIMED)?;
         let id = args.node(0, "id")?;
-        let deadline = args.deadline(1, SNAPSHOT_TIMEOUT_MS)?;
-        let index = me.snapshot_checked(id, deadline).await?;
+        let timeout_ms = args.timeout_ms(1, snapshots::TIMEOUT_MS)?;
+        let index = me.snapshots.take(id, timeout_ms).await?;
         object(&[("index", number(index))])
     })?;
     method(api, cluster, "exportSnapshot", |me, args| async move {
-        args.heed(0, &EXPORT)?;
+        args.check_options(0, &EXPORT)?;
         let node = args.whole(0, "node", 1.0, 9e15)?.map(|id| id as u64);
-        let deadline = args.deadline(0, SNAPSHOT_TIMEOUT_MS)?;
-        let snapshot = me.export_snapshot_by(node, deadline).await?;
-        file(snapshot.blob, snapshot.file_name)
+        let timeout_ms = args.timeout_ms(0, snapshots::TIMEOUT_MS)?;
+        file(me.snapshots.export(node, timeout_ms).await?.file)
     })?;
     method(api, cluster, "continueWithRest", |me, _| async move {
-        let continued = me.continue_with_rest().await?;
+        let continued = me.snapshots.continue_with_rest().await?;
         let nodes: Array = continued.nodes.iter().map(|it| number(*it)).collect();
         object(&[
             ("from", continued.from.map_or(JsValue::NULL, number)),
@@ -85,14 +83,14 @@ pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
     })?;
     method(api, cluster, "restore", |me, args| async move {
         let file = args.blob(0, "file")?;
-        args.heed(1, &RESTORE)?;
+        args.check_options(1, &RESTORE)?;
         let name = args.option(1, "cluster")?;
         let name = name
             .as_string()
             .ok_or_else(|| ApiError::bad_argument("cluster must be the new cluster's name."))?;
         let nodes = args.whole(1, "nodes", 1.0, NODES_MAX as f64)?;
         let nodes = nodes.map(|nodes| nodes as u64);
-        let restored = me.restore(file, &name, nodes).await?;
+        let restored = me.snapshots.restore(file, &name, nodes).await?;
         object(&[
             ("cluster", restored.cluster.into()),
             ("url", restored.url.into()),
@@ -102,7 +100,15 @@ pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
     })
 }
 
-fn members_deadline(args: &Arguments, at: u32) -> Result<Deadline, ApiError> {
-    args.heed(at, &TIMED)?;
-    args.deadline(at, MEMBERS_TIMEOUT_MS)
+/// A call with an id and a timeout. Only a replacement has a result: the new node.
+async fn change(control: &Control, args: Arguments, goal: fn(u64) -> Goal) -> super::Outcome {
+    let goal = goal(args.node(0, "id")?);
+    args.check_options(1, &TIMED)?;
+    let timeout_ms = args.timeout_ms(1, membership::TIMEOUT_MS)?;
+    let node = control.members.change_within(goal, timeout_ms).await?;
+    Ok(if let Goal::Replace(_) = goal {
+        number(node)
+    } else {
+        JsValue::UNDEFINED
+    })
 }

@@ -1,5 +1,5 @@
-//! `window.tabraft`: the console API. Every call returns a promise. It rejects with an `Error` that has a
-//! `code`, and also a `node` if repeating the call would continue with that node.
+//! `window.tabraft`: the console API. Every call returns a promise. It rejects with an `Error` that
+//! has a `code`, and also a `node` if repeating the call would continue with that node.
 //!
 //! - [`data`], [`replicas`], [`members`], [`judge`], [`bench`], [`load`], [`moving`], [`sharing`],
 //!   [`reset`], [`time`]: the calls
@@ -27,7 +27,7 @@ use wasm_bindgen_futures::{JsFuture, future_to_promise, spawn_local};
 
 use self::arguments::Arguments;
 use super::cluster::Cluster;
-use super::cluster::nodes::Nodes;
+use super::control::Control;
 use model::ApiError;
 
 type Outcome = Result<JsValue, ApiError>;
@@ -38,13 +38,13 @@ type Outcome = Result<JsValue, ApiError>;
 /// The browser's.
 pub fn install(cluster: &Cluster) -> Result<(), JsValue> {
     let api = Object::new();
-    let me = cluster.clone();
+    let page = cluster.page;
     let ready = future_to_promise(async move {
-        me.ready().await.map_err(|error| thrown(&error))?;
+        page.ready().await.map_err(|error| thrown(&error))?;
         Ok(JsValue::UNDEFINED)
     });
-    // The page shows the error, and scripts that await this promise get it as well. Handle it here in case
-    // there are none.
+    // The page shows the error, and scripts that await this promise get it as well. Handle it here
+    // in case there are none.
     let shown = JsFuture::from(ready.clone());
     spawn_local(async move { drop(shown.await) });
     Reflect::set(&api, &"ready".into(), &ready)?;
@@ -75,7 +75,7 @@ where
     R: Future<Output = Outcome> + 'static,
 {
     let run: Box<Call> = Box::new(move |me, args| Box::pin(run(me, args)));
-    add(api, cluster.clone(), name, run)
+    add(api, *cluster, name, run)
 }
 
 /// The same for a call that needs control of the nodes.
@@ -86,27 +86,27 @@ fn node_method<F, R>(
     run: F,
 ) -> Result<(), JsValue>
 where
-    F: Fn(Nodes, Arguments) -> R + 'static,
+    F: Fn(&'static Control, Arguments) -> R + 'static,
     R: Future<Output = Outcome> + 'static,
 {
-    let run: Box<Call> = Box::new(move |me, args| match me.nodes_for(name) {
-        Ok(nodes) => Box::pin(run(nodes, args)),
-        Err(error) => Box::pin(ready(Err(error))),
+    let run: Box<Call> = Box::new(move |me, args| match me.kind.control() {
+        Some(control) => Box::pin(run(control, args)),
+        None => Box::pin(ready(Err(me.page.unsupported(name)))),
     });
-    add(api, cluster.clone(), name, run)
+    add(api, *cluster, name, run)
 }
 
 fn add(api: &Object, me: Cluster, name: &'static str, run: Box<Call>) -> Result<(), JsValue> {
     let function = variadic(move |arguments| {
-        let result = run(me.clone(), Arguments(arguments, name));
+        let result = run(me, Arguments(arguments, name));
         future_to_promise(async move { result.await.map_err(|error| thrown(&error)) })
     })?;
     Reflect::set(api, &name.into(), &function)?;
     Ok(())
 }
 
-/// A JavaScript function with any number of arguments. It is made without evaluating text, which the page's
-/// content security policy forbids. It lives as long as the page.
+/// A JavaScript function with any number of arguments. It is made without evaluating text, which
+/// the page's content security policy forbids. It lives as long as the page.
 fn variadic(call: impl Fn(Array) -> Promise + 'static) -> Result<JsValue, JsValue> {
     let apply = Closure::<dyn Fn(JsValue, JsValue, Array) -> Promise>::new(
         move |_target, _this, arguments| call(arguments),
@@ -129,8 +129,8 @@ fn thrown(error: &ApiError) -> JsValue {
     thrown.into()
 }
 
-/// Opens the cluster that the page's URL names, and puts the API on `window`. If that fails, the console says
-/// why.
+/// Opens the cluster that the page's URL names, and puts the API on `window`. If that fails, the
+/// console says why.
 pub fn open() -> Cluster {
     let cluster = Cluster::open();
     if let Err(error) = install(&cluster) {

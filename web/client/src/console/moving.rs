@@ -4,7 +4,7 @@ use js_sys::{Array, Function, Object, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 
 use super::arguments::Arguments;
-use super::results::{number, object, plain};
+use super::results::{number, object, plain, unmade};
 use super::{Outcome, node_method};
 use crate::cluster::Cluster;
 use crate::moving::{Move, Moved, Way};
@@ -27,12 +27,13 @@ const OPTIONS: [&str; 7] = [
 /// # Errors
 /// The browser's.
 pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
+    let me = *cluster;
     for way in Way::BOTH {
-        node_method(api, cluster, way.call(), move |me, args| async move {
-            args.know(0, &OPTIONS)?;
+        node_method(api, cluster, way.call(), move |_, args| async move {
+            args.check_names(0, &OPTIONS)?;
             let timeout_ms = args.whole(0, "timeoutMs", 1.0, 600_000.0)?;
             let timeout_ms = timeout_ms.unwrap_or(TIMEOUT_MS);
-            let moved = me.copy(way, &wanted(&args)?, timeout_ms).await?;
+            let moved = me.moving()?.copy(way, &wanted(&args)?, timeout_ms).await?;
             result(moved, way.counts())
         })?;
     }
@@ -44,12 +45,13 @@ pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
 /// # Errors
 /// The browser's.
 fn install_beside(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
-    node_method(api, cluster, "beside", |me, args| async move {
+    let me = *cluster;
+    node_method(api, cluster, "beside", move |_, args| async move {
         let names: Vec<_> = OPTIONS
             .into_iter()
             .chain(["ops", "inFlight", "valueBytes"])
             .collect();
-        args.know(0, &names)?;
+        args.check_names(0, &names)?;
         let whole = |name, most, usual: f64| {
             let given = args.whole(0, name, 1.0, most)?;
             Ok::<_, ApiError>(given.unwrap_or(usual))
@@ -60,6 +62,7 @@ fn install_beside(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
         );
         let bytes = whole("valueBytes", 1_048_576.0, 256.0)?;
         let sides = me
+            .moving()?
             .beside(
                 &wanted(&args)?,
                 ops as u64,
@@ -74,12 +77,7 @@ fn install_beside(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
                 ("judged", number(side.standing.operations)),
             ];
             for (name, value) in verdict {
-                Reflect::set(&figures, &name.into(), &value).map_err(|error| {
-                    ApiError::browser(
-                        "A result could not be created",
-                        browser::error::message(&error),
-                    )
-                })?;
+                Reflect::set(&figures, &name.into(), &value).map_err(unmade)?;
             }
             Ok::<_, ApiError>(figures)
         });

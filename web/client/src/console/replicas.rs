@@ -7,7 +7,7 @@ use super::arguments::Options;
 use super::node_method as method;
 use super::results::{done, plain};
 use crate::cluster::Cluster;
-use model::{ApiError, Place, Stored};
+use model::{ApiError, FaultyLink, Place, Stored};
 
 const CORRUPT: Options = Options {
     decisive: &["what", "where"],
@@ -19,13 +19,13 @@ const CORRUPT: Options = Options {
 /// The browser's.
 pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
     method(api, cluster, "start", |me, args| async move {
-        done(me.start(args.node(0, "id")?).await)
+        done(me.nodes.start(args.node(0, "id")?).await)
     })?;
     method(api, cluster, "stop", |me, args| async move {
-        done(me.stop(args.node(0, "id")?).await)
+        done(me.nodes.stop(args.node(0, "id")?).await)
     })?;
     method(api, cluster, "crash", |me, args| async move {
-        done(me.crash(args.node(0, "id")?).await)
+        done(me.nodes.crash(args.node(0, "id")?).await)
     })?;
     method(api, cluster, "pause", |me, args| async move {
         let ms = match args.0.get(1) {
@@ -36,40 +36,39 @@ pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
                 Some(ms.ok_or_else(wrong)?)
             }
         };
-        done(me.pause(args.node(0, "id")?, ms).await)
+        done(me.nodes.pause(args.node(0, "id")?, ms).await)
     })?;
     method(api, cluster, "resume", |me, args| async move {
-        done(me.resume(args.node(0, "id")?).await)
+        done(me.nodes.resume(args.node(0, "id")?).await)
     })?;
     method(api, cluster, "openTab", |me, args| async move {
-        done(me.open_tab(args.node(0, "id")?).await)
+        done(me.nodes.open_tab(args.node(0, "id")?).await)
     })?;
     method(api, cluster, "partition", |me, args| async move {
-        done(me.partition(args.groups(0)?).await)
+        done(me.links.partition(args.groups(0)?).await)
     })?;
     method(api, cluster, "heal", |me, _| async move {
-        done(me.heal().await)
+        done(me.links.heal().await)
     })?;
-    method(
-        api,
-        cluster,
-        "links",
-        |me, _| async move { plain(&me.faults()) },
-    )?;
+    let kind = cluster.kind;
+    method(api, cluster, "links", move |_, _| async move {
+        plain(&kind.faults())
+    })?;
     method(api, cluster, "link", |me, args| async move {
         let (from, to) = (args.node(0, "from")?, args.node(1, "to")?);
-        done(me.link(from, to, args.fault(2)?).await)
+        let fault = args.fault(2)?;
+        done(me.links.set(vec![FaultyLink { from, to, fault }]).await)
     })?;
     method(api, cluster, "disk", |me, args| async move {
         let id = args.node(0, "id")?;
-        done(me.disk(id, args.disk_fault(1)?).await)
+        done(me.disks.set_fault(id, args.disk_fault(1)?).await)
     })?;
     method(api, cluster, "wipe", |me, args| async move {
-        done(me.wipe(args.node(0, "id")?).await)
+        done(me.members.wipe(args.node(0, "id")?).await)
     })?;
     method(api, cluster, "corrupt", |me, args| async move {
         let id = args.node(0, "id")?;
-        args.heed(1, &CORRUPT)?;
+        args.check_options(1, &CORRUPT)?;
         let what = args.choice(
             1,
             "what",
@@ -81,9 +80,13 @@ pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
             &[("last", Place::Last), ("middle", Place::Middle)],
         )?;
         let what = what.unwrap_or(Stored::Wal);
-        done(me.corrupt(id, what, place.unwrap_or(Place::Last)).await)
+        done(
+            me.disks
+                .corrupt(id, what, place.unwrap_or(Place::Last))
+                .await,
+        )
     })?;
     method(api, cluster, "configure", |me, args| async move {
-        done(me.configure(args.change(0)?).await)
+        done(me.settings.configure(args.change(0)?).await)
     })
 }

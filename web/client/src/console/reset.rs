@@ -11,11 +11,11 @@ use crate::cluster::Cluster;
 /// The browser's.
 pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
     method(api, cluster, "reset", |me, args| async move {
-        args.know(0, &["confirm"])?;
+        args.check_names(0, &["confirm"])?;
         match args.flag(0, "confirm")? {
-            Some(true) => plain(&me.reset().await?),
+            Some(true) => plain(&me.reset.delete_all().await?),
             // Without confirmation, only list what would be deleted.
-            _ => plain(&me.kept().await?),
+            _ => plain(&me.reset.kept().await?),
         }
     })
 }

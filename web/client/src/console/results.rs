@@ -1,15 +1,15 @@
 //! The results of the console's calls.
 
+use super::Outcome;
+use crate::cluster::Cluster;
+use crate::error::browser_error;
+use crate::page::download::Download;
 use js_sys::{Object, Reflect, Uint8Array};
+use model::settings::{ALL, Hosting, Values};
+use model::{ApiError, Written};
 use serde::Serialize;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen::{JsCast, JsValue};
-use web_sys::Blob;
-
-use super::Outcome;
-use crate::cluster::Cluster;
-use model::settings::{ALL, Hosting, Values};
-use model::{ApiError, Written};
 
 pub fn done(result: Result<(), ApiError>) -> Outcome {
     result.map(|()| JsValue::UNDEFINED)
@@ -65,16 +65,17 @@ pub fn object(fields: &[(&str, JsValue)]) -> Outcome {
 }
 
 /// A file, with the name under which it should be saved.
-pub fn file(blob: Blob, name: String) -> Outcome {
-    Reflect::set(&blob, &"name".into(), &name.into()).map_err(unmade)?;
+pub fn file(
+    Download {
+        blob, file_name, ..
+    }: Download,
+) -> Outcome {
+    Reflect::set(&blob, &"name".into(), &file_name.into()).map_err(unmade)?;
     Ok(blob.into())
 }
 
-fn unmade(error: JsValue) -> ApiError {
-    ApiError::browser(
-        "A result could not be created",
-        browser::error::message(&error),
-    )
+pub fn unmade(error: JsValue) -> ApiError {
+    browser_error("A result could not be created")(error)
 }
 
 pub fn plain<T: Serialize>(value: &T) -> Outcome {
@@ -84,7 +85,7 @@ pub fn plain<T: Serialize>(value: &T) -> Outcome {
 }
 
 pub fn settings(cluster: &Cluster) -> Outcome {
-    let settings = cluster.settings();
+    let settings = cluster.page.settings();
     let host = match &settings.host {
         Hosting::Auto => "auto".into(),
         Hosting::None => "none".into(),

@@ -12,17 +12,16 @@ use model::ApiError;
 /// The browser's.
 pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
     method(api, cluster, "exportRun", |me, _| async move {
-        let run = me.export_run().await?;
-        file(run.blob, run.file_name)
+        file(me.runs.export().await?)
     })?;
     method(api, cluster, "openRun", |me, args| async move {
-        done(me.open_run(&args.blob(0, "file")?).await)
+        done(me.runs.open(&args.blob(0, "file")?).await)
     })?;
     method(api, cluster, "closeRun", |me, _| async move {
-        done(me.close_run())
+        done(me.runs.close())
     })?;
     method(api, cluster, "shareLink", |me, args| async move {
-        args.know(0, &["experiment"])?;
+        args.check_names(0, &["experiment"])?;
         let experiment = args.option(0, "experiment")?;
         let name = match experiment.is_undefined() {
             true => None,
@@ -30,6 +29,6 @@ pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
                 ApiError::bad_argument("experiment must be the name of an experiment.")
             })?),
         };
-        Ok(me.share_link(name.as_deref()).await?.into())
+        Ok(me.kind.link(name.as_deref()).await?.into())
     })
 }

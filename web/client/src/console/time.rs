@@ -19,26 +19,27 @@ const OPTIONS: [&str; 10] = [
 /// # Errors
 /// The browser's.
 pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
-    method(api, cluster, "time", |me, args| async move {
-        me.ready().await?;
-        args.know(0, &OPTIONS)?;
+    let (page, time) = (cluster.page, cluster.time);
+    method(api, cluster, "time", move |_, args| async move {
+        page.ready().await?;
+        args.check_names(0, &OPTIONS)?;
         let (plays, speed) = (
             args.flag(0, "plays")?,
             args.positive(0, "speed", *SPEEDS.end())?,
         );
-        let before = me.moment().unwrap_or_default();
-        if plays.is_some() || speed.is_some() || me.moment().is_none() {
+        let before = time.moment().unwrap_or_default();
+        if plays.is_some() || speed.is_some() || time.moment().is_none() {
             let speed = speed.unwrap_or(before.speed);
-            me.direct(&ToSimulation::Play(plays.unwrap_or(before.plays), speed))?;
+            time.send(&ToSimulation::Play(plays.unwrap_or(before.plays), speed))?;
         }
         if let Some(ms) = args.whole(0, "to", 0.0, WHOLE_MAX)? {
-            me.direct(&ToSimulation::GoTo(ms))?;
+            time.send(&ToSimulation::GoTo(ms))?;
         }
         if let Some(run) = args.whole(0, "run", 1.0, WHOLE_MAX)? {
             if !before.runs.iter().any(|it| f64::from(it.number) == run) {
                 return Err(ApiError::bad_argument(format!("There is no run {run}.")));
             }
-            me.direct(&ToSimulation::Open(run as u32))?;
+            time.send(&ToSimulation::Open(run as u32))?;
         }
         if let Some(event) = args.whole(0, "event", 1.0, WHOLE_MAX)? {
             let delay_ms = args.whole(0, "delayMs", 1.0, WHOLE_MAX)?;
@@ -53,21 +54,21 @@ pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
             ];
             let how = args.choice(0, "action", &actions)?;
             let missing = || ApiError::bad_argument("Say what to do with the event: its action.");
-            me.direct(&ToSimulation::Meddle(
+            time.send(&ToSimulation::Meddle(
                 event as u64,
                 how.ok_or_else(missing)?,
             ))?;
         }
         if let Some(node) = args.whole(0, "expire", 1.0, WHOLE_MAX)? {
-            me.direct(&ToSimulation::ExpireTimer(node as u64))?;
+            time.send(&ToSimulation::ExpireTimer(node as u64))?;
         }
         if args.flag(0, "step")? == Some(true) {
-            me.direct(&ToSimulation::Step)?;
+            time.send(&ToSimulation::Step)?;
         }
         if args.flag(0, "stepBack")? == Some(true) {
-            me.direct(&ToSimulation::StepBack)?;
+            time.send(&ToSimulation::StepBack)?;
         }
-        answer(&me.settled().await?)
+        answer(&time.settled().await?)
     })
 }
 

@@ -1,14 +1,11 @@
-//! The load generator: runs a chosen mix of operations at a chosen rate until it is stopped.
+//! Generates load and measures it. [`model::load`] chooses the operations and counts the results.
 //!
-//! The number of operations in flight is limited. If the cluster can't keep up, the load waits for it. So
-//! nothing piles up, and the achieved rate shows it. A failed operation keeps its slot for a moment, so that
-//! a cluster that refuses everything isn't flooded.
-//!
-//! - [`pacer`]: when the next one is due
-//! - [`operation`]: runs an operation on the cluster, also for `bench`
-//! - [`figures`]: the results
+//! `generator.rs` runs a load at a rate or for a time, and `bench.rs` a number of operations.
 
-pub mod figures;
-pub mod operation;
-pub mod pacer;
-pub mod plan;
+mod bench;
+mod generator;
+mod operation;
+
+pub(crate) use self::bench::{TIMEOUT_MS, measure};
+pub use self::generator::LoadGenerator;
+pub(crate) use self::operation::perform;

@@ -1,22 +1,10 @@
-//! Runs one operation of a load or a measurement. Only this module calls the cluster for them, whether it
-//! consists of tabs or is etcd.
+//! Runs one operation of a load or a measurement. Only this module calls the cluster for them,
+//! whether it consists of tabs or is etcd.
 
-use bytes::Bytes;
-
-use crate::store::Store;
+use crate::data::store::Store;
 use model::load::OperationKind;
+use model::load::plan::Operation;
 use model::{ApiError, Call, Consistency};
-
-/// An operation on a key.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Operation {
-    pub kind: OperationKind,
-    pub key: String,
-    /// The value to write; empty for other operations.
-    pub value: Bytes,
-    /// The value that a compare-and-swap expects.
-    pub expected: Option<Bytes>,
-}
 
 /// Runs the operation. Returns whether a write had an effect.
 ///

@@ -1,7 +1,7 @@
 //! Reads all pairs under a prefix from etcd, at one revision.
 
-use super::{REQUEST_MS, patiently};
-use crate::store::Pair;
+use super::{REQUEST_MS, retry};
+use crate::data::store::Pair;
 use etcd::{Etcd, Keys};
 use gloo_timers::future::TimeoutFuture;
 use model::{ApiError, Call, Code};
@@ -17,8 +17,8 @@ const COMPACTIONS_MAX: u32 = 5;
 /// Returns the pairs and their revision.
 ///
 /// # Errors
-/// etcd's. A member that doesn't answer gets some seconds to come back. `COMPACTED` if revisions are deleted
-/// faster than they can be read.
+/// etcd's. A member that doesn't answer gets some seconds to come back. `COMPACTED` if revisions
+/// are deleted faster than they can be read.
 pub async fn read(etcd: &Etcd, prefix: &str) -> Result<(Vec<Pair>, u64), ApiError> {
     let mut compactions = 0;
     loop {
@@ -61,7 +61,7 @@ async fn read_once(etcd: &Etcd, prefix: &str) -> Result<(Vec<Pair>, u64), ApiErr
                 }
                 continue;
             }
-            Err(_) => patiently(read).await?,
+            Err(_) => retry(read).await?,
         };
         revision = Some(page.revision);
         let bytes: usize = page.pairs.iter().map(|(k, v)| k.len() + v.len()).sum();

@@ -6,11 +6,11 @@ use bytes::Bytes;
 use futures_util::future::try_join_all;
 use tabraft::kv::Op;
 
-use super::difference::{Due, difference};
-use super::{Move, Moved, conflict, etcd_pairs, patiently, stopped, tally, verified};
-use crate::cluster::nodes::Nodes;
-use crate::store::{Pair, Store};
+use super::Moving;
+use super::{Move, Moved, etcd_pairs, retry, stopped, tally, verified};
+use crate::data::store::{Pair, Store};
 use etcd::Etcd;
+use model::difference::{Due, conflict, difference};
 use model::{ApiError, Call, Code};
 
 /// The maximum number of writes in flight, and of bytes in their values.
@@ -23,17 +23,20 @@ const TOLD_EVERY: u64 = 500;
 
 const WHAT: &str = "Copying from etcd";
 
-impl Nodes {
+impl Moving {
     pub(super) async fn import(
         &self,
         etcd: &Etcd,
         it: &Move,
         timeout_ms: f64,
     ) -> Result<Moved, ApiError> {
-        self.set_work("Reading etcd", None).await;
+        self.page.progress.show("Reading etcd", None).await;
         let (there, as_of) = etcd_pairs::read(etcd, &it.prefix).await?;
         check_limits(&there)?;
-        self.set_work("Comparing with the tabs", None).await;
+        self.page
+            .progress
+            .show("Comparing with the tabs", None)
+            .await;
         let (here, _) = self.pairs_of_tabs(&it.prefix, timeout_ms).await?;
         let due = difference(&there, &here, it.overwrite)?;
         let (of, skipped) = (there.len() as u64, (there.len() - due.len()) as u64);
@@ -55,7 +58,10 @@ impl Nodes {
         let all = try_join_all((0..lanes).map(|_| lane())).await;
         all.map_err(|error| stopped(error, done.get(), of))?;
         self.moved_so_far(it, WHAT, done.get(), of);
-        self.set_work("Checking what the tabs have", None).await;
+        self.page
+            .progress
+            .show("Checking what the tabs have", None)
+            .await;
         let (here, _) = self.pairs_of_tabs(&it.prefix, timeout_ms).await?;
         verified(tally(&there), tally(&here))?;
         Ok(Moved {
@@ -66,7 +72,7 @@ impl Nodes {
     }
 
     async fn take(&self, one: &Due) -> Result<(), ApiError> {
-        let store = self.store().await?;
+        let store = self.data.store().await?;
         let key = text(&one.key)?;
         let call = Call {
             timeout_ms: WRITE_MS,
@@ -76,11 +82,11 @@ impl Nodes {
             let (before, value) = (one.before.clone(), one.value.clone());
             store.cas(key, before, value, call).await
         };
-        if patiently(cas).await?.effect {
+        if retry(cas).await?.effect {
             return Ok(());
         }
         // An earlier attempt may have succeeded although its answer was lost.
-        let found = patiently(async || store.get(key, call).await).await?;
+        let found = retry(async || store.get(key, call).await).await?;
         if found.as_ref() == Some(&one.value) {
             return Ok(());
         }

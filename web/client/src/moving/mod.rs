@@ -1,18 +1,18 @@
 //! Copies all pairs under a prefix from tabs to etcd, or back.
 //!
-//! - [`difference`]: what is missing at the destination
+//! - [`compare`]: runs the same load on both
 //! - [`export`], [`import`]: the two directions
 //! - [`etcd_pairs`]: reading all pairs from etcd
 //!
-//! The copy is the state of the source at one index or revision. Nothing is deleted on either side. If the
-//! destination has keys under the prefix that the source lacks, the copy fails before the first write. It
-//! also does if a value differs, unless overwriting is allowed.
+//! The copy is the state of the source at one index or revision. Nothing is deleted on either side.
+//! If the destination has keys under the prefix that the source lacks, the copy fails before the
+//! first write. It also does if a value differs, unless overwriting is allowed.
 //!
-//! Each write takes effect only if the destination still has the value that was seen there, so it can be
-//! repeated. An interrupted copy can be run again, and skips what is already there. At the end, the
-//! destination is read once more and must match the source's count and digest.
+//! Each write takes effect only if the destination still has the value that was seen there, so it
+//! can be repeated. An interrupted copy can be run again, and skips what is already there. At the
+//! end, the destination is read once more and must match the source's count and digest.
 
-mod difference;
+pub mod compare;
 mod etcd_pairs;
 mod export;
 mod import;
@@ -20,9 +20,12 @@ mod import;
 use gloo_timers::future::TimeoutFuture;
 use tabraft::kv::tally::Tally;
 
-use super::cluster::nodes::Nodes;
-use super::deadline::Deadline;
-use super::store::Pair;
+use crate::control::snapshots::Snapshots;
+use crate::data::Data;
+use crate::data::store::Pair;
+use crate::load::LoadGenerator;
+use crate::state::PageState;
+use browser::deadline::Deadline;
 use etcd::Etcd;
 use model::{ApiError, Code};
 
@@ -82,17 +85,27 @@ pub struct Moved {
     pub as_of: u64,
 }
 
-impl Nodes {
-    /// Copies all pairs under a prefix. `timeout_ms` limits signing in and each read from the tabs, but not
-    /// the whole copy.
+#[derive(Clone, Copy)]
+pub struct Moving {
+    pub(crate) page: &'static PageState,
+    pub(crate) data: &'static Data,
+    pub(crate) load: &'static LoadGenerator,
+    pub(crate) snapshots: Snapshots,
+}
+
+impl Moving {
+    /// Copies all pairs under a prefix. `timeout_ms` limits signing in and each read from the tabs,
+    /// but not the whole copy.
     ///
     /// # Errors
-    /// Those of connecting. `CONFLICT` before anything was written, or if another client wrote in the
-    /// meantime. `MISMATCH`. Whatever stopped it halfway. When copying to tabs, also `KEY_NOT_TEXT`,
-    /// `KEY_TOO_LARGE` and `VALUE_TOO_LARGE` for pairs that tabs can't store, before anything was written.
+    /// Those of connecting. `CONFLICT` before anything was written, or if another client wrote in
+    /// the meantime. `MISMATCH`. Whatever stopped it halfway. When copying to tabs, also
+    /// `KEY_NOT_TEXT`, `KEY_TOO_LARGE` and `VALUE_TOO_LARGE` for pairs that tabs can't store,
+    /// before anything was written.
     pub async fn copy(&self, way: Way, it: &Move, timeout_ms: f64) -> Result<Moved, ApiError> {
-        self.check_offered(self.offers().disks, "Copying to and from etcd")?;
-        let _work = self.work("Asking etcd");
+        self.page
+            .check_offered(self.page.offers.disks, "Copying to and from etcd")?;
+        let _work = self.page.progress.begin("Asking etcd");
         let etcd = self.open_etcd(it, Deadline::after(timeout_ms)).await?;
         match way {
             Way::ToEtcd => self.export(&etcd, it, timeout_ms).await,
@@ -110,7 +123,7 @@ impl Nodes {
 
     fn moved_so_far(&self, it: &Move, what: &str, done: u64, of: u64) {
         let share = done as f64 / of.max(1) as f64;
-        self.note_work(what.into(), Some(share));
+        self.page.progress.set(what.into(), Some(share));
         if let Some(progress) = &it.progress {
             progress(done, of);
         }
@@ -136,14 +149,10 @@ fn verified(source: Tally, destination: Tally) -> Result<(), ApiError> {
     ))
 }
 
-fn conflict(key: &[u8], why: &str) -> ApiError {
-    let key = String::from_utf8_lossy(key);
-    ApiError::new(Code::Conflict, format!("{key:?}: {why}"))
-}
-
-/// Makes a request and retries it while that may help, because the member may come back. Use it only for
-/// requests that are safe to repeat: reads, and writes that take effect only if the old value is still there.
-async fn patiently<T>(request: impl AsyncFn() -> Result<T, ApiError>) -> Result<T, ApiError> {
+/// Makes a request and retries it while that may help, because the member may come back. Use it
+/// only for requests that are safe to repeat: reads, and writes that take effect only if the old
+/// value is still there.
+async fn retry<T>(request: impl AsyncFn() -> Result<T, ApiError>) -> Result<T, ApiError> {
     let mut tries = 0;
     loop {
         match request().await {

@@ -3,13 +3,14 @@
 use browser::frame;
 use model::{ApiError, Code};
 
-/// What comes before a simulated run in a link. It is after the `#`, so that it isn't sent to the server.
+/// What comes before a simulated run in a link. It is after the `#`, so that it isn't sent to the
+/// server.
 pub const RUN: &str = "#run=";
 /// Some mail programs and chats write it like this. Then the run is a part of the last parameter.
 const ESCAPED_RUN: &str = "%23run=";
 
-/// The other address of a server on this machine, if this page has one of them. The browser stores data for each
-/// separately.
+/// The other address of a server on this machine, if this page has one of them. The browser stores
+/// data for each separately.
 pub fn other_name() -> Option<String> {
     let here = web_sys::window()?.location();
     let name = match here.hostname().ok()?.as_str() {
@@ -26,7 +27,8 @@ pub fn other_name() -> Option<String> {
     Some(format!("{}//{name}{port}", here.protocol().ok()?))
 }
 
-/// The simulated run in the page's URL, if there is one, without the punctuation that may follow a link.
+/// The simulated run in the page's URL, if there is one, without the punctuation that may follow a
+/// link.
 pub fn run() -> Option<String> {
     let href = web_sys::window()?.location().href().ok()?;
     let href = href.replace(ESCAPED_RUN, RUN);
@@ -122,4 +124,18 @@ fn unreadable(error: wasm_bindgen::JsValue) -> ApiError {
         "The page's address could not be read",
         browser::error::message(&error),
     )
+}
+
+/// # Errors
+/// `BAD_ARGUMENT`: no experiment can have this name.
+pub fn experiment_parameter(
+    name: Option<&str>,
+) -> Result<Option<(&'static str, String)>, ApiError> {
+    let name = name
+        .map(model::settings::cluster_name)
+        .transpose()
+        .map_err(|wanted| {
+            ApiError::bad_argument(format!("The experiment's name must be {wanted}."))
+        })?;
+    Ok(name.map(|name| ("experiment", name)))
 }

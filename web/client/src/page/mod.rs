@@ -3,12 +3,15 @@
 //! - [`address`]: the page's URL; [`files`]: the files of this build
 //! - [`saved_file`]: a file that the user chose; [`linked_file`]: one that the URL names
 //! - [`stored_data`]: everything that tabraft stores in this browser, and its deletion
-//! - [`window`]: its events, and loading the page again
+//! - `lost_cluster`, `reload`: what it remembers of clusters and of the nodes that it hosted
+//! - [`download`]: a file to save; [`window`]: its events, and loading the page again
 
 pub mod address;
 pub mod download;
 pub mod files;
 pub mod linked_file;
+pub(crate) mod lost_cluster;
+pub(crate) mod reload;
 pub mod saved_file;
 pub mod stored_data;
 pub mod window;

@@ -1,9 +1,9 @@
-//! Reads a file that the user has chosen, if its first bytes show that it is of the expected kind. Otherwise
-//! the error says what it is.
+//! Reads a file that the user has chosen, if its first bytes show that it is of the expected kind.
+//! Otherwise the error says what it is.
 
 use js_sys::{ArrayBuffer, Uint8Array};
 use tabraft::frame::{self, FrameError, Kind};
-use wasm_bindgen::{JsCast, JsValue};
+use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::Blob;
 
@@ -14,7 +14,8 @@ const SLICE: f64 = (4 << 20) as f64;
 /// How many bytes at the beginning show a file's kind and its expected length.
 const HEAD: f64 = 16.0;
 const MAGIC: &[u8] = b"TBRF";
-/// The most bytes of another program's run, unpacked. With what the page makes of them, they must fit into 4 GiB.
+/// The most bytes of another program's run, unpacked. With what the page makes of them, they must
+/// fit into 4 GiB.
 pub const TRACE_MAX: usize = 512 << 20;
 
 /// Why the files of such a run aren't opened.
@@ -83,12 +84,7 @@ pub async fn is_of(file: &Blob, kind: Kind) -> Result<bool, ApiError> {
 }
 
 async fn slice(file: &Blob, from: f64, to: f64) -> Result<Vec<u8>, ApiError> {
-    let failed = |error: JsValue| {
-        ApiError::browser(
-            "The file could not be read",
-            browser::error::message(&error),
-        )
-    };
+    let failed = crate::error::browser_error("The file could not be read");
     let part = file.slice_with_f64_and_f64(from, to).map_err(failed)?;
     let buffer = JsFuture::from(part.array_buffer()).await.map_err(failed)?;
     Ok(Uint8Array::new(&buffer.unchecked_into::<ArrayBuffer>()).to_vec())

@@ -1,12 +1,10 @@
-//! Exchanges messages with the other tabs: statuses, events, links, settings, and calls about nodes that
-//! another tab hosts.
+//! Exchanges messages with the other tabs: statuses, events, links, settings, and calls about nodes
+//! that another tab hosts.
 
 pub mod tab_name;
-pub mod view;
-
 use std::cell::{Cell, RefCell};
 use std::collections::btree_map::Entry;
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet};
 use std::pin::pin;
 use std::rc::Rc;
 
@@ -16,30 +14,30 @@ use gloo_timers::future::TimeoutFuture;
 use serde::Serialize;
 use wasm_bindgen::JsValue;
 
+use crate::error::warn_if_failed;
 use browser::channel::Channel;
 use browser::clock::ticking_ms;
 use model::names::{self, TabId};
-use model::protocol::{Action, CommandResult, ErrorParts, TAB_PROTOCOL, TabMessage, Word};
+use model::protocol::{Action, Reply, TAB_PROTOCOL, TabEnvelope, TabMessage};
 use model::{ApiError, Code};
 
 /// How long another tab may take to answer a call, in milliseconds.
-const CALL_TIMEOUT_MS: u32 = 5_000;
+pub const CALL_TIMEOUT_MS: u32 = 5_000;
 
-type Answer = Result<CommandResult, ApiError>;
-type Calls = RefCell<HashMap<u64, oneshot::Sender<Answer>>>;
+type Calls = RefCell<BTreeMap<u64, oneshot::Sender<Reply>>>;
 
-/// How long to follow the nodes before asking again, and how often to ask, in milliseconds. A hidden page may ask only
-/// once a second.
+/// How long to follow the nodes before asking again, and how often to ask, in milliseconds. A
+/// hidden page may ask only once a second.
 const FOLLOW_MS: f64 = 3_000.0;
 const ASK_EVERY_MS: f64 = 1_000.0;
 
-type Hear = Rc<dyn Fn(JsValue)>;
+type Listener = Rc<dyn Fn(JsValue)>;
 
 pub struct Tabs {
     pub tab: TabId,
     identity: String,
     channel: Channel,
-    hear: Hear,
+    listener: Listener,
     cluster: String,
     /// The channels of the nodes that this page follows closely.
     following: RefCell<BTreeMap<u64, Channel>>,
@@ -50,7 +48,7 @@ pub struct Tabs {
 }
 
 impl Tabs {
-    /// Joins the tabs' channel. `hear` gets every message of this cluster.
+    /// Joins the tabs' channel. `listener` gets every message of this cluster.
     ///
     /// # Errors
     /// The browser's, if it has no channels.
@@ -58,21 +56,23 @@ impl Tabs {
         cluster: &str,
         identity: u64,
         tab: TabId,
-        hear: impl Fn(TabId, Word) + 'static,
+        listener: impl Fn(TabId, TabMessage) + 'static,
     ) -> Result<Self, JsValue> {
         let identity = format!("{identity:016x}");
         let ours = identity.clone();
-        let hear: Hear = Rc::new(move |message| {
+        let listener: Listener = Rc::new(move |message| {
             // Anything can be sent on a channel. Ignore what isn't one of our messages.
-            if let Ok(message) = serde_wasm_bindgen::from_value::<TabMessage>(message)
-                && message.protocol == TAB_PROTOCOL
-                && message.identity == ours
+            if let Ok(envelope) = serde_wasm_bindgen::from_value::<TabEnvelope>(message)
+                && envelope.protocol == TAB_PROTOCOL
+                && envelope.identity == ours
             {
-                hear(message.from, message.word);
+                listener(envelope.from, envelope.message);
             }
         });
-        let heard = hear.clone();
-        let channel = Channel::receiver(&names::tabs_channel(cluster), move |it| heard(it))?;
+        let shared = listener.clone();
+        let channel = Channel::receiver(&names::tabs_channel(cluster), move |message| {
+            shared(message)
+        })?;
         let questions = Channel::sender(&names::followers_channel(cluster))?;
         // This page doesn't know the nodes yet.
         questions.send(&0.into())?;
@@ -80,7 +80,7 @@ impl Tabs {
             tab,
             identity,
             channel,
-            hear,
+            listener,
             cluster: cluster.to_owned(),
             following: RefCell::default(),
             questions,
@@ -90,8 +90,8 @@ impl Tabs {
         })
     }
 
-    /// Makes these nodes send their statuses ten times a second, not only once. Call this regularly, because the nodes
-    /// stop after a while.
+    /// Makes these nodes send their statuses ten times a second, not only once. Call this
+    /// regularly, because the nodes stop after a while.
     ///
     /// # Errors
     /// The browser's, if it has no channels.
@@ -101,9 +101,9 @@ impl Tabs {
         let mut is_due = ticking_ms() - self.asked_ms.get() >= ASK_EVERY_MS;
         for id in nodes {
             if let Entry::Vacant(new) = following.entry(*id) {
-                let hear = self.hear.clone();
+                let listener = self.listener.clone();
                 let name = names::status_channel(&self.cluster, *id);
-                new.insert(Channel::receiver(&name, move |it| hear(it))?);
+                new.insert(Channel::receiver(&name, move |message| listener(message))?);
                 is_due = true;
             }
         }
@@ -114,30 +114,25 @@ impl Tabs {
         self.questions.send(&FOLLOW_MS.into())
     }
 
-    pub fn say(&self, word: Word) {
-        let message = TabMessage {
+    pub fn send(&self, message: TabMessage) {
+        let envelope = TabEnvelope {
             protocol: TAB_PROTOCOL,
             identity: self.identity.clone(),
             from: self.tab.clone(),
-            word,
+            message,
         };
-        let sent = message
+        let sent = envelope
             .serialize(&serde_wasm_bindgen::Serializer::json_compatible())
             .map_err(JsValue::from)
             .and_then(|message| self.channel.send(&message));
-        if let Err(error) = sent {
-            web_sys::console::warn_2(
-                &"tabraft: could not send a message to other tabs:".into(),
-                &error,
-            );
-        }
+        warn_if_failed("send a message to other tabs", sent);
     }
 
     /// Calls the tab that hosts `node`.
     ///
     /// # Errors
     /// That tab's error; `TIMEOUT` if it doesn't answer.
-    pub async fn call(&self, node: u64, action: Action) -> Answer {
+    pub async fn call(&self, node: u64, action: Action) -> Reply {
         self.call_within(node, action, CALL_TIMEOUT_MS, pending())
             .await
     }
@@ -152,7 +147,7 @@ impl Tabs {
         action: Action,
         timeout_ms: u32,
         ended: impl Future<Output = ()>,
-    ) -> Answer {
+    ) -> Reply {
         let id = self.next_call.get();
         self.next_call.set(id + 1);
         let (sender, receiver) = oneshot::channel();
@@ -162,7 +157,7 @@ impl Tabs {
             calls.retain(|_, waiting| !waiting.is_canceled());
             calls.insert(id, sender);
         }
-        self.say(Word::Call {
+        self.send(TabMessage::Call {
             id,
             node,
             action,
@@ -182,13 +177,13 @@ impl Tabs {
         }
     }
 
-    pub fn on_result(&self, to: &TabId, id: u64, result: Result<CommandResult, ErrorParts>) {
+    pub fn on_reply(&self, to: &TabId, id: u64, result: Reply) {
         if *to != self.tab {
             return;
         }
         if let Some(waiting) = self.calls.borrow_mut().remove(&id) {
             // The caller may have given up.
-            drop(waiting.send(result.map_err(ApiError::of_parts)));
+            drop(waiting.send(result));
         }
     }
 }

@@ -1,103 +1,86 @@
-//! A worker that is kept ready to revive whichever node dies first. Its program is loaded and compiled,
-//! the databases are open and have been read, and it notices a death without this page. So a revival takes
-//! only as long as reading what was written last.
+//! A worker that is kept ready to revive whichever node dies first. Its program is compiled, the
+//! databases are open and have been read, and it notices a death without this page. So a revival
+//! takes only as long as reading what was written last.
 
-use std::cell::{Cell, RefCell};
-use std::rc::Rc;
+use super::connection::Connection;
+use super::{WorkerEvent, Workers};
+use model::protocol::{Assignment, FromWorker, Order, ToWorker};
 
-use wasm_bindgen::JsCast;
-use wasm_bindgen::prelude::*;
-use wasm_bindgen_futures::spawn_local;
-use web_sys::{ErrorEvent, MessageEvent, Worker};
-
-use super::post;
-use model::protocol::{BUILD, FromWorker, Order, ToWorker};
-
-pub struct Spare {
-    worker: Worker,
-    orders: Rc<Orders>,
-    _on_message: Closure<dyn FnMut(MessageEvent)>,
-    _on_error: Closure<dyn FnMut(ErrorEvent)>,
-}
-
-/// The nodes that it should revive.
-struct Orders {
-    all: RefCell<Vec<Order>>,
-    /// Whether the worker knows its orders. `None` until it has reported that it is ready.
-    told: Cell<Option<bool>>,
-}
-
-impl Orders {
-    fn tell(&self, worker: &Worker) {
-        let orders = ToWorker::Stand(self.all.borrow().clone());
-        self.told.set(Some(post(worker, &orders).is_ok()));
-    }
+pub(super) struct Spare {
+    connection: Connection,
+    /// The nodes that it should revive.
+    orders: Vec<Order>,
+    /// Whether it is ready and has got them. If it has failed, it is never used.
+    stands_by: bool,
 }
 
 impl Spare {
-    /// Keeps a worker that has just been started. `on_took` is called with the node that it has taken
-    /// over. Then the worker must be [released](Spare::release) or dismissed.
-    pub fn keep(worker: Worker, orders: Vec<Order>, on_took: impl Fn(u64) + 'static) -> Self {
-        let orders = Rc::new(Orders {
-            all: RefCell::new(orders),
-            told: Cell::new(None),
-        });
-        let on_message = Closure::<dyn FnMut(MessageEvent)>::new({
-            let (orders, worker) = (orders.clone(), worker.clone());
-            move |event: MessageEvent| match serde_wasm_bindgen::from_value(event.data()) {
-                Ok(FromWorker::Ready { build }) if build == BUILD => orders.tell(&worker),
-                Ok(FromWorker::Took { node }) => on_took(node),
-                // A worker from another build can't work with this page, and is never used.
-                _ => orders.told.set(Some(false)),
+    fn send_orders(&mut self) {
+        self.stands_by = self
+            .connection
+            .send(&ToWorker::StandBy(self.orders.clone()))
+            .is_ok();
+    }
+}
+
+impl Workers {
+    /// The nodes that the spare worker revives if their host dies. `None` if there is no spare.
+    pub fn spare_nodes(&self) -> Option<Vec<u64>> {
+        let spare = self.spare.borrow();
+        let orders = spare.as_ref()?.orders.iter();
+        let nodes = orders.map(|order| order.assignment.node);
+        Some(
+            nodes
+                .filter(|_| spare.as_ref().is_some_and(|spare| spare.stands_by))
+                .collect(),
+        )
+    }
+
+    /// Gives the spare worker new orders, and starts it if there is none.
+    pub fn keep_spare(&'static self, orders: Vec<Order>) {
+        match &mut *self.spare.borrow_mut() {
+            Some(spare) if spare.orders == orders => {}
+            Some(spare) => {
+                spare.orders = orders;
+                if spare.stands_by {
+                    spare.send_orders();
+                }
             }
-        });
-        // Its program couldn't be loaded, so it will never send anything.
-        let on_error = Closure::<dyn FnMut(ErrorEvent)>::new({
-            let orders = orders.clone();
-            move |_: ErrorEvent| orders.told.set(Some(false))
-        });
-        worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
-        worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));
-        Self {
-            worker,
-            orders,
-            _on_message: on_message,
-            _on_error: on_error,
+            None if self.is_closed.get() => {}
+            // If this fails, a revival starts its own worker and reports the error.
+            none => {
+                *none = Connection::spawn().ok().map(|mut connection| {
+                    connection.listen(|message| self.on_spare_message(message));
+                    Spare {
+                        connection,
+                        orders,
+                        stands_by: false,
+                    }
+                });
+            }
         }
     }
 
-    /// Replaces the list of nodes that it should revive.
-    pub fn stand(&self, orders: Vec<Order>) {
-        if *self.orders.all.borrow() != orders {
-            self.orders.all.replace(orders);
-            if self.orders.told.get() == Some(true) {
-                self.orders.tell(&self.worker);
+    fn on_spare_message(&self, message: FromWorker) {
+        if let FromWorker::Took(id) = message {
+            return self.emit(id, WorkerEvent::SpareTook);
+        }
+        if let Some(spare) = &mut *self.spare.borrow_mut() {
+            match message {
+                FromWorker::Ready { .. } => spare.send_orders(),
+                _ => spare.stands_by = false,
             }
         }
     }
 
-    /// Whether it revives this node if its host dies.
-    pub fn stands_for(&self, id: u64) -> bool {
-        let orders = self.orders.all.borrow();
-        self.orders.told.get() == Some(true) && orders.iter().any(|it| it.assignment.node == id)
+    pub fn end_spare(&self) {
+        self.spare.take();
     }
 
-    /// Returns the worker, for the caller to continue with.
-    pub fn release(self) -> Worker {
-        let worker = self.worker.clone();
-        self.let_go();
-        worker
-    }
-
-    pub fn dismiss(self) {
-        self.worker.terminate();
-        self.let_go();
-    }
-
-    /// Drops itself one turn later, because one of its own callbacks may be running.
-    fn let_go(self) {
-        self.worker.set_onmessage(None);
-        self.worker.set_onerror(None);
-        spawn_local(async move { drop(self) });
+    /// Makes the spare worker the host of the node that it has taken.
+    pub fn adopt_spare(&'static self, assignment: Assignment) {
+        if let Some(spare) = self.spare.take() {
+            self.insert(spare.connection, assignment, false);
+        }
     }
 }

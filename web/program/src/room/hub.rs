@@ -12,6 +12,7 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant, UNIX_EPOCH};
 
 use bytes::Bytes;
+use model::Code;
 use serde_json::{Value, json};
 
 pub use self::calls::Caller;
@@ -63,7 +64,7 @@ impl Hub {
         self.file.change(|it| it.register(device, is_present))?;
         require(
             self.file.devices.contains_key(device),
-            "BUSY",
+            Code::Busy,
             "The room is full.",
         )
     }
@@ -145,7 +146,7 @@ impl Hub {
             Ask::Listen(name) => {
                 require(
                     me.channels.len().max(name.len()) < NAMES_MAX,
-                    "BUSY",
+                    Code::Busy,
                     "There are too many channels.",
                 )?;
                 me.channels.insert(name);
@@ -169,7 +170,7 @@ impl Hub {
             Ask::Reset => {
                 require(
                     me.device.is_teacher,
-                    "DENIED",
+                    Code::Denied,
                     "Only the teacher's page can reset the room.",
                 )?;
                 let new = self.file.renewed()?;
@@ -193,7 +194,7 @@ impl Hub {
         let count = self.locks.count_of(ticket.0);
         require(
             count.max(name.len()) < NAMES_MAX,
-            "BUSY",
+            Code::Busy,
             "There are too many locks.",
         )?;
         // Any other device would run the node without the votes and entries that it has promised.
@@ -202,7 +203,7 @@ impl Hub {
             let is_own = owner == Some(&self.connections[&ticket.0].device.secret);
             require(
                 is_own,
-                "HOSTED_ELSEWHERE",
+                Code::HostedElsewhere,
                 "This id belongs to another device.",
             )?;
         }
@@ -216,13 +217,13 @@ impl Hub {
         let me = &self.connections[&from];
         require(
             old == self.file.record,
-            "CONFLICT",
+            Code::Conflict,
             "Another device has just changed the members. Try again.",
         )?;
         let is_same = old.is_some_and(|it| it.identity == new.identity);
         require(
             is_same || me.device.is_teacher,
-            "DENIED",
+            Code::Denied,
             "Only the teacher's page can begin a cluster.",
         )?;
         let mut owners = self.file.owners.clone();
@@ -232,7 +233,7 @@ impl Hub {
         let fits = owners.len() <= IDS_MAX && json!(new).to_string().len() <= RECORD_BYTES_MAX;
         require(
             fits,
-            "TOO_LARGE",
+            Code::TooLarge,
             "This room has had too many nodes. Reset it.",
         )?;
         self.file

@@ -10,6 +10,7 @@ use axum::response::{IntoResponse, Response};
 use axum::routing;
 use base64::prelude::{BASE64_STANDARD, Engine};
 use bytes::Bytes;
+use model::Code;
 use serde_json::{Value, json};
 use tabraft::kv::VALUE_BYTES_MAX;
 use tokio::sync::{Semaphore, oneshot};
@@ -75,7 +76,7 @@ async fn put(
     // The call goes on if the client leaves, so it must go on counting.
     let write = tokio::spawn(async move {
         let permit = room.writes.0.try_acquire_many(counted);
-        let _permit = permit.map_err(|_| Refusal::new("BUSY", busy))?;
+        let _permit = permit.map_err(|_| Refusal::new(Code::Busy, busy))?;
         call(&room, "put", json!([key, BASE64_STANDARD.encode(value)])).await
     });
     write.await.map_err(anyhow::Error::from)??;
@@ -85,7 +86,7 @@ async fn put(
 async fn get(State(room): State<Arc<Room>>, Path(key): Path<String>) -> Answer {
     let found = call(&room, "get", json!([key])).await?;
     let found = (!found.is_null()).then(|| BASE64_STANDARD.decode(found.as_str()?).ok());
-    let no_value = || Refusal::new("PROTOCOL", "The page's answer is no value.");
+    let no_value = || Refusal::new(Code::Protocol, "The page's answer is no value.");
     let found = found.map(|it| it.ok_or_else(no_value)).transpose()?;
     // Anybody in the room may have written it, so browsers must not run it.
     let headers = [
@@ -117,9 +118,9 @@ async fn call(room: &Room, name: &str, args: Value) -> Result<Value, Refusal> {
 
 impl IntoResponse for Refusal {
     fn into_response(self) -> Response {
-        let status = match self.code.as_str() {
-            "BAD_ARGUMENT" | "KEY_TOO_LARGE" => StatusCode::BAD_REQUEST,
-            "BUSY" | "CLUSTER_FULL" | "NO_LEADER" | "UNREACHABLE" => {
+        let status = match self.code {
+            Code::BadArgument | Code::KeyTooLarge => StatusCode::BAD_REQUEST,
+            Code::Busy | Code::ClusterFull | Code::NoLeader | Code::Unreachable => {
                 StatusCode::SERVICE_UNAVAILABLE
             }
             // The write may still happen.

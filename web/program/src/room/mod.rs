@@ -49,7 +49,7 @@ pub struct Options {
     #[arg(
         long,
         requires = "share",
-        value_name = "FILE",
+        value_name = Code::File,
         default_value = "tabraft-room.json"
     )]
     room_file: PathBuf,

@@ -9,6 +9,7 @@
 //! - `{call: {id, name, args}}`: a call of `window.tabraft`, to be answered with [`Ask::Called`]
 //! - `{beat}`: to be answered with [`Ask::Beat`]
 
+use model::Code;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -58,14 +59,14 @@ pub enum Outcome {
 /// An error with one of the codes of `window.tabraft`.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Refusal {
-    pub code: String,
+    pub code: Code,
     pub message: String,
 }
 
 impl Refusal {
-    pub fn new(code: &str, message: impl Into<String>) -> Self {
+    pub fn new(code: Code, message: impl Into<String>) -> Self {
         Self {
-            code: code.to_owned(),
+            code,
             message: message.into(),
         }
     }
@@ -74,7 +75,7 @@ impl Refusal {
 impl From<anyhow::Error> for Refusal {
     fn from(error: anyhow::Error) -> Self {
         Self::new(
-            "STORAGE_ERROR",
+            Code::StorageError,
             format!("The room's program failed: {error:#}."),
         )
     }

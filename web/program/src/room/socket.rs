@@ -13,6 +13,7 @@ use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use futures_util::future::select;
 use futures_util::{SinkExt, StreamExt};
+use model::Code;
 use serde::Deserialize;
 use tokio::time::{Instant, sleep_until};
 
@@ -67,8 +68,8 @@ pub async fn open(
     }
     if let Err(refusal) = room.hub().register(&hello.device) {
         // A virus scanner may hold the room's file for a moment. After 503, the page tries again.
-        let status = match refusal.code.as_str() {
-            "STORAGE_ERROR" => StatusCode::SERVICE_UNAVAILABLE,
+        let status = match refusal.code {
+            Code::StorageError => StatusCode::SERVICE_UNAVAILABLE,
             _ => StatusCode::FORBIDDEN,
         };
         return (status, refusal.message).into_response();

@@ -41,7 +41,7 @@
 use tabraft::wal;
 use tabraft::wire::{ClusterId, NodeId};
 
-use super::record::{self, ClusterRecord, put_on};
+use super::record::{self, ClusterRecord};
 use super::{ID_MAX, RegistryError, is_foreign};
 use crate::disk::{self, Durability, Opened};
 use browser::lock::{self, Held, Mode};
@@ -88,7 +88,7 @@ fn join(record: &mut ClusterRecord, id: NodeId) -> Result<NodeId, RegistryError>
         return Err(RegistryError::BadId { node: id });
     }
     record.take_off(id);
-    put_on(&mut record.joining, id);
+    ClusterRecord::put_on(&mut record.joining, id);
     Ok(id)
 }
 
@@ -140,8 +140,8 @@ pub async fn prepare_joiner(
     let admit = |record: &mut ClusterRecord| {
         if is_ours(record)? {
             record.take_off(id);
-            put_on(&mut record.members, id);
-            put_on(&mut record.unconfirmed, id);
+            ClusterRecord::put_on(&mut record.members, id);
+            ClusterRecord::put_on(&mut record.unconfirmed, id);
         }
         Ok(())
     };
@@ -155,8 +155,8 @@ pub async fn prepare_joiner(
 pub async fn admit(cluster: &str, id: NodeId) -> Result<(), RegistryError> {
     let admit = |record: &mut ClusterRecord| {
         record.take_off(id);
-        put_on(&mut record.members, id);
-        put_on(&mut record.unconfirmed, id);
+        ClusterRecord::put_on(&mut record.members, id);
+        ClusterRecord::put_on(&mut record.unconfirmed, id);
         Ok(())
     };
     record::change(cluster, admit).await
@@ -199,7 +199,7 @@ pub async fn mark_removed(cluster: &str, id: NodeId, index: u64) -> Result<(), R
         }
         if record.removals.get(&id).is_none_or(|noted| *noted < index) {
             record.take_off(id);
-            put_on(&mut record.removed, id);
+            ClusterRecord::put_on(&mut record.removed, id);
             record.removals.insert(id, index);
         }
         Ok(())
@@ -219,7 +219,7 @@ pub async fn mark_stopped(
     let mark = |record: &mut ClusterRecord| {
         record.stopped.retain(|stopped| *stopped != id);
         if is_stopped && record.members.contains(&id) {
-            put_on(&mut record.stopped, id);
+            ClusterRecord::put_on(&mut record.stopped, id);
         }
         Ok(())
     };

@@ -78,7 +78,8 @@ impl RegistryError {
     pub fn code(&self) -> Code {
         match self {
             RegistryError::Storage(error) => error.code(),
-            RegistryError::Lock(error) => Code::named(error.code()),
+            RegistryError::Lock(LockError::Unavailable | LockError::Insecure) => Code::NoLocks,
+            RegistryError::Lock(_) => Code::LockError,
             RegistryError::Remote(code, _) => *code,
             RegistryError::Unreadable(_) => Code::UnreadableCluster,
             RegistryError::Foreign { .. } => Code::ForeignData,

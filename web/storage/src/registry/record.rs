@@ -7,7 +7,7 @@ use std::rc::Rc;
 use indexed_db_futures::prelude::*;
 use indexed_db_futures::transaction::TransactionRef;
 use serde::{Deserialize, Serialize};
-use tabraft::wire::{ClusterId, NodeId};
+use tabraft::wire::NodeId;
 use wasm_bindgen::JsValue;
 
 use super::remote::{self, Remote};
@@ -16,6 +16,7 @@ use crate::disk::Durability;
 use crate::error::DiskError;
 use crate::idb::{self, Connection};
 use browser::lock::{self, Mode};
+pub use model::cluster::ClusterRecord;
 
 const META: &str = "meta";
 const STORES: &[&str] = &[META];
@@ -23,80 +24,12 @@ const RECORD: &str = "cluster";
 /// Version 1 had only the identity, the members and `complete`, because no other ids were ever used.
 const VERSION: u32 = 2;
 
-/// What an origin knows about a cluster's ids and databases. Raft's membership is stored in the nodes.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct ClusterRecord {
-    pub identity: ClusterId,
-    /// Nodes that have their first batch and weren't removed, sorted.
-    pub members: Vec<NodeId>,
-    /// Ids that were assigned, but whose disks don't have their first batch yet.
-    pub joining: Vec<NodeId>,
-    /// Nodes that were removed by a committed change and not wiped yet.
-    pub removed: Vec<NodeId>,
-    /// Members that were stopped on purpose.
-    pub stopped: Vec<NodeId>,
-    /// Members whose addition no tab has seen committed yet.
-    pub unconfirmed: Vec<NodeId>,
-    /// The log index of the last removal of each id that was ever removed.
-    pub removals: BTreeMap<NodeId, u64>,
-    /// Larger than every id that was ever used.
-    pub next_id: NodeId,
-    /// Whether the cluster comes from a backup. While it is incomplete, only a tab with the file can
-    /// continue.
-    pub restoring: bool,
-    /// Whether every founder has its first batch.
-    pub complete: bool,
-}
-
-impl ClusterRecord {
-    /// The record of a new cluster, before any first batch is written.
-    pub fn new(identity: ClusterId, nodes: u64, restoring: bool) -> Self {
-        Self {
-            identity,
-            members: (1..=nodes).collect(),
-            next_id: nodes + 1,
-            restoring,
-            ..Self::default()
-        }
-    }
-
-    /// The members that should run by default.
-    pub fn to_run(&self) -> Vec<NodeId> {
-        let rest = |id: &NodeId| self.stopped.contains(id) || self.unconfirmed.contains(id);
-        let members = self.members.iter().copied();
-        members.filter(|id| !rest(id)).collect()
-    }
-
-    /// # Errors
-    /// If the cluster is incomplete.
-    pub fn completed(self) -> Result<Self, RegistryError> {
-        match (self.complete, self.restoring) {
-            (true, _) => Ok(self),
-            (false, true) => Err(RegistryError::IncompleteRestore),
-            (false, false) => Err(RegistryError::NoSuchCluster),
-        }
-    }
-
-    /// Takes an id off all lists, before it is put on another one.
-    pub fn take_off(&mut self, id: NodeId) {
-        let lists = [
-            &mut self.members,
-            &mut self.joining,
-            &mut self.removed,
-            &mut self.stopped,
-            &mut self.unconfirmed,
-        ];
-        for list in lists {
-            list.retain(|listed| *listed != id);
-        }
-        self.next_id = self.next_id.max(id + 1);
-    }
-}
-
-/// Inserts an id into a sorted list.
-pub fn put_on(list: &mut Vec<NodeId>, id: NodeId) {
-    if let Err(at) = list.binary_search(&id) {
-        list.insert(at, id);
+/// Returns the record, if the cluster is complete.
+pub(super) fn completed(record: ClusterRecord) -> Result<ClusterRecord, RegistryError> {
+    match (record.complete, record.restoring) {
+        (true, _) => Ok(record),
+        (false, true) => Err(RegistryError::IncompleteRestore),
+        (false, false) => Err(RegistryError::NoSuchCluster),
     }
 }
 
@@ -295,7 +228,7 @@ pub async fn read(cluster: &str) -> Result<ClusterRecord, RegistryError> {
     let registry = Registry::existing(cluster).await?;
     let registry = registry.ok_or(RegistryError::NoSuchCluster)?;
     let record = registry.read().await?;
-    record.ok_or(RegistryError::NoSuchCluster)?.completed()
+    completed(record.ok_or(RegistryError::NoSuchCluster)?)
 }
 
 /// Changes the record of a complete cluster.
@@ -311,10 +244,7 @@ pub async fn change<T>(
     let registry = Registry::existing(cluster).await?;
     let registry = registry.ok_or(RegistryError::NoSuchCluster)?;
     let on_record = |record: &mut Option<ClusterRecord>| {
-        let mut found = record
-            .clone()
-            .ok_or(RegistryError::NoSuchCluster)?
-            .completed()?;
+        let mut found = completed(record.clone().ok_or(RegistryError::NoSuchCluster)?)?;
         let outcome = change(&mut found)?;
         *record = Some(found);
         Ok(outcome)

@@ -5,7 +5,7 @@ use tabraft::wal::{Record, Recovered, Snapshot, bootstrap, found, replay};
 use tabraft::wire::{MemberChange, Membership, NodeId};
 
 use super::create::{first_batch, lock_name, random};
-use super::record::{ClusterRecord, Registry, put_on};
+use super::record::{ClusterRecord, Registry};
 use super::{ID_MAX, RegistryError, database_name, is_foreign};
 use crate::{disk, idb};
 use browser::lock::{self, Mode};
@@ -59,7 +59,7 @@ pub(super) async fn record_from_nodes(
     if let Some((index, known)) = newest.filter(|(_, known)| !known.is_empty()) {
         members = known;
         for id in ids.iter().filter(|id| !members.contains(id)) {
-            put_on(&mut record.removed, *id);
+            ClusterRecord::put_on(&mut record.removed, *id);
             record.removals.insert(*id, index);
         }
     }
@@ -79,7 +79,7 @@ fn members_of(recovered: &Recovered) -> Vec<NodeId> {
         for change in decode_changes(&entry.context).unwrap_or_default() {
             match change {
                 MemberChange::AddVoter(id) | MemberChange::AddLearner(id) => {
-                    put_on(&mut members, id);
+                    ClusterRecord::put_on(&mut members, id);
                 }
                 MemberChange::Remove(id) => members.retain(|it| *it != id),
             }
@@ -114,7 +114,7 @@ pub async fn replace_all(
     new.next_id = first + nodes;
     new.complete = true;
     for id in stored.into_iter().chain(old.members).chain(old.removed) {
-        put_on(&mut new.removed, id);
+        ClusterRecord::put_on(&mut new.removed, id);
         // The new log begins after that.
         new.removals.insert(id, 0);
     }

@@ -11,8 +11,8 @@ use crate::parts::linked_text::linked;
 pub fn Notices(client: Client, notices: RwSignal<Vec<String>>) -> impl IntoView {
     let list = NodeRef::<html::Section>::new();
     let dismiss = move |n: usize| {
-        client.cluster().dismiss_notice(n);
-        notices.set(client.cluster().notices());
+        client.cluster().page.notices.dismiss(n);
+        notices.set(client.cluster().page.notices.list());
         // The button that had the focus is gone. From here, the next one is one Tab away.
         focus(list.get_untracked().as_ref());
     };

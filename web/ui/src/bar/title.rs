@@ -12,7 +12,11 @@ pub fn follow(client: Client, status: RwSignal<Status>) -> Memo<String> {
     // The tab has its name by the time the first status arrives.
     let tab_name = Memo::new(move |_| {
         status.track();
-        client.cluster().tab_name().to_string()
+        client
+            .cluster()
+            .control()
+            .map_or("", |control| control.tab_name())
+            .to_owned()
     });
     let title = Memo::new(move |_| title(&tab_name.get(), &status.read()));
     Effect::new(move |_| document().set_title(&title.get()));

@@ -12,7 +12,11 @@ pub fn Adding(controls: Controls, of_rows: ActionStatus) -> impl IntoView {
     let add = move |learner: bool| {
         let cluster = controls.client.cluster();
         action.take(async move {
-            let id = cluster.nodes()?.add_node(None, learner).await?;
+            let id = cluster
+                .control()?
+                .members
+                .change(model::membership::Goal::Add { id: None, learner })
+                .await?;
             let what = if learner {
                 "is a learner"
             } else {

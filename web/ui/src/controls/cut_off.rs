@@ -76,7 +76,13 @@ async fn cut_off(
     if !rest.is_empty() {
         groups.push(rest);
     }
-    controls.client.cluster().nodes()?.partition(groups).await?;
+    controls
+        .client
+        .cluster()
+        .control()?
+        .links
+        .partition(groups)
+        .await?;
     Ok(format!("Node {id} is cut off."))
 }
 

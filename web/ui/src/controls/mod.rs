@@ -66,13 +66,14 @@ impl Controls {
     pub fn help(self, action: ActionStatus, help: Help) {
         let cluster = self.client.cluster();
         action.take(async move {
-            let nodes = cluster.nodes()?;
+            let control = cluster.control()?;
             let done = match help {
                 Help::Start(id) => return verb::run(Verb::Start, cluster, id).await,
                 Help::Resume(id) => return verb::run(Verb::Resume, cluster, id).await,
-                Help::StartAll => nodes.start_all().await.map(|_| "Started."),
-                Help::Heal => nodes.heal().await.map(|_| "All links work."),
-                Help::Continue(_) => nodes
+                Help::StartAll => control.nodes.start_all().await.map(|_| "Started."),
+                Help::Heal => control.links.heal().await.map(|_| "All links work."),
+                Help::Continue(_) => control
+                    .snapshots
                     .continue_with_rest()
                     .await
                     .map(|_| "New nodes continue."),
@@ -82,7 +83,7 @@ impl Controls {
     }
 
     pub fn stop_load(self) {
-        self.client.cluster().stop_load();
+        self.client.cluster().load.stop();
     }
 
     /// The present state of a link.
@@ -101,8 +102,9 @@ impl Controls {
             .map(|(from, to)| FaultyLink { from, to, fault });
         self.client
             .cluster()
-            .nodes()?
-            .set_links(links.collect())
+            .control()?
+            .links
+            .set(links.collect())
             .await
     }
 }

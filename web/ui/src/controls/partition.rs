@@ -151,7 +151,7 @@ pub fn PartitionForm(controls: Controls, choice: Choice, told: ActionStatus) -> 
         actions.take(async move {
             let groups: Vec<Vec<u64>> = groups.into_iter().map(|(_, ids)| ids).collect();
             let said = format!("Network split: {}.", in_words(&groups));
-            cluster.nodes()?.partition(groups).await?;
+            cluster.control()?.links.partition(groups).await?;
             Ok(said)
         });
     };

@@ -19,10 +19,14 @@ pub fn Kept(client: Client) -> impl IntoView {
         });
     };
     look();
-    client.cluster().subscribe(Box::new(move |update| {
-        if matches!(update, Update::Kept) {
-            look();
-        }
-    }));
+    client
+        .cluster()
+        .page
+        .updates
+        .subscribe(std::rc::Rc::new(move |update| {
+            if matches!(update, Update::Kept) {
+                look();
+            }
+        }));
     view! { <p class="hint" data-testid="kept">{move || keeping.get().sentence()}</p> }
 }

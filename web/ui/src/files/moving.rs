@@ -6,7 +6,7 @@ use leptos::web_sys::SubmitEvent;
 use crate::live::Client;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::progress::Working;
-use client::bench::compare_with_etcd::Side;
+use client::moving::compare::Side;
 use client::moving::{Move, Way};
 use client::page::address;
 use model::{Work, settings};
@@ -23,7 +23,7 @@ const TIMEOUT_MS: f64 = 60_000.0;
 
 #[component]
 pub fn Moving(client: Client, work: RwSignal<Option<Work>>) -> impl IntoView {
-    let known = client.cluster().settings().endpoints.join(",");
+    let known = client.cluster().page.settings().endpoints.join(",");
     let local = "http://127.0.0.1:2379".to_owned();
     let endpoints = RwSignal::new(if known.is_empty() { local } else { known });
     let (user, password) = (RwSignal::new(String::new()), RwSignal::new(String::new()));
@@ -131,7 +131,7 @@ fn SignIn(client: Client, user: RwSignal<String>, password: RwSignal<String>) ->
         let secret = password.get_untracked();
         password.set(String::new());
         action.take(async move {
-            cluster.sign_in(&name, &secret).await?;
+            cluster.kind.sign_in(&name, &secret).await?;
             Ok(format!("Signed in as {name} until you close this page."))
         });
     };
@@ -185,12 +185,12 @@ fn Copying(
         })
     };
     let measure = move |_| {
-        let (Some(wanted), Ok(nodes)) = (filled(), client.cluster().nodes()) else {
+        let (Some(wanted), Ok(moving)) = (filled(), client.cluster().moving()) else {
             return;
         };
         busy.set(true);
         action.take(async move {
-            let measured = nodes.beside(&wanted, OPS, IN_FLIGHT, VALUE_BYTES).await;
+            let measured = moving.beside(&wanted, OPS, IN_FLIGHT, VALUE_BYTES).await;
             busy.try_set(false);
             sides.try_set(Some(measured?));
             Ok(format!(
@@ -200,12 +200,12 @@ fn Copying(
         });
     };
     let go = move |way: Way| {
-        let (Some(wanted), Ok(nodes)) = (filled(), client.cluster().nodes()) else {
+        let (Some(wanted), Ok(moving)) = (filled(), client.cluster().moving()) else {
             return;
         };
         busy.set(true);
         action.take(async move {
-            let moved = nodes.copy(way, &wanted, TIMEOUT_MS).await;
+            let moved = moving.copy(way, &wanted, TIMEOUT_MS).await;
             // The panel may be gone by now.
             busy.try_set(false);
             let moved = moved?;

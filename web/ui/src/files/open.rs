@@ -7,7 +7,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::spawn_local;
 
 use crate::live::Client;
-use client::cluster::Cluster;
+use client::Cluster;
 use model::ApiError;
 
 /// The files of an input, or of what is dragged.
@@ -23,10 +23,10 @@ pub fn files_of(holder: &JsValue) -> Vec<File> {
 /// Those of [`Cluster::open_run`].
 pub async fn open(cluster: &Cluster, files: &[File]) -> Result<(), ApiError> {
     if let [file] = files {
-        return cluster.open_run(file).await;
+        return cluster.runs.open(file).await;
     }
     let files: Vec<Blob> = files.iter().map(|it| it.clone().into()).collect();
-    cluster.open_trace(&files).await
+    cluster.runs.open_trace(&files).await
 }
 
 /// Opens runs that are dropped anywhere on the page.
@@ -57,7 +57,7 @@ pub fn open_dropped(client: Client) {
         let cluster = client.cluster();
         spawn_local(async move {
             if let Err(error) = open(&cluster, &files).await {
-                cluster.notice(error.message);
+                cluster.page.notices.add(error.message);
             }
         });
     });

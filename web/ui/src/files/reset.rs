@@ -22,7 +22,7 @@ pub fn Reset(client: Client) -> impl IntoView {
         }
         let cluster = client.cluster();
         action.take_anyway(async move {
-            let kept = cluster.kept().await?;
+            let kept = cluster.reset.kept().await?;
             asked.try_set(Some(kept));
             Ok(String::new())
         });
@@ -63,7 +63,7 @@ fn Question(
         close();
         let cluster = client.cluster();
         // Each tab shows the result on its own reset screen.
-        action.take_anyway(async move { cluster.reset().await.map(|_| String::new()) });
+        action.take_anyway(async move { cluster.reset.delete_all().await.map(|_| String::new()) });
     };
     let escape = move |event: KeyboardEvent| {
         if event.key() == "Escape" {

@@ -15,7 +15,7 @@ use view_model::text::number::{self, COUNT};
 pub fn Restore(client: Client) -> impl IntoView {
     let action = ActionStatus::keeping();
     let file = NodeRef::<html::Input>::new();
-    let settings = client.cluster().settings();
+    let settings = client.cluster().page.settings();
     let name = RwSignal::new(format!("{}-restored", settings.cluster));
     let nodes = RwSignal::new(settings.nodes.to_string());
 
@@ -39,7 +39,8 @@ pub fn Restore(client: Client) -> impl IntoView {
         let cluster = client.cluster();
         action.take(async move {
             let restored = cluster
-                .nodes()?
+                .control()?
+                .snapshots
                 .restore(chosen.into(), &name, Some(count))
                 .await?;
             let keys = figures::count(restored.keys, "key", "keys");

@@ -14,7 +14,7 @@ use crate::parts::copy_link::CopyLink;
 use crate::parts::visible_text::sentence;
 use crate::shown::player::Player;
 use crate::signal::set_if_changed;
-use client::cluster::experiments::{Experiment, Finding, Step, Taker};
+use client::experiments::{Experiment, Finding, Step, Taker};
 use view_model::guide::Progress;
 use view_model::text::glossary::meaning;
 

@@ -13,7 +13,7 @@ use crate::live::{Client, VirtualTime};
 use crate::parts::focus::focus_first;
 use crate::shown::Shown;
 use crate::shown::player::Player;
-use client::cluster::experiments::{self, CHANGED, Experiment};
+use client::experiments::{self, CHANGED, Experiment};
 use view_model::summary::Summary;
 
 /// The experiment that the welcome's main button starts.
@@ -53,7 +53,7 @@ pub fn Guide(
     let library = RwSignal::new(experiments::list());
     let changed = window_event_listener_untyped(CHANGED, move |_| library.set(experiments::list()));
     on_cleanup(move || changed.remove());
-    let wanted = client.cluster().settings().experiment;
+    let wanted = client.cluster().page.settings().experiment;
     let chosen = guide.experiment;
     // Whether the experiment that is opened next starts at once.
     let begins = StoredValue::new(false);

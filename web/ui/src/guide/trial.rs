@@ -7,7 +7,7 @@ use leptos::task::spawn_local;
 use super::obstacle::{self, Obstacle};
 use crate::parts::action::ActionStatus;
 use browser::clock;
-use client::cluster::experiments::{self, Experiment, Finding, News, Taker};
+use client::experiments::{self, Experiment, Finding, News, Taker};
 use model::{ApiError, Code};
 use view_model::guide::{Done, Now, Progress};
 

@@ -12,9 +12,9 @@ use tabraft::check::journal::Standing;
 use tabraft::node::Election;
 
 use browser::clock;
-use client::cluster::Cluster;
-use client::cluster::kinds::Offers;
-use client::cluster::kinds::facts::NodeFacts;
+use client::Cluster;
+use client::kinds::facts::NodeFacts;
+use client::state::offers::Offers;
 use model::activity::Flight;
 use model::reset::Stage;
 use model::settings::Settings;
@@ -40,13 +40,13 @@ impl Client {
 
     /// What this kind of cluster offers.
     pub fn offers(self) -> Offers {
-        self.cluster().offers()
+        self.cluster().page.offers
     }
 
     /// Sends a command to a simulated cluster. It only fails if the simulation has ended, and then
     /// the page says so.
     pub fn direct(self, command: &ToSimulation) {
-        if let Err(error) = self.cluster().direct(command) {
+        if let Err(error) = self.cluster().time.send(command) {
             leptos::logging::warn!("{}", error.message);
         }
     }
@@ -93,26 +93,26 @@ pub struct Live {
 
 impl Live {
     pub fn new(cluster: &Cluster) -> Self {
-        let status = RwSignal::new(cluster.status());
+        let status = RwSignal::new(cluster.kind.status());
         let live = Self {
             status,
             members: Memo::new(move |_| {
                 status.with(|status| sorted_ids(status, |node| node.member))
             }),
             facts: RwSignal::default(),
-            faults: RwSignal::new(cluster.faults()),
+            faults: RwSignal::new(cluster.kind.faults()),
             events: RwSignal::default(),
             flights: RwSignal::default(),
             timers: RwSignal::default(),
-            virtual_time: VirtualTime(RwSignal::new(cluster.moment())),
+            virtual_time: VirtualTime(RwSignal::new(cluster.time.moment())),
             pace: RwSignal::default(),
             busy: RwSignal::default(),
             history: StoredValue::default(),
             elections: StoredValue::default(),
             elected: RwSignal::default(),
         };
-        live.history.write_value().is_fine = cluster.offers().time;
-        live.add_events(cluster.events(0));
+        live.history.write_value().is_fine = cluster.page.offers.time;
+        live.add_events(cluster.page.events.since(0));
         live
     }
 
@@ -160,12 +160,12 @@ pub struct Reports {
 impl Reports {
     pub fn new(cluster: &Cluster) -> Self {
         Self {
-            notices: RwSignal::new(cluster.notices()),
-            settings: RwSignal::new(cluster.settings()),
-            work: RwSignal::new(cluster.progress()),
-            verdict: RwSignal::new(cluster.standing()),
+            notices: RwSignal::new(cluster.page.notices.list()),
+            settings: RwSignal::new(cluster.page.settings()),
+            work: RwSignal::new(cluster.page.progress.get()),
+            verdict: RwSignal::new(cluster.data.verdict()),
             measured: RwSignal::new(None),
-            reset: RwSignal::new(cluster.reset_stage()),
+            reset: RwSignal::new(cluster.reset.stage()),
         }
     }
 }

@@ -18,7 +18,7 @@ use tabraft::check::journal::Standing;
 use super::{Live, Reports, sorted_ids};
 use crate::signal::set_if_changed;
 use browser::clock;
-use client::cluster::Cluster;
+use client::Cluster;
 use model::Status;
 use view_model::history::EVERY_MS;
 use view_model::replay::election::Elections;
@@ -57,25 +57,28 @@ pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl F
     );
     let metered = updates.clone();
     set_interval(move || metered.measure_pace(), PACE_EVERY);
-    cluster.subscribe(Box::new(move |update| match update {
-        // Nobody sees them.
-        model::Update::Activity(..) if document().hidden() => {}
-        // Handle these at once: a hidden tab may not draw a frame for a long time.
-        model::Update::Reset => reports.reset.set(updates.cluster.reset_stage()),
-        model::Update::Moment => live.virtual_time.0.set(updates.cluster.moment()),
-        model::Update::Measured(load, figures) => reports.measured.set(Some((*load, *figures))),
-        model::Update::Jumped { keeps_ms, past } => {
-            updates.jump(*keeps_ms, past);
-            on_jump();
-        }
-        _ => {
-            let now = clock::ticking_ms();
-            let needs_frame = updates.due.borrow_mut().note(update, now);
-            if needs_frame {
-                updates.clone().schedule();
+    cluster
+        .page
+        .updates
+        .subscribe(std::rc::Rc::new(move |update| match update {
+            // Nobody sees them.
+            model::Update::Activity(..) if document().hidden() => {}
+            // Handle these at once: a hidden tab may not draw a frame for a long time.
+            model::Update::Reset => reports.reset.set(updates.cluster.reset.stage()),
+            model::Update::Moment => live.virtual_time.0.set(updates.cluster.time.moment()),
+            model::Update::Measured(load, figures) => reports.measured.set(Some((*load, *figures))),
+            model::Update::Jumped { keeps_ms, past } => {
+                updates.jump(*keeps_ms, past);
+                on_jump();
             }
-        }
-    }));
+            _ => {
+                let now = clock::ticking_ms();
+                let needs_frame = updates.due.borrow_mut().note(update, now);
+                if needs_frame {
+                    updates.clone().schedule();
+                }
+            }
+        }));
 }
 
 impl Updates {
@@ -169,28 +172,28 @@ impl Updates {
             live.elected.update(|count| *count += 1);
         }
         if status {
-            let next = cluster.status();
+            let next = cluster.kind.status();
             self.due.borrow_mut().effort.look(now, &next);
             let busy = self.due.borrow().effort.busy;
             set_if_changed(live.busy, busy);
             set_if_changed(live.status, next);
-            set_if_changed(live.facts, cluster.facts());
-            set_if_changed(reports.settings, cluster.settings());
+            set_if_changed(live.facts, cluster.kind.facts());
+            set_if_changed(reports.settings, cluster.page.settings());
         }
         if faults {
-            live.faults.set(cluster.faults());
+            live.faults.set(cluster.kind.faults());
         }
         if status || faults {
             live.record();
         }
         if notices {
-            reports.notices.set(cluster.notices());
+            reports.notices.set(cluster.page.notices.list());
         }
         if work {
-            reports.work.set(cluster.progress());
+            reports.work.set(cluster.page.progress.get());
         }
         if verdict {
-            self.set_verdict(cluster.standing());
+            self.set_verdict(cluster.data.verdict());
         }
         if !flights.is_empty() {
             live.flights.set(flights.into_iter().collect());

@@ -10,8 +10,8 @@ use leptos::web_sys::SubmitEvent;
 use crate::live::Client;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::chooser::{chooser, numbers, sizes};
-use client::load::plan::Plan;
 use model::ApiError;
+use model::load::plan::Plan;
 use model::load::{Figures, OperationKind};
 use view_model::load::{MIX, errors, is_behind, label, parse_mix, sentence, shown};
 use view_model::text::figures::{duration, grouped};
@@ -77,9 +77,9 @@ fn Generator(client: Client) -> impl IntoView {
     let action = ActionStatus::keeping();
     let draft = Draft::new();
     // A script can start the load, too.
-    let figures = RwSignal::new(client.cluster().load_figures());
+    let figures = RwSignal::new(client.cluster().load.figures());
     let look = move || {
-        let next = client.cluster().load_figures();
+        let next = client.cluster().load.figures();
         let ended = |it: &Option<Figures>| it.as_ref().is_none_or(|it| !it.running);
         if let Some(last) = &next
             && ended(&next)
@@ -104,14 +104,14 @@ fn Generator(client: Client) -> impl IntoView {
         };
         let cluster = client.cluster();
         action.take(async move {
-            cluster.start_load(plan).await?;
-            figures.try_set(cluster.load_figures());
+            cluster.load.start(plan).await?;
+            figures.try_set(cluster.load.figures());
             Ok("It runs until you stop it.".to_owned())
         });
     };
     let stop = move |_| {
         match runs.get_untracked() {
-            true => client.cluster().stop_load(),
+            true => client.cluster().load.stop(),
             false => action.say("No load runs.".to_owned()),
         };
     };

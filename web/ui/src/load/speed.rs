@@ -37,7 +37,7 @@ pub fn Speed(client: Client, measured: RwSignal<Option<(Load, Figures)>>) -> imp
         let cluster = client.cluster();
         busy.set(true);
         action.take(async move {
-            let figures = cluster.bench(load, true).await;
+            let figures = cluster.load.bench(load, true).await;
             // The panel may be gone by now.
             busy.try_set(false);
             Ok(sentence(load, &figures?))

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use super::facts::Fact;
 use crate::parts::look::RoleMark;
 use crate::shown::Shown;
-use client::cluster::kinds::facts::{self, NodeFacts, Value};
+use client::kinds::facts::{self, NodeFacts, Value};
 use view_model::nodes::look::Look;
 use view_model::text::figures::{bytes, grouped};
 

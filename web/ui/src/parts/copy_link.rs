@@ -42,7 +42,7 @@ pub fn CopyLink(
         let experiment = experiment.get_untracked();
         let cluster = client.cluster();
         action.take_anyway(async move {
-            let link = cluster.share_link(experiment.as_deref()).await?;
+            let link = cluster.kind.link(experiment.as_deref()).await?;
             let copied = match write_text(&link) {
                 Ok(copying) => JsFuture::from(copying).await.is_ok(),
                 Err(_) => false,

@@ -6,7 +6,8 @@ use leptos::prelude::*;
 use leptos::web_sys::{Blob, HtmlAnchorElement, Url};
 use wasm_bindgen::JsCast;
 
-use client::cluster::Cluster;
+use client::Cluster;
+use client::control::snapshots::{Backup, TIMEOUT_MS};
 use model::ApiError;
 use view_model::text::figures;
 
@@ -19,13 +20,16 @@ const KEPT_FOR: Duration = Duration::from_secs(60);
 /// # Errors
 /// The cluster's, or the reason why the browser doesn't save the file.
 pub async fn save(cluster: Cluster, node: Option<u64>) -> Result<String, ApiError> {
-    let file = cluster.nodes()?.export_snapshot(node).await?;
+    let Backup { file, index, keys } = cluster
+        .control()?
+        .snapshots
+        .export(node, TIMEOUT_MS)
+        .await?;
     download(&file.blob, &file.file_name)?;
-    let keys = figures::count(file.keys, "key", "keys");
+    let keys = figures::count(keys, "key", "keys");
     Ok(format!(
-        "Saved as {}: {keys} as of index {}, {}.",
+        "Saved as {}: {keys} as of index {index}, {}.",
         file.file_name,
-        file.index,
         figures::bytes(file.bytes)
     ))
 }
@@ -35,9 +39,9 @@ pub async fn save(cluster: Cluster, node: Option<u64>) -> Result<String, ApiErro
 /// # Errors
 /// The cluster's, or the reason why the browser doesn't save the file.
 pub async fn save_history(cluster: Cluster) -> Result<String, ApiError> {
-    let file = cluster.export_history().await?;
+    let (file, operations) = cluster.data.export_history().await?;
     download(&file.blob, &file.file_name)?;
-    let operations = figures::count(file.operations, "operation", "operations");
+    let operations = figures::count(operations, "operation", "operations");
     Ok(format!("Saved as {}: {operations}.", file.file_name))
 }
 
@@ -46,7 +50,7 @@ pub async fn save_history(cluster: Cluster) -> Result<String, ApiError> {
 /// # Errors
 /// The cluster's, or the reason why the browser doesn't save the file.
 pub async fn save_run(cluster: &Cluster) -> Result<String, ApiError> {
-    let file = cluster.export_run().await?;
+    let file = cluster.runs.export().await?;
     download(&file.blob, &file.file_name)?;
     Ok(format!(
         "Saved as {}: {}.",

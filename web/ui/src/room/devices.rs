@@ -7,8 +7,8 @@ use leptos::prelude::*;
 use crate::live::Client;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::shown::Shown;
-use client::cluster::kinds::room::server::{Device, Room};
-use client::cluster::kinds::room::teacher::Skipped;
+use client::kinds::room::server::{Device, Room};
+use client::kinds::room::teacher::Skipped;
 use model::{ApiError, Status};
 use view_model::nodes::allowed_verbs::AllowedVerbs;
 
@@ -59,8 +59,10 @@ pub fn Devices(client: Client, shown: Shown, room: Memo<Room>) -> impl IntoView 
     let failed = StoredValue::new(Vec::new());
     let spread = move |_| {
         action.take(async move {
-            let (nodes, mut skipped) = (client.cluster().nodes()?, Vec::new());
-            let voters = nodes.spread_votes(&failed.get_value(), &mut skipped).await;
+            let (teacher, mut skipped) = (client.cluster().teacher()?, Vec::new());
+            let voters = teacher
+                .spread_votes(&failed.get_value(), &mut skipped)
+                .await;
             let mut reasons = String::new();
             for Skipped { device, reason } in skipped {
                 reasons += &format!(" {reason} It was skipped: reload its page, then press again.");
@@ -136,7 +138,7 @@ fn Row(
     let add = move |learner| {
         let name = device.get_untracked().name;
         action.take(async move {
-            let id = client.cluster().nodes()?.add_on(&name, learner).await?;
+            let id = client.cluster().teacher()?.add_on(&name, learner).await?;
             Ok(format!("Device {name} runs node {id}."))
         });
     };
@@ -144,13 +146,18 @@ fn Row(
         let id = seat.id;
         let promote = move |_| {
             action.take(async move {
-                client.cluster().nodes()?.promote(id).await?;
+                client
+                    .cluster()
+                    .control()?
+                    .members
+                    .change(model::membership::Goal::Promote(id))
+                    .await?;
                 Ok(format!("Node {id} votes."))
             });
         };
         let remove = move |_| {
             action.take(async move {
-                client.cluster().nodes()?.take_away(id).await?;
+                client.cluster().teacher()?.take_away(id).await?;
                 Ok(format!("Node {id} was removed."))
             });
         };

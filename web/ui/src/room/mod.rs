@@ -9,7 +9,7 @@ use crate::live::Client;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::reveal::go_to;
 use crate::shown::Shown;
-use client::cluster::kinds::room::server::Room;
+use client::kinds::room::server::Room;
 
 /// The room as it is now.
 pub fn follow(client: Client) -> Memo<Room> {
@@ -81,7 +81,7 @@ pub fn RoomReset(client: Client) -> impl IntoView {
     let reset = move |_| match is_sure.get_untracked() {
         false => action.refuse("Tick the box first."),
         true => action.take(async move {
-            client.cluster().nodes()?.reset_room().await?;
+            client.cluster().teacher()?.reset_room().await?;
             Ok("The room begins again.".to_owned())
         }),
     };

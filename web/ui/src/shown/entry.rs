@@ -58,12 +58,12 @@ impl EntrySelection {
         self.cursor.set(Some(index));
         self.panes.show(Pane::Entry);
         let is_past = self.shown.past.with_untracked(Option::is_some);
-        let (false, Ok(nodes)) = (is_past, self.client.cluster().nodes()) else {
+        let (false, Ok(control)) = (is_past, self.client.cluster().control()) else {
             self.entry.set(Some((index, None)));
             return self.action.clear();
         };
         self.action.take(async move {
-            let told = nodes.entry(index).await;
+            let told = control.nodes.entry(index).await;
             // Otherwise, another entry or none has been chosen in the meantime.
             if self.cursor.try_get_untracked().flatten() == Some(index) {
                 let found = told.as_deref().unwrap_or_default().to_vec();

@@ -16,8 +16,8 @@ use leptos::prelude::*;
 use tabraft::node::Election;
 
 use crate::live::{Live, sorted_ids};
-use client::cluster::kinds::Offers;
-use client::cluster::kinds::facts::NodeFacts;
+use client::kinds::facts::NodeFacts;
+use client::state::offers::Offers;
 use model::activity::Flight;
 use model::simulated::Moment;
 use model::{FaultyLink, NodeStatus, Status};

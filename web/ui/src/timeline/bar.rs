@@ -129,7 +129,7 @@ pub fn TimeBar(
 fn SlowMotion(client: Client, settings: RwSignal<Settings>, viewing: Memo<bool>) -> impl IntoView {
     let link = move || {
         settings.track();
-        client.cluster().slow_motion_link().ok()
+        client::kinds::simulated::slow_motion_link(&client.cluster().page.settings()).ok()
     };
     view! {
         <a data-testid="slow-motion" target="_blank" rel="noopener" href=link

@@ -105,7 +105,7 @@ pub fn Events(player: Player, client: Client) -> impl IntoView {
 #[component]
 fn Row(player: Player, client: Client, event: Arc<Event>, now: RwSignal<f64>) -> impl IntoView {
     let at = event.at_ms;
-    let virtual_ms = client.cluster().virtual_ms(at);
+    let virtual_ms = client.cluster().time.virtual_ms(at);
     // "12 s ago" makes no sense while the past is shown, or while time can stand still.
     let when = Memo::new(move |_| {
         // A saved run may be from another cluster.

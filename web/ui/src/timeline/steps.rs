@@ -83,7 +83,7 @@ fn BreakRaft(client: Client, virtual_time: VirtualTime) -> impl IntoView {
     // The list is there once the simulation has reported a moment.
     let has_begun = Memo::new(move |_| virtual_time.with(|moment| !moment.runs.is_empty()));
     let mistakes = Memo::new(move |_| match has_begun.get() {
-        true => client.cluster().mistakes(),
+        true => client.cluster().time.mistakes(),
         false => Vec::new(),
     });
     let plant = move |name: String| client.direct(&ToSimulation::Break(name));

@@ -129,7 +129,7 @@ pub fn Write(
         typed.set_value(key.clone());
         let began_ms = clock::cluster_ms();
         action.take(timed(async move {
-            let w = cluster.put(&key, value.into(), choice.call()).await?;
+            let w = cluster.data.put(&key, value.into(), choice.call()).await?;
             replay.follow(w.index, began_ms);
             Ok(written(client, "Written", w))
         }));
@@ -139,7 +139,7 @@ pub fn Write(
         let (cluster, key) = (client.cluster(), key.get_untracked());
         let call = choice.call();
         action.take(timed(async move {
-            let found = cluster.get(&key, call).await?;
+            let found = cluster.data.get(&key, call).await?;
             let how = word(call.consistency);
             let sentence = match found {
                 Some(value) => format!("“{key}” is {}, {how}", quoted(&value)),
@@ -152,7 +152,7 @@ pub fn Write(
         replay.give_way();
         let (cluster, key) = (client.cluster(), key.get_untracked());
         action.take(timed(async move {
-            let w = cluster.delete(&key, choice.call()).await?;
+            let w = cluster.data.delete(&key, choice.call()).await?;
             Ok(if w.effect {
                 written(client, "Deleted", w)
             } else {
@@ -280,6 +280,7 @@ fn CompareAndSwap(
         let expected = (!absent.get_untracked()).then(|| expected.get_untracked());
         action.take(timed(async move {
             let w = cluster
+                .data
                 .cas(
                     &key,
                     expected.clone().map(Into::into),

@@ -134,7 +134,7 @@ fn clipped(node: &NodeStatus) -> NodeStatus {
     clip(&mut node.digest);
     clip(&mut node.problem);
     clip(&mut node.tab);
-    clip(&mut node.problem_code);
+
     node.voters.truncate(LIST_MAX);
     node.learners.truncate(LIST_MAX);
     node.terms.truncate(LIST_MAX);
@@ -260,7 +260,6 @@ fn is_status(node: &NodeStatus) -> bool {
     is_text(&node.digest)
         && is_text(&node.problem)
         && is_text(&node.tab)
-        && is_text(&node.problem_code)
         && node.voters.len().max(node.learners.len()) <= LIST_MAX
         && node.terms.len().max(node.progress.len()) <= LIST_MAX
 }

@@ -45,7 +45,7 @@ struct Fields {
     #[serde(skip)]
     tab: String,
     #[serde(skip)]
-    problem_code: String,
+    problem_code: Option<model::Code>,
 }
 
 impl From<NodeV2> for NodeStatus {
@@ -63,11 +63,11 @@ impl From<NodeV3> for NodeStatus {
 /// Adds the error code of a lost disk. These versions of tabraft only stored its sentence.
 fn with_code(mut node: NodeStatus) -> NodeStatus {
     let code = match &node.problem {
-        problem if problem.contains("damaged") => "DAMAGED",
-        problem if problem.contains("forgotten") => "FORGOTTEN",
-        _ => "",
+        problem if problem.contains("damaged") => Some(model::Code::Damaged),
+        problem if problem.contains("forgotten") => Some(model::Code::Forgotten),
+        _ => None,
     };
-    node.problem_code = code.to_owned();
+    node.problem_code = code;
     node
 }
 

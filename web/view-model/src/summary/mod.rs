@@ -116,9 +116,8 @@ pub struct Faults<'a> {
 pub fn sentence(status: &Status, faults: &Faults<'_>) -> Summary {
     let mut summary = state_of(status, faults);
     // No button brings back a device that is away.
-    let can_start = |it: &&NodeStatus| {
-        it.state != State::Running && it.problem_code != Code::Unreachable.name()
-    };
+    let can_start =
+        |it: &&NodeStatus| it.state != State::Running && it.problem_code != Some(Code::Unreachable);
     let mut down = status.nodes.iter().filter(can_start);
     let helps = match summary.help {
         Some(Help::Start(id)) => down.any(|it| it.id == id),

@@ -5,16 +5,11 @@ use super::words::{are, have_crashed, have_failed, have_lost};
 use super::{Badge, Help, Summary};
 use crate::map::impairment::{ImpairmentKind, deed};
 use crate::text::node_names::{nodes, subject};
-use model::{NodeStatus, Role, State};
-
-/// The code of a running node whose disk doesn't respond.
-const STUCK: &str = "STORAGE_STUCK";
-/// The code of a node whose tab doesn't respond.
-const ASLEEP: &str = "TAB_ASLEEP";
+use model::{Code, NodeStatus, Role, State};
 
 /// Whether it is paused because the browser has frozen its tab.
 fn is_asleep(node: &NodeStatus) -> bool {
-    node.problem_code == ASLEEP
+    node.problem_code == Some(Code::TabAsleep)
 }
 
 impl Facts<'_> {
@@ -192,7 +187,10 @@ impl Facts<'_> {
                 .with_help(help)
                 .with_hint(hint);
         }
-        let stuck = self.running.iter().filter(|n| n.problem_code == STUCK);
+        let stuck = self
+            .running
+            .iter()
+            .filter(|n| n.problem_code == Some(Code::StorageStuck));
         let stuck: Vec<u64> = stuck.map(|n| n.id).collect();
         if !stuck.is_empty() {
             let able = self.running.len() - stuck.len();

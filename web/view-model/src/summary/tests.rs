@@ -1,6 +1,7 @@
 //! Tests the sentences, word for word.
 
 use super::*;
+use model::Code;
 use model::{FaultyLink, LinkFault, NodeStatus, Progress, Role};
 
 /// `count` running voters. Node 2 leads in term 5, or node 1 if it is alone.
@@ -35,10 +36,10 @@ fn with(mut status: Status, changes: &[(u64, State)]) -> Status {
 }
 
 /// Sets an error code for all failed nodes.
-fn failed_by(mut status: Status, code: &str) -> Status {
+fn failed_by(mut status: Status, code: Code) -> Status {
     for node in &mut status.nodes {
         if node.state == State::Failed {
-            node.problem_code = code.into();
+            node.problem_code = Some(code);
         }
     }
     status
@@ -91,10 +92,10 @@ fn healthy() {
 #[test]
 fn disks_that_hang() {
     let mut status = cluster(3);
-    status.nodes[0].problem_code = "STORAGE_STUCK".into();
+    status.nodes[0].problem_code = Some(Code::StorageStuck);
     let text = "Node 2 leads in term 5. The disk of node 1 does not answer; writes continue.";
     check(&status, &[], Badge::Degraded, text, None);
-    status.nodes[2].problem_code = status.nodes[0].problem_code.clone();
+    status.nodes[2].problem_code = status.nodes[0].problem_code;
     let text = "Node 2 leads in term 5. The disks of nodes 1 and 3 do not answer; writes wait.";
     check(&status, &[], Badge::Degraded, text, None);
     // Another problem isn't one of the disk.
@@ -135,7 +136,7 @@ fn no_quorum() {
 fn no_quorum_because_a_tab_sleeps() {
     let mut status = with(cluster(3), &[(1, State::Paused), (2, State::Paused)]);
     for node in &mut status.nodes[..2] {
-        node.problem_code = "TAB_ASLEEP".into();
+        node.problem_code = Some(Code::TabAsleep);
         node.tab = "B".into();
     }
     let text = "1 of 3 nodes is running. Nodes 1 and 2 are in tab B, which does not answer. \
@@ -151,10 +152,10 @@ fn no_quorum_and_all_data_intact() {
                 is intact. Writes wait until 2 more nodes start.";
     let help = Some(Help::StartAll);
     for code in [
-        "STORAGE_FULL",
-        "STORAGE_CLOSED",
-        "STORAGE_ERROR",
-        "PANIC",
+        Code::StorageFull,
+        Code::StorageClosed,
+        Code::StorageError,
+        Code::Panic,
         "",
     ] {
         let status = failed_by(with(cluster(3), &down), code);
@@ -165,7 +166,7 @@ fn no_quorum_and_all_data_intact() {
     // acknowledged.
     let text = "1 of 3 nodes is running. Nodes 1 and 2 failed; see Nodes. Their data is \
                 intact. Writes wait until one more node starts.";
-    let status = failed_by(with(cluster(3), &down[..2]), "STORAGE_FULL");
+    let status = failed_by(with(cluster(3), &down[..2]), Code::StorageFull);
     let faults = cut(&[(1, 3), (2, 3)]);
     check(&status, &faults, Badge::NoQuorum, text, help);
     assert_eq!(summary(&status, &faults).hint, "");
@@ -176,7 +177,7 @@ fn no_quorum_and_data_lost() {
     let down = [1, 2, 3].map(|id| (id, State::Failed));
     let text = "0 of 3 nodes are running. Nodes 1, 2 and 3 lost their data; see Nodes. \
                 No node has its data any more. New nodes can begin without any.";
-    let status = failed_by(with(cluster(3), &down), "FORGOTTEN");
+    let status = failed_by(with(cluster(3), &down), Code::Forgotten);
     check(
         &status,
         &[],
@@ -186,8 +187,8 @@ fn no_quorum_and_data_lost() {
     );
 
     // Node 1 is intact and has only run out of space.
-    let mut status = failed_by(with(cluster(3), &down), "DAMAGED");
-    status.nodes[0].problem_code = "STORAGE_FULL".into();
+    let mut status = failed_by(with(cluster(3), &down), Code::Damaged);
+    status.nodes[0].problem_code = Some(Code::StorageFull);
     let text = "0 of 3 nodes are running. Node 1 failed; see Nodes. Its data is intact. \
                 Nodes 2 and 3 lost their data; see Nodes. New nodes can continue with that of \
                 node 1. Writes that it lacks are lost.";
@@ -402,7 +403,7 @@ fn a_lost_node_is_replaced_and_a_failed_one_started() {
                 One more loss stops writes.";
     check(&status, &[], Badge::Degraded, text, Some(Help::Start(3)));
 
-    let status = failed_by(status, "DAMAGED");
+    let status = failed_by(status, Code::Damaged);
     let text =
         "Node 2 leads in term 5. Node 3 lost its data; see Nodes. One more loss stops writes.";
     check(&status, &[], Badge::Degraded, text, None);

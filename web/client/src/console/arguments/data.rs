@@ -8,8 +8,8 @@ use model::{ApiError, Call, Consistency};
 
 #[wasm_bindgen]
 extern "C" {
-    /// The options of calls for data. These getters avoid making a JavaScript string for each name, because
-    /// there may be tens of thousands of such calls a second.
+    /// The options of calls for data. These getters avoid making a JavaScript string for each name,
+    /// because there may be tens of thousands of such calls a second.
     type CallOptions;
 
     #[wasm_bindgen(method, getter, structural, catch, js_name = timeoutMs)]
@@ -45,7 +45,7 @@ impl Arguments {
         let consistency = options.consistency().map_err(unreadable)?;
         let found = [&timeout_ms, &node, &consistency];
         if count != found.iter().filter(|it| !it.is_undefined()).count() as u32 {
-            self.heed(at, known)?;
+            self.check_options(at, known)?;
         }
         call.consistency = match consistency.as_string().as_deref() {
             None if consistency.is_undefined() => Consistency::Linearizable,

@@ -1,4 +1,5 @@
-//! Which options a call accepts. Unknown ones are refused or ignored, depending on what they would change.
+//! Which options a call accepts. Unknown ones are refused or ignored, depending on what they would
+//! change.
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;
@@ -12,7 +13,8 @@ use model::settings::spelling::edits;
 
 /// The options that a call accepts.
 pub struct Options {
-    /// Options that change what the call does or returns. If one of them is misspelt, the call is refused.
+    /// Options that change what the call does or returns. If one of them is misspelt, the call is
+    /// refused.
     pub decisive: &'static [&'static str],
     /// Options without which the call does the same.
     pub other: &'static [&'static str],
@@ -52,16 +54,16 @@ const WARNED_MAX: usize = 1_000;
 
 impl Arguments {
     /// Refuses all options except these.
-    pub fn know(&self, at: u32, names: &[&str]) -> Result<(), ApiError> {
+    pub fn check_names(&self, at: u32, names: &[&str]) -> Result<(), ApiError> {
         match self.unknown(at, names).first() {
             Some(name) => Err(no_option(name, names)),
             None => Ok(()),
         }
     }
 
-    /// Refuses an unknown option if ignoring it would make the call do something other than intended. Other
-    /// unknown options cause one warning in the console.
-    pub fn heed(&self, at: u32, known: &Options) -> Result<(), ApiError> {
+    /// Refuses an unknown option if ignoring it would make the call do something other than
+    /// intended. Other unknown options cause one warning in the console.
+    pub fn check_options(&self, at: u32, known: &Options) -> Result<(), ApiError> {
         let names: Vec<&'static str> = [known.decisive, known.other].concat();
         let unknown = self.unknown(at, &names);
         if unknown.is_empty() {
@@ -98,7 +100,8 @@ impl Arguments {
         if !options.is_object() {
             return Vec::new();
         }
-        // An object from another frame, or from a debugger, isn't an instance of this frame's Object.
+        // An object from another frame, or from a debugger, isn't an instance of this frame's
+        // Object.
         let options: &Object = options.unchecked_ref();
         let mut unknown = Vec::new();
         for name in Object::keys(options).iter() {
@@ -127,8 +130,8 @@ fn no_option(name: &str, names: &[&str]) -> ApiError {
     ))
 }
 
-/// The name that was probably meant: one that starts with the given name or the other way round, or differs
-/// in only a few letters.
+/// The name that was probably meant: one that starts with the given name or the other way round, or
+/// differs in only a few letters.
 fn nearest<'a>(name: &str, names: &[&'a str]) -> Option<&'a str> {
     let name = name.to_lowercase();
     let distance = |known: &str| {

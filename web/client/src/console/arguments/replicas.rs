@@ -9,7 +9,7 @@ use model::{ApiError, Change, DiskFault, LinkFault};
 
 impl Arguments {
     pub fn disk_fault(&self, at: u32) -> Result<DiskFault, ApiError> {
-        self.know(at, &["delayMs", "failNext", "full"])?;
+        self.check_names(at, &["delayMs", "failNext", "full"])?;
         Ok(DiskFault {
             delay_ms: self.number(at, "delayMs", 60_000.0)?,
             fail_next: self.whole(at, "failNext", 0.0, 1e6)?.unwrap_or(0.0) as u32,
@@ -20,7 +20,7 @@ impl Arguments {
     pub fn change(&self, at: u32) -> Result<Change, ApiError> {
         let keys: Vec<_> = Setting::live().map(Setting::key).collect();
         let known: Vec<_> = keys.iter().map(String::as_str).collect();
-        self.know(at, &known)?;
+        self.check_names(at, &known)?;
         let mut change = Change::default();
         for (setting, key) in Setting::live().zip(&keys) {
             let value = match &setting.values {
@@ -76,7 +76,7 @@ impl Arguments {
             other: &[],
             optional: false,
         };
-        self.heed(at, &known)?;
+        self.check_options(at, &known)?;
         Ok(LinkFault {
             loss_pct: self.number(at, "lossPct", 100.0)?,
             duplicate_pct: self.number(at, "duplicatePct", 100.0)?,

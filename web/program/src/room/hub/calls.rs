@@ -2,6 +2,7 @@
 
 use std::time::{Duration, Instant};
 
+use model::Code;
 use serde_json::{Value, json};
 use tokio::sync::oneshot;
 
@@ -38,14 +39,14 @@ impl Hub {
         let is_allowed = name == "start" || is_teacher && ["addNode", "wipe"].contains(&name);
         require(
             is_allowed,
-            "DENIED",
+            Code::Denied,
             "Only the teacher's page can do that on another device.",
         )?;
         let is_meant = |secret| self.file.devices.get(secret).is_some_and(|it| it == device);
         let page = self.pages().find(|it| is_meant(&it.1.device.secret));
         let away = || {
             Refusal::new(
-                "UNREACHABLE",
+                Code::Unreachable,
                 format!("Device {device} is away. Wake it and show its page."),
             )
         };
@@ -60,7 +61,7 @@ impl Hub {
             .min_by_key(|(_, it)| (it.silent_beats > 1, !it.device.is_teacher));
         let none = || {
             Refusal::new(
-                "UNREACHABLE",
+                Code::Unreachable,
                 "No page of the room is open. Open the teacher's page.",
             )
         };
@@ -71,7 +72,7 @@ impl Hub {
     fn call(&mut self, caller: Caller, page: u64, name: &str, args: Value) -> Result<(), Refusal> {
         require(
             self.calls.len() < CALLS_MAX,
-            "BUSY",
+            Code::Busy,
             "Too many calls are under way. Try again.",
         )?;
         self.number += 1;
@@ -116,7 +117,11 @@ impl Hub {
             let sentence = format!(
                 "Device {device} did not answer. Wake it, or reload its page. The call may have had an effect."
             );
-            self.called(page, id, Outcome::Error(Refusal::new("TIMEOUT", sentence)));
+            self.called(
+                page,
+                id,
+                Outcome::Error(Refusal::new(Code::Timeout, sentence)),
+            );
         }
     }
 }

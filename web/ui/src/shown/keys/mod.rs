@@ -227,7 +227,10 @@ impl KeySource {
             consistency,
             ..Call::default()
         };
-        let found = cluster.scan(&ask.prefix, ROWS_MAX as u32 + 1, call).await;
+        let found = cluster
+            .data
+            .scan(&ask.prefix, ROWS_MAX as u32 + 1, call)
+            .await;
         let failed = found.is_err();
         let next = match found {
             Ok(pairs) => {
@@ -328,7 +331,10 @@ impl KeySource {
                     consistency: Consistency::Stale,
                     ..Call::default()
                 };
-                let found = cluster.scan(&ask.prefix, ROWS_MAX as u32 + 1, call).await;
+                let found = cluster
+                    .data
+                    .scan(&ask.prefix, ROWS_MAX as u32 + 1, call)
+                    .await;
                 (digest, id, found)
             });
             for (digest, id, found) in join_all(answers).await {

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use futures_util::future::join_all;
 use leptos::prelude::*;
 
-use client::cluster::Cluster;
+use client::Cluster;
 use model::Call;
 use view_model::history::readings::Pair;
 use view_model::keys::cells::pair;
@@ -29,7 +29,7 @@ impl OwnKeys {
         wanted: impl Fn(&str) -> bool,
     ) -> Vec<Arc<Pair>> {
         let mut keys = self.0.get_value();
-        for key in [typed, cluster.last_written()] {
+        for key in [typed, cluster.data.last_written()] {
             if !keys.contains(&key) {
                 keys.push_back(key);
             }
@@ -39,7 +39,7 @@ impl OwnKeys {
         self.0.set_value(keys.clone());
         // Unlike a get, a scan doesn't count as one of the user's operations.
         let found = keys.iter().map(async |key| {
-            let first = cluster.scan(key, 1, call).await.ok()?.pop()?;
+            let first = cluster.data.scan(key, 1, call).await.ok()?.pop()?;
             (first.0 == key.as_bytes()).then(|| pair(&first))
         });
         join_all(found).await.into_iter().flatten().collect()

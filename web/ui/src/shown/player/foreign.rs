@@ -107,7 +107,7 @@ impl Player {
         let followed = self.follow_linked(&paths).await;
         self.reading.set(None);
         if let Err(why) = followed {
-            self.client.cluster().notice(why);
+            self.client.cluster().page.notices.add(why);
         }
     }
 

@@ -15,7 +15,7 @@ use crate::live::Client;
 use crate::parts::time::write_times_as;
 use crate::signal::set_if_changed;
 use browser::clock;
-use client::cluster::runs::Recorder;
+use client::runs::Recorder;
 use model::Event;
 use view_model::history::History;
 use view_model::replay::Scene;
@@ -46,7 +46,7 @@ impl Player {
             shown,
             reading,
         };
-        client.cluster().record_by(Rc::new(player));
+        client.cluster().runs.set_recorder(Rc::new(player));
         player
     }
 
@@ -200,7 +200,7 @@ impl Recorder for Player {
     fn export(&self, build: String) -> Vec<u8> {
         let live = self.shown.live;
         live.record();
-        let settings = self.client.cluster().settings();
+        let settings = self.client.cluster().page.settings();
         let about = About {
             build,
             cluster: settings.cluster.clone(),

@@ -1,6 +1,7 @@
 //! Tests which verbs apply to which nodes.
 
 use super::*;
+use model::Code;
 
 /// Voters 1 and 2 and learner 3, all running. Node 2 leads.
 fn cluster() -> Status {
@@ -51,16 +52,21 @@ fn a_running_disk_is_not_wiped() {
 fn a_problem_has_its_remedy() {
     let failed = |code: &'static str| {
         let change = move |n: &mut NodeStatus| {
-            (n.state, n.problem_code) = (State::Failed, code.to_owned());
+            (n.state, n.problem_code) = (State::Failed, Some(code));
         };
         of(change, 1)
     };
-    for code in ["DAMAGED", "FORGOTTEN"] {
+    for code in [Code::Damaged, Code::Forgotten] {
         let lost = failed(code);
         assert_eq!(lost.remedy(), Some(Verb::Replace), "{code}");
         assert!(lost.obstacle(Verb::Stop).is_some(), "{code}");
     }
-    for code in ["STORAGE_FULL", "STORAGE_CLOSED", "PANIC", ""] {
+    for code in [
+        Code::StorageFull,
+        Code::StorageClosed,
+        Code::Panic,
+        Code::Failed,
+    ] {
         let sound = failed(code);
         assert_eq!(sound.remedy(), None, "{code}");
         assert_eq!(sound.obstacle(Verb::Start), None, "{code}");

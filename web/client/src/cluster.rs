@@ -1,0 +1,133 @@
+//! Opens the cluster that the page's URL names, and offers its handles.
+
+use js_sys::Reflect;
+use wasm_bindgen_futures::spawn_local;
+
+use crate::control::Control;
+use crate::data::Data;
+use crate::kinds::room::server::{self, Room};
+use crate::kinds::room::teacher::Teacher;
+use crate::kinds::{self, ClusterKind};
+use crate::leak;
+use crate::load::LoadGenerator;
+use crate::moving::Moving;
+use crate::page::{address, lost_cluster, window};
+use crate::reset::Reset;
+use crate::runs::Runs;
+use crate::state::PageState;
+use crate::time::Time;
+use model::settings::{self, Settings};
+use model::{ApiError, Update};
+
+/// The page's buttons and `window.tabraft` both call these handles.
+#[derive(Clone, Copy)]
+pub struct Cluster {
+    pub page: &'static PageState,
+    pub kind: &'static dyn ClusterKind,
+    pub data: &'static Data,
+    pub time: &'static Time,
+    pub load: &'static LoadGenerator,
+    pub runs: &'static Runs,
+    pub reset: &'static Reset,
+}
+
+impl Cluster {
+    /// Returns at once. Calls wait until the page has joined the cluster.
+    pub fn open() -> Self {
+        let (mut settings, notices) = match address::parameters() {
+            Ok(parameters) => Settings::from_parameters(parameters),
+            Err(error) => (Settings::default(), vec![error.message]),
+        };
+        settings.cluster = without_full_stop(settings.cluster);
+        let offers = kinds::prepare(&mut settings);
+        let page = leak(PageState::new(settings, offers));
+        notices
+            .into_iter()
+            .for_each(|notice| page.notices.add(notice));
+        let (data, time) = (leak(Data::new(page)), leak(Time::new(page)));
+        let kind = kinds::create(page, data, time);
+        let load = leak(LoadGenerator::new(page, data));
+        let runs = leak(Runs::new(page, time));
+        let reset = leak(Reset::new(page, kind, load));
+        end_when_left(kind);
+        spawn_local(async move {
+            if offers.reset {
+                reset.join().await;
+            }
+            let result = kind.join().await;
+            if let Err(error) = &result {
+                page.notices.add(error.message.clone());
+            }
+            page.set_ready(result);
+            page.updates.publish(Update::Status);
+        });
+        Self {
+            page,
+            kind,
+            data,
+            time,
+            load,
+            runs,
+            reset,
+        }
+    }
+
+    /// Fails with `UNSUPPORTED` if this page can't control the nodes.
+    pub fn control(&self) -> Result<&'static Control, ApiError> {
+        self.kind
+            .control()
+            .ok_or_else(|| self.page.unsupported("This"))
+    }
+
+    /// Fails like [`Cluster::control`].
+    pub fn moving(&self) -> Result<Moving, ApiError> {
+        let Self {
+            page, data, load, ..
+        } = *self;
+        let snapshots = self.control()?.snapshots;
+        Ok(Moving {
+            page,
+            data,
+            load,
+            snapshots,
+        })
+    }
+
+    /// Fails like [`Cluster::control`].
+    pub fn teacher(&self) -> Result<Teacher, ApiError> {
+        self.control().map(Teacher::new)
+    }
+
+    /// The room and its devices, if the cluster is in one.
+    pub fn room(&self) -> Option<Room> {
+        server::room().map(std::rc::Rc::unwrap_or_clone)
+    }
+}
+
+/// Removes a full stop from the end of a cluster's name. Names may end in one, but if this browser
+/// has no such cluster, the link was probably at the end of a sentence.
+fn without_full_stop(name: String) -> String {
+    match settings::cluster_name(name.trim_end_matches('.')) {
+        Ok(shorter) if shorter != name && !lost_cluster::was_here(&name) => shorter,
+        _ => name,
+    }
+}
+
+/// Browsers may keep a page that the user has left, in case they come back. WebKit suspends its
+/// workers, but they keep their locks, so no other page could host these nodes. If the page is
+/// shown again, it reloads, because it has missed messages.
+fn end_when_left(kind: &'static dyn ClusterKind) {
+    let is_kept =
+        |event: &_| Reflect::get(event, &"persisted".into()).is_ok_and(|kept| kept.is_truthy());
+    window::on_event("pagehide", move |event| {
+        if is_kept(&event) {
+            kind.end();
+            browser::lock::leave();
+        }
+    });
+    window::on_event("pageshow", move |event| {
+        if is_kept(&event) {
+            window::reload();
+        }
+    });
+}

@@ -1,0 +1,53 @@
+//! Where the control of nodes differs between kinds of cluster. The defaults are those of tabs.
+
+use futures_util::future::LocalBoxFuture;
+
+use super::peers::Peers;
+use crate::workers::WorkerEvent;
+use model::ApiError;
+use model::settings::Settings;
+
+pub(crate) trait Backend {
+    /// How many bytes of keys and values a page may have in flight, for each kind of request.
+    fn window_bytes(&self) -> usize {
+        8 << 20
+    }
+
+    /// The nodes whose disks are in this browser. `None` for all.
+    fn disks(&self) -> Option<Vec<u64>> {
+        None
+    }
+
+    fn has_disk(&self, id: u64) -> bool {
+        self.disks().is_none_or(|disks| disks.contains(&id))
+    }
+
+    /// If a node's disk is in another browser, has that one make this call of the console API.
+    fn delegate(
+        &self,
+        _peers: &'static Peers,
+        _call: &'static str,
+        _id: u64,
+    ) -> Option<LocalBoxFuture<'static, Result<(), ApiError>>> {
+        None
+    }
+
+    /// Sees what happens to a worker of this page first, and may replace the event.
+    fn on_worker_event(&self, _id: u64, event: WorkerEvent) -> WorkerEvent {
+        event
+    }
+
+    /// Fails with `DENIED` if this page may not change the members.
+    fn check_change_of_members(&self) -> Result<(), ApiError> {
+        Ok(())
+    }
+
+    /// Fails with `UNSUPPORTED` if it can't run with these settings.
+    fn check_settings(
+        &self,
+        _page: &crate::state::PageState,
+        _settings: &Settings,
+    ) -> Result<(), ApiError> {
+        Ok(())
+    }
+}

@@ -1,0 +1,96 @@
+//! Makes links between nodes slow or lossy, cuts them, and heals them.
+
+use super::nodes::Nodes;
+use super::peers::Peers;
+use browser::clock::wall_ms;
+use model::event::Occurrence;
+use model::protocol::TabMessage;
+use model::{ApiError, FaultyLink, LinkFault, Update, merged, revival};
+
+/// Its calls return once every running node knows of the change.
+#[derive(Clone, Copy)]
+pub struct Links {
+    pub(super) peers: &'static Peers,
+    pub(super) nodes: &'static Nodes,
+}
+
+impl Links {
+    /// Cuts all links between nodes of different groups. Nodes in no group are cut off from all.
+    pub async fn partition(self, groups: Vec<Vec<u64>>) -> Result<(), ApiError> {
+        self.peers.connected().await?;
+        for id in groups.iter().flatten() {
+            self.peers.state().check_listed(*id)?;
+        }
+        let (nodes, fault) = (self.peers.state().listed(), LinkFault::CUT);
+        let group = |id: &u64| groups.iter().position(|group| group.contains(id));
+        let mut links = Vec::new();
+        for &from in &nodes {
+            let is_apart =
+                |to: &&u64| **to != from && (group(&from).is_none() || group(&from) != group(to));
+            links.extend(
+                nodes
+                    .iter()
+                    .filter(is_apart)
+                    .map(|&to| FaultyLink { from, to, fault }),
+            );
+        }
+        self.change(links, true).await
+    }
+
+    pub async fn heal(self) -> Result<(), ApiError> {
+        self.change(Vec::new(), true).await
+    }
+
+    /// Sets the faults of some directions. `LinkFault::default()` makes one work again.
+    pub async fn set(self, links: Vec<FaultyLink>) -> Result<(), ApiError> {
+        self.peers.connected().await?;
+        for id in links.iter().flat_map(|link| [link.from, link.to]) {
+            self.peers.state().check_listed(id)?;
+        }
+        self.change(links, false).await
+    }
+
+    async fn change(self, faults: Vec<FaultyLink>, heals_others: bool) -> Result<(), ApiError> {
+        let tab = &self.peers.connected().await?.tabs.tab;
+        let mut links = self.peers.state().links.clone();
+        let stamp = merged::stamp(wall_ms(), links.newest(), tab);
+        if heals_others {
+            links.set_all(&stamp, faults);
+        } else {
+            links.set(&stamp, faults);
+        }
+        let faults = links.faults();
+        let has_changed = self.apply(links);
+        self.send();
+        if has_changed {
+            let cut = faults.iter().filter(|link| link.fault.is_cut()).count() as u64;
+            let impaired = faults.len() as u64 - cut;
+            self.peers.report(0, Occurrence::Links { cut, impaired });
+        }
+        self.nodes.update_all().await
+    }
+
+    /// Sends the other tabs all changes that this one knows of.
+    pub(super) fn send(self) {
+        let links = self.peers.state().links.clone();
+        if links.newest() > 0 {
+            self.peers.send(TabMessage::Links(links));
+        }
+    }
+
+    /// Applies the changes that another tab knows of.
+    pub(super) fn merge(self, links: merged::Links) {
+        if self.apply(links) {
+            self.nodes.update_here_soon();
+        }
+    }
+
+    /// Returns whether the faults have changed.
+    fn apply(self, links: merged::Links) -> bool {
+        let before = self.peers.state().links.faults();
+        self.peers.state.borrow_mut().links.merge(links);
+        self.peers.notify(revival::Input::Changed);
+        self.peers.page.updates.publish(Update::Faults);
+        before != self.peers.state().links.faults()
+    }
+}

@@ -1,0 +1,245 @@
+//! The nodes that this tab hosts.
+
+use gloo_timers::callback::Timeout;
+use gloo_timers::future::TimeoutFuture;
+use wasm_bindgen_futures::spawn_local;
+
+use super::deaths::{Death, Deaths};
+use super::peers::Peers;
+use crate::page::reload;
+use crate::workers::{Phase, Workers};
+use browser::clock::{wall_ms, within};
+use browser::deadline::Deadline;
+use model::event::Occurrence;
+use model::protocol::{Action, Assignment, CommandResult, Reply, TabMessage, WorkerCall};
+use model::{ApiError, Code};
+
+/// How long to wait for the locks of a node that has ended, in milliseconds.
+const RELEASE_MS: u32 = 500;
+/// How often to query them once its death has been noticed, or after how long if it hasn't.
+const RELEASE_QUERIES: usize = 3;
+const RELEASE_POLL_MS: u32 = 5;
+/// How long a node that is starting may delay a call, and how often to check, in milliseconds.
+const STARTING_MS: f64 = 1_000.0;
+const STARTING_POLL_MS: u32 = 10;
+
+pub(crate) struct LocalNodes {
+    peers: &'static Peers,
+    pub workers: Workers,
+    pub(super) deaths: Deaths,
+}
+
+impl LocalNodes {
+    pub(super) fn new(peers: &'static Peers) -> Self {
+        Self {
+            peers,
+            workers: Workers::default(),
+            deaths: Deaths::default(),
+        }
+    }
+
+    /// Hosts a node, unless another tab does. It is `pinned` if this tab was opened for it.
+    pub async fn start(&'static self, id: u64, pinned: bool) -> Result<(), ApiError> {
+        if self.peers.page.offers.time {
+            self.peers
+                .connected()
+                .await?
+                .tabs
+                .call(id, Action::Start)
+                .await?;
+            self.peers.query_locks().await;
+            return Ok(());
+        }
+        self.workers.start(self.assignment(id)?, pinned).await
+    }
+
+    /// The same, but a failure becomes a notice.
+    pub async fn try_start(&'static self, id: u64, pinned: bool) {
+        if let Err(error) = self.start(id, pinned).await
+            && error.code != Code::AlreadyRunning
+        {
+            self.show_start_error(id, &error);
+        }
+    }
+
+    pub fn show_start_error(&self, id: u64, error: &ApiError) {
+        self.peers
+            .page
+            .notices
+            .add(format!("Node {id} could not be started. {}", error.message));
+    }
+
+    /// What a worker of this tab needs to know to host a node.
+    pub fn assignment(&self, id: u64) -> Result<Assignment, ApiError> {
+        let connection = self.peers.connection().ok_or_else(ApiError::closed)?;
+        let settings = self.peers.page.settings();
+        Ok(Assignment {
+            identity: format!("{:016x}", connection.identity),
+            node: id,
+            tab: connection.tabs.tab.clone(),
+            durability: settings.durability,
+            tick_ms: settings.tick_ms as u32,
+            live: settings.live(),
+            cluster: settings.cluster,
+            shared_store: self.peers.page.offers.disks,
+            faults: self.peers.state().links.faults(),
+            wait: false,
+        })
+    }
+
+    /// Whether this tab hosts a node, and isn't just waiting for it. If the node is starting,
+    /// another tab may turn out to host it.
+    pub(super) async fn is_host(&self, id: u64) -> bool {
+        let deadline = Deadline::after(STARTING_MS);
+        while self.workers.phase(id) == Some(Phase::Starting)
+            && deadline.pause(STARTING_POLL_MS).await
+        {}
+        self.workers
+            .phase(id)
+            .is_some_and(|phase| phase != Phase::Waiting)
+    }
+
+    /// All nodes have just started here, so there is no leader. The one with the longest log
+    /// campaigns without waiting for its election timeout.
+    pub fn elect_at_once(&self) {
+        let last_index = |id: &u64| (self.peers.state().node(*id).last_index, u64::MAX - id);
+        if let Some(id) = self.workers.running().into_iter().max_by_key(last_index) {
+            // The call is sent at once. If it fails, the timeout remains.
+            drop(self.workers.call(id, WorkerCall::Campaign));
+        }
+    }
+
+    pub(super) async fn perform(&'static self, id: u64, action: Action) -> Reply {
+        let workers = &self.workers;
+        match action {
+            Action::Do(command) => return workers.call(id, WorkerCall::Command(command)).await,
+            Action::Resume => return workers.call(id, WorkerCall::Resume).await,
+            Action::Start => return Err(ApiError::already_running(id)),
+            Action::HandOver if workers.is_pinned(id) => {
+                let sentence = format!("Node {id} runs in another tab that was opened for it.");
+                return Err(ApiError::new(Code::HostedElsewhere, sentence));
+            }
+            Action::Stop | Action::HandOver => {
+                let death = self.deaths.subscribe(id);
+                workers.call(id, WorkerCall::Stop).await?;
+                self.await_release(id, death).await;
+            }
+            Action::Crash => {
+                let death = self.deaths.subscribe(id);
+                if !self.terminate(id) {
+                    return Err(ApiError::not_running(id));
+                }
+                self.peers.report(id, Occurrence::Crashed);
+                self.await_release(id, death).await;
+            }
+            Action::Pause { ms } => {
+                workers.call(id, WorkerCall::Pause).await?;
+                if let Some(ms) = ms {
+                    let resume = move || drop(workers.call(id, WorkerCall::Resume));
+                    workers.set_resume_timer(
+                        id,
+                        Timeout::new(ms.clamp(0.0, 86_400_000.0) as u32, resume),
+                    );
+                }
+            }
+            Action::Sync => self.update(id).await?,
+        }
+        Ok(CommandResult::Nothing)
+    }
+
+    /// Sends a node the current links and settings.
+    pub(super) async fn update(&self, id: u64) -> Result<(), ApiError> {
+        let (faults, live) = (
+            self.peers.state().links.faults(),
+            self.peers.page.settings().live(),
+        );
+        self.workers.update(id, faults, live).await
+    }
+
+    /// Ends a node's worker without flushing anything. Returns whether there was one.
+    pub fn terminate(&self, id: u64) -> bool {
+        let existed = self.workers.terminate(id);
+        if existed {
+            self.on_ended(id, None);
+        }
+        existed
+    }
+
+    /// Restarts a node from its disk after it was frozen for too long.
+    pub(super) fn reopen(&'static self, id: u64, ms: f64) {
+        let (pinned, death) = (self.workers.is_pinned(id), self.deaths.subscribe(id));
+        if self.terminate(id) {
+            self.peers.report(id, Occurrence::Overslept { ms });
+            spawn_local(async move {
+                self.await_release(id, death).await;
+                self.try_start(id, pinned).await;
+            });
+        }
+    }
+
+    /// Waits until the browser has released the locks of a node that has ended, so that it can be
+    /// started again at once. It doesn't wait long, because another tab may have queued for them.
+    async fn await_release(&self, id: u64, death: Option<Death>) {
+        let (deadline, is_watched) = (wall_ms() + f64::from(RELEASE_MS), death.is_some());
+        if let Some(death) = death {
+            within(death, RELEASE_MS).await;
+        }
+        // The browser releases the node's own lock together with the one that signals the death,
+        // but not at the same instant. By then, another host may hold it.
+        for query in 1.. {
+            self.peers.query_locks().await;
+            let is_over = wall_ms() >= deadline || (is_watched && query == RELEASE_QUERIES);
+            if is_over || !self.peers.state().is_running(id) {
+                return;
+            }
+            if !is_watched {
+                TimeoutFuture::new(RELEASE_POLL_MS).await;
+            }
+        }
+    }
+
+    /// Shows why a node doesn't start here yet.
+    pub fn set_waiting(&self, id: u64, reason: &str) {
+        let sentence =
+            format!("{reason} Node {id} starts here as soon as that tab closes or stops it.");
+        self.peers.state.borrow_mut().waiting.insert(id, sentence);
+        self.peers.changed();
+    }
+
+    pub(super) fn on_started(&self, id: u64) {
+        self.peers.state.borrow_mut().on_started(id);
+        self.changed(id);
+    }
+
+    pub(super) fn on_ended(&self, node: u64, problem: Option<ApiError>) {
+        self.peers
+            .state
+            .borrow_mut()
+            .on_ended(node, problem.clone());
+        self.peers.send(TabMessage::Ended {
+            node,
+            problem: problem.clone(),
+        });
+        if let Some(error) = problem {
+            self.peers.report(
+                node,
+                Occurrence::Failed {
+                    problem: error.message,
+                },
+            );
+        }
+        self.changed(node);
+    }
+
+    fn changed(&self, id: u64) {
+        self.peers.state.borrow_mut().waiting.remove(&id);
+        if let Some(connection) = self.peers.connection() {
+            reload::remember(
+                &self.peers.page.name,
+                &connection.tabs.tab,
+                &self.workers.running(),
+            );
+        }
+        self.peers.changed();
+    }
+}

@@ -1,0 +1,88 @@
+//! Creates the disk of a new node, and wipes that of an old one.
+
+use gloo_timers::future::TimeoutFuture;
+
+use super::Members;
+use browser::lock::{self, Mode};
+use model::event::Occurrence;
+use model::protocol::TabMessage;
+use model::{ApiError, Code, names};
+use storage::disk;
+use storage::registry::{self, RegistryError};
+
+/// How often to try to prepare a disk while an old node of the same id has its lock, and the pause.
+const CREATE_TRIES: usize = 20;
+const CREATE_RETRY_MS: u32 = 50;
+/// How long confirming a removal may take before the disk is wiped, in milliseconds.
+const CONFIRM_MS: f64 = 2_000.0;
+
+impl Members {
+    /// Gives a node that is to join an empty disk, and starts it in this tab.
+    pub(super) async fn create(&self, id: u64) -> Result<(), ApiError> {
+        let (peers, cluster) = (self.peers, &self.peers.page.name);
+        if peers.page.offers.time {
+            registry::admit(cluster, id).await?;
+            peers.read_record().await;
+            return self.local.start(id, false).await;
+        }
+        let identity = peers.connected().await?.identity;
+        for tries in 1.. {
+            match registry::prepare_joiner(cluster, identity, id).await {
+                Err(RegistryError::Running { .. }) if tries < CREATE_TRIES => {
+                    TimeoutFuture::new(CREATE_RETRY_MS).await
+                }
+                Err(error) => return Err(error.into()),
+                Ok(_) => break,
+            }
+        }
+        peers.record_changed().await;
+        peers.state.borrow_mut().forget_node(id);
+        match self.local.start(id, false).await {
+            Err(error) if error.code == Code::AlreadyRunning => Ok(()),
+            started => started,
+        }
+    }
+
+    /// Deletes all data of a node that doesn't run. A member has then forgotten its vote, and can't
+    /// come back under its id. A removed node is no longer listed.
+    pub async fn wipe(&self, id: u64) -> Result<(), ApiError> {
+        let peers = self.peers;
+        peers.connected().await?;
+        peers.query_locks().await;
+        // Without a record of its removal, it would stay listed.
+        let is_unrecorded = {
+            let state = peers.state();
+            let is_gone = !state.is_running(id) && !state.members().contains(&id);
+            is_gone && state.record.members.contains(&id) && state.check_quorum("").is_ok()
+        };
+        if is_unrecorded && peers.backend.has_disk(id) {
+            self.record_removal(id, CONFIRM_MS).await;
+        }
+        self.erase(id).await
+    }
+
+    pub(super) async fn erase(&self, id: u64) -> Result<(), ApiError> {
+        let (peers, cluster) = (self.peers, &self.peers.page.name);
+        if let Some(wiped) = peers.backend.delegate(peers, "wipe", id) {
+            return wiped.await;
+        }
+        peers
+            .page
+            .check_offered(peers.backend.has_disk(id), "Wiping a disk")?;
+        peers.state().check_listed(id)?;
+        let is_member = peers.state().members().contains(&id);
+        let held = lock::acquire(&names::node_lock(cluster, id), Mode::IfAvailable).await;
+        let Some(held) = held.map_err(RegistryError::from)? else {
+            let sentence = format!("Node {id} is running. Stop it before you wipe its disk.");
+            return Err(ApiError::new(Code::AlreadyRunning, sentence));
+        };
+        disk::wipe(cluster, id).await?;
+        held.release();
+        registry::forget(cluster, id).await?;
+        peers.send(TabMessage::Wiped { node: id });
+        peers.state.borrow_mut().forget_node(id);
+        peers.record_changed().await;
+        peers.report(id, Occurrence::Wiped { is_member });
+        Ok(())
+    }
+}

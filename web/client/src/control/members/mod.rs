@@ -1,0 +1,179 @@
+//! Hosts [changes of members](model::membership), and carries out what they decide.
+//!
+//! `lock.rs` lets one tab at a time do that, and `disks.rs` creates and wipes the disks of members.
+
+mod disks;
+mod lock;
+
+use std::cell::{Cell, RefCell};
+
+use gloo_timers::future::TimeoutFuture;
+use tabraft::client::Operation;
+use tabraft::wire::{Answer, Ask, Read};
+
+use self::lock::LockGuard;
+use super::local::LocalNodes;
+use super::nodes::Nodes;
+use super::peers::Peers;
+use browser::clock::{cluster_ms, within};
+use model::event::Occurrence;
+use model::membership::{Change, Context, Goal, Input, Output, TIMEOUT_MS, Unfinished};
+use model::protocol::{Action, NodeCommand};
+use model::{ApiError, Code};
+use storage::registry;
+
+pub struct Members {
+    peers: &'static Peers,
+    local: &'static LocalNodes,
+    nodes: &'static Nodes,
+    unfinished: RefCell<Unfinished>,
+    /// Why this tab holds the membership lock, if it does.
+    purpose: Cell<Option<&'static str>>,
+}
+
+impl Members {
+    pub(super) fn new(
+        peers: &'static Peers,
+        local: &'static LocalNodes,
+        nodes: &'static Nodes,
+    ) -> Self {
+        Self {
+            peers,
+            local,
+            nodes,
+            unfinished: RefCell::default(),
+            purpose: Cell::default(),
+        }
+    }
+
+    /// Returns the node that the change was about. If it fails, the same call continues it.
+    pub async fn change(&self, goal: Goal) -> Result<u64, ApiError> {
+        self.change_within(goal, TIMEOUT_MS).await
+    }
+
+    pub async fn change_within(&self, goal: Goal, timeout_ms: f64) -> Result<u64, ApiError> {
+        if let Goal::Add { .. } | Goal::Promote(_) | Goal::Remove(_) | Goal::Replace(_) = goal {
+            self.peers.backend.check_change_of_members()?;
+        }
+        let mut change = Change::new(goal, cluster_ms(), timeout_ms);
+        let (mut input, mut lock) = (Input::Ok, None);
+        loop {
+            let output = change.handle(
+                &mut Context {
+                    now_ms: cluster_ms(),
+                    cluster: &self.peers.state(),
+                    unfinished: &mut self.unfinished.borrow_mut(),
+                },
+                input,
+            );
+            if let Output::Done(result) = output {
+                return result;
+            }
+            input = self
+                .perform(output, &mut lock)
+                .await
+                .unwrap_or_else(Input::Failed);
+        }
+    }
+
+    async fn perform<'a>(
+        &'a self,
+        output: Output,
+        lock: &mut Option<LockGuard<'a>>,
+    ) -> Result<Input, ApiError> {
+        let (peers, cluster) = (self.peers, &self.peers.page.name);
+        let ask =
+            |node, ask, timeout_ms| peers.request(Operation::Other(ask), Some(node), timeout_ms);
+        match output {
+            Output::Refresh => peers.refresh().await?,
+            Output::QueryLocks => peers.query_locks().await,
+            Output::Sleep { ms } => TimeoutFuture::new(ms).await,
+            Output::Lock {
+                purpose,
+                timeout_ms,
+            } => {
+                *lock = Some(self.lock(purpose, timeout_ms).await?);
+                peers.read_record().await;
+            }
+            Output::Unlock | Output::Done(_) => *lock = None,
+            Output::Confirm { leader, timeout_ms } => {
+                let nothing = Ask::Scan {
+                    prefix: String::new(),
+                    limit: 0,
+                    read: Read::Linearizable,
+                };
+                ask(leader, nothing, timeout_ms).await?;
+                if let Answer::Status(report) = ask(leader, Ask::Status, timeout_ms).await? {
+                    return Ok(Input::Confirmed(report));
+                }
+            }
+            Output::Propose {
+                leader,
+                changes,
+                timeout_ms,
+            } => _ = ask(leader, Ask::ChangeMembership(changes), timeout_ms).await?,
+            Output::Transfer {
+                leader,
+                to,
+                timeout_ms,
+            } => {
+                _ = self
+                    .nodes
+                    .command(leader, NodeCommand::Transfer(to), timeout_ms as u32)
+                    .await?
+            }
+            Output::Reserve(id) => {
+                return Ok(Input::Reserved(registry::reserve(cluster, id).await?));
+            }
+            Output::Create(id) => self.start_in_time(id, self.create(id)).await?,
+            Output::Start(id) => self.start_in_time(id, self.nodes.start(id)).await?,
+            Output::Stop(id) => {
+                if let Err(error) = self.nodes.call(id, Action::Stop).await
+                    && error.code != Code::NotRunning
+                {
+                    peers.page.notices.add(format!(
+                        "Node {id} was removed but is still running. {}",
+                        error.message
+                    ));
+                }
+            }
+            Output::Wipe(id) => self.erase(id).await?,
+            Output::RecordJoined(id) => peers.record_joined(id).await?,
+            Output::RecordRemoved { id, index } => {
+                if registry::find(cluster)
+                    .await?
+                    .is_some_and(|record| record.members.contains(&id))
+                {
+                    registry::mark_removed(cluster, id, index).await?;
+                }
+                peers.record_changed().await;
+            }
+        }
+        Ok(Input::Ok)
+    }
+
+    /// A disk or a network that hangs must not keep the lock from other tabs and devices.
+    async fn start_in_time(
+        &self,
+        id: u64,
+        start: impl Future<Output = Result<(), ApiError>>,
+    ) -> Result<(), ApiError> {
+        within(start, TIMEOUT_MS as u32).await.unwrap_or_else(|| {
+            self.local.workers.terminate(id);
+            let sentence = format!(
+                "Node {id} did not start in time, because its disk or its files don't answer."
+            );
+            Err(ApiError::new(Code::Timeout, sentence))
+        })
+    }
+
+    /// Records the removal of a node that is no longer a member. A failure becomes an event.
+    pub(super) async fn record_removal(&self, id: u64, timeout_ms: f64) {
+        if let Err(error) = self
+            .change_within(Goal::RecordRemoval(id), timeout_ms)
+            .await
+        {
+            self.peers.report(id, Occurrence::Problem(error.message));
+        }
+    }
+}

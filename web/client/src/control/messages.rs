@@ -1,0 +1,119 @@
+//! Passes messages from other tabs and events of this tab's workers to the handles.
+
+use futures_channel::oneshot;
+use tabraft::client::Input;
+use wasm_bindgen_futures::spawn_local;
+
+use super::Control;
+use crate::workers::WorkerEvent;
+use browser::clock::within;
+use model::names::TabId;
+use model::protocol::{Action, TabMessage};
+use model::{ApiError, Code, Event, Update, revival};
+
+impl Control {
+    pub(crate) fn on_message(&'static self, from: TabId, message: TabMessage) {
+        let peers = self.peers;
+        match message {
+            TabMessage::Hello => {
+                self.links.send();
+                self.settings.send();
+            }
+            TabMessage::Status(status, activity) => {
+                let id = status.id;
+                peers.on_status(from, *status);
+                if let (Some(bytes), Some(connection)) = (activity.data_bytes, peers.connection())
+                    && peers.state().leader() == Some(id)
+                {
+                    connection.requests.handle(Input::DataBytes(bytes));
+                }
+                peers.page.updates.publish(Update::Activity(id, activity));
+            }
+            TabMessage::Event {
+                node,
+                term,
+                at_ms,
+                what,
+            } => peers.page.events.add(Event::of(node, term, at_ms, &what)),
+            TabMessage::Ended { node, problem } => {
+                peers.state.borrow_mut().on_ended(node, problem);
+                peers.changed();
+            }
+            TabMessage::Stopped { node, stopped } => {
+                peers.state.borrow_mut().set_stopped(node, stopped);
+                peers.changed();
+            }
+            TabMessage::Wiped { node } => {
+                peers.state.borrow_mut().forget_node(node);
+                peers.publish_status();
+            }
+            TabMessage::Links(links) => self.links.merge(links),
+            TabMessage::Configured(changes) => self.settings.merge(changes),
+            TabMessage::Record => spawn_local(peers.read_record()),
+            TabMessage::Call {
+                id,
+                node,
+                action,
+                timeout_ms,
+            } if self.local.workers.has(node) => {
+                spawn_local(self.on_call(from, id, node, action, timeout_ms));
+            }
+            TabMessage::Call { .. } => {}
+            TabMessage::Result { to, id, result } => {
+                peers
+                    .connection()
+                    .inspect(|connection| connection.tabs.on_reply(&to, id, result));
+            }
+        }
+    }
+
+    /// Carries out another tab's call, if this tab hosts the node.
+    async fn on_call(
+        &'static self,
+        to: TabId,
+        id: u64,
+        node: u64,
+        action: Action,
+        timeout_ms: u32,
+    ) {
+        if !self.local.is_host(node).await {
+            return;
+        }
+        let (sender, receiver) = oneshot::channel();
+        // An action that was started is finished even if the other tab no longer waits for it.
+        spawn_local(async move { _ = sender.send(self.local.perform(node, action).await) });
+        // Reply a little early. Otherwise the other tab would think that this one is frozen.
+        let done = within(receiver, timeout_ms - timeout_ms / 10)
+            .await
+            .and_then(Result::ok);
+        let result = done.unwrap_or_else(|| Err(ApiError::late(node)));
+        self.peers.send(TabMessage::Result { to, id, result });
+    }
+
+    pub(super) fn on_worker_event(&'static self, id: u64, event: WorkerEvent) {
+        match self.peers.backend.on_worker_event(id, event) {
+            WorkerEvent::Waiting => self.local.set_waiting(
+                id,
+                &format!("Waiting for another tab to hand over node {id}."),
+            ),
+            WorkerEvent::Started => self.local.on_started(id),
+            WorkerEvent::Ended => self.local.on_ended(id, None),
+            WorkerEvent::Failed(error) if error.code == Code::Removed => {
+                // If this fails, the node reports its removal again when it is next started.
+                spawn_local(
+                    self.members
+                        .record_removal(id, model::membership::TIMEOUT_MS),
+                );
+                self.local.on_ended(id, None);
+            }
+            WorkerEvent::Failed(mut error) => {
+                if self.reviver.handle(revival::Input::Failed(id, error.code)) {
+                    error.message += " The node restarts by itself.";
+                }
+                self.local.on_ended(id, Some(error));
+            }
+            WorkerEvent::Overslept { ms } => self.local.reopen(id, ms),
+            WorkerEvent::SpareTook => _ = self.reviver.handle(revival::Input::SpareTook(id)),
+        }
+    }
+}

@@ -1,0 +1,177 @@
+//! The nodes of a cluster, if this page can control them: in tabs, in a room, or simulated.
+//!
+//! [`Control`] has the handles for users. They build on these:
+//!
+//! - `peers`: the connection to the other tabs and the nodes, and what this tab knows of them
+//! - `local`: the nodes that this tab hosts; `deaths` and `revival`: restarts those that died
+//! - `backend`: where kinds of cluster differ
+//!
+//! `messages.rs` passes each message from a tab or a worker to its handle, and `store.rs` sends
+//! reads and writes.
+
+pub(crate) mod backend;
+mod deaths;
+pub mod disks;
+pub mod links;
+pub(crate) mod local;
+pub mod members;
+mod messages;
+pub mod nodes;
+pub(crate) mod peers;
+mod revival;
+pub mod settings;
+pub mod snapshots;
+mod store;
+
+use std::rc::Rc;
+
+use gloo_timers::callback::Interval;
+use wasm_bindgen_futures::spawn_local;
+
+use self::backend::Backend;
+use self::disks::Disks;
+use self::links::Links;
+use self::local::LocalNodes;
+use self::members::Members;
+use self::nodes::Nodes;
+use self::peers::{Connection, Peers};
+use self::revival::Reviver;
+use self::settings::LiveSettings;
+use self::snapshots::Snapshots;
+use self::store::NodeStore;
+use crate::data::Data;
+use crate::data::checker::Checker;
+use crate::error::no_channel;
+use crate::leak;
+use crate::requests::Requests;
+use crate::state::PageState;
+use crate::tabs::Tabs;
+use crate::time::Time;
+use browser::clock::ticking_ms;
+use browser::random::random_number;
+use model::cluster::ClusterRecord;
+use model::names::tab_name;
+use model::protocol::TabMessage;
+use model::{ApiError, Status, Traffic};
+
+/// How often to ask the browser which nodes are hosted, in milliseconds.
+const LOCKS_EVERY_MS: u32 = 250;
+
+pub struct Control {
+    pub nodes: &'static Nodes,
+    pub members: &'static Members,
+    pub links: Links,
+    pub disks: Disks,
+    pub snapshots: Snapshots,
+    pub settings: LiveSettings,
+    pub(crate) peers: &'static Peers,
+    pub(crate) local: &'static LocalNodes,
+    reviver: &'static Reviver,
+}
+
+impl Control {
+    pub(crate) fn new(
+        page: &'static PageState,
+        time: &'static Time,
+        backend: &'static dyn Backend,
+    ) -> &'static Self {
+        let peers = leak(Peers::new(page, time, backend));
+        let local = leak(LocalNodes::new(peers));
+        let nodes = leak(Nodes { peers, local });
+        let members = leak(Members::new(peers, local, nodes));
+        let control = leak(Self {
+            nodes,
+            members,
+            links: Links { peers, nodes },
+            disks: Disks { peers, nodes },
+            snapshots: Snapshots {
+                peers,
+                nodes,
+                members,
+            },
+            settings: LiveSettings { peers, nodes },
+            peers,
+            local,
+            reviver: leak(Reviver::new(peers, local)),
+        });
+        local
+            .workers
+            .listen(Box::new(|id, event| control.on_worker_event(id, event)));
+        peers.listen(Box::new(|input| control.reviver.on_peers(input)));
+        control
+    }
+
+    /// Connects this page with the other tabs, or with what takes their place.
+    pub(crate) fn join(
+        &'static self,
+        data: &'static Data,
+        record: ClusterRecord,
+        tab_name: &str,
+    ) -> Result<(), ApiError> {
+        let (peers, name, identity) = (self.peers, &self.peers.page.name, record.identity);
+        peers.state.borrow_mut().record = record;
+        let (client, tab) = (
+            random_number(),
+            format!("{tab_name}-{:016x}", random_number()),
+        );
+        let requests = Requests::open(name, identity, client, peers.backend.window_bytes())
+            .map_err(no_channel)?;
+        let tabs = Tabs::join(name, identity, tab, |from, message| {
+            self.on_message(from, message)
+        })
+        .map_err(no_channel)?;
+        data.connect(
+            Rc::new(NodeStore {
+                peers,
+                local: self.local,
+            }),
+            Checker::new(name, identity, client)?,
+        );
+        peers.connect(Connection {
+            identity,
+            tabs,
+            requests,
+        });
+        peers.send(TabMessage::Hello);
+        Ok(())
+    }
+
+    /// Asks the browser regularly which nodes are hosted, and notices tabs that are asleep.
+    pub(crate) fn watch_locks(&'static self) {
+        let tick = || {
+            self.peers.follow_nodes();
+            let here = self.local.workers.running();
+            if self
+                .peers
+                .state
+                .borrow_mut()
+                .check_silence(ticking_ms(), &here)
+            {
+                self.peers.publish_status();
+            }
+            spawn_local(self.peers.query_locks());
+        };
+        Interval::new(LOCKS_EVERY_MS, tick).forget();
+    }
+
+    pub(crate) fn status(&self) -> Status {
+        self.peers
+            .state()
+            .status(&self.peers.page.name, &self.local.workers.running())
+    }
+
+    /// This tab's readable name. Empty before the tab has joined, or if it has none.
+    pub fn tab_name(&self) -> &str {
+        self.peers
+            .connection()
+            .map_or("", |connection| tab_name(&connection.tabs.tab))
+    }
+
+    /// Counts of this tab's requests to the nodes.
+    pub fn traffic(&self) -> Traffic {
+        self.peers
+            .connection()
+            .map(|connection| connection.requests.traffic())
+            .unwrap_or_default()
+    }
+}

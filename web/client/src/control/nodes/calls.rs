@@ -1,0 +1,150 @@
+//! Takes a call to the host of a node, in this tab or in another one.
+
+use std::cell::Cell;
+
+use futures_util::future::{join, join_all};
+use gloo_timers::future::TimeoutFuture;
+use wasm_bindgen_futures::spawn_local;
+
+use super::Nodes;
+use crate::control::deaths::Death;
+use crate::tabs::CALL_TIMEOUT_MS;
+use crate::workers::Phase;
+use browser::clock::within;
+use model::protocol::{Action, CommandResult, NodeCommand, Reply};
+use model::simulated::ToSimulation;
+use model::{ApiError, Code};
+
+/// How long to wait for the reply to a call after its node has ended, in milliseconds.
+const LAST_REPLY_MS: u32 = 500;
+/// How often to query the locks for the end of a node, in milliseconds.
+const END_POLL_MS: u32 = 100;
+
+impl Nodes {
+    pub(crate) async fn command(&self, id: u64, command: NodeCommand, timeout_ms: u32) -> Reply {
+        let reply = within(
+            self.call_within(id, Action::Do(command), timeout_ms),
+            timeout_ms,
+        );
+        reply.await.unwrap_or_else(|| Err(ApiError::late(id)))
+    }
+
+    pub(crate) async fn call(&self, id: u64, action: Action) -> Reply {
+        self.call_within(id, action, CALL_TIMEOUT_MS).await
+    }
+
+    async fn call_within(&self, id: u64, action: Action, timeout_ms: u32) -> Reply {
+        let (peers, local) = (self.peers, self.local);
+        peers.connected().await?;
+        peers.state().check_listed(id)?;
+        if !local.is_host(id).await {
+            peers.query_locks().await;
+            if peers.state().is_running(id) {
+                let result = self.call_other_tab(id, action, timeout_ms).await?;
+                peers.query_locks().await;
+                return Ok(result);
+            }
+            if !local.workers.has(id) {
+                return Err(ApiError::not_running(id));
+            }
+        }
+        local.perform(id, action).await
+    }
+
+    /// Fails with `NOT_RUNNING` soon after the node has ended.
+    async fn call_other_tab(&self, id: u64, action: Action, timeout_ms: u32) -> Reply {
+        let tabs = &self.peers.connected().await?.tabs;
+        let (death, has_ended) = (self.local.deaths.subscribe(id), Cell::new(false));
+        let ended = async {
+            self.await_end(id, death).await;
+            // The call may have been meant to end it. Then the reply is on its way.
+            TimeoutFuture::new(LAST_REPLY_MS).await;
+            has_ended.set(true);
+        };
+        let reply = tabs.call_within(id, action, timeout_ms, ended).await;
+        match action {
+            Action::Stop | Action::Crash if has_ended.get() => Ok(CommandResult::Nothing),
+            _ => reply,
+        }
+    }
+
+    async fn await_end(&self, id: u64, mut death: Option<Death>) {
+        while self.peers.state().is_running(id) {
+            if let Some(death) = &mut death {
+                // It may already run again in another tab.
+                if within(death, END_POLL_MS).await.is_some() {
+                    return;
+                }
+            } else {
+                TimeoutFuture::new(END_POLL_MS).await;
+            }
+            self.peers.query_locks().await;
+        }
+    }
+
+    /// Waits until every running node knows the current links and settings. They must have been
+    /// sent to the other tabs before.
+    pub(in crate::control) async fn update_all(&self) -> Result<(), ApiError> {
+        let peers = self.peers;
+        if peers.page.offers.time {
+            let (live, faults) = (peers.page.settings().live(), peers.state().links.faults());
+            return peers.time.send(&ToSimulation::Inform(live, faults));
+        }
+        let elsewhere = async {
+            peers.query_locks().await;
+            let is_elsewhere = |id: &u64| {
+                self.local
+                    .workers
+                    .phase(*id)
+                    .is_none_or(|phase| phase == Phase::Waiting)
+            };
+            let updates = join_all(
+                peers
+                    .state()
+                    .running()
+                    .filter(is_elsewhere)
+                    .map(|id| self.update_elsewhere(id)),
+            );
+            updates.await.into_iter().collect()
+        };
+        let (here, elsewhere) = join(self.update_here(), elsewhere).await;
+        here.and(elsewhere)
+    }
+
+    async fn update_elsewhere(&self, id: u64) -> Result<(), ApiError> {
+        loop {
+            match self.call_other_tab(id, Action::Sync, CALL_TIMEOUT_MS).await {
+                Err(error) if error.code == Code::NotRunning => {}
+                reply => return reply.map(drop),
+            }
+            // Another tab may have revived it before that tab received the change.
+            self.peers.query_locks().await;
+            if !self.peers.state().is_running(id) || self.local.workers.has(id) {
+                return Ok(());
+            }
+        }
+    }
+
+    async fn update_here(&self) -> Result<(), ApiError> {
+        let updates = self
+            .local
+            .workers
+            .list()
+            .into_iter()
+            .map(|worker| self.local.update(worker.node));
+        join_all(updates).await.into_iter().collect()
+    }
+
+    /// Passes links and settings that another tab has changed on to this tab's nodes.
+    pub(in crate::control) fn update_here_soon(&'static self) {
+        spawn_local(async {
+            if let Err(error) = self.update_here().await {
+                let sentence = "A node did not receive the changed links and settings.";
+                self.peers
+                    .page
+                    .notices
+                    .add(format!("{sentence} {}", error.message));
+            }
+        });
+    }
+}

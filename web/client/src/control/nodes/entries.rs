@@ -1,0 +1,49 @@
+//! Reads log entries from the nodes.
+
+use futures_util::future::join_all;
+
+use super::Nodes;
+use model::protocol::{CommandResult, NodeCommand};
+use model::{ApiError, EntryAt, State, Step};
+
+/// How long a node may take to return an entry, in milliseconds.
+const ENTRY_TIMEOUT_MS: u32 = 1_000;
+
+impl Nodes {
+    /// What each running node has at an index of its log, ordered by id. This asks the nodes, so
+    /// call it only when a user or a script wants to know.
+    ///
+    /// # Errors
+    /// Only if no node answered and at least one failed.
+    pub async fn entry(&self, index: u64) -> Result<Vec<EntryAt>, ApiError> {
+        self.peers.connected().await?;
+        let status = self.peers.state().status("", &[]);
+        let reacting = status.nodes.iter().filter(|n| n.state == State::Running);
+        let asked =
+            reacting.map(|node| self.command(node.id, NodeCommand::Entry(index), ENTRY_TIMEOUT_MS));
+        let mut found = Vec::new();
+        let mut failed = None;
+        for answer in join_all(asked).await {
+            match answer {
+                Ok(CommandResult::Entry(of_one)) => found.push(*of_one),
+                Ok(_) => failed = Some(ApiError::wrong_answer()),
+                Err(error) => failed = Some(error),
+            }
+        }
+        match failed {
+            Some(error) if found.is_empty() => Err(error),
+            _ => Ok(found),
+        }
+    }
+
+    /// When the write at an index went through each step, on every node that still knows.
+    ///
+    /// # Errors
+    /// Those of [`Nodes::entry`].
+    pub async fn steps(&self, index: u64) -> Result<Vec<Step>, ApiError> {
+        let found = self.entry(index).await?;
+        let mut steps: Vec<Step> = found.into_iter().flat_map(|of_one| of_one.steps).collect();
+        steps.sort_by(|a, b| a.at_ms.total_cmp(&b.at_ms));
+        Ok(steps)
+    }
+}

@@ -1,0 +1,141 @@
+//! Starts, stops and pauses nodes, whichever tab hosts them.
+//!
+//! `calls.rs` takes a call to the node's host, `entries.rs` reads logs, and `open_tab.rs` moves a
+//! node to a tab of its own.
+
+mod calls;
+mod entries;
+mod open_tab;
+
+use futures_util::future::join_all;
+
+use super::local::LocalNodes;
+use super::peers::Peers;
+use browser::clock::wall_ms;
+use gloo_timers::future::TimeoutFuture;
+use model::protocol::{Action, TabMessage};
+use model::{ApiError, Code, State};
+use storage::registry;
+
+/// How long a start waits for a node that is being stopped, and how often it checks, in
+/// milliseconds. A tab that was opened for a stopped node runs it all the same.
+const STOPPING_MS: f64 = 1_000.0;
+const STOPPING_POLL_MS: u32 = 10;
+
+/// Its calls fail with `NO_SUCH_NODE`, `NOT_RUNNING`, `TIMEOUT`, or the node's own error.
+pub struct Nodes {
+    pub(super) peers: &'static Peers,
+    pub(super) local: &'static LocalNodes,
+}
+
+impl Nodes {
+    /// Starts a node in this tab. If it was stopped on purpose, this undoes that.
+    pub async fn start(&self, id: u64) -> Result<(), ApiError> {
+        let peers = self.peers;
+        peers.connected().await?;
+        peers.state().check_listed(id)?;
+        if peers.state().record.removed.contains(&id) {
+            return Err(ApiError::removed(id));
+        }
+        peers.query_locks().await;
+        // A node is recorded as stopped before it ends.
+        let is_stopping =
+            || peers.state().is_running(id) && peers.state().record.stopped.contains(&id);
+        let deadline = wall_ms() + STOPPING_MS;
+        while is_stopping() && wall_ms() < deadline {
+            TimeoutFuture::new(STOPPING_POLL_MS).await;
+            peers.query_locks().await;
+        }
+        if peers.state().is_running(id) || self.local.workers.has(id) {
+            return self.start_running(id).await;
+        }
+        peers.state.borrow_mut().forget_failure(id);
+        if let Some(started) = peers.backend.delegate(peers, "start", id) {
+            return started.await;
+        }
+        self.local.start(id, false).await?;
+        // Only after it runs here. Otherwise another tab would revive it as soon as it learns this.
+        self.set_stopped(id, false).await
+    }
+
+    /// A failed node may already run again by itself, or be about to. A user who presses *Start*
+    /// can't know that, so for them it has started.
+    async fn start_running(&self, id: u64) -> Result<(), ApiError> {
+        let responds = self.peers.state().check_responds(id);
+        if let Err(error) = responds
+            && error.code == Code::Paused
+        {
+            return Err(ApiError::new(Code::AlreadyRunning, error.message));
+        }
+        if self.peers.state().failure(id).is_some() && self.local.workers.has(id) {
+            self.local.workers.started(id).await?;
+        }
+        let has_recovered = self.peers.state.borrow_mut().take_recovered(id);
+        has_recovered
+            .then_some(())
+            .ok_or_else(|| ApiError::already_running(id))
+    }
+
+    /// Starts all nodes that don't run and can come back. If one fails, the others still start.
+    pub async fn start_all(&self) -> Result<(), ApiError> {
+        let down = self
+            .peers
+            .state()
+            .startable(&[State::Failed, State::Stopped]);
+        join_all(down.into_iter().map(|id| self.start(id)))
+            .await
+            .into_iter()
+            .collect()
+    }
+
+    /// Stops a node cleanly: a leader hands over first. It doesn't start again by itself.
+    pub async fn stop(&self, id: u64) -> Result<(), ApiError> {
+        self.peers.connected().await?;
+        self.peers.state().check_listed(id)?;
+        // Before it ends, so that no tab mistakes this for a crash.
+        self.set_stopped(id, true).await?;
+        let stopped = self.call(id, Action::Stop).await;
+        if stopped.is_err() && self.peers.state().is_running(id) {
+            self.set_stopped(id, false).await?;
+        }
+        stopped.map(drop)
+    }
+
+    /// The same, but it also succeeds for a node that has failed and would be restarted.
+    pub async fn stop_for_good(&self, id: u64) -> Result<(), ApiError> {
+        let has_failed = self.peers.state().startable(&[State::Failed]).contains(&id);
+        match self.stop(id).await {
+            Err(error) if has_failed && error.code == Code::NotRunning => Ok(()),
+            stopped => stopped,
+        }
+    }
+
+    async fn set_stopped(&self, node: u64, stopped: bool) -> Result<(), ApiError> {
+        let peers = self.peers;
+        let is_new = peers.state().record.stopped.contains(&node) != stopped;
+        if is_new {
+            registry::mark_stopped(&peers.page.name, node, stopped).await?;
+        }
+        peers.state.borrow_mut().set_stopped(node, stopped);
+        peers.send(TabMessage::Stopped { node, stopped });
+        if is_new {
+            peers.record_changed().await;
+        }
+        peers.publish_status();
+        Ok(())
+    }
+
+    /// Terminates a node's worker without flushing anything.
+    pub async fn crash(&self, id: u64) -> Result<(), ApiError> {
+        self.call(id, Action::Crash).await.map(drop)
+    }
+
+    /// Makes a node stop responding, for a while or until it is resumed.
+    pub async fn pause(&self, id: u64, ms: Option<f64>) -> Result<(), ApiError> {
+        self.call(id, Action::Pause { ms }).await.map(drop)
+    }
+
+    pub async fn resume(&self, id: u64) -> Result<(), ApiError> {
+        self.call(id, Action::Resume).await.map(drop)
+    }
+}

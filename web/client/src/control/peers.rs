@@ -1,0 +1,238 @@
+//! The connection to the other tabs and to the nodes. It keeps this tab's [`ClusterState`] current.
+
+use std::cell::{OnceCell, Ref, RefCell};
+use std::collections::BTreeSet;
+
+use futures_util::future::join_all;
+use tabraft::client::{Input, Operation};
+use tabraft::wire::{Answer, Ask};
+use wasm_bindgen_futures::spawn_local;
+
+use super::backend::Backend;
+use crate::error::warn_if_failed;
+use crate::requests::Requests;
+use crate::state::PageState;
+use crate::tabs::Tabs;
+use crate::time::Time;
+use browser::clock::{cluster_ms, ticking_ms};
+use browser::lock::{self, LockState};
+use model::cluster::ClusterState;
+use model::event::Occurrence;
+use model::names::{self, TabId};
+use model::protocol::TabMessage;
+use model::report::status_of;
+use model::simulated::ToSimulation;
+use model::{ApiError, Event, NodeStatus, State, Update, revival};
+use storage::registry;
+
+/// How long to wait for a node's status before using the last known one, in milliseconds.
+const STATUS_TIMEOUT_MS: f64 = 300.0;
+
+type Listener = Box<dyn Fn(revival::Input)>;
+
+pub(crate) struct Peers {
+    pub page: &'static PageState,
+    pub time: &'static Time,
+    pub backend: &'static dyn Backend,
+    /// After a change, call [`Peers::changed`].
+    pub state: RefCell<ClusterState>,
+    connection: OnceCell<Connection>,
+    listener: OnceCell<Listener>,
+}
+
+/// What exists once the page has joined the cluster.
+pub(crate) struct Connection {
+    pub identity: u64,
+    pub tabs: Tabs,
+    pub requests: &'static Requests,
+}
+
+impl Peers {
+    pub(super) fn new(
+        page: &'static PageState,
+        time: &'static Time,
+        backend: &'static dyn Backend,
+    ) -> Self {
+        Self {
+            page,
+            time,
+            backend,
+            state: RefCell::default(),
+            connection: OnceCell::new(),
+            listener: OnceCell::new(),
+        }
+    }
+
+    pub(super) fn listen(&self, listener: Listener) {
+        self.listener.get_or_init(|| listener);
+    }
+
+    pub(super) fn connect(&self, connection: Connection) {
+        self.connection.get_or_init(|| connection);
+    }
+
+    pub fn connection(&self) -> Option<&Connection> {
+        self.connection.get()
+    }
+
+    /// Waits until the page has joined the cluster.
+    pub async fn connected(&self) -> Result<&Connection, ApiError> {
+        self.page.ready().await?;
+        self.connection().ok_or_else(ApiError::closed)
+    }
+
+    pub fn state(&self) -> Ref<'_, ClusterState> {
+        self.state.borrow()
+    }
+
+    /// Passes a change of the state on to revival, to the requests and to the views.
+    pub fn changed(&self) {
+        self.notify(revival::Input::Changed);
+        self.publish_status();
+    }
+
+    pub fn publish_status(&self) {
+        if let Some(connection) = self.connection() {
+            connection
+                .requests
+                .handle(Input::Target(self.state().target()));
+        }
+        self.page.updates.publish(Update::Status);
+    }
+
+    pub(super) fn notify(&self, input: revival::Input) {
+        self.listener.get().inspect(|listener| listener(input));
+    }
+
+    /// Sends a message to all other tabs.
+    pub fn send(&self, message: TabMessage) {
+        self.connection()
+            .inspect(|connection| connection.tabs.send(message));
+    }
+
+    /// Adds an event in all tabs. `node` is 0 for the page itself.
+    pub fn report(&self, node: u64, what: Occurrence) {
+        let (term, at_ms) = (0, cluster_ms());
+        self.page.events.add(Event::of(node, term, at_ms, &what));
+        self.send(TabMessage::Event {
+            node,
+            term,
+            at_ms,
+            what,
+        });
+    }
+
+    /// Sends a request to the leader, or only to `node`. Errors come with their likely cause.
+    pub async fn request(
+        &self,
+        operation: Operation,
+        node: Option<u64>,
+        timeout_ms: f64,
+    ) -> Result<Answer, ApiError> {
+        let answer = self
+            .connected()
+            .await?
+            .requests
+            .call(operation, node, timeout_ms)
+            .await;
+        answer.map_err(|error| self.state().explain(ticking_ms(), error, node, timeout_ms))
+    }
+
+    pub(super) fn on_status(&'static self, tab: TabId, status: NodeStatus) {
+        self.state.borrow_mut().on_status(ticking_ms(), tab, status);
+        // The calls that added them may have given up.
+        let joined = self.state.borrow_mut().take_joined();
+        for id in joined {
+            spawn_local(async move {
+                if let Err(error) = self.record_joined(id).await {
+                    self.report(id, Occurrence::Problem(error.message));
+                }
+            });
+        }
+        self.changed();
+    }
+
+    /// Asks every running node for its status.
+    pub async fn refresh(&'static self) -> Result<(), ApiError> {
+        self.connected().await?;
+        if self.page.offers.time {
+            // Nodes that answered through the network would need time to pass.
+            self.time.send(&ToSimulation::Report)?;
+            return self.time.settled().await.map(drop);
+        }
+        self.query_locks().await;
+        let ask = |id| self.request(Operation::Other(Ask::Status), Some(id), STATUS_TIMEOUT_MS);
+        let answers = join_all(self.state().running().map(ask));
+        for answer in answers.await {
+            if let Ok(Answer::Status(report)) = answer {
+                let tab = self.state().tab_of(report.id).cloned().unwrap_or_default();
+                self.on_status(tab, status_of(&report, State::Running, report.epoch));
+            }
+        }
+        Ok(())
+    }
+
+    /// Follows the nodes closely while somebody can see this page.
+    pub fn follow_nodes(&self) {
+        let document = web_sys::window().and_then(|window| window.document());
+        let is_visible = document.is_some_and(|document| !document.hidden());
+        let nodes = self.state().running().filter(|_| is_visible).collect();
+        if let Some(connection) = self.connection() {
+            warn_if_failed(
+                "ask for the nodes' statuses",
+                connection.tabs.follow(&nodes),
+            );
+        }
+    }
+
+    /// Asks the browser which nodes are hosted. Nothing else knows about tabs that died.
+    pub async fn query_locks(&self) {
+        if let Some(moment) = self.time.moment() {
+            return self.set_running(moment.running.into_iter().collect());
+        }
+        let locks = match lock::query().await {
+            Ok(locks) => locks,
+            Err(error) => return self.page.notices.add(error.to_string()),
+        };
+        let nodes = |wanted| {
+            let locks = locks.iter().filter(|(_, state)| *state == wanted);
+            locks
+                .filter_map(|(name, _)| names::node_of_lock(&self.page.name, name))
+                .collect()
+        };
+        self.state.borrow_mut().awaited = nodes(LockState::Pending);
+        self.set_running(nodes(LockState::Held));
+        self.notify(revival::Input::LocksQueried);
+    }
+
+    pub fn set_running(&self, running: BTreeSet<u64>) {
+        if self.state.borrow_mut().set_running(running) {
+            self.publish_status();
+        }
+    }
+
+    pub async fn read_record(&self) {
+        match registry::find(&self.page.name).await {
+            Ok(Some(record)) => {
+                self.state.borrow_mut().record = record;
+                self.changed();
+            }
+            // It was deleted while this page is open. The nodes will notice.
+            Ok(None) => {}
+            Err(error) => self.page.notices.add(error.to_string()),
+        }
+    }
+
+    /// Makes all tabs read the record, after this one has changed it.
+    pub async fn record_changed(&self) {
+        self.send(TabMessage::Record);
+        self.read_record().await;
+    }
+
+    /// Records that a node's addition was committed.
+    pub(super) async fn record_joined(&self, id: u64) -> Result<(), ApiError> {
+        registry::mark_joined(&self.page.name, id).await?;
+        self.record_changed().await;
+        Ok(())
+    }
+}

@@ -1,0 +1,143 @@
+//! Changes settings in all tabs while the cluster runs, and keeps them for the next visit.
+//!
+//! Only differences from the defaults are stored. A new cluster of the same name starts without
+//! them. Every tab stores all changes that it knows of. So if several tabs change settings at the
+//! same time, the last one to write has all of them.
+
+use serde::Serialize;
+use wasm_bindgen::JsValue;
+
+use super::nodes::Nodes;
+use super::peers::Peers;
+use crate::error::warn_if_failed;
+use crate::page::address;
+use browser::clock::wall_ms;
+use browser::web_storage;
+use model::event::Occurrence;
+use model::merged::Configured;
+use model::protocol::TabMessage;
+use model::settings::Settings;
+use model::{ApiError, Change};
+
+#[derive(Clone, Copy)]
+pub struct LiveSettings {
+    pub(super) peers: &'static Peers,
+    pub(super) nodes: &'static Nodes,
+}
+
+impl LiveSettings {
+    /// Fails with `BAD_ARGUMENT`, which names the value that is out of bounds. Then nothing
+    /// changes.
+    pub async fn configure(self, change: Change) -> Result<(), ApiError> {
+        let (peers, page) = (self.peers, self.peers.page);
+        let tab = &peers.connected().await?.tabs.tab;
+        let out_of_bounds = |wanted| ApiError::bad_argument(format!("{wanted}."));
+        let before = page.settings();
+        peers
+            .backend
+            .check_settings(page, &before.changed(&change).map_err(out_of_bounds)?)?;
+        page.settings
+            .borrow_mut()
+            .set(wall_ms(), tab, change)
+            .map_err(out_of_bounds)?;
+        // Before the other tabs learn of it, because they then store their own settings as well.
+        self.store();
+        self.send();
+        peers.changed();
+        let after = page.settings();
+        let differing = before
+            .values()
+            .zip(after.values())
+            .filter(|(before, after)| before != after);
+        let changes: Vec<_> = differing
+            .map(|(_, (name, value))| (name.to_owned(), value))
+            .collect();
+        if !changes.is_empty() {
+            peers.report(0, Occurrence::Configured(changes));
+        }
+        self.nodes.update_all().await
+    }
+
+    /// Sends the other tabs all changes that this one knows of.
+    pub(super) fn send(self) {
+        let changes = self.peers.page.settings.borrow().changes().clone();
+        if changes.newest() > 0 {
+            self.peers.send(TabMessage::Configured(changes));
+        }
+    }
+
+    /// Applies the changes that another tab knows of.
+    pub(super) fn merge(self, changes: Configured) {
+        let page = self.peers.page;
+        let before = (page.settings(), page.settings.borrow().to_store());
+        if let Err(wanted) = page.settings.borrow_mut().merge(changes) {
+            return page
+                .notices
+                .add(format!("Settings from another tab were ignored: {wanted}."));
+        }
+        if before.1 != page.settings.borrow().to_store() {
+            self.store();
+        }
+        if before.0 != page.settings() {
+            self.peers.changed();
+            self.nodes.update_here_soon();
+        }
+    }
+
+    /// Applies the settings that were stored for this cluster.
+    pub(crate) fn restore(self, identity: u64) {
+        let page = self.peers.page;
+        // A URL that can't be read names no settings.
+        let named = address::parameters()
+            .unwrap_or_default()
+            .into_iter()
+            .map(|(name, _)| name);
+        page.settings.borrow_mut().open(wall_ms(), named.collect());
+        let stored = web_storage::local().and_then(|storage| storage.get_item(&self.key()).ok()?);
+        let Some(text) = stored
+            .as_ref()
+            .and_then(|text| text.strip_prefix(&format!("{identity:016x} ")))
+        else {
+            return;
+        };
+        let change = js_sys::JSON::parse(text)
+            .ok()
+            .and_then(|json| serde_wasm_bindgen::from_value(json).ok());
+        match change.map(|change| page.settings.borrow_mut().restore(change)) {
+            Some(Ok(())) => {}
+            Some(Err(wanted)) => page.notices.add(format!(
+                "Settings kept for this cluster were ignored: {wanted}."
+            )),
+            None => page
+                .notices
+                .add("Settings kept for this cluster cannot be read.".into()),
+        }
+    }
+
+    fn store(self) {
+        let page = self.peers.page;
+        // A cluster in this browser may have the same name as one that isn't.
+        let storage = web_storage::local().filter(|_| page.offers.disks && !page.is_closed());
+        let (Some(storage), Some(connection)) = (storage, self.peers.connection()) else {
+            return;
+        };
+        let change = Settings::default().less(&page.settings.borrow().to_store());
+        let stored = if change.is_empty() {
+            storage.remove_item(&self.key())
+        } else {
+            json(&change).and_then(|json| {
+                storage.set_item(&self.key(), &format!("{:016x} {json}", connection.identity))
+            })
+        };
+        warn_if_failed("store the settings", stored);
+    }
+
+    fn key(self) -> String {
+        format!("tabraft:{}:settings", self.peers.page.name)
+    }
+}
+
+fn json(change: &Change) -> Result<String, JsValue> {
+    let value = change.serialize(&serde_wasm_bindgen::Serializer::json_compatible())?;
+    Ok(js_sys::JSON::stringify(&value)?.into())
+}

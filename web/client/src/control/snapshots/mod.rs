@@ -1,0 +1,67 @@
+//! Takes snapshots, and saves them as files.
+//!
+//! `backup.rs` reads the state that is saved, and `restore.rs` makes a new cluster from such a
+//! file. `replace_all.rs` continues with what is left after most nodes have lost their data.
+
+mod backup;
+mod replace_all;
+mod restore;
+
+use super::members::Members;
+use super::nodes::Nodes;
+use super::peers::Peers;
+use crate::page::download::Download;
+use browser::deadline::Deadline;
+use model::ApiError;
+
+/// The default timeout of a snapshot, in milliseconds.
+pub const TIMEOUT_MS: f64 = 15_000.0;
+
+#[derive(Clone, Copy)]
+pub struct Snapshots {
+    pub(super) peers: &'static Peers,
+    pub(super) nodes: &'static Nodes,
+    pub(super) members: &'static Members,
+}
+
+/// A snapshot as a file.
+pub struct Backup {
+    pub file: Download,
+    pub index: u64,
+    pub keys: u64,
+}
+
+impl Snapshots {
+    /// Makes a running node take a snapshot. Returns its index once it is durable.
+    pub async fn take(self, id: u64, timeout_ms: f64) -> Result<u64, ApiError> {
+        let deadline = Deadline::after(timeout_ms);
+        self.peers.refresh().await?;
+        self.take_by(id, deadline).await
+    }
+
+    /// The state as a file. By default it is the leader's, confirmed by a quorum, so it has every
+    /// acknowledged write. With `node` it is that node's state, whether it runs or not.
+    ///
+    /// Fails with `NO_QUORUM`, `NOTHING_STORED`, `DAMAGED` or `TIMEOUT`.
+    pub async fn export(self, node: Option<u64>, timeout_ms: f64) -> Result<Backup, ApiError> {
+        let (page, deadline) = (self.peers.page, Deadline::after(timeout_ms));
+        page.check_offered(page.offers.disks, "Saving a snapshot")?;
+        let _work = page.progress.begin("Taking a snapshot");
+        self.peers.refresh().await?;
+        let state = match node {
+            Some(id) => self.state_of_node(id, deadline).await?,
+            None => {
+                self.peers.state().check_quorum("to confirm the state")?;
+                self.state_of_leader(deadline).await?
+            }
+        };
+        page.progress.show("Making the file", None).await;
+        let name = format!("tabraft-{}-{}.tbrf", page.name, state.index);
+        let file = Download::new(name, &state.encode_backup())?;
+        Ok(Backup {
+            file,
+            index: state.index,
+            keys: state.store.len() as u64,
+        })
+    }
+}

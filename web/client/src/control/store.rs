@@ -1,0 +1,130 @@
+//! Reads from the nodes and writes to them, as a [`Store`].
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use bytes::Bytes;
+use tabraft::check::linear::Position;
+use tabraft::client::Operation;
+use tabraft::kv::{Op, Outcome};
+use tabraft::wire::{Answer, Ask, Read};
+
+use super::local::LocalNodes;
+use super::peers::Peers;
+use crate::data::store::{Pair, Store, StoreFuture, Watch};
+use crate::state::updates::Subscriber;
+use model::{ApiError, Call, Consistency, Status, Update, Written};
+
+pub struct NodeStore {
+    pub peers: &'static Peers,
+    pub local: &'static LocalNodes,
+}
+
+impl NodeStore {
+    /// `result` converts the answer, unless it is of the wrong kind.
+    fn call<T: 'static>(
+        &self,
+        operation: Operation,
+        call: Call,
+        result: fn(Answer) -> Option<T>,
+    ) -> StoreFuture<T> {
+        let peers = self.peers;
+        Box::pin(async move {
+            if let Some(id) = call.node.filter(|id| !peers.state().is_running(*id)) {
+                peers.state().check_listed(id)?;
+                return Err(ApiError::not_running(id));
+            }
+            let answer = peers.request(operation, call.node, call.timeout_ms).await?;
+            result(answer).ok_or_else(ApiError::wrong_answer)
+        })
+    }
+}
+
+impl Store for NodeStore {
+    fn write(&self, op: Op, call: Call) -> StoreFuture<Written> {
+        self.call(Operation::Write(op), call, |answer| match answer {
+            Answer::Applied(applied) => Some(Written {
+                index: applied.index,
+                term: applied.term,
+                effect: !matches!(
+                    applied.outcome,
+                    Outcome::Deleted { existed: false } | Outcome::Swapped(false)
+                ),
+            }),
+            _ => None,
+        })
+    }
+
+    fn get(&self, key: &str, call: Call) -> StoreFuture<Option<Bytes>> {
+        let (key, read) = (key.into(), read(call));
+        self.call(
+            Operation::Other(Ask::Get { key, read }),
+            call,
+            |answer| match answer {
+                Answer::Value(value) => Some(value),
+                _ => None,
+            },
+        )
+    }
+
+    fn scan(&self, prefix: &str, limit: u32, call: Call) -> StoreFuture<Vec<Pair>> {
+        let (prefix, read) = (prefix.into(), read(call));
+        self.call(
+            Operation::Other(Ask::Scan {
+                prefix,
+                limit,
+                read,
+            }),
+            call,
+            |answer| match answer {
+                Answer::Pairs(pairs) => Some(
+                    pairs
+                        .into_iter()
+                        .map(|(key, value)| (key.into(), value))
+                        .collect(),
+                ),
+                _ => None,
+            },
+        )
+    }
+
+    fn status(&self) -> StoreFuture<Status> {
+        let (peers, local) = (self.peers, self.local);
+        Box::pin(async move {
+            peers.refresh().await?;
+            Ok(peers
+                .state()
+                .status(&peers.page.name, &local.workers.running()))
+        })
+    }
+
+    fn watch(&self, changed: Rc<dyn Fn()>) -> Watch {
+        let peers = self.peers;
+        // The state of the node that has applied the most.
+        let newest = move || {
+            let nodes = peers.state().status("", &[]).nodes.into_iter();
+            nodes
+                .max_by_key(|node| node.applied)
+                .map(|node| (node.applied, node.digest))
+        };
+        let last = RefCell::new(newest());
+        let subscriber: Subscriber = Rc::new(move |update| {
+            if matches!(update, Update::Status) && last.replace(newest()) != *last.borrow() {
+                changed();
+            }
+        });
+        peers.page.updates.subscribe(subscriber.clone());
+        Watch::new(move || peers.page.updates.unsubscribe(&subscriber))
+    }
+
+    fn position(&self, &Written { index, term, .. }: &Written) -> Option<Position> {
+        Some(Position { index, term })
+    }
+}
+
+fn read(call: Call) -> Read {
+    match call.consistency {
+        Consistency::Linearizable => Read::Linearizable,
+        Consistency::Stale => Read::Stale,
+    }
+}

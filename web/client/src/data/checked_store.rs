@@ -1,0 +1,112 @@
+//! Wraps a store and records its operations for the linearizability checker.
+
+use std::rc::Rc;
+
+use bytes::Bytes;
+use tabraft::check::linear::{self, Position, Return};
+use tabraft::kv::Op;
+use tabraft::kv::command::check_key;
+
+use super::checker::Checker;
+use super::store::{Pair, Store, StoreFuture, Watch};
+use browser::clock::ticking_ms;
+use model::{Call, Consistency, Status, Written};
+
+/// Called for every call that was answered, with whether it was a write and how long it took, in
+/// milliseconds.
+pub type Answered = Rc<dyn Fn(bool, f64)>;
+
+#[derive(Clone)]
+pub struct CheckedStore {
+    store: Rc<dyn Store>,
+    pub checker: Rc<Checker>,
+    answered: Answered,
+}
+
+impl CheckedStore {
+    pub fn new(store: Rc<dyn Store>, checker: Checker, answered: Answered) -> Self {
+        Self {
+            store,
+            checker: Rc::new(checker),
+            answered,
+        }
+    }
+
+    /// Calls the store and reports how long it took.
+    fn timed<T: 'static>(&self, is_write: bool, answer: StoreFuture<T>) -> StoreFuture<T> {
+        let answered = self.answered.clone();
+        let began = ticking_ms();
+        Box::pin(async move {
+            let answer = answer.await?;
+            answered(is_write, ticking_ms() - began);
+            Ok(answer)
+        })
+    }
+}
+
+impl Store for CheckedStore {
+    fn write(&self, op: Op, call: Call) -> StoreFuture<Written> {
+        let me = self.clone();
+        Box::pin(async move {
+            op.check()?;
+            let invocation = me.checker.note_write(&op);
+            let answer_of: fn(bool) -> Return = match op {
+                Op::Put { .. } => |_| Return::Put,
+                Op::Delete { .. } => |existed| Return::Deleted { existed },
+                Op::Cas { .. } => Return::Swapped,
+            };
+            let result = me.timed(true, me.store.write(op, call)).await;
+            match &result {
+                Ok(written) => {
+                    let answer = answer_of(written.effect);
+                    me.checker
+                        .returned(invocation, answer, me.position(written));
+                }
+                Err(error) if error.says_nothing_happened() => me.checker.did_nothing(invocation),
+                // It may still take effect.
+                Err(_) => {}
+            }
+            result
+        })
+    }
+
+    fn get(&self, key: &str, call: Call) -> StoreFuture<Option<Bytes>> {
+        let (me, key) = (self.clone(), key.to_owned());
+        Box::pin(async move {
+            check_key(&key)?;
+            let is_checked = call.consistency == Consistency::Linearizable;
+            let invocation = is_checked.then(|| me.checker.invoked(&key, linear::Call::Get));
+            let result = me.timed(false, me.store.get(&key, call)).await;
+            if let Some(invocation) = invocation {
+                match &result {
+                    Ok(value) => {
+                        let answer = Return::Value(value.clone());
+                        me.checker.returned(invocation, answer, None);
+                    }
+                    Err(_) => me.checker.did_nothing(invocation),
+                }
+            }
+            result
+        })
+    }
+
+    fn scan(&self, prefix: &str, limit: u32, call: Call) -> StoreFuture<Vec<Pair>> {
+        self.timed(false, self.store.scan(prefix, limit, call))
+    }
+
+    fn status(&self) -> StoreFuture<Status> {
+        self.store.status()
+    }
+
+    fn watch(&self, changed: Rc<dyn Fn()>) -> Watch {
+        self.store.watch(changed)
+    }
+
+    fn check_watch(&self) -> StoreFuture<()> {
+        self.store.check_watch()
+    }
+
+    fn position(&self, written: &Written) -> Option<Position> {
+        self.store.position(written)
+    }
+}

@@ -1,0 +1,135 @@
+//! Reads and writes.
+//!
+//! [`Data`] passes them to a [`CheckedStore`], which records them for the [`checker`] and passes
+//! them to the cluster's [`Store`]. `history.rs` offers what the checker has recorded and found.
+
+mod announcer;
+pub mod checked_store;
+pub mod checker;
+mod history;
+pub mod store;
+
+use std::cell::{OnceCell, RefCell};
+use std::rc::Rc;
+
+use bytes::Bytes;
+use gloo_timers::callback::Interval;
+use wasm_bindgen_futures::spawn_local;
+
+use self::checked_store::CheckedStore;
+use self::checker::Checker;
+use self::store::{Pair, Store, Watch};
+use crate::state::PageState;
+use browser::persistence;
+use model::{ApiError, Call, Status, Update, Written};
+
+/// How often to check new operations, in milliseconds.
+const CHECK_EVERY_MS: u32 = 2_000;
+
+/// Its calls wait until the page has joined the cluster. Their errors are those of the console API.
+pub struct Data {
+    page: &'static PageState,
+    store: OnceCell<CheckedStore>,
+    last_written: RefCell<String>,
+}
+
+impl Data {
+    pub(crate) fn new(page: &'static PageState) -> Self {
+        Self {
+            page,
+            store: OnceCell::new(),
+            last_written: RefCell::default(),
+        }
+    }
+
+    /// Sets the store, once the page has joined the cluster.
+    pub(crate) fn connect(&'static self, store: Rc<dyn Store>, checker: Checker) {
+        let on_answer = |write, latency_ms| {
+            self.page
+                .updates
+                .publish(Update::Done { write, latency_ms })
+        };
+        let store = self
+            .store
+            .get_or_init(|| CheckedStore::new(store, checker, Rc::new(on_answer)));
+        let check = move || {
+            if store.checker.has_unchecked() {
+                spawn_local(async {
+                    store.checker.check_new().await;
+                    self.page.updates.publish(Update::Verdict);
+                });
+            }
+        };
+        Interval::new(CHECK_EVERY_MS, check).forget();
+    }
+
+    pub(crate) async fn store(&self) -> Result<&CheckedStore, ApiError> {
+        self.page.ready().await?;
+        self.store.get().ok_or_else(ApiError::closed)
+    }
+
+    pub(crate) fn checker(&self) -> Option<&Checker> {
+        self.store.get().map(|store| &*store.checker)
+    }
+
+    pub async fn put(&self, key: &str, value: Bytes, call: Call) -> Result<Written, ApiError> {
+        let written = self.store().await?.put(key, value, call).await?;
+        self.on_written(key);
+        Ok(written)
+    }
+
+    pub async fn cas(
+        &self,
+        key: &str,
+        expected: Option<Bytes>,
+        value: Bytes,
+        call: Call,
+    ) -> Result<Written, ApiError> {
+        let written = self.store().await?.cas(key, expected, value, call).await?;
+        self.on_written(key);
+        Ok(written)
+    }
+
+    pub async fn delete(&self, key: &str, call: Call) -> Result<Written, ApiError> {
+        self.store().await?.delete(key, call).await
+    }
+
+    pub async fn get(&self, key: &str, call: Call) -> Result<Option<Bytes>, ApiError> {
+        self.store().await?.get(key, call).await
+    }
+
+    pub async fn scan(&self, prefix: &str, limit: u32, call: Call) -> Result<Vec<Pair>, ApiError> {
+        self.store().await?.scan(prefix, limit, call).await
+    }
+
+    /// The status, after asking every member.
+    pub async fn fresh_status(&self) -> Result<Status, ApiError> {
+        self.store().await?.status().await
+    }
+
+    /// Calls `changed` when the data may have changed, until the watch is dropped. Fails with
+    /// `SIGN_IN` or `DENIED` if this page may read nothing.
+    pub async fn watch(&self, changed: Rc<dyn Fn()>) -> Result<Watch, ApiError> {
+        let store = self.store().await?;
+        store.check_watch().await?;
+        Ok(store.watch(changed))
+    }
+
+    /// The key that this page has written last. Empty before its first write.
+    pub fn last_written(&self) -> String {
+        self.last_written.borrow().clone()
+    }
+
+    /// Also asks the browser to keep the data, once there is something to lose.
+    fn on_written(&self, key: &str) {
+        key.clone_into(&mut self.last_written.borrow_mut());
+        if self.page.offers.disks && persistence::is_due(key) {
+            let updates = self.page.updates;
+            spawn_local(async {
+                if persistence::ask().await {
+                    updates.publish(Update::Kept);
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,95 @@
+//! A cluster as its clients see it, whether it consists of tabs or of etcd's servers.
+//!
+//! [`Store`] has the calls that all clusters support.
+
+use std::future::{Future, ready};
+use std::pin::Pin;
+use std::rc::Rc;
+
+use bytes::Bytes;
+use tabraft::check::linear::Position;
+use tabraft::kv::Op;
+
+use model::{ApiError, Call, Status, Written};
+
+/// The future result of a call.
+pub type StoreFuture<T> = Pin<Box<dyn Future<Output = Result<T, ApiError>>>>;
+
+/// A key and its value. In tabs, keys are UTF-8. In etcd, they needn't be.
+pub type Pair = (Bytes, Bytes);
+
+/// A cluster that a client can use. This is a handle: every call starts at once, and continues even
+/// if its future isn't polled.
+///
+/// Errors are those of the console API. `TIMEOUT` means that the outcome is unknown: the write may
+/// still take effect.
+pub trait Store {
+    /// Makes a put, delete or compare-and-swap. It takes effect once or not at all.
+    fn write(&self, op: Op, call: Call) -> StoreFuture<Written>;
+
+    fn get(&self, key: &str, call: Call) -> StoreFuture<Option<Bytes>>;
+
+    /// Up to `limit` pairs whose keys start with `prefix`, sorted by key.
+    fn scan(&self, prefix: &str, limit: u32, call: Call) -> StoreFuture<Vec<Pair>>;
+
+    /// The cluster's status, after asking its members.
+    fn status(&self) -> StoreFuture<Status>;
+
+    /// Calls `changed` soon after the data may have changed, until the watch is dropped. Several
+    /// changes in quick succession may share a call.
+    fn watch(&self, changed: Rc<dyn Fn()>) -> Watch;
+
+    /// Checks whether a watch would ever report a change.
+    ///
+    /// # Errors
+    /// Why this client may read nothing.
+    fn check_watch(&self) -> StoreFuture<()> {
+        Box::pin(ready(Ok(())))
+    }
+
+    /// The log position of a write that was answered, if the checker should hold the cluster to it.
+    fn position(&self, written: &Written) -> Option<Position>;
+
+    fn put(&self, key: &str, value: Bytes, call: Call) -> StoreFuture<Written> {
+        let key = key.to_owned();
+        self.write(Op::Put { key, value }, call)
+    }
+
+    fn delete(&self, key: &str, call: Call) -> StoreFuture<Written> {
+        self.write(Op::Delete { key: key.into() }, call)
+    }
+
+    /// Writes `value` if the key has the value `expected` or, with `None`, if it doesn't exist.
+    fn cas(
+        &self,
+        key: &str,
+        expected: Option<Bytes>,
+        value: Bytes,
+        call: Call,
+    ) -> StoreFuture<Written> {
+        let key = key.to_owned();
+        let op = Op::Cas {
+            key,
+            expected,
+            value,
+        };
+        self.write(op, call)
+    }
+}
+
+/// Ends a watch when it is dropped.
+pub struct Watch(Option<Box<dyn FnOnce()>>);
+
+impl Watch {
+    pub fn new(end: impl FnOnce() + 'static) -> Self {
+        Self(Some(Box::new(end)))
+    }
+}
+
+impl Drop for Watch {
+    fn drop(&mut self) {
+        if let Some(end) = self.0.take() {
+            end();
+        }
+    }
+}

@@ -1,0 +1,186 @@
+//! The library of experiments. They are JavaScript of the page (`www/experiments`): scripts for
+//! `window.tabraft` that a user could have written.
+
+use js_sys::Promise;
+use serde::Deserialize;
+use wasm_bindgen::prelude::*;
+use wasm_bindgen_futures::JsFuture;
+
+use model::{ApiError, Code};
+
+/// The event that the library sends when it has changed.
+pub const CHANGED: &str = "tabraftexperiments";
+
+#[wasm_bindgen]
+extern "C" {
+    #[wasm_bindgen(js_namespace = tabraftExperiments, js_name = list, catch)]
+    fn library() -> Result<JsValue, JsValue>;
+
+    #[wasm_bindgen(js_namespace = tabraftExperiments, js_name = run, catch)]
+    fn run_it(
+        id: &str,
+        by_itself: bool,
+        tell: &Closure<dyn FnMut(usize, String, String, Option<String>)>,
+        paced: bool,
+    ) -> Result<Promise, JsValue>;
+
+    #[wasm_bindgen(js_namespace = tabraftExperiments, js_name = next, catch)]
+    fn next_it() -> Result<(), JsValue>;
+
+    #[wasm_bindgen(js_namespace = tabraftExperiments, js_name = help, catch)]
+    fn help_it() -> Result<(), JsValue>;
+
+    #[wasm_bindgen(js_namespace = tabraftExperiments, js_name = stop, catch)]
+    fn stop_it() -> Result<(), JsValue>;
+
+    #[wasm_bindgen(js_namespace = tabraftExperiments, js_name = cutShort, catch)]
+    fn cut_short_it() -> Result<Option<String>, JsValue>;
+}
+
+/// An experiment that hasn't been started.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+pub struct Experiment {
+    pub id: String,
+    pub title: String,
+    pub about: String,
+    /// The page's URL with a separate cluster for this experiment.
+    pub link: String,
+    /// Whether it is one for newcomers.
+    pub basic: bool,
+    /// Whether it needs a separate cluster and this isn't one.
+    pub elsewhere: bool,
+    pub steps: Vec<Step>,
+}
+
+/// One step of an experiment.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+pub struct Step {
+    pub taker: Taker,
+    /// What the user should do and where, or what the page does. Empty if there is nothing to do.
+    pub words: String,
+    /// A few words for the list of steps. May be empty.
+    pub title: String,
+    /// A question to think about before the step. May be empty.
+    pub predict: String,
+    /// The terms that matter in this step.
+    pub terms: Vec<String>,
+}
+
+/// The progress of a running step.
+#[derive(Clone, Debug)]
+pub enum News {
+    /// What is still missing, and the test ids of what the step refers to.
+    Now { missing: String, at: String },
+    /// What was observed, and why it happened.
+    Done { seen: String, why: String },
+}
+
+/// Who performs a step when a user goes through an experiment by hand.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Taker {
+    Person,
+    /// The page has no control for it, or the user couldn't be fast enough.
+    Page,
+    /// There is only something to watch.
+    Nobody,
+}
+
+/// What was expected, what was observed, and whether the two agree.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+pub struct Finding {
+    pub theory: String,
+    pub seen: String,
+    pub holds: bool,
+}
+
+/// All experiments; empty until the library is loaded.
+pub fn list() -> Vec<Experiment> {
+    let Ok(found) = library() else {
+        return Vec::new();
+    };
+    serde_wasm_bindgen::from_value(found).unwrap_or_else(|error| {
+        let what = "tabraft: could not read the experiments:";
+        web_sys::console::error_2(&what.into(), &error.to_string().into());
+        Vec::new()
+    })
+}
+
+/// Runs an experiment, and calls `tell` with the number and the progress of each step. Unless it
+/// runs by itself, the user decides when to go on.
+///
+/// # Errors
+/// `EXPERIMENT`: why it didn't finish.
+pub async fn run(
+    id: &str,
+    by_itself: bool,
+    mut tell: impl FnMut(usize, News) + 'static,
+) -> Result<Vec<Finding>, ApiError> {
+    let tell = Closure::new(move |step, state: String, words, more: Option<String>| {
+        let more = more.unwrap_or_default();
+        let news = match state.as_str() {
+            "done" => News::Done {
+                seen: words,
+                why: more,
+            },
+            _ => News::Now {
+                missing: words,
+                at: more,
+            },
+        };
+        tell(step, news);
+    });
+    let running = run_it(id, by_itself, &tell, !by_itself).map_err(|error| failed(&error))?;
+    let found = JsFuture::from(running).await;
+    let found = found.map_err(|error| failed(&error))?;
+    serde_wasm_bindgen::from_value(found).map_err(|error| {
+        ApiError::new(
+            Code::Experiment,
+            format!("Its outcome cannot be read: {error}."),
+        )
+    })
+}
+
+/// Makes the page perform the step that is waiting for the user.
+///
+/// # Errors
+/// `EXPERIMENT`: the library isn't loaded.
+pub fn help() -> Result<(), ApiError> {
+    help_it().map_err(|error| failed(&error))
+}
+
+/// Goes on to the next step, or makes the page take the one that it has announced.
+///
+/// # Errors
+/// `EXPERIMENT`: the library isn't loaded.
+pub fn next() -> Result<(), ApiError> {
+    next_it().map_err(|error| failed(&error))
+}
+
+/// Stops the running experiment and undoes its changes.
+///
+/// # Errors
+/// `EXPERIMENT`: the library isn't loaded.
+pub fn stop() -> Result<(), ApiError> {
+    stop_it().map_err(|error| failed(&error))
+}
+
+/// The title of an experiment whose tab has ended, while its changes are being undone.
+pub fn cut_short() -> Option<String> {
+    // Without the library, there is none.
+    cut_short_it().ok().flatten()
+}
+
+fn failed(error: &JsValue) -> ApiError {
+    // A user's script may throw anything.
+    let message = match error.dyn_ref::<js_sys::Error>() {
+        Some(error) => String::from(error.message()),
+        None => error.as_string().unwrap_or_else(|| format!("{error:?}")),
+    };
+    let name = error.dyn_ref::<js_sys::Error>().map(js_sys::Error::name);
+    let code = match name.is_some_and(|name| name == "Stopped") {
+        true => Code::Stopped,
+        false => Code::Experiment,
+    };
+    ApiError::new(code, message)
+}

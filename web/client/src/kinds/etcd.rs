@@ -1,0 +1,245 @@
+//! A cluster of etcd's processes. The page is only their client.
+//!
+//! This module joins the cluster, and turns its events into those of the page and into notices.
+//! The crate [`etcd`] makes the requests.
+
+use std::cell::{Cell, OnceCell};
+use std::rc::Rc;
+
+use bytes::Bytes;
+use etcd::{Etcd, Keys, Member};
+use futures_util::future::ready;
+use tabraft::check::journal::hash;
+use tabraft::check::linear::Position;
+use tabraft::kv::Op;
+
+use super::facts::{Fact, NodeFacts, Value};
+use super::{ClusterKind, KindFuture};
+use crate::control::Control;
+use crate::data::Data;
+use crate::data::checker::Checker;
+use crate::data::store::{Pair, Store, StoreFuture, Watch};
+use crate::page::address;
+use crate::state::PageState;
+use crate::state::notices::Cause;
+use crate::state::offers::{Offers, Words};
+use browser::clock::wall_ms;
+use browser::deadline::Deadline;
+use browser::random::random_number;
+use model::event::Occurrence;
+use model::{ApiError, Call, Code, Event, Role, Status, Update, Written};
+
+/// Timeout for signing in, in milliseconds.
+const SIGN_IN_MS: f64 = 5_000.0;
+/// The name of the linearizability checker's channel for all etcd clusters. They share it because
+/// some reveal their identity only to signed-in users.
+pub const ETCD: &str = "etcd";
+
+const SIGN_IN: &str =
+    "This etcd has authentication on. Sign in with a name and a password under Machines.";
+
+const NO_ENDPOINTS: &str = "Which etcd? Name its endpoints below, or in the address: \
+    ?engine=etcd&endpoints=http://127.0.0.1:2379.";
+
+pub const OFFERS: Offers = Offers {
+    control: false,
+    logs: false,
+    details: false,
+    disks: false,
+    time: false,
+    users: true,
+    reset: true,
+    words: Words {
+        place: "",
+        nodes: "These are etcd processes. This page is only their client: it cannot crash, pause, cut off, wipe \
+                or damage them. Experiments do that, so they need tabs.",
+        position: "revision",
+        measured: "etcd from this page",
+        link: "Opens the same etcd in any browser that can reach it. The link contains no name or password.",
+        refusal: "works only with nodes in tabs. This page is only a client of etcd: it cannot crash, cut off or \
+                  change etcd's processes.",
+    },
+};
+
+pub struct EtcdCluster {
+    page: &'static PageState,
+    data: &'static Data,
+    /// Set once an endpoint has answered.
+    etcd: OnceCell<Etcd>,
+    /// The leader and the term of the last status.
+    leader: Cell<(u64, u64)>,
+}
+
+impl ClusterKind for EtcdCluster {
+    fn join(&'static self) -> KindFuture<'static, ()> {
+        Box::pin(self.connect())
+    }
+
+    fn control(&self) -> Option<&'static Control> {
+        None
+    }
+
+    fn link<'a>(&'a self, _: Option<&'a str>) -> KindFuture<'a, String> {
+        Box::pin(ready(address::for_etcd(&self.page.settings().endpoints)))
+    }
+
+    fn status(&self) -> Status {
+        self.etcd.get().map(Etcd::known_status).unwrap_or_default()
+    }
+
+    fn facts(&self) -> Vec<NodeFacts> {
+        let members = self.etcd.get().map(Etcd::members).unwrap_or_default();
+        members.into_iter().map(facts_of).collect()
+    }
+
+    /// Fails with `DENIED`, or with `BAD_ARGUMENT` if authentication is off.
+    fn sign_in<'a>(&'a self, name: &'a str, password: &'a str) -> KindFuture<'a, ()> {
+        Box::pin(async {
+            self.page.ready().await?;
+            let etcd = self.etcd.get().ok_or_else(ApiError::closed)?;
+            etcd.sign_in(name, password, Deadline::after(SIGN_IN_MS))
+                .await?;
+            self.data
+                .checker()
+                .inspect(|checker| checker.identify(etcd.id()));
+            Ok(())
+        })
+    }
+}
+
+impl EtcdCluster {
+    pub fn new(page: &'static PageState, data: &'static Data) -> Self {
+        Self {
+            page,
+            data,
+            etcd: OnceCell::new(),
+            leader: Cell::default(),
+        }
+    }
+
+    async fn connect(&'static self) -> Result<(), ApiError> {
+        let endpoints = self.page.settings().endpoints;
+        if endpoints.is_empty() {
+            return Err(ApiError::new(Code::NoEndpoints, NO_ENDPOINTS));
+        }
+        let etcd = Etcd::connect(&endpoints).await.map_err(|error| ApiError {
+            message: format!("{} Reload this page to try again.", error.message),
+            ..error
+        })?;
+        for problem in etcd.problems() {
+            self.page.notices.add(problem);
+        }
+        self.data.connect(
+            Rc::new(etcd.clone()),
+            Checker::new(ETCD, etcd.id(), random_number())?,
+        );
+        let etcd = self.etcd.get_or_init(|| etcd);
+        self.on_event(etcd, etcd::Event::NeedsSignIn(etcd.needs_sign_in()));
+        etcd.on_event(|event| self.on_event(etcd, event));
+        Ok(())
+    }
+
+    fn on_event(&self, etcd: &Etcd, event: etcd::Event) {
+        let page = self.page;
+        let report = |node, term, what| page.events.add(Event::of(node, term, wall_ms(), &what));
+        match event {
+            etcd::Event::Polled => {
+                self.data
+                    .checker()
+                    .inspect(|checker| checker.identify(etcd.id()));
+                let Status { leader, term, .. } = self.status();
+                if self.leader.replace((leader, term)) != (leader, term) && leader != 0 {
+                    report(
+                        leader,
+                        term,
+                        Occurrence::Role {
+                            role: Role::Leader,
+                            leader,
+                        },
+                    );
+                }
+                page.updates.publish(Update::Status);
+            }
+            etcd::Event::Endpoint { answers, sentence } => {
+                report(0, 0, Occurrence::Endpoint { answers, sentence })
+            }
+            etcd::Event::NeedsSignIn(true) => page.notices.add_with_cause(Cause::SignIn, SIGN_IN),
+            etcd::Event::NeedsSignIn(false) => page.notices.remove_cause(Cause::SignIn),
+            etcd::Event::ForeignWrite(key) => {
+                self.data
+                    .checker()
+                    .inspect(|checker| checker.others_write([hash(&key)]));
+            }
+        }
+    }
+}
+
+impl Store for Etcd {
+    fn write(&self, op: Op, call: Call) -> StoreFuture<Written> {
+        let etcd = self.clone();
+        Box::pin(async move { etcd.apply(&op, call).await })
+    }
+
+    fn get(&self, key: &str, call: Call) -> StoreFuture<Option<Bytes>> {
+        let (etcd, key) = (self.clone(), key.to_owned());
+        Box::pin(async move { etcd.read(key, call).await })
+    }
+
+    fn scan(&self, prefix: &str, limit: u32, call: Call) -> StoreFuture<Vec<Pair>> {
+        let (etcd, keys) = (self.clone(), Keys::under(prefix.as_bytes()));
+        Box::pin(async move { Ok(etcd.range(&keys, limit, None, call).await?.pairs) })
+    }
+
+    fn status(&self) -> StoreFuture<Status> {
+        let etcd = self.clone();
+        Box::pin(async move { Ok(etcd.fresh_status().await) })
+    }
+
+    fn check_watch(&self) -> StoreFuture<()> {
+        let etcd = self.clone();
+        Box::pin(async move { etcd.check_readable().await })
+    }
+
+    fn watch(&self, changed: Rc<dyn Fn()>) -> Watch {
+        let watch = self.on_change(changed);
+        Watch::new(move || drop(watch))
+    }
+
+    /// Revisions follow the order of the log. The term isn't used: it is that of the member which
+    /// answered, and may be later than the write's.
+    fn position(&self, written: &Written) -> Option<Position> {
+        let index = written.index;
+        written.effect.then_some(Position { index, term: 0 })
+    }
+}
+
+fn facts_of(member: Member) -> NodeFacts {
+    let report = member.report;
+    let fact = |label, field, meaning, value| Fact {
+        label,
+        field,
+        meaning,
+        value,
+    };
+    NodeFacts {
+        node: member.number,
+        name: member.name,
+        facts: vec![
+            fact("endpoint", "endpoint", "", Value::Text(member.url)),
+            fact(
+                "member",
+                "member",
+                "",
+                Value::Text(format!("{:x}", member.id)),
+            ),
+            fact(
+                "size",
+                "dbBytes",
+                "Size of its database",
+                Value::Bytes(report.db_bytes),
+            ),
+            fact("version", "version", "", Value::Text(report.version)),
+            fact("revision", "revision", "", Value::Number(report.revision)),
+        ],
+    }
+}

@@ -1,0 +1,204 @@
+//! A cluster whose nodes run on the devices of a room. `www/room` gives the page channels and locks
+//! that reach all of them, so nearly everything works as between tabs. But a node can run only on
+//! the device that has its disk.
+//!
+//! - [`server`]: what the room's program knows and does
+//! - `keeper`: runs this device's nodes while it is connected
+//! - [`teacher`]: chooses who has a node
+
+mod keeper;
+pub mod server;
+pub mod teacher;
+
+use std::rc::Rc;
+
+use futures_util::future::ready;
+use gloo_timers::future::TimeoutFuture;
+use wasm_bindgen_futures::spawn_local;
+
+use self::keeper::Keeper;
+use self::server::Server;
+use super::{ClusterKind, KindFuture, tabs};
+use crate::control::Control;
+use crate::control::backend::Backend;
+use crate::control::peers::Peers;
+use crate::data::Data;
+use crate::leak;
+use crate::page::window;
+use crate::state::PageState;
+use crate::state::notices::Cause;
+use crate::state::offers::{Offers, Words};
+use crate::time::Time;
+use crate::workers::WorkerEvent;
+use model::settings::Settings;
+use model::{ApiError, Code, State, Status};
+use storage::registry::{self, ClusterRecord};
+
+/// How often to look whether the teacher has begun, in milliseconds.
+const BEGUN_LOOK_MS: u32 = 100;
+
+/// With more in flight, a slow network would drop some of it.
+const WINDOW_BYTES: usize = 256 << 10;
+
+const OFFERS: Offers = Offers {
+    disks: false,
+    reset: false,
+    words: Words {
+        nodes: "Each node is a real database replica that runs on a device in this room.",
+        link: "It lets another device in the same network join this room.",
+        refusal: "is not possible in a room, where each node's disk is on its own device.",
+        ..tabs::OFFERS.words
+    },
+    ..tabs::OFFERS
+};
+
+pub(super) struct RoomCluster {
+    control: &'static Control,
+    data: &'static Data,
+    keeper: &'static Keeper,
+}
+
+pub(super) fn prepare(settings: &mut Settings) -> Offers {
+    server::read_room();
+    let room = server::room().unwrap_or_default();
+    settings.cluster.clone_from(&room.cluster);
+    settings.tick_ms = room.tick_ms;
+    settings.salvage = false;
+    registry::remote::keep_at(Rc::new(Server));
+    OFFERS
+}
+
+impl RoomCluster {
+    pub fn new(page: &'static PageState, data: &'static Data, time: &'static Time) -> Self {
+        let keeper = leak(Keeper::default());
+        let control = Control::new(page, time, keeper);
+        window::on_event("tabraftroom", move |_| {
+            server::read_room();
+            keeper.on_room_changed(control, data);
+        });
+        Self {
+            control,
+            data,
+            keeper,
+        }
+    }
+}
+
+impl ClusterKind for RoomCluster {
+    fn join(&'static self) -> KindFuture<'static, ()> {
+        Box::pin(async {
+            let record = record(self.control.peers.page).await?;
+            self.control.join(self.data, record, "")?;
+            self.control.watch_locks();
+            spawn_local(tabs::count_page());
+            self.keeper.begin(self.control).await;
+            Ok(())
+        })
+    }
+
+    fn control(&self) -> Option<&'static Control> {
+        Some(self.control)
+    }
+
+    fn link<'a>(&'a self, _: Option<&'a str>) -> KindFuture<'a, String> {
+        Box::pin(ready(Ok(server::room().unwrap_or_default().url.clone())))
+    }
+
+    fn status(&self) -> Status {
+        let (mut status, room) = (self.control.status(), server::room().unwrap_or_default());
+        for node in &mut status.nodes {
+            let Some(device) = room.owner(node.id) else {
+                continue;
+            };
+            node.tab = format!("device {}", device.name);
+            if room.is_connected
+                && !device.is_present()
+                && node.member
+                && node.state == State::Stopped
+            {
+                let sentence = format!(
+                    "Device {} is away. Node {} returns when somebody wakes it and shows its page.",
+                    device.name, node.id
+                );
+                node.set_problem(Code::Unreachable, sentence);
+            }
+        }
+        status
+    }
+}
+
+impl Backend for Keeper {
+    fn window_bytes(&self) -> usize {
+        WINDOW_BYTES
+    }
+
+    fn disks(&self) -> Option<Vec<u64>> {
+        Some(server::room().unwrap_or_default().own_nodes().to_vec())
+    }
+
+    fn delegate(
+        &self,
+        peers: &'static Peers,
+        call: &'static str,
+        id: u64,
+    ) -> Option<KindFuture<'static, ()>> {
+        let room = server::room()?;
+        let device = room
+            .owner(id)
+            .filter(|device| device.name != room.me || !room.is_first)?
+            .clone();
+        let is_removed = peers.state().record.removed.contains(&id);
+        Some(Box::pin(async move {
+            if is_removed && !device.is_present() {
+                // The device may never return. Nothing else can be done with a removed node.
+                registry::forget(&peers.page.name, id).await?;
+            } else {
+                server::call(&device.name, call, (id as f64).into()).await?;
+            }
+            peers.query_locks().await;
+            Ok(())
+        }))
+    }
+
+    fn on_worker_event(&self, id: u64, event: WorkerEvent) -> WorkerEvent {
+        self.update_due(id, event)
+    }
+
+    fn check_change_of_members(&self) -> Result<(), ApiError> {
+        let may = server::room().is_some_and(|room| room.is_teacher) || server::is_adding();
+        let denied = || {
+            ApiError::new(
+                Code::Denied,
+                "In a room, the teacher's page chooses the members.",
+            )
+        };
+        may.then_some(()).ok_or_else(denied)
+    }
+
+    fn check_settings(&self, page: &PageState, settings: &Settings) -> Result<(), ApiError> {
+        page.check_offered(!settings.salvage, "Salvage")
+    }
+}
+
+/// The cluster begins on the teacher's device. The others wait for that.
+async fn record(page: &PageState) -> Result<ClusterRecord, ApiError> {
+    let damaged =
+        || ApiError::bad_argument("The room's address was damaged on its way. Scan the QR code.");
+    if server::room().ok_or_else(damaged)?.is_teacher {
+        return Ok(registry::open_or_create(&page.name, page.settings().nodes).await?);
+    }
+    loop {
+        if let Some(record) = registry::find(&page.name)
+            .await?
+            .filter(|record| record.complete)
+        {
+            page.notices.remove_cause(Cause::Room);
+            return Ok(record);
+        }
+        page.notices.add_with_cause(
+            Cause::Room,
+            "The cluster begins when the teacher opens the room's page.",
+        );
+        TimeoutFuture::new(BEGUN_LOOK_MS).await;
+    }
+}

@@ -1,0 +1,90 @@
+//! Copies the disks of a real cluster, so that a simulated one can continue from there. The real
+//! one keeps running and isn't changed.
+
+use tabraft::wal::Tables;
+
+use crate::page::address;
+use model::settings::Settings;
+use model::simulated::{CopiedDisk, SLOW};
+use model::{ApiError, Code};
+use storage::disk::peek::read_tables;
+use storage::registry::record;
+
+/// The most data that a copied cluster may have, in bytes. Every jump in time reads all of it
+/// again.
+const BYTES_MAX: usize = 32 << 20;
+
+/// How many times to read the disks again until nothing has changed.
+const READINGS_MAX: usize = 50;
+
+/// A URL that continues a copy of this cluster in a simulated one.
+///
+/// # Errors
+/// As [`address::with`].
+pub fn slow_motion_link(settings: &Settings) -> Result<String, ApiError> {
+    let unusual = settings.unusual().into_iter();
+    let mut parameters: Vec<_> = unusual
+        .filter(|(name, _)| !matches!(*name, "cluster" | "nodes"))
+        .collect();
+    parameters.push(("engine", "sim".to_owned()));
+    parameters.push(("speed", SLOW.to_string()));
+    parameters.push(("copy", settings.cluster.clone()));
+    address::with(&parameters)
+}
+
+/// Copies the disks of all members of a cluster in this browser, as they were at one moment.
+/// Otherwise, one copy could know of a commit or a vote that the others lack.
+///
+/// # Errors
+/// `NO_SUCH_CLUSTER`; `TOO_LARGE`; `TIMEOUT` if the disks change all the time; those of the
+/// storage.
+pub async fn disks_of(cluster: &str) -> Result<Vec<CopiedDisk>, ApiError> {
+    let mut before = read(cluster).await?;
+    for _ in 0..READINGS_MAX {
+        let now = read(cluster).await?;
+        // Nothing has changed between the two readings, so all of it was there at the same time.
+        if now == before {
+            return Ok(now);
+        }
+        before = now;
+    }
+    Err(ApiError::new(
+        Code::Timeout,
+        format!(
+            "Cluster “{cluster}” changes too fast to copy it. Stop its load, then reload this page."
+        ),
+    ))
+}
+
+async fn read(cluster: &str) -> Result<Vec<CopiedDisk>, ApiError> {
+    let mut disks = Vec::new();
+    let mut bytes = 0;
+    for node in record::read(cluster).await?.members {
+        let tables = read_tables(cluster, node).await?;
+        let rows = tables.records.iter().chain(&tables.snapshots);
+        bytes += rows.map(|(_, row)| row.len()).sum::<usize>();
+        if bytes > BYTES_MAX {
+            return Err(ApiError::new(
+                Code::TooLarge,
+                format!(
+                    "Cluster “{cluster}” has more than {} MB of data. That is too much for a simulated copy.",
+                    BYTES_MAX >> 20
+                ),
+            ));
+        }
+        disks.push(copied(node, tables));
+    }
+    Ok(disks)
+}
+
+fn copied(node: u64, tables: Tables) -> CopiedDisk {
+    let rows = |rows: Vec<(u64, Vec<u8>)>| {
+        let rows = rows.into_iter();
+        rows.map(|(key, bytes)| (key, bytes.into())).collect()
+    };
+    CopiedDisk {
+        node,
+        records: rows(tables.records),
+        snapshots: rows(tables.snapshots),
+    }
+}

@@ -1,0 +1,126 @@
+//! A simulated cluster. All of its nodes live in one worker, which behaves like another tab that
+//! hosts them.
+//!
+//! This module joins the cluster. `travel.rs` follows jumps in time, and `copying.rs` continues a
+//! real cluster.
+
+mod copying;
+mod travel;
+
+pub use self::copying::slow_motion_link;
+use super::{ClusterKind, KindFuture, tabs};
+use crate::control::Control;
+use crate::control::backend::Backend;
+use crate::data::Data;
+use crate::state::PageState;
+use crate::state::offers::{Offers, Words};
+use crate::time::Time;
+use model::cluster::ClusterRecord;
+use model::simulated::{IDENTITY, Start};
+use model::{ApiError, Code, FaultyLink, LinkFault};
+use storage::registry::record::keep_unstored;
+
+pub const OFFERS: Offers = Offers {
+    disks: false,
+    time: true,
+    reset: false,
+    words: Words {
+        place: "simulated",
+        nodes: "Each node is a real database replica in simulated time, which you can stop.",
+        link: "Opens this run at the same moment in any browser. It contains everything you did here. If you \
+               copied a real cluster, it also contains its data, even deleted values.",
+        refusal: "needs real tabs. This cluster is simulated, and nothing of it is stored.",
+        ..tabs::OFFERS.words
+    },
+    ..tabs::OFFERS
+};
+
+pub(super) struct SimulatedCluster {
+    control: &'static Control,
+    data: &'static Data,
+}
+
+struct SimulatedBackend;
+
+impl Backend for SimulatedBackend {
+    fn disks(&self) -> Option<Vec<u64>> {
+        Some(Vec::new())
+    }
+}
+
+impl ClusterKind for SimulatedCluster {
+    fn join(&'static self) -> KindFuture<'static, ()> {
+        Box::pin(self.begin())
+    }
+
+    fn control(&self) -> Option<&'static Control> {
+        Some(self.control)
+    }
+
+    fn link<'a>(&'a self, experiment: Option<&'a str>) -> KindFuture<'a, String> {
+        Box::pin(self.control.peers.time.link(experiment))
+    }
+
+    fn faults(&self) -> Vec<FaultyLink> {
+        let mut faults = self.control.peers.state().links.faults();
+        for (from, to) in self.control.peers.time.moment().unwrap_or_default().cuts {
+            faults.retain(|link| (link.from, link.to) != (from, to));
+            faults.push(FaultyLink {
+                from,
+                to,
+                fault: LinkFault::CUT,
+            });
+        }
+        faults
+    }
+}
+
+impl SimulatedCluster {
+    pub fn new(page: &'static PageState, data: &'static Data, time: &'static Time) -> Self {
+        Self {
+            control: Control::new(page, time, &SimulatedBackend),
+            data,
+        }
+    }
+
+    async fn begin(&'static self) -> Result<(), ApiError> {
+        let (peers, page, time) = (
+            self.control.peers,
+            self.control.peers.page,
+            self.control.peers.time,
+        );
+        let ready = time.start(
+            |running| peers.set_running(running),
+            |jump| travel::on_jump(peers, self.data, jump),
+        )?;
+        let settings = page.settings();
+        let own = &settings.simulation;
+        let disks = match own.copy.as_str() {
+            "" => Vec::new(),
+            copied => copying::disks_of(copied).await?,
+        };
+        let mut record = ClusterRecord::new(IDENTITY, settings.nodes, false);
+        if !disks.is_empty() {
+            record.members = disks.iter().map(|disk| disk.node).collect();
+            record.next_id = record.members.iter().fold(0, |most, id| most.max(*id)) + 1;
+        }
+        record.complete = true;
+        let start = Start {
+            edition: tabraft::edition::CURRENT,
+            seed: own.scenario.unwrap_or(own.seed.into()),
+            is_scenario: own.scenario.is_some(),
+            bug: own.bug.clone(),
+            nodes: settings.nodes,
+            tick_ms: settings.tick_ms as u32,
+            live: settings.live(),
+            disks,
+        };
+        let ended = || ApiError::new(Code::Failed, "The simulation has ended.");
+        ready.await.map_err(|_| ended())??;
+        time.begin(own.speed, start)?;
+        keep_unstored(record.clone());
+        self.control.join(self.data, record, "")?;
+        time.open_linked_runs();
+        Ok(())
+    }
+}

@@ -1,0 +1,88 @@
+//! What the page does when a simulated cluster goes to another moment: it forgets what hasn't
+//! happened yet.
+
+use tabraft::client::Input;
+
+use crate::control::peers::Peers;
+use crate::data::Data;
+use browser::clock::{self, ticking_ms, wall_ms};
+use model::cluster::{ClusterRecord, ClusterState};
+use model::simulated::{IDENTITY, Jump, PLACE};
+use model::{Change, Update, merged};
+use storage::registry::record::keep_unstored;
+
+pub fn on_jump(peers: &Peers, data: &Data, jump: Jump) {
+    let (Some(connection), page, time) = (peers.connection(), peers.page, peers.time) else {
+        return;
+    };
+    clock::set_cluster_ms(time.unix_ms(jump.ms));
+    connection.requests.handle(Input::Cancel);
+    data.checker().inspect(|checker| checker.restart());
+    let keeps_ms = time.unix_ms(jump.keeps_ms);
+    page.events.forget_after(keeps_ms);
+
+    let mut state = ClusterState::default();
+    state.record = record_at(&jump);
+    keep_unstored(state.record.clone());
+    let stamp = merged::stamp(
+        wall_ms(),
+        peers.state().links.newest(),
+        &connection.tabs.tab,
+    );
+    state.links.set_all(&stamp, jump.links);
+    let mut past = Vec::new();
+    for (ms, statuses) in jump.past {
+        state.set_running(statuses.iter().map(|status| status.id).collect());
+        for status in statuses {
+            state.on_status(ticking_ms(), PLACE.to_owned(), status);
+        }
+        past.push((time.unix_ms(ms), state.status(&page.name, &[])));
+    }
+    for status in jump.ended {
+        state.on_status(ticking_ms(), PLACE.to_owned(), status);
+    }
+    // They report at once.
+    state.set_running(
+        jump.nodes
+            .into_iter()
+            .filter(|id| !jump.down.contains(id))
+            .collect(),
+    );
+    peers.state.replace(state);
+
+    let settings = Change::to(&page.settings().with_live(jump.live));
+    if let Err(wanted) = page
+        .settings
+        .borrow_mut()
+        .set(wall_ms(), &String::new(), settings)
+    {
+        page.notices.add(format!(
+            "The settings of this moment were ignored: {wanted}."
+        ));
+    }
+    for update in [
+        Update::Jumped { keeps_ms, past },
+        Update::Faults,
+        Update::Verdict,
+    ] {
+        page.updates.publish(update);
+    }
+    peers.publish_status();
+}
+
+fn record_at(jump: &Jump) -> ClusterRecord {
+    let kept = |ids: &[u64]| {
+        ids.iter()
+            .copied()
+            .filter(|id| !jump.removed.contains(id))
+            .collect()
+    };
+    ClusterRecord {
+        complete: true,
+        removed: jump.removed.clone(),
+        members: kept(&jump.nodes),
+        stopped: kept(&jump.down),
+        next_id: jump.nodes.iter().max().map_or(1, |id| id + 1),
+        ..ClusterRecord::new(IDENTITY, 0, false)
+    }
+}

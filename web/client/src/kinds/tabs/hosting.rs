@@ -1,0 +1,133 @@
+//! Decides which nodes this tab hosts when it opens, and takes them over from other tabs.
+
+use futures_util::future::join_all;
+use gloo_timers::future::TimeoutFuture;
+use wasm_bindgen_futures::spawn_local;
+
+use crate::control::local::LocalNodes;
+use crate::control::peers::Peers;
+use crate::page::reload;
+use crate::workers::Phase;
+use browser::clock::{wall_ms, within};
+use browser::lock::{self, Mode};
+use model::cluster::ClusterRecord;
+use model::protocol::Action;
+use model::settings::Hosting;
+use model::{ApiError, Code, names};
+
+/// How long a reloaded tab waits for its former workers to release their locks, in milliseconds.
+const RELOAD_MS: f64 = 2_000.0;
+/// How long other tabs wait while one decides what to host, in milliseconds.
+const DECISION_MS: u32 = 10_000;
+
+pub async fn decide(
+    peers: &'static Peers,
+    local: &'static LocalNodes,
+    record: &ClusterRecord,
+) -> Result<(), ApiError> {
+    let ids = match peers.page.settings().host {
+        Hosting::None => Vec::new(),
+        Hosting::Nodes(ids) => ids,
+        Hosting::Auto => return host_automatically(peers, local, record.to_run()).await,
+    };
+    for id in ids {
+        if record.members.contains(&id) {
+            take_over(peers, local, id, true);
+        } else if record.removed.contains(&id) {
+            peers.page.notices.add(format!(
+                "The address says host={id}. {}",
+                ApiError::removed(id).message
+            ));
+        } else {
+            peers.page.notices.add(format!(
+                "The address says host={id}, but the cluster has no node {id}. It was ignored."
+            ));
+        }
+    }
+    Ok(())
+}
+
+/// Hosts all `members` if no tab hosts any. Otherwise, a reloaded tab takes back the nodes that it
+/// hosted before. One tab at a time decides.
+async fn host_automatically(
+    peers: &'static Peers,
+    local: &'static LocalNodes,
+    members: Vec<u64>,
+) -> Result<(), ApiError> {
+    if members.is_empty() {
+        let sentence =
+            "You had stopped all nodes, so none was started. Start the ones that you need.";
+        peers.page.notices.add(sentence.into());
+        return Ok(());
+    }
+    let name = names::opening_lock(&peers.page.name);
+    // Another tab may freeze while it decides. Each node's own lock still prevents two hosts.
+    let decision = within(lock::acquire(&name, Mode::Wait), DECISION_MS)
+        .await
+        .transpose();
+    let _decision = decision.map_err(|error| ApiError::new(Code::NoLocks, error.to_string()))?;
+
+    let mut before = reload::hosted_before(&peers.page.name);
+    before.hosted.retain(|id| members.contains(id));
+    let is_free = |id: &u64| !peers.state().is_running(*id);
+    // The former tab is this one, whose workers may not have ended yet, or the one that it was
+    // duplicated from.
+    let is_in_other_tab = |id: &u64| {
+        !is_free(id)
+            && peers
+                .state()
+                .tab_of(*id)
+                .is_some_and(|tab| *tab != before.tab)
+    };
+    let deadline = wall_ms() + RELOAD_MS;
+    let ids = loop {
+        peers.query_locks().await;
+        if members.iter().all(is_free) {
+            break members.clone();
+        }
+        if before
+            .hosted
+            .iter()
+            .all(|id| is_free(id) || is_in_other_tab(id))
+            || wall_ms() >= deadline
+        {
+            break before.hosted.iter().copied().filter(is_free).collect();
+        }
+        TimeoutFuture::new(20).await;
+    };
+    for id in before.hosted.iter().copied().filter(is_in_other_tab) {
+        take_over(peers, local, id, false);
+    }
+    join_all(ids.iter().map(|id| local.try_start(*id, false))).await;
+    if ids.len() == members.len() {
+        local.elect_at_once();
+    }
+    Ok(())
+}
+
+/// Hosts a node here as soon as its lock is free, and asks its current host to hand it over.
+fn take_over(peers: &'static Peers, local: &'static LocalNodes, id: u64, pinned: bool) {
+    spawn_local(async move {
+        let start = async {
+            let mut assignment = local.assignment(id)?;
+            assignment.wait = true;
+            local.workers.start(assignment, pinned).await
+        };
+        if let Err(error) = start.await {
+            local.show_start_error(id, &error);
+        }
+    });
+    spawn_local(async move {
+        while local.workers.phase(id) == Some(Phase::Starting) {
+            TimeoutFuture::new(10).await;
+        }
+        // Once the worker waits, it is in the lock's queue.
+        let is_waiting = || local.workers.phase(id) == Some(Phase::Waiting);
+        if let Some(connection) = peers.connection().filter(|_| is_waiting())
+            && let Err(error) = connection.tabs.call(id, Action::HandOver).await
+            && is_waiting()
+        {
+            local.set_waiting(id, &error.message);
+        }
+    });
+}

@@ -1,0 +1,171 @@
+//! A cluster whose nodes run in the tabs of this browser.
+//!
+//! This module joins the other tabs, and `hosting.rs` decides what this tab hosts.
+
+mod hosting;
+
+use futures_util::future::{join, ready};
+use gloo_timers::future::TimeoutFuture;
+use wasm_bindgen_futures::spawn_local;
+
+use super::{ClusterKind, KindFuture};
+use crate::control::Control;
+use crate::control::backend::Backend;
+use crate::data::Data;
+use crate::error::warn_if_failed;
+use crate::page::{address, lost_cluster, reload};
+use crate::state::PageState;
+use crate::state::offers::{Offers, Words};
+use crate::tabs::tab_name;
+use crate::time::Time;
+use crate::workers;
+use browser::frame;
+use model::settings::{Hosting, NODES_MAX, Settings};
+use model::{ApiError, Code};
+use storage::{registry, rotation};
+
+/// How long after opening the page is counted for the rotation of the browser's log.
+const ROTATION_AFTER_MS: u32 = 300;
+/// How much of this cluster's name the name of a similar one begins with.
+const NAME_KEPT_MAX: usize = 58;
+
+pub const OFFERS: Offers = Offers {
+    control: true,
+    logs: true,
+    details: true,
+    disks: true,
+    time: false,
+    users: false,
+    reset: true,
+    words: Words {
+        place: "",
+        nodes: "Each node is a real database replica that runs in a browser tab.",
+        position: "index",
+        measured: "tabraft",
+        link: "In another browser, it opens a new cluster with the same number of nodes, the same \
+               settings and the open experiment. Your data stays here.",
+        refusal: "",
+    },
+};
+
+pub struct TabCluster {
+    control: &'static Control,
+    data: &'static Data,
+}
+
+struct TabBackend;
+
+impl Backend for TabBackend {}
+
+pub fn prepare(settings: &Settings) -> Offers {
+    if settings.host != Hosting::None {
+        workers::load_program();
+    }
+    OFFERS
+}
+
+impl ClusterKind for TabCluster {
+    fn join(&'static self) -> KindFuture<'static, ()> {
+        Box::pin(async {
+            let joined = self.join_tabs().await;
+            spawn_local(count_page());
+            joined.map_err(explain)
+        })
+    }
+
+    fn control(&self) -> Option<&'static Control> {
+        Some(self.control)
+    }
+
+    fn link<'a>(&'a self, experiment: Option<&'a str>) -> KindFuture<'a, String> {
+        Box::pin(ready(self.link_to_similar(experiment)))
+    }
+}
+
+impl TabCluster {
+    pub fn new(page: &'static PageState, data: &'static Data, time: &'static Time) -> Self {
+        Self {
+            control: Control::new(page, time, &TabBackend),
+            data,
+        }
+    }
+
+    async fn join_tabs(&self) -> Result<(), ApiError> {
+        let (control, peers, page) = (self.control, self.control.peers, self.control.peers.page);
+        let former = reload::hosted_before(&page.name).tab;
+        let record = registry::open_or_create(&page.name, page.settings().nodes);
+        let (record, tab_name) = join(record, tab_name::claim(&page.name, &former)).await;
+        let record = record?;
+        if lost_cluster::remember(&page.name, record.identity) {
+            page.notices.add(format!(
+                "This browser had a cluster “{}” before, but its data is gone: the browser deleted \
+                 damaged databases, or somebody deleted them. This is a new, empty cluster.",
+                page.name
+            ));
+        }
+        lost_cluster::reload_when_replaced(&page.name, record.identity);
+        control.settings.restore(record.identity);
+        // If there are no locks, later steps report that. It matters more than the missing name.
+        control.join(self.data, record.clone(), &tab_name.unwrap_or_default())?;
+        control.watch_locks();
+        peers.follow_nodes();
+        peers.query_locks().await;
+        hosting::decide(peers, control.local, &record).await
+    }
+
+    /// The similar cluster has the same settings and number of voters, but no data. It has a name
+    /// of its own, because the other person may have a cluster with this one's.
+    fn link_to_similar(&self, experiment: Option<&str>) -> Result<String, ApiError> {
+        let (state, mut settings) = (
+            self.control.peers.state(),
+            self.control.peers.page.settings(),
+        );
+        settings.nodes = (state.voters().len() as u64).clamp(1, NODES_MAX);
+        let name = &settings.cluster[..settings.cluster.len().min(NAME_KEPT_MAX)];
+        settings.cluster = format!(
+            "{name}-{}{:04x}",
+            settings.nodes, state.record.identity as u16
+        );
+        let mut parameters = settings.unusual();
+        parameters.retain(|(name, _)| *name != "nodes");
+        parameters.extend(address::experiment_parameter(experiment)?);
+        // Text after the link may become a part of the last parameter. A number survives that.
+        parameters.push(("nodes", settings.nodes.to_string()));
+        address::with(&parameters)
+    }
+}
+
+/// Counts this page for the rotation of the browser's log.
+pub async fn count_page() {
+    // Don't delay the first write.
+    TimeoutFuture::new(ROTATION_AFTER_MS).await;
+    let counted = rotation::count_page()
+        .await
+        .map_err(|error| error.to_string().into());
+    warn_if_failed("leave the browser's log behind", counted);
+}
+
+/// Explains why the page has no cluster, and what works instead. If the page is in a frame, that is
+/// why the browser refused something.
+fn explain(error: ApiError) -> ApiError {
+    let is_refusal = matches!(
+        error.code,
+        Code::Browser | Code::LockError | Code::NoLocks | Code::NoStorage | Code::StorageError
+    );
+    if !is_refusal {
+        return error;
+    }
+    if let Some(address) = frame::own_address() {
+        return ApiError::new(error.code, frame::sentence(&address));
+    }
+    match address::with(&[("engine", "sim".to_owned())]) {
+        Ok(link) => ApiError::new(
+            error.code,
+            format!(
+                "{} A simulated cluster works without it: {link}",
+                error.message
+            ),
+        ),
+        Err(_) => error,
+    }
+}

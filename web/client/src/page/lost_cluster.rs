@@ -1,0 +1,49 @@
+//! Notices when the browser has lost a cluster. For this, the cluster's identity is also stored
+//! outside the databases.
+
+use js_sys::Reflect;
+
+use super::{stored_data, window};
+use crate::error::warn_if_failed;
+use browser::web_storage;
+
+/// Remembers a cluster. Returns whether this browser had another one of this name.
+pub fn remember(cluster: &str, identity: u64) -> bool {
+    let (before, identity) = (stored(cluster), format!("{identity:016x}"));
+    if let Some(storage) = web_storage::local() {
+        warn_if_failed(
+            "record that this cluster exists",
+            storage.set_item(&key(cluster), &identity),
+        );
+    }
+    before.is_some_and(|before| before != identity)
+}
+
+/// Whether this browser has ever had a cluster of this name.
+pub fn was_here(cluster: &str) -> bool {
+    stored(cluster).is_some()
+}
+
+/// Reloads this page when another tab has replaced all nodes of the cluster.
+pub fn reload_when_replaced(cluster: &str, identity: u64) {
+    let (key, identity) = (key(cluster), format!("{identity:016x}"));
+    window::on_event("storage", move |event| {
+        let get = |name: &str| Reflect::get(&event, &name.into()).ok()?.as_string();
+        if get("key").as_ref() == Some(&key) && get("newValue").is_some_and(|new| new != identity) {
+            reload_without_nodes();
+        }
+    });
+}
+
+pub fn reload_without_nodes() {
+    stored_data::forget_session();
+    window::reload();
+}
+
+fn stored(cluster: &str) -> Option<String> {
+    web_storage::local()?.get_item(&key(cluster)).ok()?
+}
+
+fn key(cluster: &str) -> String {
+    format!("tabraft:{cluster}:identity")
+}

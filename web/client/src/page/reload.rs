@@ -1,0 +1,59 @@
+//! Remembers which nodes this tab hosts, for its own reload. When the user duplicates a tab, the
+//! browser copies this data. So the tab's number is stored as well: a duplicate notices that the
+//! original is still alive.
+
+use crate::error::warn_if_failed;
+use browser::web_storage;
+use model::names::TabId;
+
+/// What this tab hosted before it was reloaded, and its number at that time.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Before {
+    pub tab: TabId,
+    pub hosted: Vec<u64>,
+}
+
+/// Without session storage, a reloaded tab hosts what no other tab hosts, like a new one.
+pub fn remember(cluster: &str, tab: &str, hosted: &[u64]) {
+    let ids: Vec<String> = hosted.iter().map(u64::to_string).collect();
+    if let Some(storage) = web_storage::session() {
+        let stored = storage.set_item(&key(cluster), &format!("{tab};{}", ids.join(",")));
+        warn_if_failed("remember this tab's nodes for a reload", stored);
+    }
+}
+
+pub fn hosted_before(cluster: &str) -> Before {
+    let stored = web_storage::session().and_then(|it| it.get_item(&key(cluster)).ok()?);
+    parse(&stored.unwrap_or_default())
+}
+
+fn parse(stored: &str) -> Before {
+    let (tab, ids) = stored.split_once(';').unwrap_or_default();
+    Before {
+        tab: tab.into(),
+        hosted: ids.split(',').filter_map(|id| id.parse().ok()).collect(),
+    }
+}
+
+fn key(cluster: &str) -> String {
+    format!("tabraft:{cluster}:hosted")
+}
+
+#[cfg(test)]
+mod tests {
+    use wasm_bindgen_test::wasm_bindgen_test as test;
+
+    use super::*;
+
+    #[test]
+    fn what_was_kept_is_read_and_anything_else_is_nothing() {
+        let two = Before {
+            tab: "ab".into(),
+            hosted: vec![1, 3],
+        };
+        assert_eq!(parse("ab;1,3"), two);
+        for nothing in ["", "1,2", ";", ";x"] {
+            assert_eq!(parse(nothing), Before::default(), "{nothing}");
+        }
+    }
+}

@@ -1,0 +1,134 @@
+//! Hosts this tab's [`Client`]: gives it channels and a timer, and returns its results to callers.
+
+use std::cell::{Cell, OnceCell, RefCell};
+use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
+
+use futures_channel::oneshot;
+use gloo_timers::callback::Interval;
+use tabraft::client::{Call, Client, Error, Input, Operation, Output};
+use tabraft::wire::{Answer, Envelope};
+use wasm_bindgen::JsValue;
+use wasm_bindgen_futures::spawn_local;
+
+use crate::error::warn_if_failed;
+use crate::leak;
+use browser::channel::{Channel, bytes_of};
+use browser::clock::cluster_ms;
+use model::{Traffic, names};
+
+const TICK_MS: u32 = 25;
+
+pub struct Requests {
+    cluster: &'static str,
+    client: RefCell<Client>,
+    callers: RefCell<BTreeMap<u64, oneshot::Sender<Result<Answer, Error>>>>,
+    last_call: Cell<u64>,
+    inbox: OnceCell<Channel>,
+    /// The nodes' inboxes. They are closed while idle, because each gets what other tabs send, too.
+    channels: RefCell<BTreeMap<u64, Channel>>,
+    ticker: RefCell<Option<Interval>>,
+    will_flush: Cell<bool>,
+}
+
+impl Requests {
+    pub fn open(
+        cluster: &'static str,
+        identity: u64,
+        id: u64,
+        window_bytes: usize,
+    ) -> Result<&'static Self, JsValue> {
+        let requests = leak(Self {
+            cluster,
+            client: RefCell::new(Client::new(identity, id, window_bytes)),
+            callers: RefCell::default(),
+            last_call: Cell::new(0),
+            inbox: OnceCell::new(),
+            channels: RefCell::default(),
+            ticker: RefCell::default(),
+            will_flush: Cell::new(false),
+        });
+        let inbox = Channel::receiver(&names::client_channel(cluster, id), |message| {
+            if let Some(Ok(envelope)) = bytes_of(&message).map(|bytes| Envelope::decode(&bytes)) {
+                requests.handle(Input::Receive(envelope));
+            }
+        })?;
+        requests.inbox.get_or_init(|| inbox);
+        Ok(requests)
+    }
+
+    /// Sends an operation to the leader, or only to `node`, and retries it until the timeout.
+    pub async fn call(
+        &'static self,
+        operation: Operation,
+        node: Option<u64>,
+        timeout_ms: f64,
+    ) -> Result<Answer, Error> {
+        self.last_call.update(|id| id + 1);
+        let (id, deadline_ms) = (self.last_call.get(), cluster_ms() + timeout_ms);
+        let (sender, receiver) = oneshot::channel();
+        self.callers.borrow_mut().insert(id, sender);
+        self.handle(Input::Call(Call {
+            id,
+            operation,
+            node,
+            deadline_ms,
+        }));
+        receiver.await.unwrap_or(Err(Error::Cancelled))
+    }
+
+    pub fn handle(&'static self, input: Input) {
+        let (is_tick, is_flush) = (matches!(input, Input::Tick), matches!(input, Input::Flush));
+        let mut client = self.client.borrow_mut();
+        client.handle(cluster_ms(), input);
+        while let Some(output) = client.poll() {
+            match output {
+                // If it is lost, it is retried.
+                Output::Send { to, envelope } => {
+                    warn_if_failed("send requests", self.send(to, &envelope))
+                }
+                Output::Done { call, result } => {
+                    if let Some(caller) = self.callers.borrow_mut().remove(&call) {
+                        // The caller may have given up.
+                        _ = caller.send(result);
+                    }
+                }
+            }
+        }
+        // All calls of this microtask share an envelope.
+        if !is_flush && client.has_queued() && !self.will_flush.replace(true) {
+            spawn_local(async {
+                self.will_flush.set(false);
+                self.handle(Input::Flush);
+            });
+        }
+        if !client.is_idle() {
+            let start = || Interval::new(TICK_MS, || self.handle(Input::Tick));
+            self.ticker.borrow_mut().get_or_insert_with(start);
+        } else if is_tick {
+            self.ticker.take();
+            self.channels.take();
+        }
+    }
+
+    fn send(&self, to: u64, envelope: &Envelope) -> Result<(), JsValue> {
+        let mut channels = self.channels.borrow_mut();
+        let channel = match channels.entry(to) {
+            Entry::Occupied(open) => open.into_mut(),
+            Entry::Vacant(new) => {
+                new.insert(Channel::sender(&names::node_channel(self.cluster, to))?)
+            }
+        };
+        channel.send_bytes(&envelope.encode())
+    }
+
+    pub fn traffic(&self) -> Traffic {
+        let counts = self.client.borrow().counts();
+        Traffic {
+            under_way: counts.in_flight,
+            waiting: counts.queued,
+            repeated: counts.retries,
+            sessions: counts.sessions,
+        }
+    }
+}

@@ -1,0 +1,270 @@
+//! *Reset everything*: deletes everything that tabraft stores in this browser, for all tabs at
+//! once.
+//!
+//! A tab that continued would write, or create databases again. So every page holds a shared lock
+//! for as long as it may use databases. When it hears of a reset, it ends its workers, opens no
+//! more databases and releases the lock. The resetting tab deletes nothing until it has that lock
+//! exclusively: then no page of this build is left that could write. If a page doesn't release it,
+//! because it is frozen, the reset waits for a while and then deletes nothing at all. Pages of an
+//! older build don't know this protocol. Their hosts end when their databases are deleted.
+//!
+//! The resetting tab also holds a second lock. Newly opened pages wait for it, and the other pages
+//! learn from it when the resetting tab has died. That tab doesn't queue for the shared lock but
+//! tries it repeatedly, because Chromium grants nothing to requests that queued behind one that was
+//! withdrawn.
+
+use std::cell::{Cell, OnceCell, RefCell};
+
+use futures_util::future::{Either, select};
+use gloo_timers::future::TimeoutFuture;
+use serde::{Deserialize, Serialize};
+use wasm_bindgen_futures::spawn_local;
+
+use crate::error::warn_if_failed;
+use crate::kinds::ClusterKind;
+use crate::load::LoadGenerator;
+use crate::page::stored_data;
+use crate::state::PageState;
+use crate::state::notices::Cause;
+use browser::channel::Channel;
+use browser::deadline::Deadline;
+use browser::lock::{self, LockState, Mode};
+use model::names::{RESET_CHANNEL, RESET_LOCK, RESETTER_LOCK};
+use model::reset::{Deleted, Kept, Stage};
+use model::{ApiError, Code, Update};
+use storage::idb;
+
+/// How long pages may take to release the lock, in milliseconds. A page that isn't frozen does so
+/// at once.
+const LET_GO_MS: f64 = 8_000.0;
+/// How often to try the lock and repeat the message, in milliseconds. A page may have been opened
+/// in the meantime.
+const TRY_EVERY_MS: u32 = 100;
+/// How long a newly opened page waits before it says why, in milliseconds.
+const PATIENCE_MS: u32 = 500;
+/// How long after the lock's release the message about the outcome may arrive, in milliseconds.
+const OUTCOME_MS: u32 = 1_000;
+/// The version of the channel's protocol.
+const PROTOCOL: u32 = 1;
+
+const WAITING: &str = "Another tab is deleting everything that tabraft stores in this browser. \
+    This page continues when that is done.";
+
+#[derive(Serialize, Deserialize)]
+struct Envelope {
+    protocol: u32,
+    #[serde(rename = "word")]
+    message: Message,
+}
+
+#[derive(Serialize, Deserialize)]
+enum Message {
+    Begin,
+    Over(Deleted),
+    GivenUp(String),
+}
+
+pub struct Reset {
+    page: &'static PageState,
+    kind: &'static dyn ClusterKind,
+    load: &'static LoadGenerator,
+    /// Announces resets.
+    channel: OnceCell<Channel>,
+    /// Shared by all pages that may use databases.
+    share: Cell<Option<lock::Held>>,
+    stage: RefCell<Option<Stage>>,
+}
+
+impl Reset {
+    pub(crate) fn new(
+        page: &'static PageState,
+        kind: &'static dyn ClusterKind,
+        load: &'static LoadGenerator,
+    ) -> Self {
+        Self {
+            page,
+            kind,
+            load,
+            channel: OnceCell::new(),
+            share: Cell::default(),
+            stage: RefCell::default(),
+        }
+    }
+
+    /// Listens for resets, and waits while one is in progress.
+    pub(crate) async fn join(&'static self) {
+        let channel = Channel::receiver(RESET_CHANNEL, move |message| {
+            if let Ok(envelope) = serde_wasm_bindgen::from_value::<Envelope>(message)
+                && envelope.protocol == PROTOCOL
+            {
+                self.on_message(envelope.message);
+            }
+        });
+        // Without channels or locks there is no cluster. Later steps report that.
+        _ = channel.map(|channel| self.channel.set(channel));
+        let waiting = std::pin::pin!(lock::acquire(RESETTER_LOCK, Mode::Shared));
+        let patience = TimeoutFuture::new(PATIENCE_MS);
+        if let Either::Right(((), waiting)) = select(waiting, patience).await {
+            self.page.notices.add_with_cause(Cause::Reset, WAITING);
+            drop(waiting.await);
+            self.page.notices.remove_cause(Cause::Reset);
+        }
+        if let Ok(Some(share)) = lock::acquire(RESET_LOCK, Mode::Shared).await {
+            self.share.set(Some(share));
+        }
+    }
+
+    /// The progress of the reset that this page takes part in, if any.
+    pub fn stage(&self) -> Option<Stage> {
+        self.stage.borrow().clone()
+    }
+
+    fn set_stage(&self, stage: Stage) {
+        self.stage.replace(Some(stage));
+        self.page.updates.publish(Update::Reset);
+    }
+
+    fn send(&self, message: Message) {
+        let envelope = Envelope {
+            protocol: PROTOCOL,
+            message,
+        };
+        if let Some(channel) = self.channel.get() {
+            let sent = serde_wasm_bindgen::to_value(&envelope).map_err(Into::into);
+            warn_if_failed(
+                "send a message to other tabs",
+                sent.and_then(|value| channel.send(&value)),
+            );
+        }
+    }
+
+    fn on_message(&'static self, message: Message) {
+        match message {
+            // A repeated message.
+            Message::Begin if self.stage().is_some() => {}
+            Message::Begin => {
+                self.end_for_reset();
+                spawn_local(self.await_reset());
+            }
+            Message::Over(deleted) => self.set_stage(Stage::Over(deleted)),
+            Message::GivenUp(why) => self.set_stage(Stage::GivenUp(why)),
+        }
+    }
+
+    /// Permanently ends everything in this page that uses a database, then signals that by
+    /// releasing the lock.
+    fn end_for_reset(&self) {
+        self.load.stop();
+        self.kind.end();
+        idb::close_for_good();
+        let closed = ApiError::new(
+            Code::Reset,
+            "Everything is being deleted, or already was. Reload the page to start again.",
+        );
+        self.page.set_ready(Err(closed));
+        stored_data::forget_session();
+        self.set_stage(Stage::Begun);
+        self.share.take();
+    }
+
+    /// Waits for the end of another tab's reset, whatever its outcome.
+    async fn await_reset(&self) {
+        let ended = lock::acquire(RESETTER_LOCK, Mode::Shared).await;
+        TimeoutFuture::new(OUTCOME_MS).await;
+        drop(ended);
+        if self.stage() == Some(Stage::Begun) {
+            self.set_stage(Stage::CutShort);
+        }
+    }
+
+    /// What a reset would delete.
+    ///
+    /// # Errors
+    /// The browser's.
+    pub async fn kept(&self) -> Result<Kept, ApiError> {
+        let pages = pages().await?.saturating_sub(1);
+        Ok(Kept {
+            other_tabs: pages,
+            ..stored_data::list().await?
+        })
+    }
+
+    /// Ends all tabs' nodes, then deletes everything that tabraft stores in this browser.
+    ///
+    /// # Errors
+    /// `TABS_SILENT`: a tab didn't answer, and nothing was deleted. `RESET_INCOMPLETE`: names what
+    /// is left. `NO_LOCKS`. `RESET`: a reset had already been started.
+    pub async fn delete_all(&self) -> Result<Deleted, ApiError> {
+        self.page.check_offered(self.page.offers.reset, "A reset")?;
+        if self.stage().is_some() {
+            return Err(ApiError::new(
+                Code::Reset,
+                "This page has already started a reset. Reload it first.",
+            ));
+        }
+        let refused = |error: lock::LockError| ApiError::new(Code::NoLocks, error.to_string());
+        let resetter = lock::acquire(RESETTER_LOCK, Mode::IfAvailable).await;
+        let Some(resetter) = resetter.map_err(refused)? else {
+            return Err(ApiError::new(
+                Code::Reset,
+                "Another tab is already deleting everything. Nothing was done here.",
+            ));
+        };
+        self.end_for_reset();
+        let alone = match self.await_others().await {
+            Ok(alone) => alone,
+            Err(error) => {
+                self.send(Message::GivenUp(error.message.clone()));
+                self.set_stage(Stage::GivenUp(error.message.clone()));
+                return Err(error);
+            }
+        };
+        let deleted = stored_data::delete_all().await;
+        self.send(Message::Over(deleted.clone()));
+        self.set_stage(Stage::Over(deleted.clone()));
+        drop((alone, resetter));
+        match deleted.left.is_empty() {
+            true => Ok(deleted),
+            false => Err(ApiError::new(
+                Code::ResetIncomplete,
+                deleted.left_in_words(),
+            )),
+        }
+    }
+
+    /// Waits until all other pages have released the shared lock, and takes it.
+    async fn await_others(&self) -> Result<lock::Held, ApiError> {
+        let deadline = Deadline::after(LET_GO_MS);
+        loop {
+            self.send(Message::Begin);
+            match lock::acquire(RESET_LOCK, Mode::IfAvailable).await {
+                Ok(Some(alone)) => return Ok(alone),
+                Ok(None) if deadline.pause(TRY_EVERY_MS).await => {}
+                Ok(None) => break,
+                Err(error) => {
+                    let why = format!("{error} Nothing was deleted.");
+                    return Err(ApiError::new(Code::NoLocks, why));
+                }
+            }
+        }
+        let others = match pages().await? {
+            0 | 1 => {
+                "A tab of this site does not answer and may be frozen. Close or show it".to_owned()
+            }
+            n => {
+                format!("{n} tabs of this site do not answer and may be frozen. Close or show them")
+            }
+        };
+        let why = format!("{others}, then try again. Nothing was deleted.");
+        Err(ApiError::new(Code::TabsSilent, why))
+    }
+}
+
+/// The number of pages that may use databases.
+async fn pages() -> Result<usize, ApiError> {
+    let locks = lock::query().await;
+    let locks = locks.map_err(|error| ApiError::new(Code::NoLocks, error.to_string()))?;
+    let held =
+        |(name, state): &&(String, LockState)| name == RESET_LOCK && *state == LockState::Held;
+    Ok(locks.iter().filter(held).count())
+}

@@ -1,0 +1,128 @@
+//! Saves and opens runs as files. The page's views record them and show them.
+
+use std::cell::OnceCell;
+use std::rc::Rc;
+
+use futures_util::future::LocalBoxFuture;
+use tabraft::frame::{FrameError, Kind};
+use wasm_bindgen::JsCast;
+use web_sys::{Blob, File};
+
+use crate::page::download::Download;
+use crate::page::files;
+use crate::page::saved_file::{self, bad_file};
+use crate::state::PageState;
+use crate::time::Time;
+use model::{ApiError, Code};
+
+/// Records what the page sees, and shows saved runs.
+pub trait Recorder {
+    /// Everything recorded from the live cluster. `build` is the build that saves it.
+    fn export(&self, build: String) -> Vec<u8>;
+
+    /// Shows a saved run in place of the live cluster.
+    ///
+    /// # Errors
+    /// What is wrong with the file. Then nothing is changed.
+    fn open(&self, bytes: &[u8]) -> Result<(), FrameError>;
+
+    /// Shows the run of another program, from the files that its nodes have written. Each has a
+    /// name.
+    ///
+    /// # Errors
+    /// Why the files aren't such a run. Then nothing is changed.
+    fn open_trace(&self, files: Vec<(String, Vec<u8>)>) -> LocalBoxFuture<'_, Result<(), String>>;
+
+    /// Shows the live cluster again.
+    fn close(&self);
+}
+
+pub struct Runs {
+    page: &'static PageState,
+    time: &'static Time,
+    recorder: OnceCell<Rc<dyn Recorder>>,
+}
+
+impl Runs {
+    pub(crate) fn new(page: &'static PageState, time: &'static Time) -> Self {
+        Self {
+            page,
+            time,
+            recorder: OnceCell::new(),
+        }
+    }
+
+    pub fn set_recorder(&self, recorder: Rc<dyn Recorder>) {
+        self.recorder.get_or_init(|| recorder);
+    }
+
+    fn recorder(&self) -> Result<Rc<dyn Recorder>, ApiError> {
+        let recorder = self.recorder.get().cloned();
+        recorder.ok_or_else(|| ApiError::new(Code::Closed, "There is nothing to save yet."))
+    }
+
+    /// What this page has seen, as a file. For a simulated cluster, the file has everything that
+    /// determines the run, so that others can continue it.
+    ///
+    /// # Errors
+    /// `BROWSER`; `CLOSED`: the page doesn't show anything yet; `TOO_LARGE`: the simulated run is
+    /// too long.
+    pub async fn export(&self) -> Result<Download, ApiError> {
+        let bytes = match self.page.offers.time {
+            true => self.time.save().await?,
+            false => self.recorder()?.export(files::build()).into(),
+        };
+        let day = String::from(js_sys::Date::new_0().to_iso_string());
+        let minute: String = day.chars().take(16).filter(|it| *it != ':').collect();
+        Download::new(
+            format!("tabraft-{}-run-{minute}.tbrf", self.page.name),
+            &bytes,
+        )
+    }
+
+    /// Shows a saved run in place of the live cluster, which continues to run. A simulated run
+    /// replaces the simulated cluster.
+    ///
+    /// # Errors
+    /// `BAD_FILE` with what is wrong. Then nothing is changed. `BROWSER`.
+    pub async fn open(&self, file: &Blob) -> Result<(), ApiError> {
+        let recorder = self.recorder()?;
+        if self.time.open_file(file).await? {
+            return Ok(());
+        }
+        if !saved_file::is_ours(file).await? {
+            return self.open_trace(std::slice::from_ref(file)).await;
+        }
+        let bytes = saved_file::read(file, Kind::Run, async |_| {}).await?;
+        let wrong = |error| bad_file(Kind::Run, &error, bytes.len() as f64);
+        recorder.open(&bytes).map_err(wrong)
+    }
+
+    /// Shows the run of another program, from the files that its nodes have written.
+    ///
+    /// # Errors
+    /// `BAD_FILE` with what is wrong. Then nothing is changed. `BROWSER`.
+    pub async fn open_trace(&self, files: &[Blob]) -> Result<(), ApiError> {
+        let (mut read, mut size) = (Vec::new(), 0.0);
+        for (place, file) in files.iter().enumerate() {
+            let name = file.dyn_ref::<File>().map(File::name);
+            let name = name.unwrap_or_else(|| format!("file {}", place + 1));
+            size += file.size();
+            if size > saved_file::TRACE_MAX as f64 {
+                return Err(ApiError::new(Code::BadFile, saved_file::too_large(&name)));
+            }
+            read.push((name, saved_file::read_all(file).await?));
+        }
+        let opened = self.recorder()?.open_trace(read).await;
+        opened.map_err(|why| ApiError::new(Code::BadFile, why))
+    }
+
+    /// Shows the live cluster again.
+    ///
+    /// # Errors
+    /// `CLOSED`: the page doesn't show anything yet.
+    pub fn close(&self) -> Result<(), ApiError> {
+        self.recorder()?.close();
+        Ok(())
+    }
+}

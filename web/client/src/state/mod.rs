@@ -1,0 +1,98 @@
+//! What a page knows about any kind of cluster, besides its status. Nothing here acts on a cluster.
+
+pub mod events;
+pub mod notices;
+pub mod offers;
+pub mod progress;
+pub mod updates;
+
+use std::cell::RefCell;
+
+use futures_channel::oneshot;
+
+use self::events::Events;
+use self::notices::Notices;
+use self::offers::Offers;
+use self::progress::Progress;
+use self::updates::Updates;
+use crate::leak;
+use model::settings::{CurrentSettings, Settings};
+use model::{ApiError, Code};
+
+type Ready = Result<(), ApiError>;
+
+pub struct PageState {
+    /// The cluster's name.
+    pub name: String,
+    pub offers: Offers,
+    pub updates: &'static Updates,
+    pub notices: Notices,
+    pub events: Events,
+    pub progress: Progress,
+    pub(crate) settings: RefCell<CurrentSettings>,
+    /// Whether the page has joined the cluster, and the callers that wait to know.
+    ready: RefCell<Option<Ready>>,
+    waiting: RefCell<Vec<oneshot::Sender<()>>>,
+}
+
+impl PageState {
+    pub(crate) fn new(settings: Settings, offers: Offers) -> Self {
+        let updates = leak(Updates::default());
+        Self {
+            name: settings.cluster.clone(),
+            offers,
+            updates,
+            notices: Notices::new(updates),
+            events: Events::new(updates),
+            progress: Progress::new(updates),
+            settings: RefCell::new(CurrentSettings::new(settings)),
+            ready: RefCell::default(),
+            waiting: RefCell::default(),
+        }
+    }
+
+    /// The settings in force.
+    pub fn settings(&self) -> Settings {
+        self.settings.borrow().get().clone()
+    }
+
+    /// Waits until the page has joined the cluster. The error says why it can't.
+    pub async fn ready(&self) -> Ready {
+        if self.ready.borrow().is_none() {
+            let (sender, receiver) = oneshot::channel();
+            self.waiting.borrow_mut().push(sender);
+            _ = receiver.await;
+        }
+        self.ready
+            .borrow()
+            .clone()
+            .unwrap_or_else(|| Err(ApiError::closed()))
+    }
+
+    /// After an error, the page stays closed.
+    pub(crate) fn set_ready(&self, result: Ready) {
+        if !self.is_closed() {
+            self.ready.replace(Some(result));
+        }
+        // Dropping the senders wakes the receivers.
+        self.waiting.take();
+    }
+
+    pub(crate) fn is_closed(&self) -> bool {
+        matches!(*self.ready.borrow(), Some(Err(_)))
+    }
+
+    /// Fails with `UNSUPPORTED` unless the cluster offers what the call `what` needs.
+    pub(crate) fn check_offered(&self, is_offered: bool, what: &str) -> Result<(), ApiError> {
+        is_offered
+            .then_some(())
+            .ok_or_else(|| self.unsupported(what))
+    }
+
+    pub(crate) fn unsupported(&self, what: &str) -> ApiError {
+        ApiError::new(
+            Code::Unsupported,
+            format!("{what} {}", self.offers.words.refusal),
+        )
+    }
+}

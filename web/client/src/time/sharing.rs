@@ -1,0 +1,160 @@
+//! Saves simulated runs as files and links, and opens them.
+
+use bytes::Bytes;
+use futures_channel::oneshot;
+use tabraft::frame::{self, Kind};
+use wasm_bindgen_futures::spawn_local;
+use web_sys::Blob;
+
+use super::Time;
+use crate::page::{address, saved_file, window};
+use browser::{base64, deflate};
+use model::simulated::ToSimulation;
+use model::{ApiError, Code};
+
+/// The longest link, in characters. Mail programs and chats cut longer ones.
+const LINK_MAX: usize = 8_192;
+/// The longest run in a link that is opened. It may need a thousand times as much memory.
+const LINK_READ_MAX: usize = 2 * LINK_MAX;
+
+impl Time {
+    /// The current run of a simulated cluster as a file.
+    ///
+    /// # Errors
+    /// `TOO_LARGE` if the run is too long to be repeated.
+    pub(crate) async fn save(&self) -> Result<Bytes, ApiError> {
+        let (sender, receiver) = oneshot::channel();
+        self.saved.set(Some(sender));
+        self.send(&ToSimulation::Save)?;
+        let ended = || ApiError::new(Code::Closed, "The simulation has ended.");
+        let saved = receiver.await.map_err(|_| ended())?;
+        saved.map_err(|why| ApiError::new(Code::TooLarge, why))
+    }
+
+    /// A link that opens the current run at the present moment, in any browser, and optionally an
+    /// experiment.
+    ///
+    /// # Errors
+    /// `TOO_LARGE`; those of [`address::with`].
+    pub(crate) async fn link(&self, experiment: Option<&str>) -> Result<String, ApiError> {
+        let experiment = address::experiment_parameter(experiment)?;
+        let run = self.save().await?;
+        let run = match deflate::deflate(&run).await {
+            Ok(small) => base64::encode_for_url(&small),
+            Err(_) => base64::encode_for_url(&run),
+        };
+        let mut parameters = vec![("engine", "sim".to_owned())];
+        let speed = self.moment().map_or(1.0, |it| it.speed);
+        if speed != 1.0 {
+            parameters.push(("speed", speed.to_string()));
+        }
+        parameters.extend(experiment);
+        let link = address::with(&parameters)? + address::RUN + &run;
+        match link.len() {
+            0..=LINK_MAX => Ok(link),
+            length => Err(ApiError::new(
+                Code::TooLarge,
+                format!(
+                    "This run needs a link of {length} characters, and many programs cut links after {LINK_MAX}. \
+                     Save it as a file instead: Tools, Save and share."
+                ),
+            )),
+        }
+    }
+
+    /// Whether the page was opened to look at a certain simulated run.
+    pub fn opens_a_run(&self) -> bool {
+        self.page.offers.time
+            && (self.page.settings().simulation.scenario.is_some() || address::run().is_some())
+    }
+
+    /// Opens the run in the page's address, if there is one, and those of links that are pasted
+    /// into it later.
+    pub(crate) fn open_linked_runs(&'static self) {
+        let open = move || {
+            if let Some(run) = address::run() {
+                spawn_local(async move { self.open_linked_run(&run).await });
+            }
+        };
+        open();
+        // Only the part after the `#` changes, so the page stays.
+        window::on_event("hashchange", move |_| open());
+    }
+
+    async fn open_linked_run(&self, run: &str) {
+        let loaded = match run_in(run).await {
+            Some(bytes) => self.load_run(bytes.into()),
+            None => Err(damaged_link()),
+        };
+        if let Err(error) = loaded {
+            self.page.notices.add(error.message);
+        }
+    }
+
+    fn load_run(&self, bytes: Bytes) -> Result<(), ApiError> {
+        self.send(&ToSimulation::Load(bytes))
+    }
+
+    /// Opens a file with a simulated run. Returns `false` if it is another kind of file.
+    ///
+    /// # Errors
+    /// Those of [`saved_file::read`].
+    pub(crate) async fn open_file(&self, file: &Blob) -> Result<bool, ApiError> {
+        if !self.page.offers.time || !saved_file::is_of(file, Kind::Simulation).await? {
+            return Ok(false);
+        }
+        let bytes = saved_file::read(file, Kind::Simulation, async |_| {}).await?;
+        self.load_run(bytes.into())?;
+        Ok(true)
+    }
+}
+
+/// Decodes the run in a link. Some programs leave out a dash or an underscore at the end.
+async fn run_in(text: &str) -> Option<Vec<u8>> {
+    if text.len() > LINK_READ_MAX {
+        return None;
+    }
+    let is_run = |bytes: &Vec<u8>| frame::open(Kind::Simulation, bytes).is_ok();
+    for end in ["", "-", "_"] {
+        let Some(bytes) = base64::decode_from_url(&format!("{text}{end}")) else {
+            continue;
+        };
+        // The first links weren't compressed.
+        if is_run(&bytes) {
+            return Some(bytes);
+        }
+        if let Some(bytes) = deflate::inflate(&bytes).await.ok().filter(is_run) {
+            return Some(bytes);
+        }
+    }
+    None
+}
+
+fn damaged_link() -> ApiError {
+    ApiError::new(
+        Code::BadArgument,
+        "The simulated run in this link can't be opened: the link is damaged or was cut.",
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use wasm_bindgen_test::wasm_bindgen_test as test;
+
+    use super::*;
+
+    #[test]
+    async fn a_link_opens_without_its_last_dash_or_underscore() {
+        let mut cut = 0;
+        for length in 1..=3 {
+            for last in 0..=u8::MAX {
+                let run = frame::encode(Kind::Simulation, &vec![last; length]);
+                if let Some(text) = base64::encode_for_url(&run).strip_suffix(['-', '_']) {
+                    assert_eq!(run_in(text).await, Some(run));
+                    cut += 1;
+                }
+            }
+        }
+        assert!(cut > 0);
+    }
+}

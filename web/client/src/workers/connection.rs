@@ -1,0 +1,133 @@
+//! Starts a worker, and exchanges messages with it.
+
+use js_sys::{Object, Promise, Reflect, WebAssembly};
+use serde::Serialize;
+use wasm_bindgen::prelude::*;
+use wasm_bindgen_futures::{JsFuture, future_to_promise, spawn_local};
+use web_sys::{ErrorEvent, MessageEvent, Response, Worker, WorkerOptions, WorkerType};
+
+use crate::error::{browser_error, warn_if_failed};
+use crate::page::files;
+use model::protocol::{BUILD, FromWorker, ToWorker};
+use model::{ApiError, Code};
+
+thread_local! {
+    /// The workers' program, compiled once for all of them.
+    static PROGRAM: Promise = compile();
+}
+
+fn compile() -> Promise {
+    future_to_promise(async {
+        let window = web_sys::window().ok_or("there is no window")?;
+        let response = window.fetch_with_str(&files::address("worker_bg.wasm"));
+        let response: Response = JsFuture::from(response).await?.unchecked_into();
+        if !response.ok() {
+            return Err(format!("the server answers {}", response.status()).into());
+        }
+        // Browsers compile while downloading only if the server declares the file as WebAssembly.
+        let kind = response.headers().get("content-type")?;
+        let compiled = if kind.as_deref() == Some("application/wasm") {
+            WebAssembly::compile_streaming(&Promise::resolve(&JsValue::from(response)))
+        } else {
+            WebAssembly::compile(&JsFuture::from(response.array_buffer()?).await?)
+        };
+        JsFuture::from(compiled).await
+    })
+}
+
+/// Starts loading and compiling the workers' program, unless that has already been started.
+pub fn load_program() {
+    let program = JsFuture::from(PROGRAM.with(Promise::clone));
+    // If this fails, the workers try it themselves and report the error.
+    spawn_local(async move { drop(program.await) });
+}
+
+/// Dropping it terminates the worker.
+pub struct Connection {
+    worker: Worker,
+    on_message: Option<Closure<dyn Fn(MessageEvent)>>,
+    on_error: Option<Closure<dyn Fn(ErrorEvent)>>,
+}
+
+impl Connection {
+    /// Starts a worker, which sends [`FromWorker::Ready`].
+    pub fn spawn() -> Result<Self, ApiError> {
+        let options = WorkerOptions::new();
+        options.set_type(WorkerType::Module);
+        let worker = Worker::new_with_options(&files::address("worker_loader.js"), &options);
+        let worker = worker.map_err(browser_error("No worker could be started"))?;
+        files::explain_errors(
+            &worker,
+            &["worker_loader.js", "worker.js", "worker_bg.wasm"],
+        );
+        let (program, receiver) = (JsFuture::from(PROGRAM.with(Promise::clone)), worker.clone());
+        spawn_local(async move {
+            let message = Object::new();
+            // Otherwise the worker loads the program itself, and reports what is wrong.
+            let set = match program.await {
+                Ok(program) => Reflect::set(&message, &"program".into(), &program),
+                Err(_) => Ok(true),
+            };
+            warn_if_failed(
+                "give a worker its program",
+                set.and_then(|_| receiver.post_message(&message)),
+            );
+        });
+        Ok(Self {
+            worker,
+            on_message: None,
+            on_error: None,
+        })
+    }
+
+    /// Replaces the listener. Whatever goes wrong with the worker arrives as
+    /// [`FromWorker::Failed`].
+    pub fn listen(&mut self, listener: impl Fn(FromWorker) + Copy + 'static) {
+        let fail =
+            move |code, sentence| listener(FromWorker::Failed(ApiError::new(code, sentence)));
+        let on_message = Closure::new(move |event: MessageEvent| {
+            match serde_wasm_bindgen::from_value(event.data()) {
+                Ok(FromWorker::Ready { build }) if build != BUILD => fail(
+                    Code::Protocol,
+                    format!(
+                        "The worker is from another build ({build}) than the page ({BUILD}). Reload the page."
+                    ),
+                ),
+                Ok(message) => listener(message),
+                Err(error) => fail(Code::Protocol, error.to_string()),
+            }
+        });
+        let on_error = Closure::new(move |event: ErrorEvent| {
+            // If the program can't be loaded, the event has no message, not even an empty one.
+            let message = Reflect::get(&event, &"message".into())
+                .ok()
+                .and_then(|text| text.as_string());
+            let sentence = match message.filter(|message| !message.is_empty()) {
+                Some(message) => format!("The worker failed: {message}"),
+                None => "The worker's program could not be loaded.".to_owned(),
+            };
+            fail(Code::Panic, sentence);
+        });
+        self.worker
+            .set_onmessage(Some(on_message.as_ref().unchecked_ref()));
+        self.worker
+            .set_onerror(Some(on_error.as_ref().unchecked_ref()));
+        (self.on_message, self.on_error) = (Some(on_message), Some(on_error));
+    }
+
+    pub fn send(&self, message: &ToWorker) -> Result<(), ApiError> {
+        let message = message.serialize(&serde_wasm_bindgen::Serializer::json_compatible());
+        let sent = message
+            .map_err(JsValue::from)
+            .and_then(|message| self.worker.post_message(&message));
+        sent.map_err(browser_error("A worker could not be told"))
+    }
+}
+
+impl Drop for Connection {
+    fn drop(&mut self) {
+        self.worker.set_onmessage(None);
+        self.worker.set_onerror(None);
+        self.worker.terminate();
+    }
+}

@@ -1,0 +1,174 @@
+//! Says why a call can't succeed, or why it hasn't.
+
+use tabraft::client::{DATA_BYTES_MAX, Error, Lane};
+
+use super::ClusterState;
+use crate::simulated::PLACE;
+use crate::{ApiError, Code, State};
+
+/// A node that has sent no status for this long is the reason for a timeout, in milliseconds.
+const SILENT_MS: f64 = 2_000.0;
+
+impl ClusterState {
+    /// Fails with `NO_SUCH_NODE`.
+    pub fn check_listed(&self, id: u64) -> Result<(), ApiError> {
+        self.listed()
+            .contains(&id)
+            .then_some(())
+            .ok_or_else(|| ApiError::no_such_node(id))
+    }
+
+    /// Fails with `NO_SUCH_NODE`, `NOT_RUNNING`, `PAUSED` or `TAB_ASLEEP`.
+    pub fn check_responds(&self, id: u64) -> Result<(), ApiError> {
+        self.check_listed(id)?;
+        let node = self.node(id);
+        match node.state {
+            State::Running => Ok(()),
+            State::Paused if self.asleep.contains(&id) => {
+                Err(ApiError::new(Code::TabAsleep, node.problem))
+            }
+            State::Paused => Err(ApiError::paused(id)),
+            State::Stopped | State::Failed => Err(ApiError::not_running(id)),
+        }
+    }
+
+    /// Fails with `NO_QUORUM` unless a majority responds. `purpose` begins with "to".
+    pub fn check_quorum(&self, purpose: &str) -> Result<(), ApiError> {
+        let voters = self.voters();
+        let count = |state| {
+            voters
+                .iter()
+                .filter(|id| self.node(**id).state == state)
+                .count()
+        };
+        let (running, needed) = (count(State::Running), voters.len() / 2 + 1);
+        if running >= needed {
+            return Ok(());
+        }
+        let cause = if let Some(id) = self.asleep.iter().find(|id| self.is_running(**id)) {
+            format!(". {}", self.asleep_sentence(*id))
+        } else if self.has_lost_majority() {
+            ", but fewer still have their data. Press the button beside the status, or call \
+             tabraft.continueWithRest()."
+                .to_owned()
+        } else {
+            let runs = match running {
+                0 => "none is".to_owned(),
+                1 => "1 is".to_owned(),
+                _ => format!("{running} are"),
+            };
+            let remedy = match count(State::Paused) {
+                0 => "Start",
+                1 => "1 is paused. Resume it, or start",
+                _ => "Others are paused. Resume or start",
+            };
+            match needed - running {
+                1 => format!("; {runs} running. {remedy} one more."),
+                more => format!("; {runs} running. {remedy} {more} more."),
+            }
+        };
+        let sentence = format!(
+            "{needed} of {} voters are needed {purpose}{cause}",
+            voters.len()
+        );
+        Err(ApiError::new(Code::NoQuorum, sentence))
+    }
+
+    /// Whether so many voters have lost their data that the others can never form a majority.
+    pub fn has_lost_majority(&self) -> bool {
+        let voters = self.voters();
+        let lost = voters
+            .iter()
+            .filter(|id| self.node(**id).has_lost_its_disk())
+            .count();
+        lost > 0 && voters.len() - lost <= voters.len() / 2
+    }
+
+    /// The error of a request, with its likely cause as far as this tab knows it. `node` is the
+    /// node that was asked, if not the leader. The call has waited for `timeout_ms`.
+    pub fn explain(
+        &self,
+        now_ms: f64,
+        error: Error,
+        node: Option<u64>,
+        timeout_ms: f64,
+    ) -> ApiError {
+        let mut explained = request_error(error);
+        if !matches!(
+            error,
+            Error::Timeout(_) | Error::NoLeader | Error::NoSession(_) | Error::WindowFull
+        ) {
+            return explained;
+        }
+        let asked = node.or(self.target().id());
+        // Simulated nodes are silent while their time stands still.
+        let silent_for = |ms: f64| {
+            let is_real = |id: &u64| self.tab_of(*id).is_some_and(|tab| tab != PLACE);
+            asked.filter(|id| is_real(id) && self.is_silent_since(*id, now_ms - ms))
+        };
+        let unreached = node.and_then(|id| self.check_responds(id).err());
+        let cause = if let Some(unreached) =
+            unreached.or_else(|| self.check_quorum("to answer").err())
+        {
+            unreached.message
+        } else if let Some(id) = silent_for(SILENT_MS) {
+            self.asleep_sentence(id)
+        } else if error != Error::WindowFull && !self.links.faults().is_empty() {
+            "Some links are cut or impaired.".to_owned()
+        } else if matches!(error, Error::NoSession(_)) && silent_for(timeout_ms / 2.0).is_none() {
+            "A majority has slow disks or slow links.".to_owned()
+        } else {
+            return explained;
+        };
+        explained.message = format!("{} {cause}", explained.message);
+        explained
+    }
+}
+
+fn request_error(error: Error) -> ApiError {
+    let (code, sentence) = match error {
+        Error::Refused(refusal) => return refusal.into(),
+        Error::NoSession(id) => {
+            let sentence = format!(
+                "Node {id} leads, but did not open a session for this tab in time. The write was not sent."
+            );
+            return ApiError::new(Code::Busy, sentence);
+        }
+        Error::ClusterFull => {
+            let sentence = format!(
+                "The cluster can't hold more than {} MiB of keys and values. Delete some to make \
+                 room. Nothing was written.",
+                DATA_BYTES_MAX >> 20
+            );
+            return ApiError::new(Code::ClusterFull, sentence);
+        }
+        Error::Timeout(Lane::Write) => (
+            Code::Timeout,
+            "No answer in time. Whether the write took effect is unknown.",
+        ),
+        Error::Timeout(Lane::LinearizableRead) => (
+            Code::Timeout,
+            "No answer in time. A linearizable read needs a leader that reaches a majority.",
+        ),
+        Error::WindowFull => (
+            Code::Busy,
+            "Earlier requests of this tab were not answered in time to make room for this one. \
+             Nothing was sent.",
+        ),
+        Error::NoLeader => (
+            Code::NoLeader,
+            "No node could be asked in time: none is running, or none knows a leader. Nothing was sent.",
+        ),
+        Error::SessionExpired => (
+            Code::SessionExpired,
+            "The cluster has forgotten this tab's session. Whether the write took effect is unknown.",
+        ),
+        // Only a jump in simulated time cancels calls.
+        Error::Cancelled => (
+            Code::Jumped,
+            "The simulated cluster went to another moment, where this call was never made.",
+        ),
+        _ => (Code::Timeout, "No answer in time."),
+    };
+    ApiError::new(code, sentence)
+}

@@ -1,0 +1,251 @@
+//! What a tab knows about its cluster: from the nodes' statuses, the browser's locks and the
+//! cluster's record.
+//!
+//! `status.rs` puts it together for display, and `checks.rs` says why a call can't succeed.
+
+mod checks;
+mod record;
+mod status;
+#[cfg(test)]
+pub(crate) mod tests;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use tabraft::client::Target;
+use tabraft::node::Role as RaftRole;
+
+pub use self::record::ClusterRecord;
+use crate::merged::Links;
+use crate::names::TabId;
+use crate::{ApiError, NodeStatus, Role, State};
+
+/// After this time without a status, a running node counts as asleep, in milliseconds. Nodes send
+/// one every second.
+const ASLEEP_MS: f64 = 6_000.0;
+/// If two checks for that are farther apart, this tab was asleep itself.
+const OWN_SLEEP_MS: f64 = 3_000.0;
+
+#[derive(Default)]
+pub struct ClusterState {
+    /// The cluster's record, as last read.
+    pub record: ClusterRecord,
+    pub links: Links,
+    /// Nodes whose lock a tab is waiting for.
+    pub awaited: BTreeSet<u64>,
+    /// Nodes that this tab is waiting to host, and what it is waiting for.
+    pub waiting: BTreeMap<u64, String>,
+    reports: BTreeMap<u64, Report>,
+    /// Nodes whose lock is held.
+    running: BTreeSet<u64>,
+    /// Nodes that failed, each with its epoch and the reason.
+    failed: BTreeMap<u64, (u64, ApiError)>,
+    /// Nodes that failed and run again, although nobody started them from this tab.
+    recovered: BTreeSet<u64>,
+    /// Running nodes that have been silent for too long. Their tab is probably frozen.
+    asleep: BTreeSet<u64>,
+    checked_ms: f64,
+}
+
+/// A node's last status, the tab that sent it, and when it arrived.
+struct Report {
+    status: NodeStatus,
+    tab: TabId,
+    at_ms: f64,
+}
+
+/// Inputs. Times are those of a clock that never goes back.
+impl ClusterState {
+    pub fn on_status(&mut self, at_ms: f64, tab: TabId, status: NodeStatus) {
+        let id = status.id;
+        if self
+            .failed
+            .get(&id)
+            .is_some_and(|(epoch, _)| status.epoch <= *epoch)
+        {
+            return;
+        }
+        self.on_started(id);
+        if self
+            .reports
+            .get(&id)
+            .is_none_or(|last| status.epoch >= last.status.epoch)
+        {
+            self.running.insert(id);
+            self.asleep.remove(&id);
+            self.reports.insert(id, Report { status, tab, at_ms });
+        }
+    }
+
+    pub fn on_started(&mut self, id: u64) {
+        if self.failed.remove(&id).is_some() {
+            self.recovered.insert(id);
+        }
+    }
+
+    pub fn on_ended(&mut self, id: u64, failure: Option<ApiError>) {
+        self.running.remove(&id);
+        self.recovered.remove(&id);
+        if let Some(failure) = failure {
+            let epoch = self.reports.get(&id).map_or(0, |last| last.status.epoch);
+            self.failed.insert(id, (epoch, failure));
+        }
+    }
+
+    /// Sets which nodes have a host. Returns whether that has changed.
+    pub fn set_running(&mut self, running: BTreeSet<u64>) -> bool {
+        std::mem::replace(&mut self.running, running) != self.running
+    }
+
+    /// Notes that a node was stopped on purpose, or no longer is, before the record is read again.
+    pub fn set_stopped(&mut self, id: u64, is_stopped: bool) {
+        self.record.stopped.retain(|other| *other != id);
+        if is_stopped {
+            ClusterRecord::put_on(&mut self.record.stopped, id);
+            // It no longer waits for a restart. If its disk is lost, it stays failed.
+            if self
+                .failure(id)
+                .is_some_and(|failure| !failure.code.is_lost_disk())
+            {
+                self.failed.remove(&id);
+            }
+        }
+    }
+
+    /// Finds the nodes of other tabs that are asleep. Returns whether they have changed.
+    pub fn check_silence(&mut self, now_ms: f64, here: &[u64]) -> bool {
+        if now_ms - std::mem::replace(&mut self.checked_ms, now_ms) > OWN_SLEEP_MS {
+            self.reports
+                .values_mut()
+                .for_each(|report| report.at_ms = now_ms);
+        }
+        let elsewhere = self.running().filter(|id| !here.contains(id));
+        let asleep = elsewhere.filter(|id| self.is_silent_since(*id, now_ms - ASLEEP_MS));
+        let asleep = asleep.collect();
+        std::mem::replace(&mut self.asleep, asleep) != self.asleep
+    }
+
+    /// Returns the nodes whose addition is committed although the record doesn't say so yet.
+    pub fn take_joined(&mut self) -> Vec<u64> {
+        if self.record.unconfirmed.is_empty() || self.newest_membership().is_none() {
+            return Vec::new();
+        }
+        let members = self.members();
+        self.record
+            .unconfirmed
+            .extract_if(.., |id| members.contains(id))
+            .collect()
+    }
+
+    /// Whether a node has failed and recovered since the last call.
+    pub fn take_recovered(&mut self, id: u64) -> bool {
+        self.recovered.remove(&id)
+    }
+
+    pub fn forget_failure(&mut self, id: u64) {
+        self.failed.remove(&id);
+    }
+
+    /// Forgets what a node has reported, because its disk has changed.
+    pub fn forget_node(&mut self, id: u64) {
+        self.failed.remove(&id);
+        self.reports.remove(&id);
+    }
+}
+
+/// Questions.
+impl ClusterState {
+    pub fn is_running(&self, id: u64) -> bool {
+        self.running.contains(&id)
+    }
+
+    pub fn running(&self) -> impl Iterator<Item = u64> {
+        self.running.iter().copied()
+    }
+
+    /// Nodes that are known to have run, but no longer do.
+    pub fn dead(&self) -> impl Iterator<Item = u64> {
+        self.reports
+            .keys()
+            .copied()
+            .filter(|id| !self.is_running(*id))
+    }
+
+    /// Why a node failed, if it hasn't been started since.
+    pub fn failure(&self, id: u64) -> Option<&ApiError> {
+        self.failed.get(&id).map(|(_, failure)| failure)
+    }
+
+    /// The tab that hosts or last hosted a node.
+    pub fn tab_of(&self, id: u64) -> Option<&TabId> {
+        self.reports.get(&id).map(|report| &report.tab)
+    }
+
+    fn is_silent_since(&self, id: u64, since_ms: f64) -> bool {
+        let report = self.reports.get(&id);
+        report.is_some_and(|last| last.at_ms < since_ms && last.status.state == State::Running)
+    }
+
+    fn newest_membership(&self) -> Option<&NodeStatus> {
+        let statuses = self.reports.values().map(|report| &report.status);
+        statuses
+            .filter(|status| !status.voters.is_empty())
+            .max_by_key(|status| status.applied)
+    }
+
+    /// The voters according to the nodes or, until one has reported, to the record.
+    pub fn voters(&self) -> &[u64] {
+        self.newest_membership()
+            .map_or(&self.record.members, |status| &status.voters)
+    }
+
+    /// The voters and the learners.
+    pub fn members(&self) -> Vec<u64> {
+        let learners = self
+            .newest_membership()
+            .map_or(&[][..], |status| &status.learners);
+        [self.voters(), learners].concat()
+    }
+
+    /// All nodes to show: current, future and former members.
+    pub fn listed(&self) -> BTreeSet<u64> {
+        let running = self.reports.keys().filter(|id| self.running.contains(id));
+        let recorded = self.record.members.iter().chain(&self.record.removed);
+        recorded
+            .chain(running)
+            .copied()
+            .chain(self.members())
+            .collect()
+    }
+
+    /// Whether a majority of the remaining voters has applied a member's removal.
+    pub fn is_removal_known(&self, id: u64) -> bool {
+        let others = || self.voters().iter().filter(|voter| **voter != id);
+        let statuses = others().filter_map(|voter| Some(&self.reports.get(voter)?.status));
+        let without =
+            statuses.filter(|node| !node.voters.contains(&id) && !node.learners.contains(&id));
+        without.count() > others().count() / 2
+    }
+
+    /// The best node to send requests to. Paused nodes don't count.
+    pub fn target(&self) -> Target {
+        let responding = self.running().filter_map(|id| {
+            let Some(Report { status, .. }) = self.reports.get(&id) else {
+                return Some((id, RaftRole::Follower, 0));
+            };
+            let role = match status.role {
+                Role::Leader => RaftRole::Leader,
+                Role::Candidate => RaftRole::Candidate,
+                _ => RaftRole::Follower,
+            };
+            (status.state == State::Running).then_some((id, role, status.term))
+        });
+        Target::choose(&responding.collect::<Vec<_>>())
+    }
+
+    pub fn leader(&self) -> Option<u64> {
+        match self.target() {
+            Target::Leader(id) => Some(id),
+            _ => None,
+        }
+    }
+}

@@ -1,0 +1,73 @@
+//! The record of a cluster. The crate `storage` stores it, and says why its changes are safe.
+
+use std::collections::BTreeMap;
+
+use tabraft::wire::{ClusterId, NodeId};
+
+/// What an origin knows about a cluster's ids and databases. Raft's membership is stored in the
+/// nodes.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ClusterRecord {
+    pub identity: ClusterId,
+    /// Nodes that have their first batch and weren't removed, sorted.
+    pub members: Vec<NodeId>,
+    /// Ids that were assigned, but whose disks don't have their first batch yet.
+    pub joining: Vec<NodeId>,
+    /// Nodes that were removed by a committed change and not wiped yet.
+    pub removed: Vec<NodeId>,
+    /// Members that were stopped on purpose.
+    pub stopped: Vec<NodeId>,
+    /// Members whose addition no tab has seen committed yet.
+    pub unconfirmed: Vec<NodeId>,
+    /// The log index of the last removal of each id that was ever removed.
+    pub removals: BTreeMap<NodeId, u64>,
+    /// Larger than every id that was ever used.
+    pub next_id: NodeId,
+    /// Whether the cluster comes from a backup. While it is incomplete, only a tab with the file
+    /// can continue.
+    pub restoring: bool,
+    /// Whether every founder has its first batch.
+    pub complete: bool,
+}
+
+impl ClusterRecord {
+    /// The record of a new cluster, before any first batch is written.
+    pub fn new(identity: ClusterId, nodes: u64, restoring: bool) -> Self {
+        Self {
+            identity,
+            members: (1..=nodes).collect(),
+            next_id: nodes + 1,
+            restoring,
+            ..Self::default()
+        }
+    }
+
+    /// The members that should run by default.
+    pub fn to_run(&self) -> Vec<NodeId> {
+        let rest = |id: &NodeId| self.stopped.contains(id) || self.unconfirmed.contains(id);
+        let members = self.members.iter().copied();
+        members.filter(|id| !rest(id)).collect()
+    }
+
+    /// Takes an id off all lists, before it is put on another one.
+    pub fn take_off(&mut self, id: NodeId) {
+        let lists = [
+            &mut self.members,
+            &mut self.joining,
+            &mut self.removed,
+            &mut self.stopped,
+            &mut self.unconfirmed,
+        ];
+        for list in lists {
+            list.retain(|listed| *listed != id);
+        }
+        self.next_id = self.next_id.max(id + 1);
+    }
+
+    /// Inserts an id into a sorted list.
+    pub fn put_on(list: &mut Vec<NodeId>, id: NodeId) {
+        if let Err(at) = list.binary_search(&id) {
+            list.insert(at, id);
+        }
+    }
+}

@@ -1,0 +1,90 @@
+use tabraft::client::Error;
+
+use super::*;
+use crate::Code;
+
+/// Tab A hosts these voters, and node 1 leads. All have reported at time 0.
+pub fn cluster(voters: u64) -> ClusterState {
+    let record = ClusterRecord::new(1, voters, false);
+    let mut cluster = ClusterState {
+        record,
+        ..ClusterState::default()
+    };
+    (1..=voters).for_each(|id| report(&mut cluster, 0.0, id, State::Running));
+    cluster
+}
+
+pub fn report(cluster: &mut ClusterState, at_ms: f64, id: u64, state: State) {
+    let status = NodeStatus {
+        state,
+        role: if id == 1 {
+            Role::Leader
+        } else {
+            Role::Follower
+        },
+        voters: cluster.record.members.clone(),
+        ..NodeStatus::unknown(id)
+    };
+    cluster.on_status(at_ms, "A-1".to_owned(), status);
+}
+
+#[test]
+fn a_lost_quorum_is_told_in_numbers() {
+    let sentence = |cluster: &ClusterState| cluster.check_quorum("to write").unwrap_err().message;
+    let mut three = cluster(3);
+    three.on_ended(1, None);
+    assert_eq!(three.check_quorum("to write"), Ok(()));
+    three.on_ended(2, None);
+    assert_eq!(
+        sentence(&three),
+        "2 of 3 voters are needed to write; 1 is running. Start one more."
+    );
+    (1..=2).for_each(|id| report(&mut three, 0.0, id, State::Paused));
+    assert!(sentence(&three).ends_with("Others are paused. Resume or start one more."));
+    (1..=2).for_each(|id| three.on_ended(id, Some(ApiError::new(Code::Damaged, ""))));
+    assert!(sentence(&three).contains("fewer still have their data"));
+    let mut five = cluster(5);
+    five.set_running(BTreeSet::new());
+    assert!(sentence(&five).ends_with("; none is running. Start 3 more."));
+}
+
+#[test]
+fn disks_are_blamed_only_if_the_leader_keeps_reporting() {
+    let mut cluster = cluster(3);
+    let why =
+        |cluster: &ClusterState, ms| cluster.explain(ms, Error::NoSession(1), None, ms).message;
+    assert!(why(&cluster, 1_000.0).ends_with("The write was not sent."));
+    assert!(why(&cluster, 5_000.0).ends_with("not sent. Tab A does not answer: the browser has probably frozen it. Show that tab to wake it."));
+    for second in 1..=7 {
+        assert_eq!(
+            cluster.check_silence(f64::from(second) * 1_000.0, &[]),
+            second == 7
+        );
+    }
+    let asleep = why(&cluster, 7_000.0);
+    assert!(
+        asleep.contains("to answer. Tab A does not") && !asleep.contains("slow"),
+        "{asleep}"
+    );
+    (1..=3).for_each(|id| report(&mut cluster, 8_000.0, id, State::Running));
+    assert!(why(&cluster, 9_000.0).ends_with("A majority has slow disks or slow links."));
+}
+
+#[test]
+fn a_status_from_before_a_failure_does_not_undo_it() {
+    let mut cluster = cluster(3);
+    cluster.on_ended(1, Some(ApiError::new(Code::StorageFull, "")));
+    report(&mut cluster, 1.0, 1, State::Running);
+    assert_eq!(
+        (cluster.node(1).state, cluster.target()),
+        (State::Failed, Target::Any(2))
+    );
+    let restarted = NodeStatus {
+        epoch: 1,
+        state: State::Running,
+        ..NodeStatus::unknown(1)
+    };
+    cluster.on_status(2.0, "B-1".to_owned(), restarted);
+    assert_eq!(cluster.node(1).state, State::Running);
+    assert!(cluster.take_recovered(1));
+}

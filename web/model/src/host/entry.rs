@@ -1,0 +1,202 @@
+//! Describes one entry of a node's log for the page.
+
+use tabraft::kv::Op;
+use tabraft::node::Node;
+use tabraft::node::entry::{Content, Slot};
+use tabraft::wire::MemberChange;
+
+use super::steps::Steps;
+use crate::EntryAt;
+
+/// The most characters of a key or value to show. A value can have a million.
+const TOLD_MAX: usize = 120;
+
+pub fn told(node: &Node, steps: &Steps, index: u64) -> EntryAt {
+    let slot = node.slot(index);
+    let key = key_of(&slot);
+    let (kind, term, bytes, text) = words(slot);
+    EntryAt {
+        node: node.id(),
+        kind: kind.to_owned(),
+        term,
+        bytes,
+        text,
+        key,
+        steps: steps.of(node.id(), index),
+        earlier: steps.earlier(index),
+    }
+}
+
+/// The key that an entry writes, if it writes one.
+fn key_of(slot: &Slot) -> Option<String> {
+    match slot {
+        Slot::Entry {
+            content: Content::Write { op, .. },
+            ..
+        } => Some(op.key().to_owned()),
+        _ => None,
+    }
+}
+
+/// Returns kind, term, bytes and text.
+fn words(slot: Slot) -> (&'static str, u64, u64, String) {
+    match slot {
+        Slot::Compacted { snapshot } => {
+            let text = format!("compacted: the snapshot at {snapshot} includes it");
+            ("compacted", 0, 0, text)
+        }
+        Slot::Beyond { last: 0 } => ("none", 0, 0, "an empty log".to_owned()),
+        Slot::Beyond { last } => ("none", 0, 0, format!("the log ends at {last}")),
+        Slot::Entry {
+            term,
+            bytes,
+            content,
+        } => {
+            let (kind, text) = asks(&content);
+            (kind, term, bytes, text)
+        }
+    }
+}
+
+fn asks(content: &Content) -> (&'static str, String) {
+    match content {
+        Content::Empty => (
+            "empty",
+            "the empty entry that a new leader begins its term with".to_owned(),
+        ),
+        Content::Open => (
+            "session",
+            "opens a client's session, whose number is this index".to_owned(),
+        ),
+        Content::Write { session, seq, op } => {
+            let (kind, text) = op_words(op);
+            (kind, format!("{text}, write {seq} of session {session}"))
+        }
+        Content::Membership(changes) => {
+            let text = match changes.as_slice() {
+                [] => "leaves the joint configuration".to_owned(),
+                some => some.iter().map(change).collect::<Vec<_>>().join(", "),
+            };
+            ("membership", text)
+        }
+        Content::Unknown => ("unknown", "bytes that this version cannot read".to_owned()),
+    }
+}
+
+fn op_words(op: &Op) -> (&'static str, String) {
+    let key = quoted(op.key().as_bytes());
+    match op {
+        Op::Put { value, .. } => ("put", format!("put {key} = {}", quoted(value))),
+        Op::Delete { .. } => ("delete", format!("delete {key}")),
+        Op::Cas {
+            expected, value, ..
+        } => {
+            let condition = match expected {
+                Some(expected) => format!("it is {}", quoted(expected)),
+                None => "the key doesn't exist".to_owned(),
+            };
+            let value = quoted(value);
+            ("cas", format!("put {key} = {value} if {condition}"))
+        }
+    }
+}
+
+fn change(change: &MemberChange) -> String {
+    match change {
+        MemberChange::AddVoter(id) => format!("node {id} becomes a voter"),
+        MemberChange::AddLearner(id) => format!("node {id} becomes a learner"),
+        MemberChange::Remove(id) => format!("node {id} leaves"),
+    }
+}
+
+/// Puts a text in quotation marks, and shortens it if it is long.
+fn quoted(bytes: &[u8]) -> String {
+    // A character has at most four bytes.
+    let head = &bytes[..bytes.len().min(4 * TOLD_MAX + 4)];
+    let text = String::from_utf8_lossy(head);
+    let told: String = text.chars().take(TOLD_MAX).collect();
+    match told.len() < bytes.len() && text.chars().nth(TOLD_MAX).is_some() {
+        true => format!("“{told}…” ({} bytes)", bytes.len()),
+        false => format!("“{told}”"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_kind_of_entry_has_words() {
+        let write = |op| Content::Write {
+            session: 5,
+            seq: 3,
+            op,
+        };
+        let key = || "a".to_owned();
+        let put = Op::Put {
+            key: key(),
+            value: "1".into(),
+        };
+        let cas = |expected: Option<&'static str>| Op::Cas {
+            key: key(),
+            expected: expected.map(Into::into),
+            value: "2".into(),
+        };
+        let changes = vec![MemberChange::AddVoter(4), MemberChange::Remove(1)];
+        for (content, kind, text) in [
+            (write(put), "put", "put “a” = “1”, write 3 of session 5"),
+            (
+                write(Op::Delete { key: key() }),
+                "delete",
+                "delete “a”, write 3 of session 5",
+            ),
+            (
+                write(cas(None)),
+                "cas",
+                "put “a” = “2” if the key doesn't exist, write 3 of session 5",
+            ),
+            (
+                write(cas(Some("1"))),
+                "cas",
+                "put “a” = “2” if it is “1”, write 3 of session 5",
+            ),
+            (
+                Content::Membership(changes),
+                "membership",
+                "node 4 becomes a voter, node 1 leaves",
+            ),
+        ] {
+            assert_eq!(asks(&content), (kind, text.to_owned()));
+        }
+        let (kind, term, _, text) = words(Slot::Compacted { snapshot: 9 });
+        assert_eq!((kind, term), ("compacted", 0));
+        assert_eq!(text, "compacted: the snapshot at 9 includes it");
+    }
+
+    #[test]
+    fn a_long_key_is_shortened_only_in_the_text() {
+        let long = "k".repeat(1_000);
+        let slot = Slot::Entry {
+            term: 1,
+            bytes: 0,
+            content: Content::Write {
+                session: 5,
+                seq: 3,
+                op: Op::Delete { key: long.clone() },
+            },
+        };
+        assert_eq!(key_of(&slot), Some(long.clone()));
+        assert!(!words(slot).3.contains(&long));
+        assert_eq!(key_of(&Slot::Beyond { last: 4 }), None);
+    }
+
+    #[test]
+    fn a_long_value_is_cut_between_characters() {
+        let long = "ü".repeat(1_000);
+        let wanted = format!("“{}…” (2000 bytes)", "ü".repeat(TOLD_MAX));
+        assert_eq!(quoted(long.as_bytes()), wanted);
+        let just = "ü".repeat(TOLD_MAX);
+        assert_eq!(quoted(just.as_bytes()), format!("“{just}”"));
+        assert_eq!(quoted(&[0xff]), "“\u{fffd}”");
+    }
+}

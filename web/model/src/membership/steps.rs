@@ -1,0 +1,304 @@
+//! The steps of a change. Each expands into others, depending on what is known when it is reached.
+//! A step that waits for something expands into a pause and itself.
+
+use tabraft::node::Report;
+use tabraft::wire::{MemberChange, Membership};
+
+use self::Step::Do;
+use super::{Change, Context, Output};
+use crate::{ApiError, Code};
+
+/// How long one request may take, and the pause before its retry, in milliseconds.
+const REQUEST_MS: f64 = 1_500.0;
+const RETRY: Step = Do(Output::Sleep { ms: 20 });
+/// The pause between two checks of a node's progress.
+const POLL: Step = Do(Output::Sleep { ms: 50 });
+/// How long one attempt to transfer leadership may take. Raft aborts it after an election timeout.
+const TRANSFER_MS: f64 = 1_000.0;
+/// How long a removed node may take to end by itself, in milliseconds.
+const END_MS: f64 = 2_000.0;
+/// How many entries a learner may lack when it is promoted. Nodes accept more, because other
+/// clients keep writing.
+const LAG_MAX: u64 = 500;
+
+#[derive(Clone, Debug)]
+pub(super) enum Step {
+    Do(Output),
+    Check,
+    Lock(&'static str),
+    /// Gets a leader's status that a quorum has confirmed. Later steps work with that.
+    Confirm,
+    RetryConfirm,
+    Decide,
+    Add {
+        learner: bool,
+    },
+    Replace {
+        old: u64,
+        votes: bool,
+    },
+    /// Starts a node that has joined or is about to, unless it runs.
+    Run(u64),
+    /// Proposes these changes until they are in effect.
+    Reach(Vec<MemberChange>),
+    Compare(Vec<MemberChange>),
+    RetryProposal(Vec<MemberChange>),
+    /// Waits until the learner has caught up, and makes it a voter.
+    Promote,
+    CheckLag,
+    /// If this node leads, it hands over to the voter that has most of the log.
+    HandOver(u64),
+    BeginTransfer(u64),
+    Transfer {
+        to: u64,
+        retry_at_ms: f64,
+    },
+    RecordRemoved(u64),
+    /// Waits for a removed node to end, which it does when it learns of its removal.
+    AwaitEnd {
+        id: u64,
+        since_ms: Option<f64>,
+    },
+}
+
+impl Change {
+    pub(super) fn expand(
+        &mut self,
+        context: &mut Context,
+        step: Step,
+    ) -> Result<Vec<Step>, ApiError> {
+        let (now_ms, cluster) = (context.now_ms, context.cluster);
+        let is_late = now_ms >= self.deadline_ms;
+        let left_ms = (self.deadline_ms - now_ms).max(1.0);
+        Ok(match step {
+            Do(_) => vec![step],
+            Step::Check => self.check(context)?,
+            Step::Add { learner } => self.add(learner),
+            Step::Replace { old, votes } => self.replace(old, votes),
+            Step::Lock(purpose) => vec![Do(Output::Lock {
+                purpose,
+                timeout_ms: left_ms,
+            })],
+
+            Step::Confirm => match cluster.leader() {
+                Some(leader) => vec![Do(Output::Confirm {
+                    leader,
+                    timeout_ms: left_ms.min(REQUEST_MS),
+                })],
+                None => vec![Step::RetryConfirm],
+            },
+            Step::RetryConfirm if is_late => {
+                let no_quorum = cluster.check_quorum("to agree on anything").err();
+                let late = || self.late(Code::Timeout, "No leader confirmed the membership", "");
+                let refusal = self.refusal.clone();
+                let refusal = refusal
+                    .filter(|error| error.code != Code::LearnerBehind || no_quorum.is_none());
+                return Err(refusal.or(no_quorum).unwrap_or_else(late));
+            }
+            Step::RetryConfirm => vec![RETRY, Step::Confirm],
+
+            Step::Reach(changes) => vec![Step::Confirm, Step::Compare(changes)],
+            Step::RetryProposal(_) if is_late => return Err(self.why_not_changed()),
+            Step::RetryProposal(changes) => vec![RETRY, Step::Reach(changes)],
+            Step::Promote => vec![Step::Confirm, Do(Output::QueryLocks), Step::CheckLag],
+
+            Step::BeginTransfer(to) => {
+                cluster.check_listed(to)?;
+                if !cluster.voters().contains(&to) {
+                    let sentence =
+                        format!("Node {to} has no vote and cannot lead. Promote it first.");
+                    return Err(ApiError::new(Code::NotVoter, sentence));
+                }
+                cluster.check_responds(to)?;
+                vec![Step::Transfer {
+                    to,
+                    retry_at_ms: 0.0,
+                }]
+            }
+            Step::Transfer { to, retry_at_ms } => match cluster.leader() {
+                Some(leader) if leader == to => vec![],
+                leader if is_late && retry_at_ms > 0.0 => {
+                    let rest = leader.map_or_else(
+                        || " There is no leader that could hand over.".to_owned(),
+                        |leader| format!(" Node {leader} still leads."),
+                    );
+                    let what = format!("Node {to} did not become leader");
+                    return Err(self.late(Code::TransferFailed, &what, &rest));
+                }
+                Some(leader) if now_ms >= retry_at_ms => vec![
+                    Do(Output::Transfer {
+                        leader,
+                        to,
+                        timeout_ms: TRANSFER_MS,
+                    }),
+                    Step::Transfer {
+                        to,
+                        retry_at_ms: now_ms + TRANSFER_MS,
+                    },
+                ],
+                _ => vec![
+                    POLL,
+                    Do(Output::Refresh),
+                    Step::Transfer {
+                        to,
+                        retry_at_ms: retry_at_ms.max(now_ms),
+                    },
+                ],
+            },
+
+            Step::AwaitEnd { id, since_ms } => match since_ms {
+                None => vec![
+                    Do(Output::QueryLocks),
+                    Step::AwaitEnd {
+                        id,
+                        since_ms: Some(now_ms),
+                    },
+                ],
+                Some(_) if !cluster.is_running(id) => vec![],
+                // Until most of the others know of the removal, they may need its vote.
+                Some(since) if now_ms - since >= END_MS && cluster.is_removal_known(id) => {
+                    vec![Do(Output::Stop(id))]
+                }
+                Some(_) if is_late => vec![],
+                Some(_) => vec![POLL, Do(Output::QueryLocks), step],
+            },
+
+            step => {
+                let report = self.report.clone().ok_or_else(ApiError::wrong_answer)?;
+                self.expand_confirmed(context, step, &report)?
+            }
+        })
+    }
+
+    /// Expands the steps that come after a confirmation.
+    fn expand_confirmed(
+        &mut self,
+        context: &mut Context,
+        step: Step,
+        report: &Report,
+    ) -> Result<Vec<Step>, ApiError> {
+        let (members, cluster) = (&report.membership, context.cluster);
+        let left_ms = self.deadline_ms - context.now_ms;
+        Ok(match step {
+            Step::Decide => self.decide(context, report)?,
+            // A removed node's lock may be held for another moment. Then the new one doesn't run.
+            Step::Run(id)
+                if cluster.is_running(id)
+                    && (members.has(id) || cluster.record.members.contains(&id)) =>
+            {
+                vec![]
+            }
+            Step::Run(id) if members.has(id) => vec![Do(Output::Start(id))],
+            Step::Run(id) => vec![Do(Output::Create(id))],
+
+            Step::Compare(changes) if !members.voters_outgoing.is_empty() => {
+                vec![Step::RetryProposal(changes)]
+            }
+            Step::Compare(changes) => {
+                let missing = changes
+                    .iter()
+                    .copied()
+                    .filter(|change| !is_in_effect(*change, members));
+                let missing: Vec<MemberChange> = missing.collect();
+                // A refusal may also come from a retry of a change that took effect.
+                let refusal = self.refusal.take();
+                let is_final = |error: &ApiError| {
+                    matches!(
+                        error.code,
+                        Code::NotMember | Code::AlreadyMember | Code::LastVoter
+                    )
+                };
+                if missing.is_empty() {
+                    return Ok(vec![]);
+                }
+                refusal.filter(is_final).map_or(Ok(()), Err)?;
+                let timeout_ms = left_ms.clamp(1.0, REQUEST_MS);
+                let propose = Output::Propose {
+                    leader: report.id,
+                    changes: missing,
+                    timeout_ms,
+                };
+                vec![Do(propose), Step::RetryProposal(changes)]
+            }
+
+            Step::CheckLag => {
+                let (id, runs) = (self.node, cluster.is_running(self.node));
+                match matched(report, id) {
+                    has if has > 0 && has + LAG_MAX >= report.commit => {
+                        vec![Step::Reach(vec![MemberChange::AddVoter(id)])]
+                    }
+                    _ if !members.has(id) => return Err(ApiError::not_member(id)),
+                    _ if runs && left_ms > 0.0 => {
+                        self.refusal = Some(behind(id, report, runs));
+                        vec![POLL, Step::Promote]
+                    }
+                    _ => return Err(behind(id, report, runs)),
+                }
+            }
+
+            Step::HandOver(id) if report.id == id && cluster.leader() == Some(id) => {
+                let others = members.voters.iter().copied().filter(|voter| *voter != id);
+                let able = others.filter(|voter| cluster.check_responds(*voter).is_ok());
+                let next = able.max_by_key(|voter| (matched(report, *voter), u64::MAX - voter));
+                Vec::from_iter(next.map(Step::BeginTransfer))
+            }
+            Step::RecordRemoved(id) if !members.has(id) => vec![Do(Output::RecordRemoved {
+                id,
+                index: report.applied,
+            })],
+            _ => vec![],
+        })
+    }
+
+    fn why_not_changed(&self) -> ApiError {
+        match (self.refusal.clone(), &self.report) {
+            (Some(error), Some(report)) if error.code == Code::LearnerBehind => {
+                behind(self.node, report, true)
+            }
+            (Some(error), _) => error,
+            (None, _) => self.late(
+                Code::Timeout,
+                "The membership was not changed",
+                " The change may still take effect.",
+            ),
+        }
+    }
+
+    /// "`what` within 15 s.`rest`"
+    fn late(&self, code: Code, what: &str, rest: &str) -> ApiError {
+        let limit = match self.timeout_ms {
+            ms if ms < 1_000.0 => format!("{} ms", ms.round()),
+            ms => format!("{} s", (ms / 100.0).round() / 10.0),
+        };
+        ApiError::new(code, format!("{what} within {limit}.{rest}"))
+    }
+}
+
+fn is_in_effect(change: MemberChange, members: &Membership) -> bool {
+    match change {
+        MemberChange::AddVoter(id) => members.voters.contains(&id),
+        MemberChange::AddLearner(id) => members.has(id),
+        MemberChange::Remove(id) => !members.has(id),
+    }
+}
+
+/// The newest entry that a member is known to have stored.
+fn matched(report: &Report, id: u64) -> u64 {
+    let progress = report.progress.iter().find(|progress| progress.id == id);
+    progress.map_or(0, |progress| progress.matched)
+}
+
+fn behind(id: u64, report: &Report, runs: bool) -> ApiError {
+    let cause = if runs {
+        "is still catching up"
+    } else {
+        "is not running: start it"
+    };
+    let sentence = format!(
+        "Node {id} has {} of {} log entries. It stays a learner and {cause}. Promote it once it has \
+         caught up.",
+        matched(report, id),
+        report.commit
+    );
+    ApiError::new(Code::LearnerBehind, sentence)
+}

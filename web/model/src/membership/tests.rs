@@ -1,0 +1,275 @@
+//! Changes the members of simulated clusters of real nodes.
+
+use tabraft::node::{self, Limits};
+use tabraft::sim::disk::Durability;
+use tabraft::sim::network::Weather;
+use tabraft::sim::origin::Origin;
+use tabraft::sim::{Settings, World};
+use tabraft::wire::{Address, Answer, Ask, Body, Envelope, Read, Request};
+
+use super::*;
+use crate::State;
+use crate::cluster::ClusterRecord;
+use crate::report::status_of;
+
+const ADD: Goal = Goal::Add {
+    id: None,
+    learner: false,
+};
+
+struct Tab {
+    world: World,
+    cluster: ClusterState,
+    unfinished: Unfinished,
+    requests: u64,
+    repeated: usize,
+}
+
+impl Tab {
+    fn new(seed: u64, nodes: u64) -> Self {
+        let mut world = World::new(Settings {
+            seed,
+            cluster: 1,
+            limits: Limits::default(),
+            tick_ms: Some(50),
+            origin: Origin::default(),
+            durability: Durability::Strict,
+        });
+        world.network.weather = Weather::FAIR;
+        let mut cluster = ClusterState::default();
+        cluster.record = ClusterRecord::new(1, nodes, false);
+        (1..=nodes).for_each(|id| world.add_host(id, &cluster.record.members));
+        let mut tab = Self {
+            world,
+            cluster,
+            unfinished: Unfinished::default(),
+            requests: 0,
+            repeated: 0,
+        };
+        tab.wait(3_000);
+        tab
+    }
+
+    fn wait(&mut self, ms: u64) {
+        self.world.run(ms);
+        assert_eq!(self.world.replicas.violations(), [""; 0]);
+        self.cluster.set_running([].into());
+        for node in self.world.hosts.values().filter_map(|host| host.node()) {
+            let status = status_of(&node.report(), State::Running, 0);
+            self.cluster.on_status(0.0, String::new(), status);
+        }
+    }
+
+    fn ask(&mut self, to: u64, ask: Ask, timeout_ms: f64) -> Result<Answer, ApiError> {
+        self.requests += 1;
+        let body = Body::Requests(vec![Request {
+            id: self.requests,
+            ask,
+        }]);
+        self.world.send(
+            Envelope {
+                cluster: 1,
+                from: Address::Client(1),
+                body,
+            },
+            Address::Node(to),
+        );
+        for _ in 0..(timeout_ms / 5.0) as u64 {
+            self.wait(5);
+            let replies = self
+                .world
+                .mailbox
+                .drain(..)
+                .flat_map(|envelope| match envelope.body {
+                    Body::Replies { replies, .. } => replies,
+                    _ => Vec::new(),
+                });
+            match replies
+                .into_iter()
+                .find(|reply| reply.id == self.requests)
+                .map(|reply| reply.answer)
+            {
+                Some(Answer::Refused(refusal)) => return Err(refusal.into()),
+                Some(Answer::Retry) => break,
+                Some(answer) => return Ok(answer),
+                None => {}
+            }
+        }
+        Err(ApiError::late(to))
+    }
+
+    fn perform(&mut self, output: Output) -> Result<Input, ApiError> {
+        let record = &mut self.cluster.record;
+        match output {
+            Output::Sleep { ms } => self.wait(ms.into()),
+            Output::Confirm { leader, timeout_ms } => {
+                self.ask(
+                    leader,
+                    Ask::Get {
+                        key: "k".into(),
+                        read: Read::Linearizable,
+                    },
+                    timeout_ms,
+                )?;
+                if let Answer::Status(report) = self.ask(leader, Ask::Status, timeout_ms)? {
+                    return Ok(Input::Confirmed(report));
+                }
+            }
+            Output::Propose {
+                leader,
+                changes,
+                timeout_ms,
+            } => drop(self.ask(leader, Ask::ChangeMembership(changes), timeout_ms)?),
+            Output::Transfer { leader, to, .. } => self
+                .world
+                .input(leader, node::Input::TransferLeader(Some(to))),
+            Output::Reserve(id) => {
+                let id = id.unwrap_or(record.next_id);
+                record.take_off(id);
+                return Ok(Input::Reserved(id));
+            }
+            Output::Create(id) => {
+                record.members.push(id);
+                record.unconfirmed.push(id);
+                self.world.add_joiner(id);
+            }
+            Output::Start(id) => self.world.start(id),
+            Output::Stop(id) => self.world.crash(id, true),
+            Output::Wipe(id) => record.take_off(id),
+            Output::RecordJoined(id) => record.unconfirmed.retain(|other| *other != id),
+            Output::RecordRemoved { id, .. } => {
+                assert!(
+                    !self.world.replicas.membership().has(id),
+                    "it is still a member"
+                );
+                record.take_off(id);
+                record.removed.push(id);
+            }
+            _ => {}
+        }
+        self.wait(0);
+        Ok(Input::Ok)
+    }
+
+    fn change(&mut self, goal: Goal, timeout_ms: f64) -> Result<u64, ApiError> {
+        let mut change = Change::new(goal, self.world.agenda.now() as f64, timeout_ms);
+        let mut input = Input::Ok;
+        loop {
+            let now_ms = self.world.agenda.now() as f64;
+            let mut context = Context {
+                now_ms,
+                cluster: &self.cluster,
+                unfinished: &mut self.unfinished,
+            };
+            match change.handle(&mut context, input) {
+                Output::Done(result) => return result,
+                output => input = self.perform(output).unwrap_or_else(Input::Failed),
+            }
+        }
+    }
+
+    fn refusal(&mut self, goal: Goal) -> Code {
+        self.change(goal, TIMEOUT_MS).unwrap_err().code
+    }
+
+    /// Repeats a call with a short time limit, as an impatient script would.
+    fn repeat(&mut self, goal: Goal, timeout_ms: f64) -> u64 {
+        let mut errors = Vec::new();
+        while errors.len() < 500 {
+            match self.change(goal, timeout_ms) {
+                Ok(id) => return id,
+                Err(error) => errors.push(error.code),
+            }
+            self.repeated += 1;
+            self.wait(30);
+        }
+        panic!("{goal:?}: {errors:?}");
+    }
+}
+
+#[test]
+fn repeated_calls_change_the_members_once_in_any_weather() {
+    let mut repeated = 0;
+    for seed in 0..40 {
+        let mut tab = Tab::new(seed, 3);
+        tab.world.network.weather = [Weather::FAIR, Weather::STORM][seed as usize % 2].clone();
+        let timeout_ms = [90.0 + seed as f64, 1_000.0 + 20.0 * seed as f64][seed as usize % 2];
+        assert_eq!(tab.repeat(ADD, timeout_ms), 4, "seed {seed}");
+        let leader = tab.repeat(Goal::ConfirmLeader, timeout_ms);
+        tab.repeat(Goal::Remove(leader), timeout_ms);
+        let old = tab.repeat(Goal::ConfirmLeader, timeout_ms);
+        assert_eq!(tab.repeat(Goal::Replace(old), timeout_ms), 5, "seed {seed}");
+        assert_eq!(
+            tab.repeat(
+                Goal::Add {
+                    id: None,
+                    learner: true
+                },
+                timeout_ms
+            ),
+            6
+        );
+        let voters: Vec<u64> = (1..=5).filter(|id| ![leader, old].contains(id)).collect();
+        let members = tab.world.replicas.membership();
+        assert_eq!(
+            (members.voters, members.learners),
+            (voters, vec![6]),
+            "seed {seed}"
+        );
+        assert_eq!(tab.cluster.record.removed, [leader, old]);
+        repeated += tab.repeated;
+    }
+    assert!(repeated > 100, "only {repeated} calls ran out of time");
+}
+
+#[test]
+fn impossible_changes_are_refused() {
+    let mut tab = Tab::new(1, 1);
+    assert_eq!(tab.refusal(Goal::Remove(1)), Code::LastVoter);
+    assert_eq!(tab.refusal(Goal::Replace(1)), Code::LastVoter);
+    assert_eq!(tab.refusal(Goal::Promote(1)), Code::AlreadyMember);
+    assert_eq!(
+        tab.refusal(Goal::Add {
+            id: Some(1),
+            learner: false
+        }),
+        Code::AlreadyMember
+    );
+    assert_eq!(tab.refusal(Goal::Remove(7)), Code::NoSuchNode);
+    assert_eq!(
+        tab.change(
+            Goal::Add {
+                id: None,
+                learner: true
+            },
+            TIMEOUT_MS
+        ),
+        Ok(2)
+    );
+    assert_eq!(tab.refusal(Goal::TransferLeader(2)), Code::NotVoter);
+    assert_eq!(tab.change(Goal::Promote(2), TIMEOUT_MS), Ok(2));
+    tab.perform(Output::Stop(2)).unwrap();
+    assert_eq!(tab.refusal(ADD), Code::NoQuorum);
+}
+
+#[test]
+fn a_learner_without_the_log_gets_no_vote() {
+    let mut tab = Tab::new(1, 3);
+    tab.world.network.partition(&[1, 2, 3], &[4]);
+    let error = tab.change(ADD, TIMEOUT_MS).unwrap_err();
+    assert_eq!((error.code, error.node), (Code::LearnerBehind, Some(4)));
+    assert_eq!(tab.world.replicas.membership().learners, [4]);
+    tab.world.network.heal();
+    assert_eq!(tab.change(ADD, TIMEOUT_MS), Ok(4));
+    assert_eq!(tab.change(ADD, TIMEOUT_MS), Ok(5));
+}
+
+#[test]
+fn a_removed_node_that_is_cut_off_is_stopped() {
+    let mut tab = Tab::new(1, 3);
+    let id = tab.cluster.leader().unwrap() % 3 + 1;
+    tab.world.network.partition(&[1, 2, 3], &[id]);
+    assert_eq!(tab.change(Goal::Remove(id), TIMEOUT_MS), Ok(id));
+    assert!(!tab.cluster.is_running(id));
+    assert_eq!(tab.refusal(Goal::Remove(id)), Code::Removed);
+}
