@@ -191,15 +191,18 @@ async function keep() {
   await navigator.locks.request(LOCK, async () => {
     const cache = await caches.open(CACHE);
     try {
-      await Promise.all(Object.entries(FILES).map(async ([name, digest]) => {
+      const results = await Promise.allSettled(Object.entries(FILES).map(async ([name, digest]) => {
         const file = await get(name, digest);
         if (file) await cache.put(name, file);
       }));
+      // The first in the list, not in time. Otherwise a notice that was dismissed would return with another file.
+      const failed = results.find(({ status }) => status === "rejected");
+      if (failed) throw failed.reason;
     } catch (error) {
       await caches.delete(CACHE);
       // The page tells the user that it won't open without its server, and why.
       const pages = await clients.matchAll({ type: "window", includeUncontrolled: true });
-      for (const page of pages) page.postMessage({ unkept: error.message, build: BUILD });
+      for (const page of pages) page.postMessage({ unkept: error.message, build: BUILD, scope: registration.scope });
       throw error;
     }
   });

@@ -27,7 +27,10 @@ const buildOf = (worker) => new Promise((done) => {
   worker.postMessage("which", [port2]);
 });
 
-/// Tells the user that the page won't open without its server, unless they have already dismissed this.
+let hasTold = false;
+
+/// Tells the user that the page won't open without its server, unless they have already dismissed this. A page
+/// says it once, although it hears of every tab's attempt to store the files.
 function needsServer(cause) {
   const key = "tabraft:needs-server";
   const known = () => {
@@ -37,7 +40,8 @@ function needsServer(cause) {
       return null;
     }
   };
-  if (known() === cause) return;
+  if (hasTold || known() === cause) return;
+  hasTold = true;
   const sentence = "This page does not open without its server, because the browser cannot store its files.";
   tabraftLoading.notice(`${sentence} ${cause}`, () => localStorage.setItem(key, cause));
 }
@@ -52,10 +56,11 @@ export async function watch(build) {
   const container = navigator.serviceWorker;
   // Sent when the user has chosen a build in any tab. Pages that already run it needn't reload.
   container.addEventListener("message", ({ data }) => {
-    // If a kept build is already in use, this one can be kept later.
-    if (data?.unkept && data.build === build && !container.controller) needsServer(data.unkept);
     // The origin may have other copies of the page.
-    if (!data?.use || data.scope !== new URL("./", document.baseURI).href) return;
+    if (data?.scope !== new URL("./", document.baseURI).href) return;
+    // If a kept build is already in use, this one can be kept later.
+    if (data.unkept && data.build === build && !container.controller) needsServer(data.unkept);
+    if (!data.use) return;
     if (data.use === build) words.replaceChildren();
     else location.reload();
   });

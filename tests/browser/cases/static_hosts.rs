@@ -345,15 +345,29 @@ pub async fn hosts_that_change_files(case: &Case) -> Result<()> {
     let clear = "for (const it of await caches.keys()) await caches.delete(it);\
                  for (const it of await navigator.serviceWorker.getRegistrations()) await it.unregister();";
     tab.run(clear, Value::Null).await?;
-    serve_with(case, "worker.js", |path, bytes| {
-        file(path, [bytes.as_slice(), b"\n// minified"].concat())
+    serve_with(case, "", |path, bytes| {
+        let added: &[u8] = match path {
+            _ if path.ends_with("/worker.js") => b"\n// minified",
+            // An empty custom section.
+            _ if path.contains("/app-") && path.ends_with("_bg.wasm") => b"\0\x01\0",
+            _ => b"",
+        };
+        file(path, [&bytes, added].concat())
     });
     go(&tab, &url).await?;
     tab.healthy(1).await?;
-    tab.shows("hosting", "why it needs its server", |it| {
-        it.contains("does not open without its server") && it.contains("worker.js")
-    })
-    .await?;
+    // It names the first file, not the one that arrives first, so that it stays dismissed.
+    let says_why = |text: &str| text.contains("open without its server") && text.contains("app-");
+    tab.shows("hosting", "why it needs its server", says_why)
+        .await?;
+    // Each further tab tries to store the files again, and all tabs hear why that fails.
+    let listen = "navigator.serviceWorker.onmessage = () => { window.hasHeard = true; }";
+    tab.run(listen, Value::Null).await?;
+    let second = case.open_at(&url).await?;
+    second.shows("hosting", "the same", says_why).await?;
+    tab.until("window.hasHeard").await?;
+    let text = tab.text("hosting").await?;
+    ensure!(text.matches("Dismiss").count() == 1, "{text}");
     case.forget_errors().await
 }
 
