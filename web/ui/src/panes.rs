@@ -5,7 +5,8 @@ use leptos::prelude::*;
 use leptos::web_sys::{Element, HtmlElement, KeyboardEvent};
 use wasm_bindgen::JsCast;
 
-use crate::parts::focus::bring_into_view;
+use crate::parts::focus::{bring_into_view, focus};
+use crate::signal::set_if_changed;
 use client::state::offers::Offers;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -92,10 +93,7 @@ impl Panes {
     pub fn new() -> Self {
         let is_narrow = RwSignal::new(is_narrow());
         let resized = window_event_listener(leptos::ev::resize, move |_| {
-            let now = self::is_narrow();
-            if is_narrow.get_untracked() != now {
-                is_narrow.set(now);
-            }
+            set_if_changed(is_narrow, self::is_narrow());
         });
         on_cleanup(move || resized.remove());
         Self {
@@ -117,9 +115,7 @@ impl Panes {
         if pane == Pane::Entry {
             self.has_entry.set(true);
         }
-        if self.chosen.get_untracked() != pane {
-            self.chosen.set(pane);
-        }
+        set_if_changed(self.chosen, pane);
     }
 
     pub fn close_entry(self) {
@@ -140,25 +136,20 @@ pub fn Tabs(panes: Panes, offers: Offers, children: Children) -> impl IntoView {
     });
     let turn = move |event: KeyboardEvent| {
         let next = match event.key().as_str() {
-            "ArrowRight" => "nextElementSibling",
-            "ArrowLeft" => "previousElementSibling",
+            "ArrowRight" => Element::next_element_sibling,
+            "ArrowLeft" => Element::previous_element_sibling,
             _ => return,
         };
         let mut tab = event.target().and_then(|it| it.dyn_into::<Element>().ok());
         // Skip tabs that aren't drawn here.
         loop {
-            tab = tab.and_then(|it| match next {
-                "nextElementSibling" => it.next_element_sibling(),
-                _ => it.previous_element_sibling(),
-            });
+            tab = tab.as_ref().and_then(next);
             let Some(found) = &tab else { return };
             let html = found.dyn_ref::<HtmlElement>();
             if let Some(html) = html.filter(|it| it.offset_width() > 0) {
                 event.prevent_default();
                 html.click();
-                if let Err(error) = html.focus() {
-                    leptos::logging::warn!("the focus could not move: {error:?}");
-                }
+                focus(Some(html));
                 return;
             }
         }

@@ -85,7 +85,7 @@ impl Replay {
         Effect::new(move |before: Option<u64>| {
             let now = live.elected.get();
             // The first one formed the cluster while the page was opened.
-            let is_watched = before.is_some_and(|it| it > 0 && it < now);
+            let is_watched = before.is_some_and(|count| count > 0 && count < now);
             if now > 0 {
                 replay.soon(move || {
                     // The first write may be kept before the first election, but it happened later.
@@ -103,9 +103,13 @@ impl Replay {
         });
         // What changes now is what people want to see.
         let present = Memo::new(move |_| {
-            live.status.with(|it| {
+            live.status.with(|status| {
                 let runs = |n: &&NodeStatus| n.state == State::Running;
-                (it.leader, it.term, it.nodes.iter().filter(runs).count())
+                (
+                    status.leader,
+                    status.term,
+                    status.nodes.iter().filter(runs).count(),
+                )
             })
         });
         Effect::new(move |before: Option<(u64, u64, usize)>| {
@@ -119,7 +123,7 @@ impl Replay {
         Effect::new(move |before: Option<usize>| {
             let now = guide.step.get();
             // What the guide says next is about the present.
-            if before.is_some_and(|it| it < now) && !replay.runs.get_untracked() {
+            if before.is_some_and(|step| step < now) && !replay.runs.get_untracked() {
                 replay.end();
             }
             now
@@ -147,9 +151,12 @@ impl Replay {
 
     fn election(self) -> Tape {
         let live = self.live;
-        let (voters, cluster) = live.status.with_untracked(|it| {
+        let (voters, cluster) = live.status.with_untracked(|status| {
             let votes = |n: &&NodeStatus| n.member && n.role != Role::Learner;
-            (it.nodes.iter().filter(votes).count(), it.cluster.clone())
+            (
+                status.nodes.iter().filter(votes).count(),
+                status.cluster.clone(),
+            )
         });
         let known = Known {
             history: &live.history.read_value(),
@@ -186,8 +193,8 @@ impl Replay {
                 let Ok(now) = self.client.cluster().data.fresh_status().await else {
                     return;
                 };
-                let before = live.history.with_value(|it| {
-                    let sample = it.at(began_ms)?;
+                let before = live.history.with_value(|history| {
+                    let sample = history.at(began_ms)?;
                     Some(sample.status(&now.cluster))
                 });
                 let known = write::Known {
@@ -225,9 +232,9 @@ impl Replay {
             && !self.tools.get_untracked()
             && !document().hidden();
         // If the cluster has failed in the meantime, that is what people must see.
-        let works = live.status.with_untracked(|it| {
-            let running = it.nodes.iter().filter(|n| n.state == State::Running);
-            it.leader != 0 && running.count() as u64 >= it.quorum
+        let works = live.status.with_untracked(|status| {
+            let running = status.nodes.iter().filter(|n| n.state == State::Running);
+            status.leader != 0 && running.count() as u64 >= status.quorum
         });
         if is_watched && !is_slow && is_expected && is_free && works {
             self.seen.update_value(|seen| seen.push(what));
@@ -238,14 +245,14 @@ impl Replay {
     /// Shows the latest one from its beginning.
     fn play(self) {
         let latest = self.latest.get_untracked();
-        self.shown.set(latest.map(|it| (it, 0)));
+        self.shown.set(latest.map(|tape| (tape, 0)));
         self.runs.set(true);
         self.show();
     }
 
     fn show(self) {
-        let scene = self.shown.with_untracked(|it| {
-            let (tape, at) = it.as_ref()?;
+        let scene = self.shown.with_untracked(|shown| {
+            let (tape, at) = shown.as_ref()?;
             tape.scenes.get(*at).cloned()
         });
         let Some(scene) = scene else {
@@ -268,8 +275,8 @@ impl Replay {
 
     /// Goes on by this many scenes. After the last one, the page shows the present.
     fn go(self, by: isize) {
-        self.shown.update(|it| {
-            if let Some((_, at)) = it {
+        self.shown.update(|shown| {
+            if let Some((_, at)) = shown {
                 *at = at.saturating_add_signed(by);
             }
         });
@@ -317,7 +324,9 @@ impl Replay {
 
     /// What the button does.
     pub fn verb(self) -> &'static str {
-        let latest = self.latest.with(|it| it.as_ref().map(|it| it.what));
+        let latest = self
+            .latest
+            .with(|latest| latest.as_ref().map(|tape| tape.what));
         match (self.is_on(), self.runs.get(), latest) {
             (true, true, _) => "Pause",
             (true, false, _) => "Continue",
@@ -339,7 +348,7 @@ impl Replay {
         let place = |(tape, at): &(Tape, usize)| {
             format!("Slow replay, {} of {}", at + 1, tape.scenes.len())
         };
-        self.shown.with(|it| it.as_ref().map(place))
+        self.shown.with(|shown| shown.as_ref().map(place))
     }
 
     pub fn words(self) -> String {

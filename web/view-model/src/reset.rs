@@ -107,7 +107,7 @@ mod tests {
     use model::reset::Left;
 
     fn texts(all: &[&str]) -> Vec<String> {
-        all.iter().map(|it| (*it).to_owned()).collect()
+        all.iter().map(|text| (*text).to_owned()).collect()
     }
 
     #[test]

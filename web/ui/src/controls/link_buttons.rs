@@ -11,6 +11,7 @@ use super::link_list::Editor;
 use super::selected::{Actions, Selected, Selection};
 use crate::parts::action::ActionStatus;
 use crate::parts::focus::focus;
+use crate::parts::input::has_modifier;
 use model::{ApiError, LinkFault};
 use view_model::map::ring::{Frame, Link};
 use view_model::shortcuts::letter;
@@ -31,7 +32,7 @@ pub fn LinkButtons(
     let count = links.len();
     let pairs: Vec<(u64, u64)> = links.iter().map(Link::pair).collect();
     let go = move |event: KeyboardEvent| {
-        if event.ctrl_key() || event.alt_key() || event.meta_key() {
+        if has_modifier(&event) {
             return;
         }
         let now = current.get_untracked();

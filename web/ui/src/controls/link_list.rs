@@ -232,7 +232,7 @@ pub(super) fn Editor(
     #[prop(optional)] menu: Option<Actions>,
 ) -> impl IntoView {
     let (a, b) = pair;
-    let action = menu.map_or_else(ActionStatus::keeping, |it| it.inside);
+    let action = menu.map_or_else(ActionStatus::keeping, |menu| menu.inside);
     let draft = Draft::new();
     draft.load(ways.get_untracked());
     // The last fault that was set, until the link changes.
@@ -250,7 +250,7 @@ pub(super) fn Editor(
         let is_own = asked
             .get_value()
             .is_some_and(|(to, fault)| to.has(ways, fault));
-        if !is_own && before.is_some_and(|it| it != ways) {
+        if !is_own && before.is_some_and(|before| before != ways) {
             asked.set_value(None);
             draft.load(ways);
         }

@@ -3,7 +3,7 @@
 
 use leptos::ev;
 use leptos::prelude::*;
-use leptos::web_sys::{Element, KeyboardEvent, PointerEvent, SubmitEvent};
+use leptos::web_sys::{Element, PointerEvent, SubmitEvent};
 use wasm_bindgen::JsCast;
 
 use super::Controls;
@@ -11,6 +11,7 @@ use super::cut_off::CutOff;
 use super::selected::{Actions, Selected, Selection};
 use crate::live::Live;
 use crate::parts::action::ActionStatus;
+use crate::parts::input::on_escape;
 use view_model::map::sides::{self, Side, Sides, in_words};
 use view_model::nodes::look::Look;
 
@@ -51,12 +52,12 @@ impl Choice {
     /// The side of a node. Nodes that were added after the choice began are on the second side.
     pub fn side(self, id: u64) -> Side {
         self.sides
-            .with(|it| it.get(&id).copied().unwrap_or(Side::Second))
+            .with(|sides| sides.get(&id).copied().unwrap_or(Side::Second))
     }
 
     fn put(self, id: u64, side: Side) {
-        self.sides.update(|it| {
-            it.insert(id, side);
+        self.sides.update(|sides| {
+            sides.insert(id, side);
         });
     }
 
@@ -72,9 +73,13 @@ impl Choice {
     pub fn begin_drag(self, id: u64, event: &PointerEvent) {
         // A finger belongs to the element that it touched first. The other nodes must notice it,
         // too.
-        let touched = event.target().and_then(|it| it.dyn_into::<Element>().ok());
-        let touched = touched.filter(|it| it.has_pointer_capture(event.pointer_id()));
-        if let Some(Err(error)) = touched.map(|it| it.release_pointer_capture(event.pointer_id())) {
+        let touched = event
+            .target()
+            .and_then(|target| target.dyn_into::<Element>().ok());
+        let touched = touched.filter(|element| element.has_pointer_capture(event.pointer_id()));
+        if let Some(Err(error)) =
+            touched.map(|element| element.release_pointer_capture(event.pointer_id()))
+        {
             leptos::logging::warn!("the finger can't be followed: {error:?}");
         }
         self.dragged.set_value(Some(untrack(|| self.side(id))));
@@ -155,12 +160,7 @@ pub fn PartitionForm(controls: Controls, choice: Choice, told: ActionStatus) -> 
             Ok(said)
         });
     };
-    let escape = move |event: KeyboardEvent| {
-        if event.key() == "Escape" && !event.default_prevented() {
-            event.prevent_default();
-            choice.selected.close();
-        }
-    };
+    let escape = on_escape(move || choice.selected.close());
     view! {
         <div id="partition" class="over-map" hidden=move || !choice.is_open() on:keydown=escape>
             <Show when=move || choice.is_open()>
@@ -186,9 +186,9 @@ pub fn PartitionForm(controls: Controls, choice: Choice, told: ActionStatus) -> 
 fn SideOf(controls: Controls, id: u64, choice: Choice) -> impl IntoView {
     let role = Memo::new(move |_| {
         controls.live.status.with(|status| {
-            let node = status.nodes.iter().find(|it| it.id == id);
-            node.map_or("", |it| {
-                Look::from_node(it).or_crashed(Look::class, || controls.live.has_crashed(id))
+            let node = status.nodes.iter().find(|node| node.id == id);
+            node.map_or("", |node| {
+                Look::from_node(node).or_crashed(Look::class, || controls.live.has_crashed(id))
             })
         })
     });

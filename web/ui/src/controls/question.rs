@@ -2,11 +2,11 @@
 
 use leptos::html;
 use leptos::prelude::*;
-use leptos::web_sys::KeyboardEvent;
 
 use super::NodeControls;
 use crate::parts::action::ActionStatus;
 use crate::parts::focus::focus;
+use crate::parts::input::on_escape;
 use view_model::nodes::verb::Verb;
 use view_model::nodes::warning::warning;
 
@@ -16,11 +16,8 @@ pub type Asked = RwSignal<Option<Verb>>;
 /// Asks, and focuses the answer that changes nothing.
 #[component]
 pub fn Question(node: NodeControls, asked: Asked, action: ActionStatus) -> impl IntoView {
-    move || {
-        asked.get().map(|verb| {
-            view! { <Answers node asked action verb /> }
-        })
-    }
+    let answers = move |verb| view! { <Answers node asked action verb /> };
+    move || asked.get().map(answers)
 }
 
 #[component]
@@ -35,12 +32,7 @@ fn Answers(node: NodeControls, asked: Asked, action: ActionStatus, verb: Verb) -
         close();
         node.order(action, verb);
     };
-    let escape = move |event: KeyboardEvent| {
-        if event.key() == "Escape" {
-            event.prevent_default();
-            close();
-        }
-    };
+    let escape = on_escape(close);
     let words = format!("ask-{hook}-{id}");
     view! {
         <div class="question" role="group" aria-labelledby=words.clone() on:keydown=escape>

@@ -52,7 +52,7 @@ pub fn ReplicaChooser(
     of: &'static str,
     #[prop(optional)] idle: Option<Memo<bool>>,
 ) -> impl IntoView {
-    let idle = move || idle.is_some_and(|it| it.get());
+    let idle = move || idle.is_some_and(|idle| idle.get());
     let chosen = move || {
         choice
             .node

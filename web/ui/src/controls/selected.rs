@@ -56,7 +56,9 @@ impl Selected {
             let Some(it) = selected.0.get_untracked() else {
                 return;
             };
-            let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
+            let target = event
+                .target()
+                .and_then(|target| target.dyn_into::<Element>().ok());
             let belongs = |target: Element| {
                 let around = target.closest(it.surroundings());
                 matches!(around, Ok(Some(_)))

@@ -51,13 +51,13 @@ pub fn EventActions(
 pub fn Timers(controls: Controls) -> impl IntoView {
     let ids = Memo::new(move |_| {
         let timers = controls.live.timers.with(|all| {
-            let running = all.iter().filter(|(_, it)| it.timeout > 0);
+            let running = all.iter().filter(|(_, timer)| timer.timeout > 0);
             running.map(|(id, _)| *id).collect::<Vec<_>>()
         });
         let expires = |id: &u64| {
             controls.live.status.with(|s| {
-                let node = s.nodes.iter().find(|it| it.id == *id);
-                *id != s.leader && node.is_some_and(|it| it.state == State::Running)
+                let node = s.nodes.iter().find(|node| node.id == *id);
+                *id != s.leader && node.is_some_and(|node| node.state == State::Running)
             })
         };
         timers.into_iter().filter(expires).collect::<Vec<_>>()

@@ -2,12 +2,13 @@
 //! tab.
 
 use leptos::prelude::*;
-use leptos::web_sys::{HtmlDialogElement, KeyboardEvent};
+use leptos::web_sys::HtmlDialogElement;
 use leptos::{ev, html};
 
 use crate::live::Client;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus::focus;
+use crate::parts::input::on_escape;
 use model::reset::{Kept, Stage};
 use view_model::reset::{head, lines, more};
 
@@ -65,12 +66,7 @@ fn Question(
         // Each tab shows the result on its own reset screen.
         action.take_anyway(async move { cluster.reset.delete_all().await.map(|_| String::new()) });
     };
-    let escape = move |event: KeyboardEvent| {
-        if event.key() == "Escape" {
-            event.prevent_default();
-            close();
-        }
-    };
+    let escape = on_escape(close);
     let lines = lines(&kept);
     view! {
         <div class="question" role="group" aria-labelledby="reset-asks" on:keydown=escape>

@@ -120,12 +120,7 @@ pub fn Lesson(
 /// Says what keeps the experiment from starting. The main button helps.
 #[component]
 fn ObstacleMessage(trial: Trial) -> impl IntoView {
-    let words = move || {
-        let words = trial
-            .obstacle
-            .with(|it| it.as_ref().map(|it| it.words.clone()));
-        words.unwrap_or_default()
-    };
+    let words = move || trial.obstacle.get().unwrap_or_default().words;
     view! {
         <p class="obstacle" role="status" data-testid="obstacle" hidden=move || words().is_empty()>{words}</p>
     }
@@ -151,15 +146,16 @@ fn Now(virtual_time: VirtualTime, trial: Trial) -> impl IntoView {
         if is_stopped.get() {
             return "Time has stopped. Step, or press Play.".to_owned();
         }
-        let missing = trial
-            .progress
-            .with(|p| p.now.as_ref().map(|it| it.missing.clone()));
-        missing.unwrap_or_default()
+        let now = trial.progress.get().now;
+        now.map(|now| now.missing).unwrap_or_default()
     };
     let told = Memo::new(move |_| {
         trial
             .progress
-            .with(|p| p.done.get(at.get()).cloned())
+            .read()
+            .done
+            .get(at.get())
+            .cloned()
             .unwrap_or_default()
     });
     let terms = move || {

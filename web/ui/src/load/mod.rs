@@ -10,6 +10,7 @@ use leptos::web_sys::SubmitEvent;
 use crate::live::Client;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::chooser::{chooser, numbers, sizes};
+use crate::signal::set_if_changed;
 use model::ApiError;
 use model::load::plan::Plan;
 use model::load::{Figures, OperationKind};
@@ -64,16 +65,6 @@ impl Draft {
 
 #[component]
 pub fn Load(client: Client) -> impl IntoView {
-    view! {
-        <section class="load" aria-labelledby="load-title">
-            <h2 class="unseen" id="load-title">"Load"</h2>
-            <Generator client />
-        </section>
-    }
-}
-
-#[component]
-fn Generator(client: Client) -> impl IntoView {
     let action = ActionStatus::keeping();
     let draft = Draft::new();
     // A script can start the load, too.
@@ -87,9 +78,7 @@ fn Generator(client: Client) -> impl IntoView {
         {
             action.say(sentence(last));
         }
-        if figures.with_untracked(|shown| *shown != next) {
-            figures.set(next);
-        }
+        set_if_changed(figures, next);
     };
     set_interval(look, LOOK_EVERY);
     let runs = Memo::new(move |_| figures.with(|it| it.as_ref().is_some_and(|it| it.running)));
@@ -116,17 +105,20 @@ fn Generator(client: Client) -> impl IntoView {
         };
     };
     view! {
-        <form class="generator" on:submit=start autocomplete="off" aria-labelledby="load-title">
-            <Fields draft />
-            <div class="acts">
-                <button class="primary" type="submit" data-testid="load-start"
-                    aria-disabled=move || runs.get().then_some("true").or_else(|| action.disabled())>"Start"</button>
-                <button type="button" data-testid="load-stop" on:click=stop
-                    aria-disabled=move || (!runs.get()).then_some("true")>"Stop"</button>
-            </div>
-            <Live figures />
-            <ActionMessage action hook="load-told" />
-        </form>
+        <section class="load" aria-labelledby="load-title">
+            <h2 class="unseen" id="load-title">"Load"</h2>
+            <form class="generator" on:submit=start autocomplete="off" aria-labelledby="load-title">
+                <Fields draft />
+                <div class="acts">
+                    <button class="primary" type="submit" data-testid="load-start"
+                        aria-disabled=move || runs.get().then_some("true").or_else(|| action.disabled())>"Start"</button>
+                    <button type="button" data-testid="load-stop" on:click=stop
+                        aria-disabled=move || (!runs.get()).then_some("true")>"Stop"</button>
+                </div>
+                <Live figures />
+                <ActionMessage action hook="load-told" />
+            </form>
+        </section>
     }
 }
 

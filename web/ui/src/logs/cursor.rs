@@ -7,6 +7,7 @@ use leptos::web_sys::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 
 use super::pinch::Pinch;
 use super::scroll::Scroll;
+use crate::parts::input::{capture_pointer, has_modifier};
 use crate::parts::swipe::own_swipes;
 use crate::shown::Shown;
 use crate::shown::entry::EntrySelection;
@@ -95,9 +96,7 @@ pub fn Cursor(shown: Shown, scroll: Scroll, selection: EntrySelection) -> impl I
                 is_drag: true,
                 ..held
             }));
-            if let Err(error) = slider.set_pointer_capture(event.pointer_id()) {
-                leptos::logging::warn!("the pointer was not captured: {error:?}");
-            }
+            capture_pointer(Some(&slider), &event);
         }
         let width = f64::from(slider.client_width().max(1));
         let entries = window.with_untracked(|it| it.entries()) as f64 * by / width;
@@ -140,7 +139,7 @@ pub fn Cursor(shown: Shown, scroll: Scroll, selection: EntrySelection) -> impl I
         scroll.zoom(by, at / 100.0);
     };
     let keys = move |event: KeyboardEvent| {
-        if event.ctrl_key() || event.alt_key() || event.meta_key() {
+        if has_modifier(&event) {
             return;
         }
         match event.key().as_str() {

@@ -93,7 +93,12 @@ pub fn Logs(shown: Shown, selection: EntrySelection) -> impl IntoView {
                 <span class="pair" title="No longer in the log, but in the node's snapshot">
                     <span class="sample folded"></span>"snapshot"
                 </span>
-                {known_legend()}
+                <span class="pair" title="The leader knows that the follower's log is on its disk up to here">
+                    <span class="sample match"></span>"match"
+                </span>
+                <span class="pair" title="The next entry that the leader sends to the follower begins here">
+                    <span class="sample next"></span>"next"
+                </span>
             </p>
             <ActionMessage action hook="logs-told" />
         </section>
@@ -107,16 +112,4 @@ fn rem() -> f64 {
     let size = style.and_then(|it| it.get_property_value("font-size").ok());
     let size = size.and_then(|it| it.trim_end_matches("px").parse().ok());
     size.unwrap_or(16.0)
-}
-
-/// For etcd's members, this isn't known.
-fn known_legend() -> impl IntoView {
-    view! {
-        <span class="pair" title="The leader knows that the follower's log is on its disk up to here">
-            <span class="sample match"></span>"match"
-        </span>
-        <span class="pair" title="The next entry that the leader sends to the follower begins here">
-            <span class="sample next"></span>"next"
-        </span>
-    }
 }

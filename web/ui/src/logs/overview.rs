@@ -6,6 +6,7 @@ use leptos::prelude::*;
 use leptos::web_sys::PointerEvent;
 
 use super::scroll::Scroll;
+use crate::parts::input::capture_pointer;
 use crate::parts::swipe::own_swipes;
 use view_model::logs::window::View;
 use view_model::text::figures::grouped;
@@ -25,11 +26,7 @@ pub fn Overview(scroll: Scroll) -> impl IntoView {
         if event.button() != 0 {
             return;
         }
-        if let Some(track) = track.get_untracked()
-            && let Err(error) = track.set_pointer_capture(event.pointer_id())
-        {
-            leptos::logging::warn!("the pointer was not captured: {error:?}");
-        }
+        capture_pointer(track.get_untracked(), &event);
         let index = under(&event);
         let window = scroll.window.get_untracked();
         let is_thumb = window.has(index) && scroll.view.get_untracked() != View::All;

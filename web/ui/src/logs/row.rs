@@ -79,23 +79,10 @@ fn with_commands(
         .into_iter()
         .filter(|it| matches!(it.kind, SegmentKind::Folded { .. }));
     let entries = (window.from.max(node.first_index)..=window.to).filter_map(|index| {
-        let entry = segments(
-            node,
-            Window {
-                from: index,
-                to: index,
-            },
-        )
-        .pop()?;
-        let (left, width) = window.place(index, index)?;
-        Some((
-            Segment {
-                left,
-                width,
-                ..entry
-            },
-            command(index),
-        ))
+        let (from, to) = (index, index);
+        let mut entry = segments(node, Window { from, to }).pop()?;
+        (entry.left, entry.width) = window.place(from, to)?;
+        Some((entry, command(index)))
     });
     folded.map(|it| (it, None)).chain(entries).collect()
 }

@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use leptos::web_sys::WheelEvent;
 
 use crate::shown::Shown;
+use crate::signal::set_if_changed;
 use view_model::logs::input::sideways;
 use view_model::logs::window::{Kept, View, Window};
 
@@ -85,11 +86,8 @@ impl Scroll {
     }
 
     fn turn(self, next: impl FnOnce(View, Kept, Window) -> View) {
-        let view = self.view.get_untracked();
-        let next = next(view, self.kept.get_untracked(), self.window.get_untracked());
-        if next != view {
-            self.view.set(next);
-        }
+        let (kept, now) = (self.kept.get_untracked(), self.window.get_untracked());
+        set_if_changed(self.view, next(self.view.get_untracked(), kept, now));
     }
 
     /// Shows `by` times as many entries. The one at `part` of the width stays there, if the logs allow that. Returns

@@ -2,7 +2,6 @@
 
 use leptos::html;
 use leptos::prelude::*;
-use leptos::web_sys::KeyboardEvent;
 
 use super::label::tab;
 use crate::controls::Controls;
@@ -14,6 +13,7 @@ use crate::controls::verb_button::MenuVerbs;
 use crate::nodes::role::NodeRole;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus::{focus, focus_first};
+use crate::parts::input::on_escape;
 use crate::parts::reveal::go_to;
 use crate::shown::Shown;
 use model::simulated::Coming;
@@ -77,12 +77,7 @@ fn Popover(title: String, selected: Selected, children: Children) -> impl IntoVi
             focus(close.as_ref());
         }
     });
-    let escape = move |event: KeyboardEvent| {
-        if event.key() == "Escape" && !event.default_prevented() {
-            event.prevent_default();
-            selected.close();
-        }
-    };
+    let escape = on_escape(move || selected.close());
     view! {
         <div class="menu over-map" role="dialog" aria-label=label data-testid="map-menu" on:keydown=escape>
             <div class="head">

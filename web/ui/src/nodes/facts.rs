@@ -17,18 +17,12 @@ pub fn Facts(node: Memo<NodeStatus>) -> impl IntoView {
         true => "–".to_owned(),
         false => value,
     };
-    let vote = move || {
-        node.with(|n| match n.vote {
-            0 => "–".to_owned(),
-            vote => vote.to_string(),
-        })
+    let dash_for_0 = |figure: u64| match figure {
+        0 => "–".to_owned(),
+        figure => figure.to_string(),
     };
-    let snapshot = move || {
-        node.with(|n| match n.snapshot_index {
-            0 => "–".to_owned(),
-            index => index.to_string(),
-        })
-    };
+    let vote = move || dash_for_0(node.read().vote);
+    let snapshot = move || dash_for_0(node.read().snapshot_index);
     let snapshot_title = move || {
         node.with(|n| match n.snapshot_index {
             0 => "No snapshot yet".to_owned(),
@@ -36,13 +30,9 @@ pub fn Facts(node: Memo<NodeStatus>) -> impl IntoView {
         })
     };
     let wal = move || {
-        node.with(|n| {
-            format!(
-                "{} · {}",
-                figures::grouped(n.wal_records),
-                figures::bytes(n.wal_bytes)
-            )
-        })
+        let node = node.read();
+        let records = figures::grouped(node.wal_records);
+        format!("{records} · {}", figures::bytes(node.wal_bytes))
     };
     let digest = move || {
         node.with(|n| match figures::head(&n.digest, DIGEST_SHOWN) {

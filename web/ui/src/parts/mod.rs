@@ -1,7 +1,7 @@
 //! Controls and texts that several panels use.
 //!
 //! - [`action`] runs actions and shows each result where the action was started.
-//! - [`chooser`] is for input, [`focus`] for people who use the keyboard, [`swipe`] for fingers,
+//! - [`chooser`] and [`input`] are for input, [`focus`] for people who use the keyboard, [`swipe`] for fingers,
 //!   and [`highlight`] for the pointer. [`reveal`] shows what is hidden.
 //! - [`look`], [`time`], [`visible_text`] and [`linked_text`] draw nodes, times and texts.
 //! - [`save`], [`copy_link`] and [`progress`]: files, links, and long work.
@@ -12,6 +12,7 @@ pub mod chooser;
 pub mod copy_link;
 pub mod focus;
 pub mod highlight;
+pub mod input;
 pub mod linked_text;
 pub mod look;
 pub mod program;

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 use leptos::web_sys::{Blob, HtmlAnchorElement, Url};
-use wasm_bindgen::JsCast;
+use wasm_bindgen::{JsCast, JsValue};
 
 use client::Cluster;
 use client::control::snapshots::{Backup, TIMEOUT_MS};
@@ -65,28 +65,17 @@ pub async fn save_run(cluster: &Cluster) -> Result<String, ApiError> {
 /// Why the browser doesn't save the file.
 pub fn save_picture(svg: &str) -> Result<String, ApiError> {
     const NAME: &str = "tabraft.svg";
-    let failed = |error| {
-        ApiError::browser(
-            "The file could not be saved",
-            browser::error::message(&error),
-        )
-    };
+
     let parts = js_sys::Array::of1(&svg.into());
-    let blob = Blob::new_with_str_sequence(&parts).map_err(failed)?;
+    let blob = Blob::new_with_str_sequence(&parts).map_err(not_saved)?;
     download(&blob, NAME)?;
     Ok(format!("Saved as {NAME}."))
 }
 
 fn download(blob: &Blob, file_name: &str) -> Result<(), ApiError> {
-    let failed = |error| {
-        ApiError::browser(
-            "The file could not be saved",
-            browser::error::message(&error),
-        )
-    };
-    let link = document().create_element("a").map_err(failed)?;
+    let link = document().create_element("a").map_err(not_saved)?;
     let link: HtmlAnchorElement = link.unchecked_into();
-    let url = Url::create_object_url_with_blob(blob).map_err(failed)?;
+    let url = Url::create_object_url_with_blob(blob).map_err(not_saved)?;
     link.set_href(&url);
     link.set_download(file_name);
     link.click();
@@ -97,4 +86,11 @@ fn download(blob: &Blob, file_name: &str) -> Result<(), ApiError> {
     };
     set_timeout(give_up, KEPT_FOR);
     Ok(())
+}
+
+fn not_saved(error: JsValue) -> ApiError {
+    ApiError::browser(
+        "The file could not be saved",
+        browser::error::message(&error),
+    )
 }

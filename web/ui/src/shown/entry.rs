@@ -73,7 +73,7 @@ impl EntrySelection {
             // Compare with the answers: the page may learn only later that a node has stopped.
             let silent = self.shown.live.status.with_untracked(|s| {
                 let ids = s.nodes.iter().map(|n| n.id);
-                let answered = |id: &u64| told.iter().any(|it| it.node == *id);
+                let answered = |id: &u64| told.iter().any(|answer| answer.node == *id);
                 ids.filter(|id| !answered(id)).collect::<Vec<_>>()
             });
             Ok(match silent.as_slice() {

@@ -8,7 +8,7 @@ use view_model::history::marks::MarkKind;
 use view_model::logs::segments::LOOKS;
 use view_model::text::figures::{duration_in_short, grouped};
 use view_model::text::node_names::name;
-use view_model::timeline::bands::{Band, Links, Phase, Placed};
+use view_model::timeline::bands::{self, Band, Links, Phase, Placed};
 use view_model::timeline::charts::view_box;
 use view_model::timeline::picture::Picture;
 
@@ -168,23 +168,10 @@ pub fn Legend(picture: RwSignal<Picture>) -> impl IntoView {
         (MarkKind::Links, "links changed"),
         (MarkKind::Contradiction, "contradiction"),
     ];
-    let has_phase = move |is: fn(Phase) -> bool| {
-        picture.with(|p| p.rows.iter().any(|r| r.bands.iter().any(|it| is(it.what))))
-    };
-    let has_links = move |what: Links| {
-        picture.with(|p| {
-            p.rows
-                .iter()
-                .any(|r| r.links.iter().any(|it| it.what == what))
-        })
-    };
-    let has_mark = move |kind: MarkKind| {
-        picture.with(|p| {
-            p.rows
-                .iter()
-                .any(|r| r.marks.iter().any(|it| it.kind == kind))
-        })
-    };
+    let has = move |is_in: &dyn Fn(&bands::Row) -> bool| picture.read().rows.iter().any(is_in);
+    let has_phase = move |is: IsShown| has(&|row| row.bands.iter().any(|band| is(band.what)));
+    let has_links = move |what| has(&|row| row.links.iter().any(|band| band.what == what));
+    let has_mark = move |kind| has(&|row| row.marks.iter().any(|mark| mark.kind == kind));
     let no_writes = move || picture.with(|p| p.charts.writes.is_empty());
     view! {
         <ul class="hint legend">

@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use leptos::web_sys::{KeyboardEvent, PointerEvent};
 
 use super::rows::percent;
+use crate::parts::input::{capture_pointer, has_modifier};
 use crate::parts::swipe::own_swipes;
 use crate::parts::time::time_of_day;
 use crate::shown::player::Player;
@@ -54,11 +55,7 @@ impl Drag {
         if event.button() != 0 {
             return;
         }
-        if let Some(area) = self.area.get_untracked()
-            && let Err(error) = area.set_pointer_capture(event.pointer_id())
-        {
-            leptos::logging::warn!("the pointer was not captured: {error:?}");
-        }
+        capture_pointer(self.area.get_untracked(), event);
         self.is_pressed.set_value(true);
         // A finger may only want to scroll the page. It then moves up or down first, and the browser takes over.
         let is_finger = event.pointer_type() == "touch";
@@ -98,7 +95,7 @@ impl Drag {
 pub fn Scrub(player: Player, picture: RwSignal<Picture>, summary: Memo<Summary>) -> impl IntoView {
     let drag = Drag::new(player, picture);
     let keys = move |event: KeyboardEvent| {
-        if event.ctrl_key() || event.alt_key() || event.meta_key() {
+        if has_modifier(&event) {
             return;
         }
         if press_key(player, picture, &event.key()) {

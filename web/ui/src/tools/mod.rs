@@ -39,47 +39,20 @@ enum Tool {
     Reset,
 }
 
-const ALL: [Tool; 9] = [
-    Tool::Room,
-    Tool::Keys,
-    Tool::Links,
-    Tool::Settings,
-    Tool::Speed,
-    Tool::Files,
-    Tool::Machines,
-    Tool::Words,
-    Tool::Reset,
+/// Each tool, with the id of its panel and its label.
+const ALL: [(Tool, &str, &str); 9] = [
+    (Tool::Room, "tool-room", "Room"),
+    (Tool::Keys, "tool-keys", "All keys"),
+    (Tool::Links, "tool-links", "Links"),
+    (Tool::Settings, "tool-settings", "Settings"),
+    (Tool::Speed, "tool-speed", "Speed test"),
+    (Tool::Files, "tool-files", "Save and share"),
+    (Tool::Machines, "machines", "etcd"),
+    (Tool::Words, "tool-words", "Glossary"),
+    (Tool::Reset, "tool-reset", "Reset"),
 ];
 
 impl Tool {
-    fn label(self) -> &'static str {
-        match self {
-            Self::Room => "Room",
-            Self::Keys => "All keys",
-            Self::Links => "Links",
-            Self::Settings => "Settings",
-            Self::Speed => "Speed test",
-            Self::Files => "Save and share",
-            Self::Machines => "etcd",
-            Self::Words => "Glossary",
-            Self::Reset => "Reset",
-        }
-    }
-
-    fn id(self) -> &'static str {
-        match self {
-            Self::Room => "tool-room",
-            Self::Keys => "tool-keys",
-            Self::Links => "tool-links",
-            Self::Settings => "tool-settings",
-            Self::Speed => "tool-speed",
-            Self::Files => "tool-files",
-            Self::Machines => "machines",
-            Self::Words => "tool-words",
-            Self::Reset => "tool-reset",
-        }
-    }
-
     /// Whether it only makes sense if this page controls the nodes.
     fn needs_control(self) -> bool {
         matches!(self, Self::Links | Self::Settings | Self::Words)
@@ -130,18 +103,18 @@ pub fn Tools(
     };
     let offered = ALL
         .into_iter()
-        .filter(|tool| has_room || *tool != Tool::Room)
-        .filter(|tool| client.offers().control || !tool.needs_control());
-    let buttons = offered.clone().map(|tool| {
+        .filter(|(tool, ..)| has_room || *tool != Tool::Room)
+        .filter(|(tool, ..)| client.offers().control || !tool.needs_control());
+    let buttons = offered.clone().map(|(tool, id, label)| {
         view! {
-            <button type="button" aria-controls=tool.id() data-testid=format!("open-{}", tool.id())
+            <button type="button" aria-controls=id data-testid=format!("open-{id}")
                 aria-expanded=move || (front.get() == tool).to_string()
                 on:click=move |_| front.set(tool)>
-                {tool.label()}
+                {label}
             </button>
         }
     });
-    let panels = offered.map(|tool| {
+    let panels = offered.map(|(tool, id, _)| {
         let inside = match tool {
             Tool::Room => view! { <RoomPanel client shown /> }.into_any(),
             Tool::Keys => view! { <Keys shown controls source=keys /> }.into_any(),
@@ -163,7 +136,7 @@ pub fn Tools(
             Tool::Reset => view! { <Reset client /> }.into_any(),
         };
         view! {
-            <div class="tool" id=tool.id() hidden=move || front.get() != tool>
+            <div class="tool" id=id hidden=move || front.get() != tool>
                 {inside}
             </div>
         }

@@ -153,11 +153,12 @@ pub fn Write(
         let (cluster, key) = (client.cluster(), key.get_untracked());
         action.take(timed(async move {
             let w = cluster.data.delete(&key, choice.call()).await?;
-            Ok(if w.effect {
-                written(client, "Deleted", w)
+            let what = if w.effect {
+                "Deleted"
             } else {
-                written(client, "Nothing to delete", w)
-            })
+                "Nothing to delete"
+            };
+            Ok(written(client, what, w))
         }));
     };
 

@@ -100,13 +100,7 @@ impl Mark {
 
 /// In order of time.
 #[derive(Debug, Default)]
-pub struct Marks(VecDeque<Mark>);
-
-impl FromIterator<Mark> for Marks {
-    fn from_iter<I: IntoIterator<Item = Mark>>(marks: I) -> Self {
-        Self(marks.into_iter().collect())
-    }
-}
+pub struct Marks(pub(crate) VecDeque<Mark>);
 
 impl Marks {
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = &Mark> {
@@ -131,7 +125,7 @@ impl Marks {
 
     /// Forgets everything after a moment.
     pub fn rewind(&mut self, to_ms: f64) {
-        self.0.retain(|it| it.at_ms <= to_ms);
+        self.0.retain(|mark| mark.at_ms <= to_ms);
     }
 
     /// Adds the mark for a reported event.

@@ -140,7 +140,7 @@ impl History {
 
     /// Forgets everything after a moment, in milliseconds since the Unix epoch.
     pub fn rewind(&mut self, to_ms: f64) {
-        self.samples.retain(|it| it.at_ms <= to_ms);
+        self.samples.retain(|sample| sample.at_ms <= to_ms);
         if let Some(last) = self.samples.back_mut() {
             last.until_ms = last.until_ms.min(to_ms);
         }
@@ -204,9 +204,9 @@ impl History {
 
     /// When the next or previous sample was taken, in milliseconds since the Unix epoch.
     pub fn beside(&self, at_ms: f64, later: bool) -> Option<f64> {
-        let after = self.samples.partition_point(|it| it.at_ms <= at_ms);
+        let after = self.samples.partition_point(|sample| sample.at_ms <= at_ms);
         let place = if later { after } else { after.checked_sub(2)? };
-        self.samples.get(place).map(|it| it.at_ms)
+        self.samples.get(place).map(|sample| sample.at_ms)
     }
 
     /// The samples that are valid between two moments, each with its beginning and end, in

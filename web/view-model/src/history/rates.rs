@@ -46,13 +46,7 @@ impl Rate {
 
 /// In order of time.
 #[derive(Debug, Default)]
-pub struct Rates(VecDeque<Rate>);
-
-impl FromIterator<Rate> for Rates {
-    fn from_iter<I: IntoIterator<Item = Rate>>(rates: I) -> Self {
-        Self(rates.into_iter().collect())
-    }
-}
+pub struct Rates(pub(crate) VecDeque<Rate>);
 
 impl Rates {
     pub fn iter(&self) -> impl Iterator<Item = &Rate> {
@@ -92,7 +86,7 @@ impl Rates {
 
     /// Forgets everything after a moment.
     pub fn rewind(&mut self, to_ms: f64) {
-        self.0.retain(|it| it.to_ms <= to_ms);
+        self.0.retain(|rate| rate.to_ms <= to_ms);
     }
 
     fn join_older(&mut self) {

@@ -92,7 +92,7 @@ impl Readings {
                 return;
             }
             of = same.then(|| last.source.clone());
-            known = last.rows.iter().map(|it| (it.key.clone(), it)).collect();
+            known = last.rows.iter().map(|row| (row.key.clone(), row)).collect();
         }
         let mut bytes = 0;
         let share = |row: Arc<Pair>| match known.get(&row.key) {
@@ -128,7 +128,7 @@ impl Readings {
 
     /// Forgets everything after a moment.
     pub fn rewind(&mut self, to_ms: f64) {
-        self.readings.retain(|it| it.from_ms <= to_ms);
+        self.readings.retain(|reading| reading.from_ms <= to_ms);
         if let Some(last) = self.readings.back_mut() {
             last.to_ms = last.to_ms.min(to_ms);
         }
@@ -138,7 +138,9 @@ impl Readings {
 
     /// What is known about a moment.
     pub fn at(&self, at_ms: f64) -> Then<'_> {
-        let after = self.readings.partition_point(|it| it.from_ms <= at_ms);
+        let after = self
+            .readings
+            .partition_point(|reading| reading.from_ms <= at_ms);
         let Some(reading) = after.checked_sub(1).and_then(|i| self.readings.get(i)) else {
             return if at_ms < self.forgotten_ms {
                 Then::Forgotten
@@ -166,7 +168,7 @@ impl Readings {
         while self.bytes > BYTES_MAX / 4 * 3 && self.readings.len() > 1 {
             let some = (self.readings.len() / 4).max(1);
             self.readings.drain(..some);
-            self.forgotten_ms = self.readings.front().map_or(0.0, |it| it.from_ms);
+            self.forgotten_ms = self.readings.front().map_or(0.0, |reading| reading.from_ms);
             self.bytes = self.taken();
         }
     }
@@ -174,7 +176,7 @@ impl Readings {
     /// The size of all rows. Shared rows count once.
     fn taken(&self) -> usize {
         let mut seen = HashSet::new();
-        let rows = self.readings.iter().flat_map(|it| &it.rows);
+        let rows = self.readings.iter().flat_map(|reading| &reading.rows);
         rows.filter(|row| seen.insert(Arc::as_ptr(row)))
             .map(|row| row.bytes())
             .sum()

@@ -38,13 +38,13 @@ struct Row {
 impl Held {
     /// Takes the result of a scan that asked for one row more than is shown.
     pub fn new(found: &[(Bytes, Bytes)]) -> Self {
-        let rows = found.iter().take(ROWS_MAX).map(|it| {
+        let rows = found.iter().take(ROWS_MAX).map(|found| {
             let mut hasher = DefaultHasher::new();
-            it.1.hash(&mut hasher);
+            found.1.hash(&mut hasher);
             Row {
-                key: it.0.clone(),
+                key: found.0.clone(),
                 value_hash: hasher.finish(),
-                shown: pair(it),
+                shown: pair(found),
             }
         });
         Self {
@@ -152,14 +152,16 @@ impl Stands {
 
     /// Whether nodes have diverged.
     pub fn alarm(&self) -> bool {
-        self.others.iter().any(|it| it.stand == Stand::Diverged)
+        self.others
+            .iter()
+            .any(|other| other.stand == Stand::Diverged)
     }
 
     /// The nodes that differ now, to pass as `before` next time.
     pub fn versions(&self, nodes: &[NodeStatus]) -> Versions {
         let differs = |n: &&NodeStatus| {
             let mut others = self.others.iter();
-            others.any(|it| it.id == n.id && it.stand != Stand::Same)
+            others.any(|other| other.id == n.id && other.stand != Stand::Same)
         };
         let differing = nodes.iter().filter(differs);
         differing.map(|n| (n.id, version(n))).collect()
@@ -232,28 +234,34 @@ pub fn compare(
     known: &BTreeMap<String, Arc<Held>>,
     settled: bool,
 ) -> Compared {
-    let held = |it: &Other| known.get(&it.digest).map(|held| &**held);
+    let held = |other: &Other| known.get(&other.digest).map(|held| &**held);
     let others = stands.others.iter();
-    let different: Vec<_> = others.filter(|it| it.stand.differs()).collect();
+    let different: Vec<_> = others.filter(|other| other.stand.differs()).collect();
     let read: Vec<_> = different
         .iter()
-        .filter_map(|it| Some((*it, held(it)?)))
+        .filter_map(|other| Some((*other, held(other)?)))
         .collect();
     // A row is the same everywhere only if the rows of all nodes are known.
     let all_known = settled
         && read.len() == different.len()
-        && stands.others.iter().all(|it| it.stand != Stand::Moving);
+        && stands
+            .others
+            .iter()
+            .all(|other| other.stand != Stand::Moving);
     let rows = shown.map(|shown| mark(shown, &read, all_known));
     let counted = rows.as_ref().map(|rows| {
         let of = |id| {
             let differs = |row: &&Marked| row.marks.iter().any(|mark| mark.node == id);
             rows.iter().filter(differs).count()
         };
-        let counts = read.iter().map(|(it, _)| (it.id, of(it.id))).collect();
+        let counts = read
+            .iter()
+            .map(|(other, _)| (other.id, of(other.id)))
+            .collect();
         sentences::Counted {
             differ: counts,
             rows: rows.len(),
-            first: shown.is_some_and(|it| it.more),
+            first: shown.is_some_and(|rows| rows.more),
         }
     });
     Compared {

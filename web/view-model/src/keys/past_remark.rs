@@ -57,12 +57,12 @@ fn what_came(reading: &Reading, next: Option<&Reading>, at_ms: f64) -> String {
 /// How many keys were added, removed or changed.
 fn differences(before: &Reading, after: &Reading) -> usize {
     let missing = |from: &Reading, to: &Reading| {
-        let is_there = |key: &str| to.rows.iter().any(|it| it.key == key);
-        from.rows.iter().filter(|it| !is_there(&it.key)).count()
+        let is_there = |key: &str| to.rows.iter().any(|row| row.key == key);
+        from.rows.iter().filter(|row| !is_there(&row.key)).count()
     };
     let changed = before.rows.iter().filter(|row| {
-        let same_key = after.rows.iter().find(|it| it.key == row.key);
-        same_key.is_some_and(|it| it.value != row.value)
+        let same_key = after.rows.iter().find(|later| later.key == row.key);
+        same_key.is_some_and(|later| later.value != row.value)
     });
     changed.count() + missing(before, after) + missing(after, before)
 }

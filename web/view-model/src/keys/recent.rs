@@ -13,10 +13,10 @@ pub fn arranged(
     rows: &[Arc<Pair>],
     typed: &str,
 ) -> VecDeque<Arc<Pair>> {
-    let is_known = |row: &&Arc<Pair>| before.iter().any(|it| it == *row);
+    let is_known = |row: &&Arc<Pair>| before.iter().any(|known| known == *row);
     let (known, mut new): (Vec<_>, Vec<_>) = rows.iter().partition(is_known);
-    new.sort_by_key(|it| it.key == typed);
-    let kept = before.iter().filter(|it| known.contains(it));
+    new.sort_by_key(|row| row.key == typed);
+    let kept = before.iter().filter(|row| known.contains(row));
     new.into_iter().rev().chain(kept).cloned().collect()
 }
 
@@ -34,7 +34,7 @@ mod tests {
         };
         let rows = |all: &[(&str, &str)]| all.iter().map(pair).collect::<Vec<_>>();
         let keys = |all: &VecDeque<Arc<Pair>>| {
-            let keys = all.iter().map(|it| it.key.as_str());
+            let keys = all.iter().map(|row| row.key.as_str());
             keys.collect::<Vec<_>>().concat()
         };
         let first = arranged(
@@ -51,7 +51,7 @@ mod tests {
 
         // More than are listed.
         let names: Vec<String> = (0..60).map(|n| format!("{n:02}")).collect();
-        let mut many: Vec<_> = names.iter().map(|it| (it.as_str(), "1")).collect();
+        let mut many: Vec<_> = names.iter().map(|name| (name.as_str(), "1")).collect();
         let before = arranged(&VecDeque::new(), &rows(&many), "");
         many[7].1 = "2";
         assert!(keys(&arranged(&before, &rows(&many), "")).starts_with("075958"));

@@ -3,7 +3,7 @@
 use super::compare::{Difference, Mark, Marked, Other, Stand, Stands};
 use crate::text::figures::{self, grouped};
 use crate::text::invisible;
-use crate::text::node_names::{nodes, subject};
+use crate::text::node_names::{are, nodes, subject};
 
 /// How many rows differ.
 #[derive(Debug, Default)]
@@ -20,11 +20,11 @@ pub struct Counted {
 pub fn sentence(stands: &Stands, counted: Option<&Counted>) -> String {
     let Stands { others, away, keys } = stands;
     let of = |wanted: fn(Stand) -> bool| {
-        let found = others.iter().filter(move |it| wanted(it.stand));
-        found.map(|it| it.id).collect::<Vec<_>>()
+        let found = others.iter().filter(move |other| wanted(other.stand));
+        found.map(|other| other.id).collect::<Vec<_>>()
     };
     let mut sentences = Vec::new();
-    let diverged = of(|it| it == Stand::Diverged);
+    let diverged = of(|stand| stand == Stand::Diverged);
     if !diverged.is_empty() {
         let verb = if diverged.len() == 1 { "has" } else { "have" };
         sentences.push(format!(
@@ -34,36 +34,29 @@ pub fn sentence(stands: &Stands, counted: Option<&Counted>) -> String {
     }
     if others.is_empty() {
         sentences.push("There is no other node to compare with.".to_owned());
-    } else if others.iter().all(|it| it.stand == Stand::Same) {
+    } else if others.iter().all(|other| other.stand == Stand::Same) {
         sentences.push(all_same(others.len() + 1, *keys));
     }
     for other in others {
         sentences.extend(one(other, counted));
     }
-    let moving = of(|it| it == Stand::Moving);
-    sentences.extend(match moving.as_slice() {
-        [] => None,
-        [_] => Some(format!(
-            "{} is still applying entries and will be compared afterwards.",
-            subject(&moving)
-        )),
-        _ => Some(format!(
-            "{} are still applying entries and will be compared afterwards.",
-            subject(&moving)
-        )),
-    });
-    sentences.extend(match away.as_slice() {
-        [] => None,
-        [_] => Some(format!("{} is not running.", subject(away))),
-        _ => Some(format!("{} are not running.", subject(away))),
-    });
+    let moving = of(|stand| stand == Stand::Moving);
+    if !moving.is_empty() {
+        sentences.push(are(
+            &moving,
+            "still applying entries and will be compared afterwards.",
+        ));
+    }
+    if !away.is_empty() {
+        sentences.push(are(away, "not running."));
+    }
     sentences.join(" ")
 }
 
 /// The same for a moment of the past.
 pub fn past(stands: &Stands) -> String {
     let mut words = sentence(stands, None);
-    if stands.others.iter().any(|it| it.stand.differs()) {
+    if stands.others.iter().any(|other| other.stand.differs()) {
         words += " The page did not record which keys differed.";
     }
     words

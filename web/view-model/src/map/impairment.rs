@@ -240,11 +240,14 @@ pub fn deed(fault: &LinkFault) -> String {
 
 fn delay(fault: &LinkFault) -> Option<String> {
     let (least, most) = (fault.delay_ms, fault.delay_ms + fault.jitter_ms);
-    match most > 0.0 {
-        false => None,
-        true if fault.jitter_ms > 0.0 => Some(format!("{} to {} ms", number(least), number(most))),
-        true => Some(format!("{} ms", number(most))),
+    if most <= 0.0 {
+        return None;
     }
+    Some(if fault.jitter_ms > 0.0 {
+        format!("{} to {} ms", number(least), number(most))
+    } else {
+        format!("{} ms", number(most))
+    })
 }
 
 fn share(percent: f64, what: &str) -> Option<String> {

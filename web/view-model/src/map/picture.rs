@@ -48,9 +48,12 @@ impl<'a> Picture<'a> {
 
 /// Draws these pictures. Several follow each other, again and again.
 pub fn draw(pictures: &[Picture<'_>]) -> String {
-    let rows = pictures.iter().map(|it| members(it.status).len()).max();
+    let rows = pictures
+        .iter()
+        .map(|picture| members(picture.status).len())
+        .max();
     let height = LOGS + ROW * rows.unwrap_or(0) as f64 + 8.0;
-    let whole_ms: u64 = pictures.iter().map(|it| it.ms).sum();
+    let whole_ms: u64 = pictures.iter().map(|picture| picture.ms).sum();
     let (mut style, mut groups) = (STYLE.to_owned(), String::new());
     let mut from_ms = 0;
     for (n, picture) in pictures.iter().enumerate() {
@@ -79,16 +82,16 @@ pub fn draw(pictures: &[Picture<'_>]) -> String {
 }
 
 fn members(status: &Status) -> Vec<&NodeStatus> {
-    let mut all: Vec<_> = status.nodes.iter().filter(|it| it.member).collect();
-    all.sort_unstable_by_key(|it| it.id);
+    let mut all: Vec<_> = status.nodes.iter().filter(|node| node.member).collect();
+    all.sort_unstable_by_key(|node| node.id);
     all
 }
 
 fn map(picture: &Picture<'_>) -> String {
     let nodes = members(picture.status);
-    let ids: Vec<u64> = nodes.iter().map(|it| it.id).collect();
+    let ids: Vec<u64> = nodes.iter().map(|node| node.id).collect();
     let place = |id: u64| {
-        let at = ids.iter().position(|it| *it == id)?;
+        let at = ids.iter().position(|other| *other == id)?;
         Some(ring::place(at, ids.len()))
     };
     let mut drawn = String::new();
@@ -180,7 +183,7 @@ fn one(node: &NodeStatus, at: Point, count: usize) -> String {
 /// The newest entries of each node. What isn't known to be committed is only outlined.
 fn logs(status: &Status) -> String {
     let nodes = members(status);
-    let last = nodes.iter().map(|it| it.last_index).max().unwrap_or(0);
+    let last = nodes.iter().map(|node| node.last_index).max().unwrap_or(0);
     let from = last.saturating_sub(ENTRIES - 1).max(1);
     let width = (WIDTH - 48.0) / ENTRIES as f64;
     let mut drawn = String::new();
@@ -275,7 +278,7 @@ mod tests {
     fn long_words_get_several_lines() {
         let text = "a leader ".repeat(20);
         let lines = lines(&text);
-        assert!(lines.len() > 2 && lines.iter().all(|it| it.len() <= LINE));
+        assert!(lines.len() > 2 && lines.iter().all(|line| line.len() <= LINE));
         assert_eq!(lines.join(" "), text.trim());
     }
 }

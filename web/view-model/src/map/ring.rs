@@ -299,7 +299,7 @@ impl Way {
 pub fn way(links: &[Link], frame: Frame, (from, to): (u64, u64)) -> Option<Way> {
     let link = links
         .iter()
-        .find(|it| it.pair() == (from, to) || it.pair() == (to, from))?;
+        .find(|link| link.pair() == (from, to) || link.pair() == (to, from))?;
     let (ends, degrees) = if link.a == from {
         ([link.from, link.to], link.degrees())
     } else {

@@ -78,11 +78,7 @@ pub fn around(leader: u64, members: &[u64], voters: &[u64]) -> Sides {
 /// The sides that result from the links that are cut, or `None` if there is only one side, or more
 /// than there are names for. Links that are cut in one direction count as cut.
 pub fn in_force(members: &[u64], faults: &[FaultyLink]) -> Option<Sides> {
-    let is_cut = |a: u64, b: u64| {
-        faults
-            .iter()
-            .any(|it| it.fault.is_cut() && [(a, b), (b, a)].contains(&(it.from, it.to)))
-    };
+    let is_cut = |a: u64, b: u64| Ways::new((a, b), faults).is_cut();
     let mut sides = Sides::new();
     let mut names = Side::ALL.into_iter();
     for &first in members {
@@ -93,18 +89,22 @@ pub fn in_force(members: &[u64], faults: &[FaultyLink]) -> Option<Sides> {
         let mut reached = vec![first];
         while let Some(id) = reached.pop() {
             if sides.insert(id, side).is_none() {
-                reached.extend(members.iter().filter(|it| **it != id && !is_cut(id, **it)));
+                reached.extend(
+                    members
+                        .iter()
+                        .filter(|other| **other != id && !is_cut(id, **other)),
+                );
             }
         }
     }
-    let made = sides.values().any(|it| *it != Side::First);
+    let made = sides.values().any(|side| *side != Side::First);
     made.then_some(sides)
 }
 
 /// The nodes of each side that has any.
 pub fn groups(sides: &Sides) -> Vec<(Side, Vec<u64>)> {
     let of = |side: Side| {
-        let on_it = sides.iter().filter(|(_, it)| **it == side);
+        let on_it = sides.iter().filter(|(_, own)| **own == side);
         (side, on_it.map(|(id, _)| *id).collect::<Vec<_>>())
     };
     let all = Side::ALL.into_iter().map(of);
@@ -114,9 +114,9 @@ pub fn groups(sides: &Sides) -> Vec<(Side, Vec<u64>)> {
 /// The voters, as reported by the node that has applied most. Empty if no node has reported
 /// any.
 pub fn voters(nodes: &[NodeStatus]) -> Vec<u64> {
-    let told = nodes.iter().filter(|it| !it.voters.is_empty());
-    let newest = told.max_by_key(|it| it.applied);
-    newest.map_or_else(Vec::new, |it| it.voters.clone())
+    let told = nodes.iter().filter(|node| !node.voters.is_empty());
+    let newest = told.max_by_key(|node| node.applied);
+    newest.map_or_else(Vec::new, |node| node.voters.clone())
 }
 
 /// What a cut between the sides would lead to.
@@ -185,7 +185,7 @@ mod tests {
     fn between(groups: &[&[u64]]) -> Vec<FaultyLink> {
         let mut links = Vec::new();
         for one in groups {
-            for other in groups.iter().filter(|it| *it != one) {
+            for other in groups.iter().filter(|group| *group != one) {
                 for &from in *one {
                     links.extend(other.iter().map(|&to| cut(from, to)));
                 }

@@ -89,7 +89,8 @@ impl Scene {
             }
         };
         // A request that got no answer is repeated.
-        self.messages.retain(|it| (it.from, it.to) != (node, to));
+        self.messages
+            .retain(|sent| (sent.from, sent.to) != (node, to));
         self.messages.push(Message {
             from: node,
             to,
@@ -149,7 +150,11 @@ impl Elections {
     /// Adds steps that a node reports. Returns whether one of them ended an election.
     pub fn add(&mut self, steps: &[ElectionStep]) -> bool {
         for step in steps {
-            let later = self.0.iter().rev().take_while(|it| it.at_ms > step.at_ms);
+            let later = self
+                .0
+                .iter()
+                .rev()
+                .take_while(|other| other.at_ms > step.at_ms);
             let place = self.0.len() - later.count();
             self.0.insert(place, *step);
         }
@@ -173,11 +178,11 @@ impl Elections {
         let before = steps[..end].iter().rposition(is_won);
         let since = before.map_or(0, |at| at + 1);
         let failed = steps.get(since..start).unwrap_or_default().iter();
-        let failed = failed.filter(|it| {
-            let is_near = steps[start].at_ms - it.at_ms < FAILED_BEFORE_MS;
-            is_near && it.what == ElectionAct::Became(Role::Candidate)
+        let failed = failed.filter(|step| {
+            let is_near = steps[start].at_ms - step.at_ms < FAILED_BEFORE_MS;
+            is_near && step.what == ElectionAct::Became(Role::Candidate)
         });
-        let first = failed.filter_map(|it| beginning(steps, it.node, it.term));
+        let first = failed.filter_map(|step| beginning(steps, step.node, step.term));
         let first = first.min().map_or(start, |at| at.min(start));
         let all = scenes(steps, first, known);
         if all.len() > SCENES_MAX && first < start {
@@ -195,26 +200,26 @@ fn is_won(step: &ElectionStep) -> bool {
 /// Where a node's campaign for a term begins: when it asks whether it could win, if it does. `None`
 /// if this page has missed the campaign.
 fn beginning(steps: &[ElectionStep], node: u64, term: u64) -> Option<usize> {
-    let mut start = steps.iter().position(|it| {
+    let mut start = steps.iter().position(|step| {
         let campaigns = matches!(
-            it.what,
+            step.what,
             ElectionAct::Became(Role::Candidate) | ElectionAct::Asked { pre: false, .. }
         );
-        campaigns && (it.node, it.term) == (node, term)
+        campaigns && (step.node, step.term) == (node, term)
     })?;
     // Without a majority, it asks again and again. Only the last time counts.
     let mut asked_ms = None::<f64>;
     let own = steps[..start]
         .iter()
         .enumerate()
-        .filter(|(_, it)| it.node == node);
+        .filter(|(_, step)| step.node == node);
     for (at, step) in own.rev() {
         let asks = match step.what {
             ElectionAct::Answered { .. } => continue,
             ElectionAct::Became(role) => role == Role::Precandidate,
             ElectionAct::Asked { pre, .. } => pre,
         };
-        if !asks || asked_ms.is_some_and(|it| it - step.at_ms > ASKING_MS) {
+        if !asks || asked_ms.is_some_and(|later_ms| later_ms - step.at_ms > ASKING_MS) {
             break;
         }
         (start, asked_ms) = (at, Some(step.at_ms));
@@ -250,7 +255,7 @@ fn chapters(steps: &[ElectionStep], start: usize) -> Vec<Chapter> {
         };
         let known = all
             .iter_mut()
-            .find(|it| (it.node, it.term, it.part) == (node, term, part));
+            .find(|chapter| (chapter.node, chapter.term, chapter.part) == (node, term, part));
         match known {
             Some(chapter) => chapter.steps.push(at),
             None => all.push(Chapter {
@@ -263,11 +268,13 @@ fn chapters(steps: &[ElectionStep], start: usize) -> Vec<Chapter> {
         }
     }
     // Nodes that only asked whether they could win don't matter.
-    let campaigns = all.iter().filter(|it| it.part == Part::Campaigns);
-    let campaigns: BTreeSet<_> = campaigns.map(|it| (it.node, it.term)).collect();
-    all.retain(|it| campaigns.contains(&(it.node, it.term)));
+    let campaigns = all.iter().filter(|chapter| chapter.part == Part::Campaigns);
+    let campaigns: BTreeSet<_> = campaigns
+        .map(|chapter| (chapter.node, chapter.term))
+        .collect();
+    all.retain(|chapter| campaigns.contains(&(chapter.node, chapter.term)));
     // The nodes' clocks differ a little, but no answer comes before its question.
-    all.sort_by_key(|it| (it.node, it.term, it.part));
+    all.sort_by_key(|chapter| (chapter.node, chapter.term, chapter.part));
     for at in 1..all.len() {
         let before = (all[at - 1].node, all[at - 1].term, all[at - 1].at_ms);
         if (before.0, before.1) == (all[at].node, all[at].term) {
@@ -297,12 +304,15 @@ fn scenes(steps: &[ElectionStep], start: usize, known: Known<'_>) -> Vec<Scene> 
             ..now.clone()
         });
     }
-    let followed = steps[start..]
-        .iter()
-        .filter(|it| matches!(it.what, ElectionAct::Became(Role::Follower | Role::Learner)));
+    let followed = steps[start..].iter().filter(|step| {
+        matches!(
+            step.what,
+            ElectionAct::Became(Role::Follower | Role::Learner)
+        )
+    });
     let mut followed = followed.peekable();
     for chapter in &chapters {
-        while let Some(step) = followed.next_if(|it| it.at_ms <= chapter.at_ms) {
+        while let Some(step) = followed.next_if(|step| step.at_ms <= chapter.at_ms) {
             now.take(step);
         }
         now.messages.clear();
@@ -315,7 +325,7 @@ fn scenes(steps: &[ElectionStep], start: usize, known: Known<'_>) -> Vec<Scene> 
         all.push(now.clone());
     }
     let before = known.before(first);
-    all.iter_mut().for_each(|it| it.complete(&before));
+    all.iter_mut().for_each(|scene| scene.complete(&before));
     all
 }
 
@@ -323,31 +333,31 @@ impl Known<'_> {
     /// The last known status before the first campaign.
     fn before(self, first: &Chapter) -> Status {
         let samples = &self.history.samples;
-        let last = samples.iter().rfind(|it| it.term < first.term);
+        let last = samples.iter().rfind(|sample| sample.term < first.term);
         let found = last.or(samples.front());
-        found.map_or_else(Status::default, |it| it.status(self.cluster))
+        found.map_or_else(Status::default, |sample| sample.status(self.cluster))
     }
 
     /// The nodes just before the first campaign. The last of `steps` is the victory.
     fn nodes(self, first: &Chapter, steps: &[ElectionStep]) -> BTreeMap<u64, NodeThen> {
         let (samples, marks) = (&self.history.samples, &self.history.marks);
         // The nodes' clocks may differ from the page's, so the term tells which samples are older.
-        let last = samples.iter().rposition(|it| it.term < first.term);
+        let last = samples.iter().rposition(|sample| sample.term < first.term);
         let before = last.and_then(|at| samples.get(at));
         let after = samples.get(last.map_or(0, |at| at + 1));
-        let from_ms = before.map_or(f64::NEG_INFINITY, |it| it.at_ms);
-        let to_ms = after.map_or(f64::INFINITY, |it| it.at_ms);
-        let winner = steps.last().map(|it| it.node);
-        let nodes = after.or(before).map_or(&[][..], |it| &it.nodes[..]);
+        let from_ms = before.map_or(f64::NEG_INFINITY, |sample| sample.at_ms);
+        let to_ms = after.map_or(f64::INFINITY, |sample| sample.at_ms);
+        let winner = steps.last().map(|step| step.node);
+        let nodes = after.or(before).map_or(&[][..], |sample| &sample.nodes[..]);
         let all = nodes.iter().map(|node| {
-            let took_part = steps.iter().any(|it| it.node == node.id);
-            let was = before.and_then(|it| it.node(node.id));
-            let ran = was.filter(|it| matches!(it.state, State::Running | State::Paused));
+            let took_part = steps.iter().any(|step| step.node == node.id);
+            let was = before.and_then(|sample| sample.node(node.id));
+            let ran = was.filter(|was| matches!(was.state, State::Running | State::Paused));
             let role = match node.role {
                 Role::Learner => Role::Learner,
                 // Even if it led an earlier term, it no longer does.
                 _ if winner == Some(node.id) => Role::Follower,
-                _ => ran.map_or(Role::Follower, |it| it.role),
+                _ => ran.map_or(Role::Follower, |was| was.role),
             };
             let has_crashed = match node.state {
                 State::Stopped => marks.has_crashed(node.id, to_ms),
@@ -362,8 +372,8 @@ impl Known<'_> {
                 },
                 has_crashed,
                 role,
-                term: was.map_or(0, |it| it.term),
-                vote: was.map_or(0, |it| it.vote),
+                term: was.map_or(0, |was| was.term),
+                vote: was.map_or(0, |was| was.vote),
             };
             (node.id, then)
         });
@@ -373,7 +383,7 @@ impl Known<'_> {
     /// The leader that a candidate followed before a term, if it has run since.
     fn leader_before(self, candidate: u64, term: u64) -> Option<u64> {
         let samples = self.history.samples.iter().rev();
-        for sample in samples.skip_while(|it| it.term >= term) {
+        for sample in samples.skip_while(|sample| sample.term >= term) {
             let node = sample.node(candidate)?;
             let leader = match node.leader {
                 0 => sample.leader,
@@ -394,10 +404,9 @@ impl Known<'_> {
     fn cause(self, first: &Chapter, nodes: &mut BTreeMap<u64, NodeThen>) -> Option<String> {
         let id = first.node;
         let leader = self.leader_before(id, first.term);
-        let heard_of_death = self
-            .events
-            .iter()
-            .any(|it| (it.code, it.node, it.term + 1) == ("leader-ended", id, first.term));
+        let heard_of_death = self.events.iter().any(|event| {
+            (event.code, event.node, event.term + 1) == ("leader-ended", id, first.term)
+        });
         // Only a node whose election timeout has ended asks whether it could win. When a page has
         // just opened the cluster, it makes one ask at once, but then no leader was known.
         let waited = first.part == Part::AsksWhetherItCouldWin;
@@ -471,8 +480,8 @@ fn answers(chapter: &Chapter, scene: &Scene, steps: &[ElectionStep]) -> String {
     let yes = scene
         .messages
         .iter()
-        .filter(|it| it.says == Says::Votes && !it.lost);
-    let yes: Vec<u64> = yes.map(|it| it.from).collect();
+        .filter(|message| message.says == Says::Votes && !message.lost);
+    let yes: Vec<u64> = yes.map(|message| message.from).collect();
     let mut said = Vec::new();
     if !yes.is_empty() {
         let vote = match (is_real, yes.len()) {
@@ -532,7 +541,7 @@ impl Refusal {
         let mut changes = 0;
         for step in before
             .iter()
-            .filter(|it| (it.node, it.term) == (node, term))
+            .filter(|step| (step.node, step.term) == (node, term))
         {
             match step.what {
                 ElectionAct::Answered {
@@ -547,7 +556,7 @@ impl Refusal {
             }
         }
         // A node that has just entered the term has no vote in it yet, and the term has no leader.
-        let has_leader = before.iter().any(|it| is_won(it) && it.term == term);
+        let has_leader = before.iter().any(|step| is_won(step) && step.term == term);
         if changes == 1 && !has_leader {
             Self::HasNewerLog
         } else {

@@ -111,7 +111,7 @@ impl Scene {
 
     /// Whether a node had crashed. `None` if the scene doesn't know.
     pub fn has_crashed(&self, id: u64) -> Option<bool> {
-        self.nodes.get(&id).map(|it| it.has_crashed)
+        self.nodes.get(&id).map(|node| node.has_crashed)
     }
 
     /// Adds what is known of the nodes to their status before.
@@ -123,15 +123,15 @@ impl Scene {
                 (node.term, node.vote) = (then.term, then.vote);
             }
         }
-        let leads = |it: &&NodeThen| it.role == Role::Leader && it.state == State::Running;
-        let leader = self.nodes.iter().filter(|(_, it)| leads(it));
-        let leader = leader.max_by_key(|(_, it)| it.term);
-        let (leader, led) = leader.map_or((0, 0), |(id, it)| (*id, it.term));
+        let leads = |node: &&NodeThen| node.role == Role::Leader && node.state == State::Running;
+        let leader = self.nodes.iter().filter(|(_, node)| leads(node));
+        let leader = leader.max_by_key(|(_, node)| node.term);
+        let (leader, led) = leader.map_or((0, 0), |(id, node)| (*id, node.term));
         for node in &mut status.nodes {
             node.leader = if node.term == led { leader } else { 0 };
         }
         status.leader = leader;
-        status.term = status.nodes.iter().map(|it| it.term).max().unwrap_or(0);
+        status.term = status.nodes.iter().map(|node| node.term).max().unwrap_or(0);
         (self.status, self.keys_ms) = (Arc::new(status), self.at_ms);
     }
 }

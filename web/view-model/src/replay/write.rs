@@ -52,39 +52,44 @@ pub fn scenes(index: u64, known: Known<'_>) -> Vec<Scene> {
 fn follow(index: u64, known: Known<'_>) -> Option<Vec<Scene>> {
     let Known { told, now, .. } = known;
     let at_ms = |node: u64, step: &str| {
-        let of_node = told.iter().find(|it| it.node == node)?;
-        let step = of_node.steps.iter().find(|it| it.step == step)?;
+        let of_node = told.iter().find(|entry| entry.node == node)?;
+        let step = of_node.steps.iter().find(|known| known.step == step)?;
         Some(step.at_ms)
     };
     let leader = now.leader;
     let proposed_ms = at_ms(leader, "proposed")?;
     let committed_ms = at_ms(leader, "committed")?;
-    let members = now.nodes.iter().filter(|it| it.member);
-    let others: Vec<&NodeStatus> = members.filter(|it| it.id != leader).collect();
+    let members = now.nodes.iter().filter(|node| node.member);
+    let others: Vec<&NodeStatus> = members.filter(|node| node.id != leader).collect();
     let (reached, away): (Vec<&NodeStatus>, Vec<&NodeStatus>) =
-        others.into_iter().partition(|it| {
+        others.into_iter().partition(|node| {
             ["received", "persisted"]
                 .iter()
-                .any(|step| at_ms(it.id, step).is_some())
+                .any(|step| at_ms(node.id, step).is_some())
         });
-    let ids = |all: &[&NodeStatus]| all.iter().map(|it| it.id).collect::<Vec<_>>();
+    let ids = |all: &[&NodeStatus]| all.iter().map(|node| node.id).collect::<Vec<_>>();
     let (reached, away) = (ids(&reached), ids(&away));
 
     // The first nodes to store it make the majority.
-    let voters = now.nodes.iter().filter(|it| {
-        let runs = it.state == State::Running;
-        it.member && runs && it.role != Role::Learner
+    let voters = now.nodes.iter().filter(|node| {
+        let runs = node.state == State::Running;
+        node.member && runs && node.role != Role::Learner
     });
     let mut stored: Vec<(f64, u64)> = voters
-        .filter_map(|it| Some((at_ms(it.id, "persisted")?, it.id)))
+        .filter_map(|node| Some((at_ms(node.id, "persisted")?, node.id)))
         .collect();
     stored.sort_by(|one, other| one.0.total_cmp(&other.0));
     let quorum = now.quorum as usize;
-    let majority = stored.get(..quorum).filter(|it| it.len() > 1)?;
+    let majority = stored.get(..quorum).filter(|first| first.len() > 1)?;
     let stored_ms = majority.last()?.0;
     let mut majority: Vec<u64> = majority.iter().map(|(_, id)| *id).collect();
     majority.sort_unstable();
-    let all = now.nodes.iter().find(|it| it.id == leader)?.voters.len();
+    let all = now
+        .nodes
+        .iter()
+        .find(|node| node.id == leader)?
+        .voters
+        .len();
 
     let to = |to: &[u64], says: Says| {
         let message = |&to: &u64| Message {
@@ -95,21 +100,23 @@ fn follow(index: u64, known: Known<'_>) -> Option<Vec<Scene>> {
         };
         to.iter().map(message).collect::<Vec<_>>()
     };
-    let answers = majority.iter().filter(|it| **it != leader);
+    let answers = majority.iter().filter(|id| **id != leader);
     let answers = answers.map(|&from| Message {
         from,
         to: leader,
         says: Says::Stored,
         lost: false,
     });
-    let learned = reached.iter().filter_map(|it| at_ms(*it, "committed"));
+    let learned = reached.iter().filter_map(|id| at_ms(*id, "committed"));
     let learned_ms = learned.fold(committed_ms, f64::max);
 
     let mut scenes = Vec::new();
     let mut so_far = Way::default();
     let mut add = |at_ms: f64, words: String, messages: Vec<Message>, so_far: &Way| {
         // The nodes' clocks differ a little.
-        let earliest = scenes.last().map_or(proposed_ms, |it: &Scene| it.at_ms);
+        let earliest = scenes
+            .last()
+            .map_or(proposed_ms, |scene: &Scene| scene.at_ms);
         let at_ms = at_ms.max(earliest);
         scenes.push(Scene {
             at_ms,
@@ -124,7 +131,7 @@ fn follow(index: u64, known: Known<'_>) -> Option<Vec<Scene>> {
             entry: now
                 .nodes
                 .iter()
-                .map(|it| (it.id, so_far.at(it.id)))
+                .map(|node| (node.id, so_far.at(node.id)))
                 .collect(),
             voters: all,
             copies: so_far.stored.len(),
@@ -197,7 +204,7 @@ fn then(known: Known<'_>, index: u64, so_far: &Way) -> Status {
         node.last_index = node.last_index.min(reaches(&so_far.has, node.id));
         node.commit = node.commit.min(reaches(&so_far.knows, node.id));
         node.applied = node.applied.min(node.commit);
-        let before = known.before.nodes.iter().find(|it| it.id == node.id);
+        let before = known.before.nodes.iter().find(|old| old.id == node.id);
         if let Some(before) = before.filter(|_| !so_far.knows.contains(&node.id)) {
             (node.keys, node.digest) = (before.keys, before.digest.clone());
         }
@@ -286,7 +293,7 @@ mod tests {
 
     fn follow(told: &[EntryAt], now: &Status) -> Vec<Scene> {
         let mut before = now.clone();
-        before.nodes.iter_mut().for_each(|it| it.keys = 7);
+        before.nodes.iter_mut().for_each(|node| node.keys = 7);
         let known = Known {
             told,
             before: &before,
@@ -299,13 +306,13 @@ mod tests {
     /// For each node, its last entry and the last one that it knows to be committed.
     fn logs(scene: &Scene) -> Vec<(u64, u64)> {
         let nodes = scene.status.nodes.iter();
-        nodes.map(|it| (it.last_index, it.commit)).collect()
+        nodes.map(|node| (node.last_index, node.commit)).collect()
     }
 
     #[test]
     fn a_write_counts_once_a_majority_has_stored_it() {
         let all = follow(&told(), &cluster(3));
-        let words: Vec<&str> = all.iter().map(|it| it.words.as_str()).collect();
+        let words: Vec<&str> = all.iter().map(|scene| scene.words.as_str()).collect();
         assert_eq!(
             words,
             [
@@ -327,13 +334,13 @@ mod tests {
                 [(5, 5), (5, 5), (5, 5)],
             ]
         );
-        let after: Vec<f64> = all.iter().map(|it| it.after_ms).collect();
+        let after: Vec<f64> = all.iter().map(|scene| scene.after_ms).collect();
         assert_eq!(after.len(), 5);
         assert!(after.is_sorted(), "{after:?}");
         assert_eq!(all[2].messages.len(), 1);
         let keys: Vec<_> = all
             .iter()
-            .map(|it| (it.status.nodes[0].keys, it.keys_ms))
+            .map(|scene| (scene.status.nodes[0].keys, scene.keys_ms))
             .collect();
         assert_eq!(keys[2..4], [(7, 12.5), (0, 900.0)]);
     }
@@ -342,7 +349,7 @@ mod tests {
     fn a_node_that_is_away_gets_it_later() {
         let mut now = cluster(3);
         now.nodes[1].state = State::Stopped;
-        let told = told().into_iter().filter(|it| it.node != 2);
+        let told = told().into_iter().filter(|entry| entry.node != 2);
         let all = follow(&told.collect::<Vec<_>>(), &now);
         let last = all.last().expect("the write has scenes");
         assert_eq!(

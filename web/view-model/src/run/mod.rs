@@ -22,8 +22,8 @@ use self::encoding::{Once, clip, in_order, is_moment, is_text};
 use self::old_versions::{NodeV2, NodeV3, VERSION_2, VERSION_3};
 use self::saved_readings::Image as ReadingsImage;
 use crate::history::events::EVENTS_MAX;
-use crate::history::marks::{MARKS_MAX, Mark};
-use crate::history::rates::{RATES_MAX, Rate};
+use crate::history::marks::{MARKS_MAX, Mark, Marks};
+use crate::history::rates::{RATES_MAX, Rate, Rates};
 use crate::history::{History, SAMPLES_MAX, Sample};
 use crate::trace::{Letter, Verdict};
 use model::{Event, FaultyLink, NodeStatus};
@@ -103,17 +103,17 @@ pub fn encode<'a>(
             .nodes
             .iter()
             .take(NODES_MAX)
-            .map(|node| known.place(node, |it| nodes.push(clipped(it))))
+            .map(|node| known.place(node, |status| nodes.push(clipped(status))))
             .collect(),
-        links: faulty.place(&sample.faults, |it| {
-            let sound = it.iter().filter(|it| is_fault(it));
+        links: faulty.place(&sample.faults, |faults| {
+            let sound = faults.iter().filter(|link| is_fault(link));
             links.push(sound.take(LINKS_MAX).copied().collect());
         }),
     });
     let samples = samples.collect();
     // Other tabs may have reported anything.
-    let events = events.filter(|it| is_event(it));
-    let marks = history.marks.iter().filter(|it| is_text(&it.text));
+    let events = events.filter(|event| is_event(event));
+    let marks = history.marks.iter().filter(|mark| is_text(&mark.text));
     let readings = ReadingsImage::new(&history.readings, about.saved_ms);
     let image = Image {
         about,
@@ -157,8 +157,11 @@ impl Run {
     /// When the run begins and ends, in milliseconds since the Unix epoch.
     pub fn span_ms(&self) -> (f64, f64) {
         let samples = &self.history.samples;
-        let first = samples.front().map_or(0.0, |it| it.at_ms);
-        (first, samples.back().map_or(first, |it| it.until_ms))
+        let first = samples.front().map_or(0.0, |sample| sample.at_ms);
+        (
+            first,
+            samples.back().map_or(first, |sample| sample.until_ms),
+        )
     }
 }
 
@@ -185,31 +188,38 @@ impl Image {
             && self.rates.len() <= RATES_MAX
             && self.marks.len() <= MARKS_MAX
             && self.events.len() <= EVENTS_MAX
-            && self.links.iter().all(|it| it.len() <= LINKS_MAX);
+            && self.links.iter().all(|faults| faults.len() <= LINKS_MAX);
         let sound = bounded
             && is_about(&self.about)
             && self.nodes.iter().all(is_status)
             && self.links.iter().flatten().all(is_fault)
-            && in_order(self.samples.iter().map(|it| (it.at_ms, it.until_ms)))
-            && in_order(self.rates.iter().map(|it| (it.from_ms, it.to_ms)))
+            && in_order(
+                self.samples
+                    .iter()
+                    .map(|sample| (sample.at_ms, sample.until_ms)),
+            )
+            && in_order(self.rates.iter().map(|rate| (rate.from_ms, rate.to_ms)))
             && self.rates.iter().all(is_rate)
-            && in_order(self.marks.iter().map(|it| (it.at_ms, it.at_ms)))
-            && self.marks.iter().all(|it| is_text(&it.text))
+            && in_order(self.marks.iter().map(|mark| (mark.at_ms, mark.at_ms)))
+            && self.marks.iter().all(|mark| is_text(&mark.text))
             && self.events.iter().all(is_event);
         if !sound {
             return None;
         }
         let nodes: Vec<_> = self.nodes.into_iter().map(Arc::new).collect();
         let links: Vec<Arc<[FaultyLink]>> = self.links.into_iter().map(Arc::from).collect();
-        let samples = self.samples.into_iter().map(|it| it.sample(&nodes, &links));
+        let samples = self
+            .samples
+            .into_iter()
+            .map(|sample| sample.sample(&nodes, &links));
         Some(Run {
             about: self.about,
             history: History {
                 is_fine: false,
                 is_over: false,
                 samples: samples.collect::<Option<_>>()?,
-                rates: self.rates.into_iter().collect(),
-                marks: self.marks.into_iter().collect(),
+                rates: Rates(self.rates.into()),
+                marks: Marks(self.marks.into()),
                 readings: self.readings.readings()?,
             },
             events: self.events.into_iter().zip(1..).map(numbered).collect(),
@@ -266,7 +276,7 @@ fn is_status(node: &NodeStatus) -> bool {
 
 fn is_fault(link: &FaultyLink) -> bool {
     let fault = &link.fault;
-    let percent = |it: f64| (0.0..=100.0).contains(&it);
+    let percent = |share: f64| (0.0..=100.0).contains(&share);
     percent(fault.loss_pct)
         && percent(fault.duplicate_pct)
         && is_moment(fault.delay_ms)

@@ -31,33 +31,37 @@ impl Image {
         let (mut sources, mut pairs) = (Vec::new(), Vec::new());
         let (mut asked, mut known) = (Once::new(), Once::new());
         let last = all.readings.len().saturating_sub(1);
-        let readings = all.readings.iter().enumerate().map(|(i, it)| ReadingImage {
-            from_ms: it.from_ms,
-            // The newest reading may still be valid, but a saved one needs an end.
-            to_ms: if i == last && all.holds {
-                it.to_ms.max(now_ms)
-            } else {
-                it.to_ms
-            },
-            source: asked.place(&it.source, |it| {
-                let mut source = it.clone();
-                clip(&mut source.prefix);
-                sources.push(source);
-            }),
-            rows: it
-                .rows
-                .iter()
-                .map(|row| {
-                    known.place(row, |it| {
-                        let mut pair = it.clone();
-                        clip(&mut pair.key);
-                        clip(&mut pair.value);
-                        pairs.push(pair);
+        let readings = all
+            .readings
+            .iter()
+            .enumerate()
+            .map(|(i, reading)| ReadingImage {
+                from_ms: reading.from_ms,
+                // The newest reading may still be valid, but a saved one needs an end.
+                to_ms: if i == last && all.holds {
+                    reading.to_ms.max(now_ms)
+                } else {
+                    reading.to_ms
+                },
+                source: asked.place(&reading.source, |asked| {
+                    let mut source = asked.clone();
+                    clip(&mut source.prefix);
+                    sources.push(source);
+                }),
+                rows: reading
+                    .rows
+                    .iter()
+                    .map(|row| {
+                        known.place(row, |shown| {
+                            let mut pair = shown.clone();
+                            clip(&mut pair.key);
+                            clip(&mut pair.value);
+                            pairs.push(pair);
+                        })
                     })
-                })
-                .collect(),
-            more: it.more,
-        });
+                    .collect(),
+                more: reading.more,
+            });
         Self {
             readings: readings.collect(),
             sources,
@@ -68,30 +72,33 @@ impl Image {
 
     /// `None` if the contents can't be readings.
     pub fn readings(self) -> Option<Readings> {
-        let times = self.readings.iter().map(|it| (it.from_ms, it.to_ms));
+        let times = self
+            .readings
+            .iter()
+            .map(|reading| (reading.from_ms, reading.to_ms));
         let sound = self.readings.len() <= READINGS_MAX
             && self.pairs.len() <= READINGS_MAX * ROWS_MAX
             && in_order(times)
             && is_moment(self.forgotten_ms)
-            && self.sources.iter().all(|it| is_text(&it.prefix))
+            && self.sources.iter().all(|source| is_text(&source.prefix))
             && self
                 .pairs
                 .iter()
-                .all(|it| is_text(&it.key) && is_text(&it.value));
+                .all(|pair| is_text(&pair.key) && is_text(&pair.value));
         if !sound {
             return None;
         }
         let sources: Vec<_> = self.sources.into_iter().map(Arc::new).collect();
         let pairs: Vec<_> = self.pairs.into_iter().map(Arc::new).collect();
-        let reading = |it: ReadingImage| {
-            let rows = it.rows.iter().map(|at| pairs.get(*at as usize).cloned());
-            (it.rows.len() <= ROWS_MAX).then_some(())?;
+        let reading = |saved: ReadingImage| {
+            let rows = saved.rows.iter().map(|at| pairs.get(*at as usize).cloned());
+            (saved.rows.len() <= ROWS_MAX).then_some(())?;
             Some(Reading {
-                from_ms: it.from_ms,
-                to_ms: it.to_ms,
-                source: sources.get(it.source as usize)?.clone(),
+                from_ms: saved.from_ms,
+                to_ms: saved.to_ms,
+                source: sources.get(saved.source as usize)?.clone(),
                 rows: rows.collect::<Option<_>>()?,
-                more: it.more,
+                more: saved.more,
             })
         };
         Some(Readings {
@@ -102,7 +109,7 @@ impl Image {
                 .collect::<Option<_>>()?,
             holds: false,
             forgotten_ms: self.forgotten_ms,
-            bytes: pairs.iter().map(|it| it.bytes()).sum(),
+            bytes: pairs.iter().map(|pair| pair.bytes()).sum(),
         })
     }
 }

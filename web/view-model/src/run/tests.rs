@@ -181,30 +181,34 @@ fn refused(change: impl FnOnce(&mut Image)) -> bool {
 #[test]
 fn what_cannot_be_a_run_is_refused() {
     assert!(!refused(|_| {}));
-    assert!(refused(|it| it.samples.clear()));
-    assert!(refused(|it| it.samples.swap(0, 1)));
-    assert!(refused(|it| it.samples[0].at_ms = f64::NAN));
-    assert!(refused(|it| it.samples[0].until_ms = 1e300));
-    assert!(refused(|it| it.samples[1].nodes[0] = 99));
-    assert!(refused(|it| it.samples[1].nodes.swap(0, 1)));
-    assert!(refused(|it| it.samples[1].links = 99));
-    assert!(refused(|it| it.rates[0].to_ms = 0.0));
-    assert!(refused(|it| it.rates[0].median_ms = -1.0));
-    assert!(refused(|it| it.marks[0].at_ms = f64::INFINITY));
-    assert!(refused(|it| it.links[1][0].fault.loss_pct = f64::NAN));
-    assert!(refused(|it| it.readings.readings.swap(0, 1)));
-    assert!(refused(|it| it.readings.readings[0].from_ms = f64::NAN));
-    assert!(refused(|it| it.readings.readings[1].to_ms = 0.0));
-    assert!(refused(|it| it.readings.readings[0].source = 99));
-    assert!(refused(|it| it.readings.readings[1].rows[0] = 99));
+    assert!(refused(|image| image.samples.clear()));
+    assert!(refused(|image| image.samples.swap(0, 1)));
+    assert!(refused(|image| image.samples[0].at_ms = f64::NAN));
+    assert!(refused(|image| image.samples[0].until_ms = 1e300));
+    assert!(refused(|image| image.samples[1].nodes[0] = 99));
+    assert!(refused(|image| image.samples[1].nodes.swap(0, 1)));
+    assert!(refused(|image| image.samples[1].links = 99));
+    assert!(refused(|image| image.rates[0].to_ms = 0.0));
+    assert!(refused(|image| image.rates[0].median_ms = -1.0));
+    assert!(refused(|image| image.marks[0].at_ms = f64::INFINITY));
+    assert!(refused(|image| image.links[1][0].fault.loss_pct = f64::NAN));
+    assert!(refused(|image| image.readings.readings.swap(0, 1)));
     assert!(refused(
-        |it| it.readings.readings[0].rows = vec![0; ROWS_MAX + 1]
+        |image| image.readings.readings[0].from_ms = f64::NAN
     ));
-    assert!(refused(|it| it.readings.forgotten_ms = -1.0));
-    assert!(refused(|it| it.about.cluster = "x".repeat(TEXT_MAX + 1)));
-    assert!(refused(|it| {
-        let mark = it.marks[0].clone();
-        it.marks = vec![mark; MARKS_MAX + 1];
+    assert!(refused(|image| image.readings.readings[1].to_ms = 0.0));
+    assert!(refused(|image| image.readings.readings[0].source = 99));
+    assert!(refused(|image| image.readings.readings[1].rows[0] = 99));
+    assert!(refused(
+        |image| image.readings.readings[0].rows = vec![0; ROWS_MAX + 1]
+    ));
+    assert!(refused(|image| image.readings.forgotten_ms = -1.0));
+    assert!(refused(
+        |image| image.about.cluster = "x".repeat(TEXT_MAX + 1)
+    ));
+    assert!(refused(|image| {
+        let mark = image.marks[0].clone();
+        image.marks = vec![mark; MARKS_MAX + 1];
     }));
 }
 
@@ -220,9 +224,9 @@ fn damage_is_refused_and_nothing_panics() {
             let mut bytes = payload.clone();
             bytes[at] ^= bit;
             // Make the checksum correct, so that it can't catch the change.
-            let sealed = frame::seal::<()>(Kind::Run, |mut it| {
-                it.extend_from_slice(&bytes);
-                Ok(it)
+            let sealed = frame::seal::<()>(Kind::Run, |mut frame| {
+                frame.extend_from_slice(&bytes);
+                Ok(frame)
             });
             if let Ok(run) = Run::decode(&sealed.expect("sealed")) {
                 draw(&run);

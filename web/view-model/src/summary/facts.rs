@@ -1,6 +1,7 @@
 //! The facts about the cluster, before they are put into words.
 
 use super::Faults;
+use crate::map::ways::Ways;
 use crate::nodes::allowed_verbs::newest;
 use model::{FaultyLink, NodeStatus, Role, State, Status};
 
@@ -71,11 +72,7 @@ impl<'a> Facts<'a> {
     /// Whether two nodes can talk to each other directly. Raft doesn't relay messages, and answers
     /// need the way back.
     pub fn connected(&self, a: u64, b: u64) -> bool {
-        a == b
-            || !self
-                .faults
-                .iter()
-                .any(|f| f.fault.is_cut() && ((f.from, f.to) == (a, b) || (f.from, f.to) == (b, a)))
+        a == b || !Ways::new((a, b), self.faults).is_cut()
     }
 
     /// How many running voters `id` can reach, including itself.

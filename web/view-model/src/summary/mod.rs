@@ -116,11 +116,12 @@ pub struct Faults<'a> {
 pub fn sentence(status: &Status, faults: &Faults<'_>) -> Summary {
     let mut summary = state_of(status, faults);
     // No button brings back a device that is away.
-    let can_start =
-        |it: &&NodeStatus| it.state != State::Running && it.problem_code != Some(Code::Unreachable);
+    let can_start = |node: &&NodeStatus| {
+        node.state != State::Running && node.problem_code != Some(Code::Unreachable)
+    };
     let mut down = status.nodes.iter().filter(can_start);
     let helps = match summary.help {
-        Some(Help::Start(id)) => down.any(|it| it.id == id),
+        Some(Help::Start(id)) => down.any(|node| node.id == id),
         Some(Help::StartAll) => down.next().is_some(),
         _ => true,
     };
@@ -167,15 +168,15 @@ pub fn offline() -> Summary {
 /// Describes the run of another program. Its lines say who leads, but not whether the nodes are
 /// well.
 pub fn from_trace(status: &Status) -> Summary {
-    let leads = |it: &&NodeStatus| it.state == State::Running && it.role == Role::Leader;
+    let leads = |node: &&NodeStatus| node.state == State::Running && node.role == Role::Leader;
     let leaders = status.nodes.iter().filter(leads);
     let leaders: Vec<String> = leaders
-        .map(|it| format!("Node {} leads in term {}.", name(it.id), it.term))
+        .map(|node| format!("Node {} leads in term {}.", name(node.id), node.term))
         .collect();
     Summary::new(
         Badge::Recorded,
         match leaders.is_empty() {
-            true if status.nodes.iter().any(|it| it.role == Role::Unknown) => {
+            true if status.nodes.iter().any(|node| node.role == Role::Unknown) => {
                 "No node says that it leads.".to_owned()
             }
             true => "No node leads.".to_owned(),

@@ -1,10 +1,10 @@
 //! Builds each kind of sentence from the facts.
 
 use super::facts::{Facts, failed, lost};
-use super::words::{are, have_crashed, have_failed, have_lost};
+use super::words::{have_crashed, have_failed, have_lost};
 use super::{Badge, Help, Summary};
 use crate::map::impairment::{ImpairmentKind, deed};
-use crate::text::node_names::{nodes, subject};
+use crate::text::node_names::{are, nodes, subject};
 use model::{Code, NodeStatus, Role, State};
 
 /// Whether it is paused because the browser has frozen its tab.

@@ -2,12 +2,6 @@
 
 use crate::text::node_names::subject;
 
-/// "Node 1 is stopped", "Nodes 1 and 3 are stopped".
-pub fn are(ids: &[u64], word: &str) -> String {
-    let is = if ids.len() == 1 { "is" } else { "are" };
-    format!("{} {is} {word}", subject(ids))
-}
-
 /// "Node 1 has crashed", "Nodes 1 and 3 have crashed".
 pub fn have_crashed(ids: &[u64]) -> String {
     let has = if ids.len() == 1 { "has" } else { "have" };

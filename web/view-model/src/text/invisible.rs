@@ -14,7 +14,7 @@ pub struct Part {
 /// A key or a value for places that allow only plain text, such as tooltips.
 pub fn plain(text: &str) -> String {
     let parts = parts(text).into_iter();
-    parts.map(|it| it.sign.unwrap_or(it.text)).collect()
+    parts.map(|part| part.sign.unwrap_or(part.text)).collect()
 }
 
 pub fn parts(text: &str) -> Vec<Part> {
@@ -22,7 +22,7 @@ pub fn parts(text: &str) -> Vec<Part> {
     let mut parts: Vec<Part> = Vec::new();
     let mut at = 0;
     while let Some(&c) = chars.get(at) {
-        let spaces = chars[at..].iter().take_while(|it| **it == ' ').count();
+        let spaces = chars[at..].iter().take_while(|next| **next == ' ').count();
         let length = spaces.max(1);
         let before = at.checked_sub(1).map(|at| chars[at]);
         let after = chars.get(at + length).copied();
@@ -48,7 +48,7 @@ pub fn parts(text: &str) -> Vec<Part> {
 /// The sign for an invisible character between `before` and `after`.
 fn sign(c: char, before: Option<char>, after: Option<char>) -> Option<String> {
     let code = u32::from(c);
-    let joins = before.is_some_and(|it| !it.is_ascii());
+    let joins = before.is_some_and(|previous| !previous.is_ascii());
     let sign = match c {
         '\n' => '↵',
         '\t' => '⇥',
@@ -109,7 +109,7 @@ mod tests {
             ("order\u{fe0f}", "orderU+FE0F"),
         ] {
             assert_eq!(plain(text), wanted);
-            let kept: String = parts(text).into_iter().map(|it| it.text).collect();
+            let kept: String = parts(text).into_iter().map(|part| part.text).collect();
             assert_eq!(kept, text);
         }
     }

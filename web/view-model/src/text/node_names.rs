@@ -48,3 +48,9 @@ pub fn subject(ids: &[u64]) -> String {
     let who = nodes(ids);
     format!("N{}", &who[1..])
 }
+
+/// "Node 1 is stopped", "Nodes 1 and 3 are stopped".
+pub fn are(ids: &[u64], word: &str) -> String {
+    let is = if ids.len() == 1 { "is" } else { "are" };
+    format!("{} {is} {word}", subject(ids))
+}

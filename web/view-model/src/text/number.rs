@@ -141,16 +141,16 @@ fn read(number: &str) -> Vec<f64> {
     if number.contains(['e', 'E']) {
         return number.parse().into_iter().collect();
     }
-    let grouped = joined(number).filter(|it| number == it || !it.starts_with('0'));
+    let grouped = joined(number).filter(|digits| number == digits || !digits.starts_with('0'));
     let split = number.rfind(['.', ',']).and_then(|at| {
         let (whole, fraction) = (&number[..at], &number[at + 1..]);
         let point = &number[at..=at];
-        let digits = fraction.bytes().all(|it| it.is_ascii_digit());
+        let digits = fraction.bytes().all(|byte| byte.is_ascii_digit());
         let whole = joined(whole).filter(|_| digits && !whole.contains(point))?;
         Some(format!("0{whole}.{fraction}0"))
     });
     let found = [grouped, split].into_iter().flatten();
-    found.filter_map(|it| it.parse().ok()).collect()
+    found.filter_map(|text| text.parse().ok()).collect()
 }
 
 /// The digits without thousands separators, if there are no other separators.
@@ -165,10 +165,10 @@ fn joined(number: &str) -> Option<String> {
     let (first, rest) = groups.split_first()?;
     let (last, between) = rest.split_last()?;
     // In India, all groups but the last have two digits.
-    let even = |size: usize| between.iter().all(|it| it.len() == size);
+    let even = |size: usize| between.iter().all(|group| group.len() == size);
     let right = matches!(first.len(), 1..=3) && last.len() == 3 && (even(3) || even(2));
     let digits = groups.concat();
-    (right && digits.bytes().all(|it| it.is_ascii_digit())).then_some(digits)
+    (right && digits.bytes().all(|byte| byte.is_ascii_digit())).then_some(digits)
 }
 
 #[cfg(test)]

@@ -33,7 +33,7 @@ impl Commands {
         }
         let mut hashes = Vec::new();
         for entry in (first..=log.last())
-            .filter_map(|it| log.at(it))
+            .filter_map(|index| log.at(index))
             .take(ENTRIES_MAX - self.count)
         {
             hashes.push(entry.command);
@@ -58,8 +58,8 @@ impl Commands {
     /// The command of an entry that a node has at a moment.
     pub fn get(&self, node: u64, at_ms: f64, index: u64) -> Option<Arc<str>> {
         let changes = self.changes.get(&node)?;
-        let earlier = &changes[..changes.partition_point(|it| it.at_ms <= at_ms)];
-        let change = earlier.iter().rfind(|it| it.first <= index)?;
+        let earlier = &changes[..changes.partition_point(|change| change.at_ms <= at_ms)];
+        let change = earlier.iter().rfind(|change| change.first <= index)?;
         let hash = change
             .hashes
             .get(usize::try_from(index - change.first).ok()?)?;
@@ -70,10 +70,15 @@ impl Commands {
 /// A command for a small space: `{"op": "put", "key": "x"}` is `put x`.
 pub fn brief(command: &str) -> String {
     let is_object = command.starts_with('{');
-    let fields = command.split(|it| is_object && it == ',');
-    let values = fields.map(|it| it.rsplit(|it| is_object && it == ':').next().unwrap_or(it));
+    let fields = command.split(|c| is_object && c == ',');
+    let values = fields.map(|field| {
+        field
+            .rsplit(|c| is_object && c == ':')
+            .next()
+            .unwrap_or(field)
+    });
     let values: Vec<&str> = values
-        .map(|it| it.trim_matches([' ', '"', '{', '}']))
+        .map(|value| value.trim_matches([' ', '"', '{', '}']))
         .collect();
     values.join(" ")
 }

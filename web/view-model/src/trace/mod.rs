@@ -104,13 +104,16 @@ impl<'a> Reader<'a> {
     /// `first_id` is from [`node_names::begin`]. Of a long run, it shows the time around the first
     /// finding, or else the end.
     pub fn new(recording: &'a Recording, verdict: &'a trace::Verdict, first_id: u64) -> Self {
-        let first = verdict.violations.first().map(|it| it.finding.place);
+        let first = verdict
+            .violations
+            .first()
+            .map(|violation| violation.finding.place);
         let (mut count, mut found) = (0, None);
         for told in recording.replay(verdict) {
             count += 1;
             found = found.or((Some(told.place) == first).then_some(count));
         }
-        let end: usize = found.map_or(count, |it| count.min(it + MOMENTS_MAX / 10));
+        let end: usize = found.map_or(count, |at| count.min(at + MOMENTS_MAX / 10));
         let skipped = end.saturating_sub(MOMENTS_MAX);
         let mut replay = recording.replay(verdict);
         replay.by_ref().take(skipped).for_each(drop);
@@ -166,12 +169,12 @@ impl<'a> Reader<'a> {
         let letter = told
             .message
             .as_ref()
-            .and_then(|it| self.letter(told.node, it));
+            .and_then(|message| self.letter(told.node, message));
         self.letters.extend(letter);
         let parts = [event, message.as_deref().unwrap_or_default(), &changes];
         let text = parts
             .into_iter()
-            .filter(|it| !it.is_empty())
+            .filter(|part| !part.is_empty())
             .collect::<Vec<_>>()
             .join("; ");
         let text = if text.is_empty() {
@@ -194,15 +197,19 @@ impl<'a> Reader<'a> {
 
     /// Nodes are shown in the order of their numbers. Those with other names follow.
     fn id_of(&self, name: &str, place: usize) -> u64 {
-        let number = name.parse().ok().filter(|it| *it < NUMBERS);
+        let number = name.parse().ok().filter(|number| *number < NUMBERS);
         self.first_id + number.unwrap_or(NUMBERS + place as u64)
     }
 
     /// The id of a node that another one names. 0 if that is nobody.
     fn id_named(&self, name: &str) -> u64 {
-        let place = self.replay.nodes().iter().position(|it| it.name == name);
+        let place = self
+            .replay
+            .nodes()
+            .iter()
+            .position(|node| node.name == name);
         // It may not have written anything yet. For some programs, 0 means nobody.
-        let is_number = name != "0" && name.parse().is_ok_and(|it: u64| it < NUMBERS);
+        let is_number = name != "0" && name.parse().is_ok_and(|number: u64| number < NUMBERS);
         match place {
             None if !is_number => 0,
             place => node_names::add(self.id_of(name, place.unwrap_or(0)), name),
@@ -218,7 +225,9 @@ impl<'a> Reader<'a> {
         let (from, to) = (id(&message.from), id(&message.to));
         // Most programs have few kinds of messages.
         let known = self.letters.iter().rev().take(KINDS);
-        let known = known.map(|it| &it.kind).find(|it| ***it == message.kind);
+        let known = known
+            .map(|letter| &letter.kind)
+            .find(|kind| ***kind == message.kind);
         (from != to && from != 0 && to != 0).then(|| Letter {
             at_ms: self.at_ms,
             from,
@@ -251,13 +260,13 @@ impl<'a> Reader<'a> {
         if self.replay.nodes()[who].log.is_none() {
             first = was.last_index.min(is.last_index) + 1;
         }
-        words::changes(&was, is, first, |it| self.verdict.shown(it))
+        words::changes(&was, is, first, |index| self.verdict.shown(index))
     }
 
     /// Returns the node's status before. Its log has changed from index `first` on.
     fn update(&mut self, who: usize, first: u64) -> Arc<NodeStatus> {
         let (node, was) = (&self.replay.nodes()[who], Arc::clone(&self.nodes[who]));
-        let mut now = status(node, was.id, |it| self.id_named(it));
+        let mut now = status(node, was.id, |name| self.id_named(name));
         now.member = was.member;
         if let Some(log) = &node.log {
             self.commands
@@ -279,19 +288,20 @@ impl<'a> Reader<'a> {
 
     fn add_sample(&mut self) {
         let voters = self.mark_members();
-        let leads = |it: &&Arc<NodeStatus>| it.state == State::Running && it.role == Role::Leader;
-        let leader = self.nodes.iter().filter(leads).max_by_key(|it| it.term);
+        let leads =
+            |node: &&Arc<NodeStatus>| node.state == State::Running && node.role == Role::Leader;
+        let leader = self.nodes.iter().filter(leads).max_by_key(|node| node.term);
         if let Some(last) = self.samples.back_mut() {
             last.until_ms = self.at_ms;
         }
         let mut nodes = self.nodes.clone();
-        nodes.sort_unstable_by_key(|it| it.id);
+        nodes.sort_unstable_by_key(|node| node.id);
         self.samples.push_back(Sample {
             at_ms: self.at_ms,
             until_ms: self.at_ms,
             quorum: voters as u64 / 2 + 1,
-            leader: leader.map_or(0, |it| it.id),
-            term: self.nodes.iter().map(|it| it.term).max().unwrap_or(0),
+            leader: leader.map_or(0, |node| node.id),
+            term: self.nodes.iter().map(|node| node.term).max().unwrap_or(0),
             nodes,
             faults: Arc::default(),
         });
@@ -301,9 +311,13 @@ impl<'a> Reader<'a> {
     /// voters.
     fn mark_members(&mut self) -> usize {
         let nodes = self.replay.nodes();
-        let has_voters = |it: &&trace::Node| it.voters.as_ref().is_some_and(|it| !it.is_empty());
-        let newest = nodes.iter().filter(has_voters).max_by_key(|it| it.commit);
-        let Some(voters) = newest.and_then(|it| it.voters.as_ref()) else {
+        let has_voters =
+            |node: &&trace::Node| node.voters.as_ref().is_some_and(|ids| !ids.is_empty());
+        let newest = nodes
+            .iter()
+            .filter(has_voters)
+            .max_by_key(|node| node.commit);
+        let Some(voters) = newest.and_then(|node| node.voters.as_ref()) else {
             return nodes.len();
         };
         for (status, node) in self.nodes.iter_mut().zip(nodes) {
@@ -322,27 +336,27 @@ impl<'a> Reader<'a> {
             let nearest = self
                 .moments
                 .iter()
-                .filter(|it| it.0 <= place)
-                .max_by_key(|it| it.0);
+                .filter(|moment| moment.0 <= place)
+                .max_by_key(|moment| moment.0);
             // A line about a whole call has several moments.
             nearest
                 .or(self.moments.first())
-                .map_or(self.at_ms, |it| it.1)
+                .map_or(self.at_ms, |moment| moment.1)
         };
-        let found = |it: &Violation| Found {
-            what: it.finding.what.clone(),
-            demand: it.rule.demand(),
-            causes: it.rule.causes(),
-            at_ms: moment(it.finding.place),
-            index: it.finding.index,
+        let found = |violation: &Violation| Found {
+            what: violation.finding.what.clone(),
+            demand: violation.rule.demand(),
+            causes: violation.rule.causes(),
+            at_ms: moment(violation.finding.place),
+            index: violation.finding.index,
         };
         let findings: Vec<Found> = verdict.violations.iter().map(&found).collect();
         let beginning = verdict.beginning.as_ref().map(found);
-        self.marks.extend(findings.iter().map(|it| Mark {
-            at_ms: it.at_ms,
+        self.marks.extend(findings.iter().map(|found| Mark {
+            at_ms: found.at_ms,
             node: 0,
             kind: MarkKind::Contradiction,
-            text: format!("Broken promise: {}.", it.what),
+            text: format!("Broken promise: {}.", found.what),
         }));
         self.marks.sort_by(|a, b| a.at_ms.total_cmp(&b.at_ms));
         let notes = verdict
@@ -350,7 +364,7 @@ impl<'a> Reader<'a> {
             .iter()
             .cloned()
             .chain(self.notes())
-            .map(|it| it + ".");
+            .map(|note| note + ".");
         let remarks = verdict.remarks.iter().cloned().chain(notes).collect();
         Some(Run {
             about: About {
@@ -360,7 +374,7 @@ impl<'a> Reader<'a> {
             history: History {
                 is_over: true,
                 samples: self.samples,
-                marks: self.marks.into_iter().collect::<Marks>(),
+                marks: Marks(self.marks.into()),
                 ..History::default()
             },
             events: self.events,
@@ -395,7 +409,7 @@ impl<'a> Reader<'a> {
             (self.count > MOMENTS_MAX, part),
             (self.verdict.reports == 0, inferred),
         ];
-        notes.into_iter().filter(|it| it.0).map(|it| it.1)
+        notes.into_iter().filter(|note| note.0).map(|note| note.1)
     }
 }
 

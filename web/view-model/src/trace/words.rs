@@ -34,12 +34,12 @@ pub fn changes(
         index("snapshot up to", was.snapshot_index, is.snapshot_index),
         (removed..=was.last_index)
             .next()
-            .filter(|it| *it > 0)
-            .map(|it| format!("removes {}", entries(it, was.last_index))),
+            .filter(|from| *from > 0)
+            .map(|from| format!("removes {}", entries(from, was.last_index))),
         (added..=is.last_index)
             .next()
-            .filter(|it| *it > 0)
-            .map(|it| format!("appends {}", entries(it, is.last_index))),
+            .filter(|from| *from > 0)
+            .map(|from| format!("appends {}", entries(from, is.last_index))),
         index("commit index", was.commit, is.commit),
         index("applied up to", was.applied, is.applied),
     ];

@@ -275,7 +275,7 @@ impl KeySource {
                 .readings
                 .add(now_ms, source, next.rows.clone(), next.more);
             // The node has changed in the meantime, and the answer may not include that.
-            if self.under_way.get_value().is_some_and(|it| it.read) {
+            if self.under_way.get_value().is_some_and(|due| due.read) {
                 self.outdate();
             }
         }
@@ -316,11 +316,13 @@ impl KeySource {
 
         // Nodes with the same digest have the same rows, so only one of them is asked.
         let unread: BTreeMap<_, _> = self.memory.with_value(|memory| {
-            let unread = stands.others.iter().filter(|it| {
-                let is_known = it.digest.is_empty() || memory.known.contains_key(&it.digest);
-                it.stand.differs() && !it.paused && !is_known
+            let unread = stands.others.iter().filter(|other| {
+                let is_known = other.digest.is_empty() || memory.known.contains_key(&other.digest);
+                other.stand.differs() && !other.paused && !is_known
             });
-            unread.map(|it| (it.digest.clone(), it.id)).collect()
+            unread
+                .map(|other| (other.digest.clone(), other.id))
+                .collect()
         });
         let mut problem = None;
         if !unread.is_empty() {
@@ -354,7 +356,10 @@ impl KeySource {
         if let Some(error) = problem {
             return Err(error);
         }
-        let moving = stands.others.iter().any(|it| it.stand == Stand::Moving);
+        let moving = stands
+            .others
+            .iter()
+            .any(|other| other.stand == Stand::Moving);
         Ok(moving || !settled)
     }
 

@@ -34,7 +34,7 @@ impl OwnKeys {
                 keys.push_back(key);
             }
         }
-        keys.retain(|it| wanted(it));
+        keys.retain(|key| wanted(key));
         keys.drain(..keys.len().saturating_sub(KEYS_MAX));
         self.0.set_value(keys.clone());
         // Unlike a get, a scan doesn't count as one of the user's operations.

@@ -42,12 +42,18 @@ impl Player {
         let name = names.join(", ");
         let mut recording = Recording::new(names);
         {
-            let texts: Vec<_> = contents.iter().map(|it| text::decode(it, true)).collect();
+            let texts: Vec<_> = contents
+                .iter()
+                .map(|bytes| text::decode(bytes, true))
+                .collect();
             let texts: Vec<&str> = texts.iter().flatten().map(AsRef::as_ref).collect();
-            if !texts.iter().any(|it| Recording::beginning_of(it).is_run()) {
+            if !texts
+                .iter()
+                .any(|text| Recording::beginning_of(text).is_run())
+            {
                 return Err(NO_TRACE.to_owned());
             }
-            let all: usize = texts.iter().map(|it| it.len()).sum();
+            let all: usize = texts.iter().map(|text| text.len()).sum();
             let mut done = 0;
             let read = |(place, line): (Place, &str)| {
                 recording.read(place, line);
@@ -81,8 +87,9 @@ impl Player {
         )
         .await;
         let why = verdict.questions.first().filter(|_| recording.is_run());
-        let why =
-            why.map(|it| format!("{name} can't be shown, because {it}. Nothing was changed."));
+        let why = why.map(|question| {
+            format!("{name} can't be shown, because {question}. Nothing was changed.")
+        });
         reader
             .finish(name)
             .ok_or_else(|| why.unwrap_or(NO_TRACE.to_owned()))
@@ -117,7 +124,9 @@ impl Player {
         let mut goes_on = false;
         self.reading.set(Some("Reading the run…".to_owned()));
         for path in paths {
-            let (bytes, more) = linked_file::part(path, 0).await.map_err(|it| it.message)?;
+            let (bytes, more) = linked_file::part(path, 0)
+                .await
+                .map_err(|error| error.message)?;
             goes_on |= more;
             files.push((name(path), bytes));
         }
@@ -141,8 +150,8 @@ impl Player {
             let end = match goes_on {
                 true => rest
                     .iter()
-                    .rposition(|it| *it == b'\n')
-                    .map_or(0, |it| it + 1),
+                    .rposition(|byte| *byte == b'\n')
+                    .map_or(0, |at| at + 1),
                 false => rest.len(),
             };
             let began_ms = clock::ticking_ms();
@@ -175,14 +184,14 @@ impl Player {
             TimeoutFuture::new((took_ms * 5.0).max(FOLLOW_MS) as u32).await;
             (new, goes_on) = linked_file::part(path, read)
                 .await
-                .map_err(|it| it.message)?;
+                .map_err(|error| error.message)?;
         }
     }
 
     /// Shows more of the run that is shown. Whoever looks at its end continues to see its end.
     fn continue_run(self, run: Run) {
         let end_ms = self.latest_ms();
-        let is_at_end = untrack(|| self.shown.past_ms()).is_none_or(|it| it >= end_ms);
+        let is_at_end = untrack(|| self.shown.past_ms()).is_none_or(|at_ms| at_ms >= end_ms);
         self.shown.run.set(Some(Arc::new(run)));
         if is_at_end {
             self.look_at(f64::INFINITY);

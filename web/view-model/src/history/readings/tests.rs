@@ -80,7 +80,11 @@ fn the_newest_holds_until_there_is_news() {
     // A clock that was set back doesn't disturb the order.
     all.add(1.0, Source::default(), rows(&[("a", "9")]), false);
     assert_eq!(values(all.at(60_000.0)), ["9"]);
-    assert!(all.readings.iter().is_sorted_by_key(|it| it.from_ms));
+    assert!(
+        all.readings
+            .iter()
+            .is_sorted_by_key(|reading| reading.from_ms)
+    );
 }
 
 #[test]
@@ -102,8 +106,18 @@ fn memory_is_bounded_by_number_and_by_size() {
     }
     // Thinned out, not cut off: the first one is still there.
     assert_eq!(values(all.at(0.5)), ["0"]);
-    let newest: Vec<f64> = all.readings.iter().rev().map(|it| it.from_ms).collect();
-    assert!(newest.windows(2).take(50).all(|it| it[0] - it[1] == 1.0));
+    let newest: Vec<f64> = all
+        .readings
+        .iter()
+        .rev()
+        .map(|reading| reading.from_ms)
+        .collect();
+    assert!(
+        newest
+            .windows(2)
+            .take(50)
+            .all(|pair| pair[0] - pair[1] == 1.0)
+    );
 
     let long = "x".repeat(100_000);
     for i in 0..200 {
@@ -124,7 +138,7 @@ fn memory_is_bounded_by_number_and_by_size() {
 #[test]
 fn no_more_rows_are_kept_than_are_shown() {
     let many: Vec<_> = (0..2 * ROWS_MAX).map(|i| i.to_string()).collect();
-    let pairs: Vec<_> = many.iter().map(|it| (it.as_str(), "1")).collect();
+    let pairs: Vec<_> = many.iter().map(|key| (key.as_str(), "1")).collect();
     let mut all = Readings::default();
     all.add(1.0, Source::default(), rows(&pairs), true);
     assert_eq!(values(all.at(1.0)).len(), ROWS_MAX);

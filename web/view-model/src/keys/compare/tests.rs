@@ -32,7 +32,9 @@ fn held(pairs: Pairs<'_>) -> Held {
 /// Compares with the first node of `of` in the table, all rows known, and no node moving.
 fn compared(of: &[Node<'_>]) -> Compared {
     let stands = Stands::new(&nodes(of), of[0].0, None).unwrap();
-    let known = of.iter().map(|it| (digest(it.2), Arc::new(held(it.2))));
+    let known = of
+        .iter()
+        .map(|node| (digest(node.2), Arc::new(held(node.2))));
     compare(&stands, Some(&held(of[0].2)), &known.collect(), true)
 }
 
@@ -42,7 +44,7 @@ fn marks(compared: &Compared) -> Vec<(&str, String)> {
 }
 
 fn are(compared: &Compared, wanted: &[(&str, &str)]) {
-    let wanted: Vec<_> = wanted.iter().map(|it| (it.0, it.1.to_owned())).collect();
+    let wanted: Vec<_> = wanted.iter().map(|row| (row.0, row.1.to_owned())).collect();
     assert_eq!(marks(compared), wanted);
 }
 
@@ -150,7 +152,12 @@ fn who_is_on_its_way_is_not_said_to_be_behind() {
     let newer: Pairs<'_> = &[("a", "2")];
     let now = nodes(&[(2, 10, newer), (1, 9, TWO), (3, 9, TWO)]);
     let first = Stands::new(&now, 2, Some(&Versions::new())).unwrap();
-    assert!(first.others.iter().all(|it| it.stand == Stand::Moving));
+    assert!(
+        first
+            .others
+            .iter()
+            .all(|other| other.stand == Stand::Moving)
+    );
     let said = compare(&first, Some(&held(newer)), &BTreeMap::new(), true);
     assert_eq!(
         said.sentence,
@@ -161,7 +168,7 @@ fn who_is_on_its_way_is_not_said_to_be_behind() {
     let before = first.versions(&now);
     let now = nodes(&[(2, 10, newer), (1, 10, newer), (3, 9, TWO)]);
     let then = Stands::new(&now, 2, Some(&before)).unwrap();
-    let stands: Vec<_> = then.others.iter().map(|it| it.stand).collect();
+    let stands: Vec<_> = then.others.iter().map(|other| other.stand).collect();
     assert_eq!(stands, [Stand::Same, Stand::Behind(1)]);
     // An index where a node was equal to the others doesn't count as one where it stayed behind.
     let before = then.versions(&now);
@@ -196,7 +203,7 @@ fn what_is_beyond_the_rows_that_were_read_is_not_missing() {
     let found = marks(&all);
     assert_eq!(found.len(), ROWS_MAX);
     assert_eq!(found[0].1, "node 3: not there");
-    assert!(found[1..].iter().all(|it| it.1 == "same"), "{found:?}");
+    assert!(found[1..].iter().all(|row| row.1 == "same"), "{found:?}");
     assert!(
         all.sentence
             .ends_with(&format!("1 of the first {ROWS_MAX} keys differs."))

@@ -59,7 +59,7 @@ fn scenes_of(all: &Elections, history: &History, events: &[Event]) -> Vec<Scene>
 }
 
 fn words(scenes: &[Scene]) -> Vec<&str> {
-    scenes.iter().map(|it| it.words.as_str()).collect()
+    scenes.iter().map(|scene| scene.words.as_str()).collect()
 }
 
 #[test]
@@ -164,9 +164,9 @@ fn the_cause_comes_first() {
 
 /// Who leads in each scene.
 fn leaders(scenes: &[Scene]) -> Vec<Vec<u64>> {
-    let leads = |it: &NodeThen| (it.state, it.role) == (State::Running, Role::Leader);
+    let leads = |node: &NodeThen| (node.state, node.role) == (State::Running, Role::Leader);
     let of = |scene: &Scene| {
-        let leaders = scene.nodes.iter().filter(|(_, it)| leads(it));
+        let leaders = scene.nodes.iter().filter(|(_, node)| leads(node));
         leaders.map(|(id, _)| *id).collect()
     };
     scenes.iter().map(of).collect()

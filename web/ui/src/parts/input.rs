@@ -1,0 +1,26 @@
+//! What several handlers of keys and pointers need.
+
+use leptos::web_sys::{Element, KeyboardEvent, PointerEvent};
+
+/// Whether Ctrl, Alt or Meta is held. Such keys belong to the browser.
+pub fn has_modifier(event: &KeyboardEvent) -> bool {
+    event.ctrl_key() || event.alt_key() || event.meta_key()
+}
+
+/// A handler of keys that calls `close` for Esc, unless something inside has already handled it.
+pub fn on_escape(close: impl Fn()) -> impl Fn(KeyboardEvent) {
+    move |event| {
+        if event.key() == "Escape" && !event.default_prevented() {
+            event.prevent_default();
+            close();
+        }
+    }
+}
+
+/// Keeps the pointer's events coming while it is dragged outside of the element.
+pub fn capture_pointer(element: Option<impl AsRef<Element>>, event: &PointerEvent) {
+    let captured = element.map(|element| element.as_ref().set_pointer_capture(event.pointer_id()));
+    if let Some(Err(error)) = captured {
+        leptos::logging::warn!("the pointer was not captured: {error:?}");
+    }
+}
