@@ -16,6 +16,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, people::translated_once),
     entry!(CHROMIUM, people::typed_and_seen),
     entry!(CHROMIUM, people::lines_and_newest_keys),
+    entry!(CHROMIUM, people::newest_keys_in_all_tabs),
 ];
 
 /// The texts that are the same in all tabs of a cluster, in lower case and without spaces.
@@ -87,6 +88,20 @@ pub async fn lines_and_newest_keys(case: &Case) -> Result<()> {
     ensure!(tab.get("k30").await?.as_deref() == Some("one\ntwo"));
     tab.shows("recent-keys", "the newest key", |it| it.starts_with("k30"))
         .await?;
+    Ok(())
+}
+
+/// A tab that is opened later lists the newest keys in the same order as the one that wrote them.
+pub async fn newest_keys_in_all_tabs(case: &Case) -> Result<()> {
+    let writer = case.open("main", "&nodes=1").await?;
+    writer.healthy(1).await?;
+    for key in ["b", "c", "a"] {
+        writer.put(key, "1").await?;
+    }
+    let is_in_order = |text: &str| text.matches(char::is_alphabetic).eq(["a", "c", "b"]);
+    writer.shows("recent-keys", "a, c, b", is_in_order).await?;
+    let later = case.open("main", "&host=none").await?;
+    later.shows("recent-keys", "a, c, b", is_in_order).await?;
     Ok(())
 }
 

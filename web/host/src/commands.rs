@@ -60,6 +60,9 @@ impl Replica {
                 self.0.disk.set_fault(fault);
                 CommandResult::Nothing
             }
+            NodeCommand::NewestKeys => {
+                CommandResult::Keys(entry::newest_keys(&self.0.node.borrow()))
+            }
             NodeCommand::Entry(index) => {
                 let (node, steps) = (self.0.node.borrow(), self.0.steps.borrow());
                 CommandResult::Entry(Box::new(entry::told(&node, &steps, index)))

@@ -58,6 +58,8 @@ pub enum NodeCommand {
     Disk(DiskFault),
     /// Return the log entry at an index, and when it went through each step here.
     Entry(u64),
+    /// Return the keys that the last applied entries write, newest first.
+    NewestKeys,
 }
 
 /// The result of a [`NodeCommand`].
@@ -66,6 +68,7 @@ pub enum CommandResult {
     Nothing,
     Index(u64),
     Entry(Box<EntryAt>),
+    Keys(Vec<String>),
 }
 
 /// The result of a call, from a worker or from another tab.

@@ -38,7 +38,10 @@ impl Stage {
             return self.answer(call, refusal);
         }
         // Looking changes nothing, so it isn't part of the run.
-        if !matches!(action, Action::Sync | Action::Do(NodeCommand::Entry(_))) {
+        if !matches!(
+            action,
+            Action::Sync | Action::Do(NodeCommand::Entry(_) | NodeCommand::NewestKeys)
+        ) {
             self.runs.add(self.place(), Act::Call(node, action));
         }
         self.changes += 1;
@@ -142,10 +145,13 @@ impl Stage {
             NodeCommand::Snapshot => {}
             NodeCommand::Transfer(to) => self.world.input(id, Input::TransferLeader(Some(to))),
             NodeCommand::Disk(fault) => self.set_disk(id, fault),
-            NodeCommand::Entry(index) => {
+            NodeCommand::Entry(_) | NodeCommand::NewestKeys => {
                 let node = self.world.hosts.get(&id).and_then(Host::node);
                 let Some(node) = node else {
                     return Err(ApiError::not_running(id));
+                };
+                let NodeCommand::Entry(index) = command else {
+                    return Ok(CommandResult::Keys(entry::newest_keys(node)));
                 };
                 let steps = self.steps.entry(id).or_default();
                 let told = entry::told(node, steps, index);

@@ -10,6 +10,9 @@ use crate::EntryAt;
 
 /// The most characters of a key or value to show. A value can have a million.
 const TOLD_MAX: usize = 120;
+/// How many entries [`newest_keys`] reads at most, and after how many bytes it stops.
+const NEWEST_ENTRIES: usize = 128;
+const NEWEST_BYTES: u64 = 2 << 20;
 
 pub fn told(node: &Node, steps: &Steps, index: u64) -> EntryAt {
     let slot = node.slot(index);
@@ -25,6 +28,21 @@ pub fn told(node: &Node, steps: &Steps, index: u64) -> EntryAt {
         steps: steps.of(node.id(), index),
         earlier: steps.earlier(index),
     }
+}
+
+/// The keys that the last applied entries write, newest first and each once. The state machine
+/// doesn't know when a key was written, but the log does.
+pub fn newest_keys(node: &Node) -> Vec<String> {
+    let (mut keys, mut read_bytes) = (Vec::new(), 0);
+    for index in (1..=node.applied()).rev().take(NEWEST_ENTRIES) {
+        let slot = node.slot(index);
+        keys.extend(key_of(&slot).filter(|key| !keys.contains(key)));
+        match slot {
+            Slot::Entry { bytes, .. } if read_bytes + bytes < NEWEST_BYTES => read_bytes += bytes,
+            _ => break,
+        }
+    }
+    keys
 }
 
 /// The key that an entry writes, if it writes one.

@@ -31,10 +31,10 @@ pub fn RecentKeys(shown: Shown, source: KeySource) -> impl IntoView {
                 <span class="count">
                     {move || match count.get() {
                         _ if !shown.offers.details => String::new(),
-                        1 => "1 in total, newest first".to_owned(),
                         n if source.has_more() => {
                             format!("{} in total: yours and the first {ROWS_MAX}", figures::grouped(n))
                         }
+                        n if shown.is_past() => format!("{} in total, by name", figures::grouped(n)),
                         n => format!("{} in total, newest first", figures::grouped(n)),
                     }}
                 </span>

@@ -1,8 +1,8 @@
 //! Controls and texts that several panels use.
 //!
 //! - [`action`] runs actions and shows each result where the action was started.
-//! - [`chooser`] and [`input`] are for input, [`focus`] for people who use the keyboard, [`swipe`] for fingers,
-//!   and [`highlight`] for the pointer. [`reveal`] shows what is hidden.
+//! - [`chooser`] and [`input`] are for input, [`focus`] for people who use the keyboard, [`swipe`]
+//!   for fingers, and [`highlight`] for the pointer. [`reveal`] shows what is hidden.
 //! - [`look`], [`time`], [`visible_text`] and [`linked_text`] draw nodes, times and texts.
 //! - [`save`], [`copy_link`] and [`progress`]: files, links, and long work.
 //! - [`visibility`] and [`program`] say whether a view is worth drawing yet.

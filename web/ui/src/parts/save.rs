@@ -65,7 +65,6 @@ pub async fn save_run(cluster: &Cluster) -> Result<String, ApiError> {
 /// Why the browser doesn't save the file.
 pub fn save_picture(svg: &str) -> Result<String, ApiError> {
     const NAME: &str = "tabraft.svg";
-
     let parts = js_sys::Array::of1(&svg.into());
     let blob = Blob::new_with_str_sequence(&parts).map_err(not_saved)?;
     download(&blob, NAME)?;

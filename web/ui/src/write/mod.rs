@@ -289,15 +289,12 @@ fn CompareAndSwap(
                     choice.call(),
                 )
                 .await?;
-            Ok(match (w.effect, expected) {
-                (true, _) => written(client, "Swapped", w),
-                (false, None) => written(client, "Not swapped because the key exists; decided", w),
-                (false, Some(_)) => written(
-                    client,
-                    "Not swapped because the key has another value; decided",
-                    w,
-                ),
-            })
+            let what = match (w.effect, expected) {
+                (true, _) => "Swapped",
+                (false, None) => "Not swapped because the key exists; decided",
+                (false, Some(_)) => "Not swapped because the key has another value; decided",
+            };
+            Ok(written(client, what, w))
         }));
     };
     view! {

@@ -72,7 +72,6 @@ pub struct StepRow {
 
 /// Cells without a time.
 pub const EARLIER: &str = "earlier";
-
 pub const UNKNOWN: &str = "unknown";
 
 /// The steps as rows and the nodes as columns, in the order of `told`.

@@ -165,7 +165,10 @@ impl<'a> Reader<'a> {
         self.add_sample();
         let event = told.event.as_deref().unwrap_or_default();
         let name = &self.replay.nodes()[told.node].name;
-        let message = told.message.as_ref().map(|it| words::message(it, name));
+        let message = told
+            .message
+            .as_ref()
+            .map(|message| words::message(message, name));
         let letter = told
             .message
             .as_ref()

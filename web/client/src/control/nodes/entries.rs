@@ -36,6 +36,18 @@ impl Nodes {
         }
     }
 
+    /// The keys that a node's last applied entries write, newest first.
+    ///
+    /// # Errors
+    /// The node doesn't run, or doesn't answer.
+    pub async fn newest_keys(&self, id: u64) -> Result<Vec<String>, ApiError> {
+        let answer = self.command(id, NodeCommand::NewestKeys, ENTRY_TIMEOUT_MS);
+        match answer.await? {
+            CommandResult::Keys(keys) => Ok(keys),
+            _ => Err(ApiError::wrong_answer()),
+        }
+    }
+
     /// When the write at an index went through each step, on every node that still knows.
     ///
     /// # Errors

@@ -58,6 +58,8 @@ struct Rows {
     more: bool,
     /// If there are more: those of them that this page has written last.
     own: Vec<Arc<Pair>>,
+    /// The keys of the last writes in the log, newest first. `None` if the log can't be read.
+    newest: Option<Vec<String>>,
     error: Option<ApiError>,
 }
 
@@ -244,7 +246,12 @@ impl KeySource {
                     key.starts_with(&ask.prefix)
                         && next.is_some_and(|(next, _)| key.as_bytes() >= &next[..])
                 };
+                let newest = async {
+                    let nodes = &cluster.control().ok()?.nodes;
+                    nodes.newest_keys(ask.replica).await.ok()
+                };
                 Rows {
+                    newest: newest.await,
                     own: self
                         .own
                         .read(&cluster, self.typed.get_value(), call, is_left_out)

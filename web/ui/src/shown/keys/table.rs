@@ -1,6 +1,5 @@
 //! The keys at the moment that is shown. For the past, they are what had been read by then.
 
-use std::collections::VecDeque;
 use std::sync::Arc;
 
 use leptos::prelude::*;
@@ -10,7 +9,7 @@ use crate::parts::time::time_of_day;
 use model::ApiError;
 use view_model::history::readings::{Pair, ROWS_MAX, Then};
 use view_model::keys::compare::{Marked, Stands};
-use view_model::keys::recent::arranged;
+use view_model::keys::recent::{by_changes, by_log};
 use view_model::keys::{past_remark, sentences};
 
 impl KeySource {
@@ -51,19 +50,21 @@ impl KeySource {
         compared.flatten().unwrap_or_else(plain)
     }
 
-    /// The keys, newest first.
+    /// The keys, newest first. Their order isn't recorded, so those of the past are by name.
     pub fn newest(self) -> Memo<Vec<Arc<Pair>>> {
-        let present = Memo::new(move |before: Option<&VecDeque<Arc<Pair>>>| {
-            let rows = self
-                .latest
-                .with(|latest| [&latest.rows[..], &latest.own].concat());
-            arranged(
-                before.unwrap_or(&VecDeque::new()),
-                &rows,
-                &self.typed.get_value(),
-            )
+        let present = Memo::new(move |before: Option<&Vec<Arc<Pair>>>| {
+            let latest = self.latest.read();
+            let rows = [&latest.rows[..], &latest.own].concat();
+            match &latest.newest {
+                Some(newest) => by_log(rows, newest),
+                None => by_changes(
+                    before.map_or(&[], Vec::as_slice),
+                    &rows,
+                    &self.typed.get_value(),
+                ),
+            }
         });
-        Memo::new(move |_| self.past_rows().unwrap_or_else(|| present.get().into()))
+        Memo::new(move |_| self.past_rows().unwrap_or_else(|| present.get()))
     }
 
     /// Whether there are more keys than were read.

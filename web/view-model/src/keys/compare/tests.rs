@@ -40,7 +40,8 @@ fn compared(of: &[Node<'_>]) -> Compared {
 
 fn marks(compared: &Compared) -> Vec<(&str, String)> {
     let rows = compared.rows.iter().flatten();
-    rows.map(|it| (it.pair.key.as_str(), row(it))).collect()
+    rows.map(|marked| (marked.pair.key.as_str(), row(marked)))
+        .collect()
 }
 
 fn are(compared: &Compared, wanted: &[(&str, &str)]) {
