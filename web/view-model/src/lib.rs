@@ -1,8 +1,8 @@
 //! The logic of the page's views. Nothing here needs a browser or Leptos, so `cargo test` tests it.
 //! `web/ui` keeps these types in signals, and draws them.
 //!
-//! - [`history`] is what the page has seen, and [`run`] saves that as a file. [`trace`] makes a run
-//!   from the lines of another Raft. [`replay`] turns an election or a write into scenes.
+//! - [`history`] is what the page has seen, and [`run`] saves that as a file. [`run::trace`] makes
+//!   a run from the lines of another Raft. [`replay`] turns an election or a write into scenes.
 //! - [`schedule`] says when updates are drawn.
 //! - [`text`] has what all panels use to write and read words and numbers.
 //! - Each other module belongs to the panel of its name.
@@ -25,4 +25,3 @@ pub mod speed;
 pub mod summary;
 pub mod text;
 pub mod timeline;
-pub mod trace;

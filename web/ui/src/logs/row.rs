@@ -9,8 +9,8 @@ use model::{NodeStatus, Progress, State};
 use view_model::logs::segments::{LOOKS, Segment, SegmentKind, known_words, segments, words};
 use view_model::logs::window::Window;
 use view_model::nodes::progress;
+use view_model::run::trace::commands::brief;
 use view_model::text::figures::{grouped, short_id};
-use view_model::trace::commands::brief;
 
 /// With at most this many entries in the window, each is drawn by itself.
 const CELLS_MAX: u64 = 64;

@@ -15,7 +15,7 @@ use model::activity::{Flight, MessageKind};
 use model::simulated::Moment;
 use view_model::map::ring::{Frame, Link, Way, way};
 use view_model::replay::{Message, Says};
-use view_model::trace::Letter;
+use view_model::run::trace::Letter;
 
 /// How long a dot exists, in milliseconds. The stylesheet animates it for the same time.
 const FLIGHT_MS: u64 = 450;

@@ -25,7 +25,7 @@ use view_model::history::History;
 use view_model::history::pace::Pace;
 use view_model::replay::Scene;
 use view_model::run::Run;
-use view_model::trace::Letter;
+use view_model::run::trace::Letter;
 
 /// A moment of the past.
 #[derive(Clone, Debug, PartialEq)]

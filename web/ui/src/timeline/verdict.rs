@@ -6,7 +6,7 @@ use leptos::prelude::*;
 
 use crate::shown::entry::EntrySelection;
 use crate::shown::player::Player;
-use view_model::trace::{Found, Verdict};
+use view_model::run::trace::{Found, Verdict};
 
 /// How long each line is shown while the run plays.
 const LINE: Duration = Duration::from_millis(400);

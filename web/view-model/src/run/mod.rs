@@ -12,6 +12,7 @@
 mod encoding;
 mod old_versions;
 mod saved_readings;
+pub mod trace;
 
 use std::sync::Arc;
 
@@ -21,11 +22,11 @@ use tabraft::frame::{self, FrameError, Kind, VERSION_OFFSET};
 use self::encoding::{Once, clip, in_order, is_moment, is_text};
 use self::old_versions::{NodeV2, NodeV3, VERSION_2, VERSION_3};
 use self::saved_readings::Image as ReadingsImage;
+use self::trace::{Letter, Verdict};
 use crate::history::events::EVENTS_MAX;
 use crate::history::marks::{MARKS_MAX, Mark, Marks};
 use crate::history::rates::{RATES_MAX, Rate, Rates};
 use crate::history::{History, SAMPLES_MAX, Sample};
-use crate::trace::{Letter, Verdict};
 use model::{Event, FaultyLink, NodeStatus};
 
 /// Maximum number of nodes in a sample, members or not.

@@ -12,8 +12,8 @@ use browser::{clock, deflate};
 use client::page::linked_file;
 use client::page::saved_file::{TRACE_MAX, too_large};
 use view_model::run::Run;
+use view_model::run::trace;
 use view_model::text::node_names;
-use view_model::trace;
 
 /// Why a file can't be opened.
 const NO_TRACE: &str = "The file is neither one that tabraft has made, nor the run of another Raft. Each line of such a run has \
