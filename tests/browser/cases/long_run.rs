@@ -91,8 +91,9 @@ pub async fn two_long_run(case: &Case) -> Result<()> {
     let mut longest = Downtimes::default();
     for n in 0..kills {
         let id = rng.u64(1..=2);
-        // The first four deaths include every kind.
-        let kind = if n < 4 { n * 3 } else { rng.u64(..10) };
+        // The first deaths include every kind, and enough of them for a median.
+        let first = [0, 0, 5, 9, 0, 5, 0, 5].get(n as usize).copied();
+        let kind = first.unwrap_or_else(|| rng.u64(..10));
         let leads = usize::from(run.client.status().await?.leader == id);
         run.load.forget_gap().await?;
         let downtimes = match kind {
