@@ -1,7 +1,8 @@
 //! Installs the program `tabraft` outside the checkout like a user: from the package, and from a Git repository.
 //! Then a browser opens the page that it serves, and writes a key. Also builds a project that uses the library.
 //!
-//! It needs `make package`. `make test-all` runs the `builds` beside the browser cases, and the rest afterwards.
+//! It needs `make test` and `make package` of the same commit. `make test-all` runs the `builds` beside the browser
+//! cases, and the rest afterwards.
 
 use std::fs;
 use std::io::{BufRead, BufReader};
