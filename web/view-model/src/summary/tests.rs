@@ -156,7 +156,7 @@ fn no_quorum_and_all_data_intact() {
         Code::StorageClosed,
         Code::StorageError,
         Code::Panic,
-        "",
+        Code::Failed,
     ] {
         let status = failed_by(with(cluster(3), &down), code);
         check(&status, &[], Badge::NoQuorum, text, help);

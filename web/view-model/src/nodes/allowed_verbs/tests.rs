@@ -50,7 +50,7 @@ fn a_running_disk_is_not_wiped() {
 
 #[test]
 fn a_problem_has_its_remedy() {
-    let failed = |code: &'static str| {
+    let failed = |code: Code| {
         let change = move |n: &mut NodeStatus| {
             (n.state, n.problem_code) = (State::Failed, Some(code));
         };
