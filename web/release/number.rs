@@ -10,7 +10,8 @@ use sha2::{Digest, Sha256};
 const PAGE: &str = "index.html";
 const SERVICE_WORKER: &str = "sw.js";
 /// A page needs the simulation only if somebody asks for it, and a room needs its server anyway.
-const NOT_STORED: [&str; 2] = ["simulation", "room/"];
+/// The types are for editors.
+const NOT_STORED: [&str; 3] = ["simulation", "room/", "tabraft.d.ts"];
 
 /// Numbers the build in this folder, even if it already has a number. Returns the number.
 pub fn number(folder: &Path) -> Result<String> {

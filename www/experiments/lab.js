@@ -1,4 +1,4 @@
-// What experiments are made of, and what runs them. They use nothing but `window.tabraft`.
+// What experiments are made of, and what runs them.
 //
 // An experiment is an object:
 //

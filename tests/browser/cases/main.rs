@@ -68,6 +68,7 @@ mod sustained;
 mod tabs;
 mod timeline;
 mod two_nodes;
+mod types;
 
 use tabraft_browser_tests::browser::Kind;
 use tabraft_browser_tests::entry;
@@ -226,6 +227,7 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, reset::reset_half_done).waiting(),
     entry!(CHROMIUM, speed::measured_from_the_page),
     entry!(CHROMIUM, etcd_pages::etcd_pages),
+    entry!(CHROMIUM, types::types_of_scripts),
     entry!(CHROMIUM, page_states::page_states),
     entry!(CHROMIUM, page_states::every_view),
     // Its six tabs answer too few operations on one core.

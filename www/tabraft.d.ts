@@ -1,0 +1,276 @@
+// The types of `window.tabraft` and `window.tabraftExperiments`. docs/reference.md says how to use this file, and has the
+// defaults, limits and error codes. Calls marked with ° fail with `UNSUPPORTED` on a page of etcd.
+
+declare var tabraft: Tabraft.Api;
+declare var tabraftExperiments: Tabraft.Experiments;
+
+declare namespace Tabraft {
+  type Api = {
+    /** Resolves when the page has joined its cluster, and rejects if it can't. */
+    ready: Promise<void>;
+
+    /** Writes a key. The result says where in the log it was committed and applied. */
+    put(key: string, value: Value, options?: Call): Promise<Written>;
+    /** Reads a key; `null` if it doesn't exist. */
+    get(key: string, options?: Read): Promise<Value | null>;
+    /** Deletes a key. */
+    delete(key: string, options?: Call): Promise<Written & { existed: boolean }>;
+    /** Writes `value` if the key has the value `expected`; `null` means that the key must not exist. */
+    cas(key: string, expected: Value | null, value: Value, options?: Call): Promise<Written & { swapped: boolean }>;
+    /** The pairs under a prefix, sorted by key. Without a prefix: all pairs. */
+    scan(prefix?: string, options?: Read & { limit?: number }): Promise<[Value, Value][]>;
+    /** Calls `changed` when data may have changed; several changes may share a call. The result ends the watch. */
+    watch(changed: () => void): Promise<() => void>;
+    /** ° Counts this tab's requests. */
+    traffic(): Promise<{ underWay: number; waiting: number; repeated: number; sessions: number }>;
+    /** Signs in to an etcd that has authentication on. */
+    signIn(name: string, password: string): Promise<void>;
+
+    /** ° Starts a node in this tab. */
+    start(id: number): Promise<void>;
+    /** ° Stops a node cleanly; a leader hands over first. It stays stopped until you start it. */
+    stop(id: number): Promise<void>;
+    /** ° Ends the node's worker at once. */
+    crash(id: number): Promise<void>;
+    /** ° Makes a node stop reacting, for `ms` milliseconds or until you resume it. */
+    pause(id: number, ms?: number): Promise<void>;
+    /** ° Ends a pause. */
+    resume(id: number): Promise<void>;
+    /** ° Moves a node to a new tab. */
+    openTab(id: number): Promise<void>;
+    /** ° Cuts all links between groups, such as `[[1], [2, 3]]`. A node in no group is cut off from all others. */
+    partition(groups: number[][]): Promise<void>;
+    /** ° Sets one direction of a link. What you leave out is 0; without `fault` the link works again. */
+    link(from: number, to: number, fault?: Partial<LinkFault>): Promise<void>;
+    /** ° The faulty links. */
+    links(): Promise<{ from: number; to: number; fault: LinkFault }[]>;
+    /** ° Makes all links work. */
+    heal(): Promise<void>;
+    /** ° Makes a running node's disk slow or full, or fails its next `failNext` writes. Without `fault` it works again. */
+    disk(id: number, fault?: { delayMs?: number; full?: boolean; failNext?: number }): Promise<void>;
+    /** ° Flips one bit in a node's database (`wal` and `last` by default). The node notices when it next reads its disk. */
+    corrupt(id: number, options?: { what?: "wal" | "snapshot"; where?: "last" | "middle" }): Promise<void>;
+    /** ° Deletes the data of a node that isn't running. */
+    wipe(id: number): Promise<void>;
+    /** ° Changes settings in all tabs while the cluster runs. */
+    configure(settings: Partial<LiveSettings>): Promise<void>;
+
+    /** ° Starts a new node in this tab and makes it a voter once it has caught up, or a learner. Returns its id. */
+    addNode(id?: number, options?: Timed & { learner?: boolean }): Promise<number>;
+    addNode(options: Timed & { learner?: boolean }): Promise<number>;
+    /** ° Makes a learner a voter once it has caught up. */
+    promote(id: number, options?: Timed): Promise<void>;
+    /** ° Removes a member; a leader hands over first. */
+    removeNode(id: number, options?: Timed): Promise<void>;
+    /** ° Removes a member and adds a new one in its place. Returns the new id. */
+    replace(id: number, options?: Timed): Promise<number>;
+    /** ° Makes a voter the leader. */
+    transferLeader(id: number, options?: Timed): Promise<void>;
+    /** ° Takes a snapshot on this node's disk. */
+    snapshot(id: number, options?: Timed): Promise<{ index: number }>;
+    /** ° The state as a file: with every acknowledged write, as a majority confirms, or that of `node`, even if stopped. */
+    exportSnapshot(options?: Timed & { node?: number }): Promise<NamedBlob>;
+    /** ° Makes a new cluster from such a file. Open it at `url`. This cluster stays as it is. */
+    restore(file: Blob, options: { cluster: string; nodes?: number }): Promise<Restored>;
+    /** ° If a majority has lost its data, replaces all nodes by new ones with the newest state left, and reloads the tabs. */
+    continueWithRest(): Promise<{ from: number | null; keys: number; nodes: number[] }>;
+
+    /** The cluster and its nodes, after asking every running node. */
+    status(): Promise<Status>;
+    /** The settings in force. */
+    settings(): Promise<Settings>;
+    /** What happened, oldest first; with `since`, only events with a higher `seq`. */
+    events(options?: { since?: number }): Promise<Event[]>;
+    /** ° The steps of the write at this log index on every node. */
+    events(options: { index: number }): Promise<WriteStep[]>;
+    /** ° What each running node has at this index of its log. */
+    entry(index: number): Promise<Entry[]>;
+    /** Controls the time of a simulated cluster, as docs/simulation.md describes. */
+    time(options?: TimeOptions): Promise<Moment>;
+
+    /** Runs a mix of operations and returns its figures. */
+    load(options?: LoadOptions): Promise<LoadFigures>;
+    /** The figures of the running load, or of the last one. */
+    loadFigures(): Promise<LoadFigures | null>;
+    /** Ends the load once its open operations are answered. */
+    stopLoad(): Promise<void>;
+    /** Measures this cluster and, for comparison, the browser's channels and IndexedDB alone. */
+    bench(options?: Ops & { op?: "put" | "get"; floor?: boolean }): Promise<Speed & { floor?: Floor; plain?: Rate }>;
+    /** ° Copies the pairs under a prefix to etcd, as docs/etcd.md describes. */
+    exportTo(options: Copy): Promise<Copied & { index: number }>;
+    /** ° Copies them from etcd. */
+    importFrom(options: Copy): Promise<Copied & { revision: number }>;
+    /** ° Puts the same load on the tabs and then on etcd, and checks both for linearizability. */
+    beside(options: Etcd & Ops): Promise<{ tabs: CheckedSpeed; etcd: CheckedSpeed }>;
+
+    /** Whether what this tab did is linearizable, and if not, the `reason`. */
+    check(options?: Timed): Promise<{ linearizable: boolean; ops: number; leftOut: number; reason?: string }>;
+    /** This tab's operations. */
+    history(): Promise<{ clockErrorMs: number; operations: Operation[] }>;
+    /** The same as a file. */
+    exportHistory(): Promise<NamedBlob>;
+    /** What this page has seen, as a file. */
+    exportRun(): Promise<NamedBlob>;
+    /** Shows such a file, or the run of another Raft, in place of the live cluster. */
+    openRun(file: Blob): Promise<void>;
+    /** Shows the live cluster again. */
+    closeRun(): Promise<void>;
+    /** An address that opens a cluster with the same settings and number of voters, without its data. */
+    shareLink(options?: { experiment?: string }): Promise<string>;
+    /** Lists what tabraft keeps in this browser, and deletes nothing. */
+    reset(options?: { confirm?: false }): Promise<Stored & { bytes: number | null; otherTabs: number }>;
+    /** Ends the nodes in all tabs and deletes everything. */
+    reset(options: { confirm: true }): Promise<Stored & { left: { name: string; reason: string }[] }>;
+  };
+
+  /** What calls reject with. `node` is the node that a change of members was adding or changing. */
+  type ApiError = Error & { code: string; node?: number };
+  type Value = string | Uint8Array;
+  type NamedBlob = Blob & { name: string };
+  type Timed = { timeoutMs?: number };
+  type Call = Timed & { node?: number };
+  type Read = Call & { consistency?: "linearizable" | "stale"; bytes?: boolean };
+  type Written = { index: number; term: number };
+  type LinkFault = { delayMs: number; jitterMs: number; lossPct: number; duplicatePct: number };
+  type Restored = { cluster: string; url: string; index: number; keys: number };
+  type Stored = { databases: string[]; stored: string[]; caches: string[] };
+
+  type LiveSettings = {
+    snapshotEntries: number; snapshotBytes: number; catchupEntries: number; succession: boolean; salvage: boolean;
+    revive: "auto" | "all" | "manual"; sitOutTicks: number; stepDownTicks: number; reopenTicks: number;
+  };
+  type Settings = LiveSettings & {
+    engine: "tabs" | "etcd" | "sim"; host: string; cluster: string; nodes: number; tickMs: number;
+    durability: "strict" | "relaxed";
+  };
+
+  type Status = { cluster: string; quorum: number; leader: number; term: number; nodes: NodeStatus[] };
+  type NodeStatus = {
+    id: number; here: boolean; tab: string;
+    state: "running" | "paused" | "stopped" | "failed"; problem: string; problemCode: string;
+    role: "leader" | "follower" | "candidate" | "precandidate" | "learner"; term: number; vote: number; leader: number;
+    firstIndex: number; lastIndex: number; commit: number; applied: number; terms: [number, number][];
+    snapshotIndex: number; snapshotTerm: number; walRecords: number; walBytes: number; epoch: number;
+    keys: number; digest: string; member: boolean | string; voters: number[]; learners: number[];
+    progress: { id: number; match: number; next: number }[];
+    name?: string; endpoint?: string; version?: string; revision?: number; dbBytes?: number;
+  };
+  /** Only an event with the code `recovered` has `readMs` and `replayMs`. */
+  type Event = {
+    seq: number; atMs: number; node: number; code: string; text: string; term: number; readMs?: number; replayMs?: number;
+    kind: "role" | "host" | "recovered" | "disk" | "link" | "snapshot" | "conf" | "problem" | "page";
+  };
+  type WriteStep = { node: number; step: string; atMs: number };
+  /** `key` is missing if the entry writes no key. */
+  type Entry = {
+    node: number; kind: string; term: number; bytes: number; text: string; key?: string; steps: WriteStep[]; earlier: string[];
+  };
+  /** `returnedMs` is missing if it wasn't answered. */
+  type Operation = {
+    client: string; key: string; op: "put" | "get" | "delete" | "cas"; value?: Value | null; expected?: Value | null;
+    invokedMs: number; returnedMs?: number; existed?: boolean; swapped?: boolean; index?: number; term?: number;
+  };
+
+  type TimeOptions = {
+    plays?: boolean; speed?: number; to?: number; run?: number; expire?: number; step?: boolean; stepBack?: boolean;
+    event?: number; action?: "now" | "delay" | "duplicate" | "drop"; delayMs?: number;
+  };
+  type Moment = {
+    ms: number; plays: boolean; speed: number; step: string; violation: string; run: number; runs: number[]; endMs: number;
+    coming: { id: number; atMs: number; what: string; exactly: string; isMessage: boolean }[];
+  };
+
+  type LoadOptions = {
+    rate?: number; inFlight?: number; keys?: number; valueBytes?: number; seconds?: number;
+    mix?: { put?: number; get?: number; stale?: number; cas?: number; delete?: number };
+  };
+  type LoadRate = { perSecond: number; p50Ms: number; p99Ms: number };
+  type LoadFigures = LoadRate & {
+    running: boolean; wanted: number | null; seconds: number; acknowledged: number; lately: LoadRate; inFlight: number;
+    errors: Record<string, number>; unknown: number;
+  };
+  type Ops = { ops?: number; inFlight?: number; valueBytes?: number };
+  type Rate = { opsPerSecond: number; p50Ms: number; p99Ms: number };
+  type Speed = Rate & { ops: number; seconds: number };
+  type CheckedSpeed = Speed & { linearizable: boolean; judged: number };
+  type Floor = { roundTripMs: number; workerRoundTripMs: number; transactionMs: number };
+  type Etcd = { endpoints: string | string[]; user?: string; password?: string };
+  type Copy = Etcd & Timed & { prefix?: string; overwrite?: boolean; onProgress?(done: number, of: number): void };
+  type Copied = { pairs: number; bytes: number; digest: string; written: number };
+
+  type Experiments = {
+    /** All experiments, as the page lists them. */
+    list(): Listed[];
+    /** One experiment as it was written, to read or to copy. */
+    of(id: string): Experiment | undefined;
+    /** Adds an experiment, or replaces the one with the same id. */
+    add(experiment: Experiment): void;
+    /** Ends the running experiment, runs this one and returns its outcome. */
+    run(id: string, byItself?: boolean, tell?: Tell, paced?: boolean): Promise<Finding[]>;
+    /** What keeps an experiment from starting, or nothing. Waits up to `patienceMs` for it to go away. */
+    obstacle(id: string, patienceMs?: number): Promise<Obstacle | undefined>;
+    /** Takes the step that waits for a person. */
+    help(): void;
+    /** Ends a pause. */
+    next(): void;
+    /** Ends the experiment and restores the cluster. */
+    stop(): void;
+    /** The title of an experiment whose tab has ended, while its changes are being undone. */
+    cutShort(): string | undefined;
+    /** Undoes them now. The cluster's other tabs, or the next one, do it by themselves. */
+    mend(): Promise<void>;
+  };
+
+  /** The top of experiments/lab.js describes the fields of an experiment and of its steps. */
+  type Experiment = {
+    id: string; title: string; about: string; nodes: number; orMore?: boolean; query?: string;
+    settings?: Partial<LiveSettings>; destroys?: boolean; real?: boolean; salvages?: boolean; speed?: number;
+    steps: Step[]; outcome(lab: Lab): Awaitable<Finding[]>; after?(lab: Lab): unknown;
+  };
+  type Step = {
+    ask?: string; act?(lab: Lab): unknown; page?: string; look?(lab: Lab): Awaitable<string>; before?(lab: Lab): unknown;
+    seen?(lab: Lab, status: Status): Awaitable<string | Nothing>; wait?(lab: Lab, status: Status): string | Nothing;
+    broken?(lab: Lab, status: Status): Awaitable<string | Nothing>; title?: string; predict?: string; terms?: string[];
+    why?: string | ((lab: Lab) => string); at?: string | ((lab: Lab, status: Status) => string);
+  };
+  type Finding = { theory: string; seen: string; holds: boolean };
+  type Tell = (step: number, state: "now" | "done", sentence: string, more?: string) => void;
+  type Obstacle = { words: string; help: string; node?: number; isFinal?: boolean };
+  type Listed = {
+    id: string; title: string; about: string; link: string; basic: boolean; elsewhere: boolean;
+    steps: { taker: "person" | "page" | "nobody"; words: string; title: string; predict: string; terms: string[] }[];
+  };
+  type Awaitable<T> = T | Promise<T>;
+  type Nothing = undefined | null | false;
+  type Wanted<T> = (status: Status) => Awaitable<T | Nothing>;
+
+  /** What steps get. They can keep values of their own in it. */
+  type Lab = Record<string, any> & {
+    /** The status, after asking every running node. */
+    status(): Promise<Status>;
+    /** Reads the status until `wanted` returns something, and returns that. `what` says what is wrong until then. */
+    until<T>(what: string, wanted: Wanted<T>, patienceMs?: number, pause?: () => unknown): Promise<T>;
+    /** As `until`, but then calls `act`. A simulated cluster stands still meanwhile. */
+    atOnce<T>(what: string, wanted: Wanted<T>, act: (found: T) => unknown): Promise<T>;
+    /** Waits for a leader that all running members follow. */
+    leader(): Promise<NodeStatus>;
+    /** Waits for any leader, whoever follows it. */
+    leading(): Promise<NodeStatus>;
+    /** Waits until all members run and have the same data. */
+    settled(): Promise<Status>;
+    /** The code of the error that a call ends with, or "acknowledged" if it succeeds. */
+    refusal(call: Promise<unknown>): Promise<string>;
+    /** Makes a write, and returns how many milliseconds it took. */
+    writes(key: string, value?: Value): Promise<number>;
+    /** Waits until this much of the cluster's time has passed. */
+    sleep(ms: number): Promise<void>;
+    /** Remembers `settings`, which are put back even if this tab ends. */
+    keep(): Promise<void>;
+    /** From now on, nothing stops the experiment, so that it can restore the cluster. */
+    goOn(): void;
+    /** The ids of the leaders seen so far, by term. */
+    leaders: Map<number, Set<number>>;
+    /** The settings from before the experiment changed them. */
+    settings: Partial<LiveSettings> | undefined;
+  };
+}
