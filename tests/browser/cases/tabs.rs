@@ -57,7 +57,13 @@ pub async fn tab_asleep(case: &Case) -> Result<()> {
     let client = case.open("main", "").await?;
     client.put("before", "1").await?;
     let renderer = case.browser.renderer_of(&host.window).await?;
+    let newcomer = case.open("main", "").await?;
+    newcomer.healthy(3).await?;
     signal(renderer, "STOP")?;
+    // It has no session yet, and gives up before the nodes count as asleep.
+    let first = newcomer
+        .call("put", json!(["first", "1", { "timeoutMs": 3_000 }]))
+        .await;
     let words = "Nodes 1, 2 and 3 are in tab A, which does not answer.";
     let told = client
         .shows("sentence", words, |it| it.contains(words))
@@ -67,8 +73,13 @@ pub async fn tab_asleep(case: &Case) -> Result<()> {
         .await;
     signal(renderer, "CONT")?;
     told?;
-    let refused = error_of(refused)?.message;
-    ensure!(refused.contains("Show that tab"), "{refused}");
+    for refused in [first, refused] {
+        let message = error_of(refused)?.message;
+        ensure!(
+            message.contains("Show that tab") && !message.contains("slow"),
+            "{message}"
+        );
+    }
     client.healthy(3).await?;
     client.put("after", "2").await.map(drop)
 }
