@@ -126,7 +126,7 @@ test-wasm:
 	  WASM_BINDGEN_TEST_WEBDRIVER_JSON="$(CURDIR)/web/webdriver.json" \
 	  CHROMEDRIVER="$${CHROMEDRIVER:-$$(command -v chromedriver)}" WASM_BINDGEN_TEST_TIMEOUT=120; \
 	  cargo test --profile dev $(addprefix -p ,$(filter-out simulation,$(WEB))) $(WASM); \
-	  cargo test --profile dev -p simulation $(WASM)
+	  cargo test --profile dev -p simulation --test replay $(WASM)
 
 .PHONY: lint lint-page lint-native
 lint: lint-page lint-native ## Check the format, run clippy for native code and wasm32, build the library's docs, and run ESLint and tsc

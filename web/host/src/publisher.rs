@@ -18,7 +18,7 @@ use model::activity::Activity;
 use model::event::Occurrence;
 use model::names::{self, TabId};
 use model::protocol::{Assignment, TAB_PROTOCOL, TabEnvelope, TabMessage};
-use model::report::{role_of, status_of};
+use model::report::{occurrence_of, status_of};
 
 /// Minimum time between two statuses for pages that follow the node, in milliseconds.
 const FOLLOWED_EVERY_MS: f64 = 90.0;
@@ -162,37 +162,5 @@ impl Publisher {
 impl Wanted {
     fn is_followed(&self) -> bool {
         clock::ticking_ms() < self.until_ms.get()
-    }
-}
-
-/// What a node reports, in the words of the page's events, and the term that it belongs to.
-pub fn occurrence_of(event: &Event) -> (Occurrence, u64) {
-    match *event {
-        Event::Changed { role, term, leader } => {
-            let role = role_of(role);
-            (Occurrence::Role { role, leader }, term)
-        }
-        Event::SnapshotTaken { index, first_index } => {
-            (Occurrence::SnapshotTaken { index, first_index }, 0)
-        }
-        Event::SnapshotInstalled { index } => (Occurrence::SnapshotInstalled { index }, 0),
-        Event::MembershipChanged {
-            index,
-            ref membership,
-        } => {
-            let members = Occurrence::Members {
-                index,
-                voters: membership.voters.clone(),
-                learners: membership.learners.clone(),
-            };
-            (members, 0)
-        }
-        Event::Removed { index } => (Occurrence::Removed { index }, 0),
-        Event::Salvaged { leader, entries } => (Occurrence::Salvaged { leader, entries }, 0),
-        Event::NotSalvaged { leader, ref reason } => {
-            let reason = reason.to_string();
-            (Occurrence::NotSalvaged { leader, reason }, 0)
-        }
-        Event::SteppedDown { ticks } => (Occurrence::SteppedDown { ticks }, 0),
     }
 }

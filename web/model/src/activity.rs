@@ -3,6 +3,7 @@
 
 use serde::{Deserialize, Serialize};
 use tabraft::node::Election;
+use tabraft::wire::{Body, RaftKind, RaftMessage};
 
 use crate::status::Role;
 
@@ -75,4 +76,55 @@ pub enum ElectionAct {
         granted: bool,
         lost: bool,
     },
+}
+
+/// The messages in an envelope: their kinds, and whether they answer a request.
+pub fn kinds_of(body: &Body) -> impl Iterator<Item = (MessageKind, bool)> {
+    let (messages, other) = match body {
+        Body::Raft(messages) => (&messages[..], None),
+        Body::Snapshot { .. } => (&[][..], Some((MessageKind::Snapshot, false))),
+        Body::SnapshotAnswer { .. } => (&[][..], Some((MessageKind::Snapshot, true))),
+        _ => (&[][..], None),
+    };
+    messages.iter().map(kind_of).chain(other)
+}
+
+fn kind_of(message: &RaftMessage) -> (MessageKind, bool) {
+    match message.kind {
+        RaftKind::Append => (MessageKind::Append, false),
+        RaftKind::AppendResponse => (MessageKind::Append, true),
+        RaftKind::Heartbeat | RaftKind::ReadIndex => (MessageKind::Heartbeat, false),
+        RaftKind::HeartbeatResponse | RaftKind::ReadIndexResp => (MessageKind::Heartbeat, true),
+        RaftKind::Snapshot => (MessageKind::Snapshot, false),
+        RaftKind::RequestVote
+        | RaftKind::RequestPreVote
+        | RaftKind::TransferLeader
+        | RaftKind::TimeoutNow => (MessageKind::Vote, false),
+        RaftKind::RequestVoteResponse | RaftKind::RequestPreVoteResponse => {
+            (MessageKind::Vote, true)
+        }
+    }
+}
+
+pub fn election_act(message: &RaftMessage, lost: bool) -> Option<ElectionAct> {
+    let to = message.to;
+    let pre = matches!(
+        message.kind,
+        RaftKind::RequestPreVote | RaftKind::RequestPreVoteResponse
+    );
+    match message.kind {
+        RaftKind::RequestVote | RaftKind::RequestPreVote => {
+            Some(ElectionAct::Asked { to, pre, lost })
+        }
+        RaftKind::RequestVoteResponse | RaftKind::RequestPreVoteResponse => {
+            let granted = !message.reject;
+            Some(ElectionAct::Answered {
+                to,
+                pre,
+                granted,
+                lost,
+            })
+        }
+        _ => None,
+    }
 }

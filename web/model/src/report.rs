@@ -1,7 +1,8 @@
-//! A node's report in the words of the console API.
+//! A node's reports and events in the words of the console API.
 
-use tabraft::node::{Report, Role as RaftRole};
+use tabraft::node::{Event, Report, Role as RaftRole};
 
+use crate::event::Occurrence;
 use crate::status::{NodeStatus, Progress, Role, State};
 
 /// Converts a report to the form that the console API returns.
@@ -51,5 +52,37 @@ pub fn role_of(role: RaftRole) -> Role {
         RaftRole::Candidate => Role::Candidate,
         RaftRole::PreCandidate => Role::Precandidate,
         RaftRole::Learner => Role::Learner,
+    }
+}
+
+/// What a node reports, in the words of the page's events, and the term that it belongs to.
+pub fn occurrence_of(event: &Event) -> (Occurrence, u64) {
+    match *event {
+        Event::Changed { role, term, leader } => {
+            let role = role_of(role);
+            (Occurrence::Role { role, leader }, term)
+        }
+        Event::SnapshotTaken { index, first_index } => {
+            (Occurrence::SnapshotTaken { index, first_index }, 0)
+        }
+        Event::SnapshotInstalled { index } => (Occurrence::SnapshotInstalled { index }, 0),
+        Event::MembershipChanged {
+            index,
+            ref membership,
+        } => {
+            let members = Occurrence::Members {
+                index,
+                voters: membership.voters.clone(),
+                learners: membership.learners.clone(),
+            };
+            (members, 0)
+        }
+        Event::Removed { index } => (Occurrence::Removed { index }, 0),
+        Event::Salvaged { leader, entries } => (Occurrence::Salvaged { leader, entries }, 0),
+        Event::NotSalvaged { leader, ref reason } => {
+            let reason = reason.to_string();
+            (Occurrence::NotSalvaged { leader, reason }, 0)
+        }
+        Event::SteppedDown { ticks } => (Occurrence::SteppedDown { ticks }, 0),
     }
 }

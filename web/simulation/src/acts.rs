@@ -1,39 +1,33 @@
 //! What people do to the cluster, through the page: every act is recorded, so that the run can be repeated.
 
-use tabraft::wire::{Address, Ask, Body, Envelope, NodeId, Read, Reply, Request};
-use wasm_bindgen::JsValue;
-
 use super::events::{What, change};
 use super::recording::Act;
 use super::stage::{Stage, fault_of, origin_of};
-use browser::channel::bytes_of;
 use model::change::Live;
 use model::names;
 use model::protocol::{TAB_PROTOCOL, TabEnvelope, TabMessage};
+use tabraft::wire::{Address, Ask, Body, Envelope, NodeId, Read, Reply, Request};
 
 impl Stage {
-    /// Handles a message on one of the cluster's channels.
-    pub fn hear(&mut self, channel: &str, message: JsValue) {
-        if channel == names::tabs_channel(&self.begin.cluster) {
-            if let Ok(message) = serde_wasm_bindgen::from_value::<TabEnvelope>(message)
-                && message.protocol == TAB_PROTOCOL
-            {
-                match message.message {
-                    TabMessage::Hello => self.reports.repeat(),
-                    TabMessage::Call {
-                        id, node, action, ..
-                    } => self.call(message.from, id, node, action),
-                    _ => {}
-                }
-            }
-            return;
+    /// Handles a message on the tabs' channel.
+    pub fn on_tab_message(&mut self, envelope: TabEnvelope) {
+        match envelope.message {
+            _ if envelope.protocol != TAB_PROTOCOL => {}
+            TabMessage::Hello => self.reports.repeat(),
+            TabMessage::Call {
+                id, node, action, ..
+            } => self.call(envelope.from, id, node, action),
+            _ => {}
         }
+    }
+
+    /// Handles bytes on another channel, which may be a node's inbox.
+    pub fn on_bytes(&mut self, channel: &str, bytes: &[u8]) {
         let to = self.world.hosts.keys().copied();
         let to = to
             .into_iter()
             .find(|id| channel == names::node_channel(&self.begin.cluster, *id));
-        let envelope = bytes_of(&message).and_then(|bytes| Envelope::decode(&bytes).ok());
-        if let (Some(to), Some(envelope)) = (to, envelope) {
+        if let (Some(to), Ok(envelope)) = (to, Envelope::decode(bytes)) {
             self.receive(to, envelope);
         }
     }

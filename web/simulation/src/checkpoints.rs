@@ -12,7 +12,7 @@ use super::events::Seen;
 use super::recording::{Place, Recording};
 use super::stage::Stage;
 use super::travel::Repetition;
-use browser::clock;
+use crate::port;
 use model::FaultyLink;
 use model::change::Live;
 use model::host::steps::Steps;
@@ -149,7 +149,7 @@ impl Stage {
         self.repetition = Some(next.past);
         let events = u64::MAX;
         let work_ms = WORK_MS[usize::from(!self.moment.plays)];
-        let is_there = self.replay(Place { events, ms }, clock::ticking_ms() + work_ms);
+        let is_there = self.replay(Place { events, ms }, port::ticking_ms() + work_ms);
         next.past = self.repetition.take().unwrap_or_default();
         self.swap(&mut next.scene);
         self.changes = changes;
@@ -168,8 +168,6 @@ impl Stage {
 
 #[cfg(test)]
 mod tests {
-    use wasm_bindgen_test::wasm_bindgen_test as test;
-
     use super::*;
     use crate::recording::Act;
     use crate::stage::tests::{run, stage};

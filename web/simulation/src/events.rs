@@ -9,8 +9,8 @@ use tabraft::wire::{
 
 use super::recording::Place;
 use super::stage::Stage;
-use host::net::kinds_of;
 use model::activity::Flight;
+use model::activity::kinds_of;
 use model::simulated::{Coming, Events, Happened};
 
 /// The most future events to list.
@@ -254,8 +254,6 @@ fn reply(reply: &Reply) -> String {
 
 #[cfg(test)]
 mod tests {
-    use wasm_bindgen_test::wasm_bindgen_test as test;
-
     use super::*;
     use crate::stage::tests::stage;
     use model::simulated::ToSimulation;

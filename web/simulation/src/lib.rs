@@ -3,7 +3,7 @@
 //! To the page, it looks like another tab that hosts every node. It speaks the same messages, but over
 //! the worker's own port, so it needs no other browser feature.
 //!
-//! - [`worker`]: exchanges messages with the page and lets frames pass
+//! - [`worker`]: exchanges messages with the page and lets frames pass; `port`: sends to the page
 //! - [`stage`]: the simulated world, and how time passes in it
 //! - [`acts`] and [`calls`]: what people do to the cluster
 //! - [`recording`]: what they did, to run it again
@@ -14,17 +14,30 @@
 //! - [`events`]: lists what has just happened and what comes next
 //! - [`reports`]: what the page learns of the nodes
 
+#![cfg(any(target_arch = "wasm32", test))]
+#![cfg_attr(test, allow(dead_code, reason = "only the worker uses some of it"))]
+
 mod acts;
 mod bugs;
 mod calls;
 mod checkpoints;
 mod events;
+#[cfg(target_arch = "wasm32")]
+mod port;
 mod recording;
 mod reports;
 mod sharing;
 mod stage;
 mod travel;
+#[cfg(target_arch = "wasm32")]
 pub mod worker;
 
-#[cfg(test)]
-wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);
+/// Native tests have no page, and no time passes while they work.
+#[cfg(not(target_arch = "wasm32"))]
+mod port {
+    pub fn send(_channel: &str, _message: &impl serde::Serialize) {}
+    pub fn send_bytes(_channel: &str, _bytes: &[u8]) {}
+    pub fn ticking_ms() -> f64 {
+        0.0
+    }
+}

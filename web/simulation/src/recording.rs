@@ -231,8 +231,6 @@ impl Runs {
 
 #[cfg(test)]
 mod tests {
-    use wasm_bindgen_test::wasm_bindgen_test as test;
-
     use super::*;
 
     fn at(events: u64, ms: u64) -> Place {

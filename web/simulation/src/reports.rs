@@ -2,20 +2,18 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use js_sys::Uint8Array;
 use tabraft::sim::Sent;
 use tabraft::sim::host::{Host, State as HostState};
 use tabraft::wire::{Body, NodeId};
 
 use super::stage::Stage;
-use super::worker::{post, send};
-use browser::clock;
-use host::net::{election_act, kinds_of};
-use host::publisher::occurrence_of;
+use crate::port;
 use model::activity::{Activity, ElectionAct, ElectionStep, Flight};
+use model::activity::{election_act, kinds_of};
 use model::event::Occurrence;
 use model::names;
 use model::protocol::{TAB_PROTOCOL, TabEnvelope, TabMessage};
+use model::report::occurrence_of;
 use model::report::status_of;
 use model::simulated::{CHANNEL, FromSimulation, IDENTITY, Moment, PLACE};
 use model::{ApiError, Code};
@@ -72,7 +70,7 @@ impl Reports {
 
 impl Stage {
     pub(super) fn tell(&self, message: &FromSimulation) {
-        send(CHANNEL, message);
+        port::send(CHANNEL, message);
     }
 
     pub(super) fn send(&self, message: TabMessage) {
@@ -86,7 +84,7 @@ impl Stage {
             from: PLACE.to_owned(),
             message,
         };
-        send(&names::tabs_channel(&self.begin.cluster), &message);
+        port::send(&names::tabs_channel(&self.begin.cluster), &message);
     }
 
     pub(super) fn event(&mut self, node: NodeId, term: u64, what: Occurrence) {
@@ -109,7 +107,7 @@ impl Stage {
         self.answer_client();
         let has_events = self.publish_events();
         self.answer_snapshots();
-        let now_ms = clock::ticking_ms();
+        let now_ms = port::ticking_ms();
         if has_events || now_ms - self.reports.reported_ms >= STATUS_EVERY_MS {
             self.reports.reported_ms = now_ms;
             self.publish_statuses();
@@ -122,7 +120,7 @@ impl Stage {
         let Some(client) = self.client else { return };
         let channel = names::client_channel(&self.begin.cluster, client);
         for envelope in std::mem::take(&mut self.world.mailbox) {
-            post(&channel, &Uint8Array::from(&envelope.encode()[..]));
+            port::send_bytes(&channel, &envelope.encode());
         }
     }
 

@@ -7,7 +7,7 @@ use tabraft::frame::{self, Kind};
 use super::recording::{Act, Place, Runs};
 use super::stage::Stage;
 use super::travel::TOO_LONG;
-use browser::clock;
+use crate::port;
 use model::FaultyLink;
 use model::change::{Change, Live};
 use model::protocol::{Action, NodeCommand};
@@ -101,14 +101,14 @@ impl Stage {
         }
         let place = self.place();
         let (start, runs) = self.take_over(image.start, Runs::of(image.acts, image.end));
-        let deadline_ms = clock::ticking_ms() + PATIENCE_MS;
+        let deadline_ms = port::ticking_ms() + PATIENCE_MS;
         let past = self.repeat(image.now, 0, deadline_ms);
         if self.place() == image.now && self.world.story.hash() == image.hash {
             self.stop();
             self.land(0, past);
             return Ok(());
         }
-        let is_late = clock::ticking_ms() > deadline_ms;
+        let is_late = port::ticking_ms() > deadline_ms;
         self.take_over(start, runs);
         let past = self.repeat(place, place.ms, f64::INFINITY);
         self.land(place.ms, past);
@@ -169,8 +169,6 @@ fn is_time(ms: f64) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use wasm_bindgen_test::wasm_bindgen_test as test;
-
     use tabraft::planted;
 
     use super::*;

@@ -23,7 +23,7 @@ use super::events::{Seen, What, is_told};
 use super::recording::{Act, Place, Runs};
 use super::reports::Reports;
 use super::travel::Repetition;
-use browser::clock;
+use crate::port;
 use model::FaultyLink;
 use model::change::Live;
 use model::host::steps::Steps;
@@ -225,9 +225,9 @@ impl Stage {
         self.due_ms += real_ms.clamp(0.0, 100.0) * self.moment.speed;
         let whole = self.due_ms.floor();
         let until = self.world.agenda.now() + whole as u64;
-        let began_ms = clock::ticking_ms();
+        let began_ms = port::ticking_ms();
         while self.proceed(until) {
-            if !self.is_sound() || clock::ticking_ms() - began_ms > WORK_MAX_MS {
+            if !self.is_sound() || port::ticking_ms() - began_ms > WORK_MAX_MS {
                 self.due_ms = 0.0;
                 return;
             }
@@ -431,8 +431,6 @@ pub(super) fn fault_of(link: &FaultyLink) -> ((NodeId, NodeId), LinkFault) {
 
 #[cfg(test)]
 pub mod tests {
-    use wasm_bindgen_test::wasm_bindgen_test as test;
-
     use super::*;
     use model::protocol::Action;
     use model::settings::Settings;

@@ -10,10 +10,10 @@ use super::checkpoints::Checkpoints;
 use super::recording::{Place, Runs};
 use super::reports::status;
 use super::stage::Stage;
-use browser::clock;
-use host::publisher::occurrence_of;
+use crate::port;
 use model::NodeStatus;
 use model::protocol::TabMessage;
+use model::report::occurrence_of;
 use model::simulated::{FromSimulation, Jump, Start};
 
 /// What is said if a run had too many acts to keep them.
@@ -109,9 +109,9 @@ impl Stage {
         if !self.begin.start.is_scenario {
             return;
         }
-        let deadline_ms = clock::ticking_ms() + SEARCH_MS;
+        let deadline_ms = port::ticking_ms() + SEARCH_MS;
         self.repetition = Some(Repetition::default());
-        while !self.is_over() && clock::ticking_ms() < deadline_ms && self.proceed(u64::MAX) {
+        while !self.is_over() && port::ticking_ms() < deadline_ms && self.proceed(u64::MAX) {
             self.world.events.clear();
         }
         let (has_failed, end) = (!self.is_sound(), self.place());
@@ -170,7 +170,7 @@ impl Stage {
             self.note_past();
             if self.events.is_multiple_of(LOOK_EVERY) {
                 self.forget_sent();
-                if clock::ticking_ms() > deadline_ms {
+                if port::ticking_ms() > deadline_ms {
                     return false;
                 }
             }

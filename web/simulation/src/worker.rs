@@ -5,13 +5,13 @@ use std::rc::Rc;
 
 use gloo_timers::callback::Interval;
 use js_sys::Array;
-use serde::Serialize;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::*;
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 
-use super::bugs;
 use super::stage::Stage;
+use super::{bugs, port};
+use browser::channel::bytes_of;
 use browser::clock;
 use model::simulated::{CHANNEL, FromSimulation, ToSimulation};
 
@@ -21,7 +21,7 @@ const FRAME_MS: u32 = 16;
 /// Starts to receive messages from the page and reports that it is ready. Earlier messages are lost.
 pub fn run() {
     std::panic::set_hook(Box::new(|panic| {
-        say(&FromSimulation::Failed(format!(
+        send(&FromSimulation::Failed(format!(
             "The simulation failed: {panic}"
         )));
         // Otherwise every further frame would fail, too.
@@ -29,14 +29,18 @@ pub fn run() {
         scope.close();
     }));
     let stage: Rc<RefCell<Option<Stage>>> = Rc::default();
-    let heard = stage.clone();
+    let shared = stage.clone();
     let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
         let parts: Array = event.data().unchecked_into();
         let name = parts.get(0).as_string().unwrap_or_default();
-        let mut stage = heard.borrow_mut();
+        let mut stage = shared.borrow_mut();
         if name != CHANNEL {
             if let Some(stage) = &mut *stage {
-                stage.hear(&name, parts.get(1));
+                if let Some(bytes) = bytes_of(&parts.get(1)) {
+                    stage.on_bytes(&name, &bytes);
+                } else if let Ok(envelope) = serde_wasm_bindgen::from_value(parts.get(1)) {
+                    stage.on_tab_message(envelope);
+                }
                 stage.publish();
             }
             return;
@@ -47,12 +51,12 @@ pub fn run() {
                 new.open_scenario();
                 *stage = Some(new);
             }
-            Ok(word) => {
+            Ok(command) => {
                 if let Some(stage) = &mut *stage {
-                    stage.handle(word);
+                    stage.handle(command);
                 }
             }
-            Err(error) => say(&FromSimulation::Failed(format!(
+            Err(error) => send(&FromSimulation::Failed(format!(
                 "The page sent a message that the simulation does not know: {error}"
             ))),
         }
@@ -75,26 +79,9 @@ pub fn run() {
         last_ms = now_ms;
     })
     .forget();
-    say(&FromSimulation::Ready(bugs::all()));
+    send(&FromSimulation::Ready(bugs::all()));
 }
 
-fn say(word: &FromSimulation) {
-    send(CHANNEL, word);
-}
-
-/// Sends a message to the page, as if on the channel of this name.
-pub fn send(channel: &str, message: &impl Serialize) {
-    let message = message.serialize(&browser::channel::serializer());
-    match message {
-        Ok(message) => post(channel, &message),
-        Err(error) => web_sys::console::error_1(&error.into()),
-    }
-}
-
-/// The same for a JavaScript value.
-pub fn post(channel: &str, message: &JsValue) {
-    let scope: DedicatedWorkerGlobalScope = js_sys::global().unchecked_into();
-    if let Err(error) = scope.post_message(&Array::of2(&channel.into(), message)) {
-        web_sys::console::error_1(&error);
-    }
+fn send(message: &FromSimulation) {
+    port::send(CHANNEL, message);
 }
