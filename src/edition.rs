@@ -21,7 +21,7 @@ pub(crate) enum Change {
     /// A leader sends no entries to silent followers.
     SilentFollowers,
     /// A change of members that raft-rs has dropped doesn't count as pending.
-    DroppedMembershipChange,
+    DroppedProposal,
     /// A candidate keeps early votes only if they are for its term.
     EarlyVotesOfTerm,
     /// A follower that wakes up may vote at once.

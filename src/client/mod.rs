@@ -108,7 +108,7 @@ pub enum Target {
 #[non_exhaustive]
 pub enum Error {
     /// It was sent, but not answered in time. A write may still take effect.
-    Timeout(Lane),
+    Timeout(RequestKind),
     /// The nodes have dropped the session. An earlier attempt of the write may have been applied.
     SessionExpired,
     /// The outcome is unknown.
@@ -118,16 +118,15 @@ pub enum Error {
     NoLeader,
     /// Not sent: this leader didn't open a session in time.
     NoSession(NodeId),
-    /// Not sent: earlier requests filled the window until its time was up.
-    WindowFull,
+    /// Not sent: earlier requests filled the window until its time was up.    SendWindowFull,
     /// Not sent: the write would take the cluster beyond [`DATA_BYTES_MAX`].
     ClusterFull,
 }
 
-/// Calls in the same lane wait for one another. There are several, because writes without a quorum
+/// Only calls of the same kind wait for one another, because writes without a quorum
 /// must not hold up stale reads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Lane {
+pub enum RequestKind {
     Write,
     LinearizableRead,
     StaleRead,
@@ -152,8 +151,8 @@ pub struct Client {
     id: ClientId,
     target: Target,
     data_bytes: u64,
-    /// Calls that haven't been sent yet, for each lane.
-    queues: [VecDeque<Call>; Lane::ALL.len()],
+    /// Calls that haven't been sent yet, for each kind.
+    queues: [VecDeque<Call>; RequestKind::ALL.len()],
     /// Requests that have no answer yet, by their id.
     in_flight: BTreeMap<u64, InFlight>,
     next_request: u64,
@@ -164,26 +163,31 @@ pub struct Client {
     outputs: VecDeque<Output>,
 }
 
+#[derive(Clone, Copy)]
+enum Purpose {
+    Call(u64),
+    OpenSession,
+}
+
 struct InFlight {
-    /// The id of its call. `None` for the request that opens a session.
-    call: Option<u64>,
+    purpose: Purpose,
     ask: Ask,
-    node: Option<NodeId>,
+    pinned_node: Option<NodeId>,
     deadline_ms: f64,
     /// Its share of the window.
-    lane: Lane,
+    kind: RequestKind,
     bytes: usize,
     attempts: u32,
     first_sent_ms: f64,
     retry_at_ms: f64,
-    /// Whether a reply to the last attempt is expected.
-    expects_reply: bool,
-    /// The candidate that got the last attempt.
-    held_by: Option<NodeId>,
+    /// Whether the next retry means that a reply is overdue, which slows the timer down.
+    retry_is_timeout: bool,
+    /// The candidate that got the last attempt. It keeps writes until it leads.
+    sent_to_candidate: Option<NodeId>,
 }
 
 impl Client {
-    /// `window_bytes` limits the keys and values in flight in each lane. One request may be larger.
+    /// `window_bytes` limits the keys and values in flight of each kind. One request may be larger.
     pub fn new(cluster: ClusterId, id: ClientId, window_bytes: usize) -> Self {
         Self {
             cluster,
@@ -203,7 +207,7 @@ impl Client {
 
     pub fn handle(&mut self, now_ms: f64, input: Input) {
         match input {
-            Input::Call(call) => self.queues[call.operation.lane() as usize].push_back(call),
+            Input::Call(call) => self.queues[call.operation.kind() as usize].push_back(call),
             Input::Flush => self.flush(now_ms),
             Input::Receive(envelope) => self.on_envelope(now_ms, envelope),
             Input::Target(target) => self.on_target(now_ms, target),
@@ -266,7 +270,7 @@ impl Target {
     }
 }
 
-impl Lane {
+impl RequestKind {
     const ALL: [Self; 4] = [
         Self::Write,
         Self::LinearizableRead,
@@ -276,14 +280,14 @@ impl Lane {
 }
 
 impl Operation {
-    fn lane(&self) -> Lane {
+    fn kind(&self) -> RequestKind {
         match self {
-            Self::Write(_) => Lane::Write,
+            Self::Write(_) => RequestKind::Write,
             Self::Other(Ask::Get { read, .. } | Ask::Scan { read, .. }) => match read {
-                Read::Linearizable => Lane::LinearizableRead,
-                Read::Stale => Lane::StaleRead,
+                Read::Linearizable => RequestKind::LinearizableRead,
+                Read::Stale => RequestKind::StaleRead,
             },
-            Self::Other(_) => Lane::Control,
+            Self::Other(_) => RequestKind::Control,
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Ends calls: with a node's reply, or because their time is up.
 
-use super::{Call, Client, Error, InFlight, Lane, Operation, Output, Target};
+use super::{Call, Client, Error, InFlight, Operation, Output, Purpose, RequestKind, Target};
 use crate::kv::Refusal;
 use crate::planted::{self, ClientBug};
 use crate::wire::{Address, Answer, Ask, Body, Envelope, Reply};
@@ -33,7 +33,7 @@ impl Client {
             Answer::Refused(refusal) => self.finish(id, Err(Error::Refused(refusal))),
             answer => {
                 // The answer to a retry could belong to any attempt (Karn's algorithm).
-                if request.attempts == 1 && request.lane != Lane::Control {
+                if request.attempts == 1 && request.kind != RequestKind::Control {
                     self.timer.on_round_trip(now_ms - request.first_sent_ms);
                 }
                 if let Answer::Value(value) = &answer {
@@ -54,26 +54,26 @@ impl Client {
         if let Ask::Write { session, .. } = request.ask {
             self.session.expire(session);
         }
-        match (request.call, request.ask) {
-            (Some(id), Ask::Write { op, .. }) if request.attempts == 1 => {
+        match (request.purpose, request.ask) {
+            (Purpose::Call(call), Ask::Write { op, .. }) if request.attempts == 1 => {
                 self.retries += 1;
-                self.queues[Lane::Write as usize].push_front(Call {
-                    id,
+                self.queues[RequestKind::Write as usize].push_front(Call {
+                    id: call,
                     operation: Operation::Write(op),
-                    node: request.node,
+                    node: request.pinned_node,
                     deadline_ms: request.deadline_ms,
                 });
             }
-            (Some(call), _) => self.done(call, Err(Error::SessionExpired)),
-            (None, _) => self.session.close(),
+            (Purpose::Call(call), _) => self.done(call, Err(Error::SessionExpired)),
+            (Purpose::OpenSession, _) => self.session.close(),
         }
     }
 
     /// Ends the calls whose deadline is at or before this time, with this error or a timeout's.
     pub(super) fn end_calls(&mut self, until_ms: f64, error: Option<Error>) {
         // The queued ones come first, because the requests in flight are why they had to wait.
-        for lane in Lane::ALL {
-            let mut queue = std::mem::take(&mut self.queues[lane as usize]);
+        for kind in RequestKind::ALL {
+            let mut queue = std::mem::take(&mut self.queues[kind as usize]);
             queue.retain(|call| {
                 if call.deadline_ms <= until_ms {
                     self.done(
@@ -83,15 +83,15 @@ impl Client {
                 }
                 call.deadline_ms > until_ms
             });
-            self.queues[lane as usize] = queue;
+            self.queues[kind as usize] = queue;
         }
         let requests = self.in_flight.iter();
         let late = requests.filter(|(_, request)| request.deadline_ms <= until_ms);
-        for (id, lane) in late
-            .map(|(id, request)| (*id, request.lane))
+        for (id, kind) in late
+            .map(|(id, request)| (*id, request.kind))
             .collect::<Vec<_>>()
         {
-            let mut error = error.unwrap_or(Error::Timeout(lane));
+            let mut error = error.unwrap_or(Error::Timeout(kind));
             if planted::is_in_client(ClientBug::TimeoutMeansNotSent) {
                 error = Error::NoLeader;
             }
@@ -100,34 +100,36 @@ impl Client {
     }
 
     fn why_not_sent(&self, call: &Call) -> Error {
-        let lane = call.operation.lane();
-        let is_write = lane == Lane::Write;
+        let kind = call.operation.kind();
+        let is_write = kind == RequestKind::Write;
         match self.target {
             _ if !self
                 .window
-                .has_room(lane, self.window.cost(&call.operation)) =>
+                .has_room(kind, self.window.cost(&call.operation)) =>
             {
-                Error::WindowFull
+                Error::SendWindowFull
             }
-            _ if is_write && self.session.is_full() => Error::WindowFull,
+            _ if is_write && self.session.is_full() => Error::SendWindowFull,
             Target::Leader(id) if is_write && self.session.is_opening() => Error::NoSession(id),
             _ => Error::NoLeader,
         }
     }
 
     fn finish(&mut self, id: u64, result: Result<Answer, Error>) {
-        match (self.remove(id).map(|request| request.call), result) {
+        match (self.remove(id).map(|request| request.purpose), result) {
             (None, _) => {}
-            (Some(Some(call)), result) => self.done(call, result),
+            (Some(Purpose::Call(call)), result) => self.done(call, result),
             // A session's id is the index of the entry that opened it.
-            (Some(None), Ok(Answer::Applied(applied))) => self.session.open(applied.index),
-            (Some(None), _) => self.session.close(),
+            (Some(Purpose::OpenSession), Ok(Answer::Applied(applied))) => {
+                self.session.open(applied.index)
+            }
+            (Some(Purpose::OpenSession), _) => self.session.close(),
         }
     }
 
     fn remove(&mut self, id: u64) -> Option<InFlight> {
         let request = self.in_flight.remove(&id)?;
-        self.window.remove(request.lane, request.bytes);
+        self.window.remove(request.kind, request.bytes);
         if let Ask::Write { session, seq, .. } = request.ask {
             self.session.finish_write(session, seq);
         }

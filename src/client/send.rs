@@ -1,7 +1,9 @@
 //! Sends queued calls, and retries requests.
 
 use super::window::request_bytes;
-use super::{Call, Client, DATA_BYTES_MAX, Error, InFlight, Lane, Operation, Output, Target};
+use super::{
+    Call, Client, DATA_BYTES_MAX, Error, InFlight, Operation, Output, Purpose, RequestKind, Target,
+};
 use crate::kv::Op;
 use crate::planted::{self, ClientBug};
 use crate::wire::{Address, Ask, Body, Envelope, NodeId, Request};
@@ -15,10 +17,10 @@ type Batch = Vec<(NodeId, Request)>;
 impl Client {
     pub(super) fn flush(&mut self, now_ms: f64) {
         let mut batch = Batch::new();
-        for lane in Lane::ALL {
-            while let Some(call) = self.queues[lane as usize].pop_front() {
-                if let Err(call) = self.begin(now_ms, call, &mut batch) {
-                    self.queues[lane as usize].push_front(call);
+        for kind in RequestKind::ALL {
+            while let Some(call) = self.queues[kind as usize].pop_front() {
+                if let Some(call) = self.begin(now_ms, call, &mut batch) {
+                    self.queues[kind as usize].push_front(call);
                     break;
                 }
             }
@@ -28,17 +30,17 @@ impl Client {
 
     /// Makes the first attempt of a call. Returns it if it must wait for a node to ask, for room in
     /// the window or for a session.
-    fn begin(&mut self, now_ms: f64, call: Call, batch: &mut Batch) -> Result<(), Call> {
-        let lane = call.operation.lane();
+    fn begin(&mut self, now_ms: f64, call: Call, batch: &mut Batch) -> Option<Call> {
+        let kind = call.operation.kind();
         let bytes = self.window.cost(&call.operation);
-        if !self.window.has_room(lane, bytes) || call.node.or(self.target.id()).is_none() {
-            return Err(call);
+        if !self.window.has_room(kind, bytes) || call.node.or(self.target.id()).is_none() {
+            return Some(call);
         }
         let ask = match call.operation {
             Operation::Other(ask) => ask,
             Operation::Write(op) if self.overfills(&op) => {
                 self.done(call.id, Err(Error::ClusterFull));
-                return Ok(());
+                return None;
             }
             Operation::Write(op) => match self.session.next_write() {
                 Some((session, seq)) => Ask::Write {
@@ -49,23 +51,23 @@ impl Client {
                 },
                 None => {
                     if self.session.begin_opening() {
-                        let open = InFlight::new(Ask::OpenSession, Lane::Control, now_ms);
+                        let open = InFlight::new(Ask::OpenSession, RequestKind::Control, now_ms);
                         self.add(now_ms, open, batch);
                     }
                     let operation = Operation::Write(op);
-                    return Err(Call { operation, ..call });
+                    return Some(Call { operation, ..call });
                 }
             },
         };
         let request = InFlight {
-            call: Some(call.id),
-            node: call.node,
+            purpose: Purpose::Call(call.id),
+            pinned_node: call.node,
             deadline_ms: call.deadline_ms,
             bytes,
-            ..InFlight::new(ask, lane, now_ms)
+            ..InFlight::new(ask, kind, now_ms)
         };
         self.add(now_ms, request, batch);
-        Ok(())
+        None
     }
 
     /// The size is the leader's last report, so about a second of writes may exceed the limit.
@@ -83,7 +85,7 @@ impl Client {
     fn add(&mut self, now_ms: f64, request: InFlight, batch: &mut Batch) {
         let id = self.next_request;
         self.next_request += 1;
-        self.window.add(request.lane, request.bytes);
+        self.window.add(request.kind, request.bytes);
         self.in_flight.insert(id, request);
         self.attempt(now_ms, id, batch);
     }
@@ -92,14 +94,16 @@ impl Client {
     /// forwarded that to a leader that is gone. Only a candidate that now leads still has it.
     pub(super) fn on_target(&mut self, now_ms: f64, target: Target) {
         let before = std::mem::replace(&mut self.target, target);
-        let winner = match (before, target) {
+        let elected = match (before, target) {
             _ if before == target => return,
             (Target::Candidate(was), Target::Leader(is)) if was == is => Some(is),
             (_, Target::Candidate(_) | Target::Leader(_)) => None,
             (_, Target::Nobody | Target::Any(_)) => return,
         };
         for request in self.in_flight.values_mut() {
-            if request.node.is_none() && (winner.is_none() || request.held_by != winner) {
+            if request.pinned_node.is_none()
+                && (elected.is_none() || request.sent_to_candidate != elected)
+            {
                 request.retry_at(now_ms);
             }
         }
@@ -122,7 +126,7 @@ impl Client {
         let Some(request) = self.in_flight.get_mut(&id) else {
             return;
         };
-        let Some(to) = request.node.or(self.target.id()) else {
+        let Some(to) = request.pinned_node.or(self.target.id()) else {
             return;
         };
         if let Ask::Write {
@@ -136,17 +140,17 @@ impl Client {
                 self.session.finish_write(*session, *seq);
                 (*session, *seq) = self.session.next_write().unwrap_or((*session, *seq));
             }
-            *answered_below = self.session.answered_below(*session);
+            *answered_below = self.session.finished_below(*session);
         }
         let wait_ms = self.timer.wait_ms(request.attempts);
-        if request.expects_reply {
+        if request.retry_is_timeout {
             self.timer.on_expired(now_ms);
         }
         self.retries += u64::from(request.attempts > 0);
         request.attempts += 1;
         request.retry_at_ms = now_ms + wait_ms;
-        request.expects_reply = true;
-        request.held_by = (self.target == Target::Candidate(to)).then_some(to);
+        request.retry_is_timeout = true;
+        request.sent_to_candidate = (self.target == Target::Candidate(to)).then_some(to);
         let ask = request.ask.clone();
         batch.push((to, Request { id, ask }));
     }
@@ -175,25 +179,25 @@ impl Client {
 }
 
 impl InFlight {
-    fn new(ask: Ask, lane: Lane, now_ms: f64) -> Self {
+    fn new(ask: Ask, kind: RequestKind, now_ms: f64) -> Self {
         Self {
-            call: None,
+            purpose: Purpose::OpenSession,
             ask,
-            node: None,
+            pinned_node: None,
             deadline_ms: f64::INFINITY,
-            lane,
+            kind,
             bytes: 0,
             attempts: 0,
             first_sent_ms: now_ms,
             retry_at_ms: now_ms,
-            expects_reply: false,
-            held_by: None,
+            retry_is_timeout: false,
+            sent_to_candidate: None,
         }
     }
 
     /// Gives up on the last attempt, without counting that as a slow reply.
     pub(super) fn retry_at(&mut self, at_ms: f64) {
-        self.expects_reply = false;
+        self.retry_is_timeout = false;
         self.retry_at_ms = at_ms;
     }
 }

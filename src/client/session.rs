@@ -9,7 +9,7 @@ use crate::planted::{self, ClientBug};
 pub(super) struct Session {
     state: State,
     /// The lowest sequence number whose call hasn't ended. Nodes keep their answers from there on.
-    answered_below: u64,
+    finished_below: u64,
     /// For each write from there on, whether its call has ended.
     finished: VecDeque<bool>,
     /// How many sessions there have been.
@@ -40,7 +40,7 @@ impl Session {
 
     pub fn open(&mut self, id: u64) {
         self.state = State::Open(id);
-        self.answered_below = 1;
+        self.finished_below = 1;
         self.opened += 1;
     }
 
@@ -69,14 +69,14 @@ impl Session {
         };
         (!self.is_full()).then(|| {
             self.finished.push_back(false);
-            (id, self.answered_below + self.finished.len() as u64 - 1)
+            (id, self.finished_below + self.finished.len() as u64 - 1)
         })
     }
 
     /// A write was answered or given up. It is never sent again.
     pub fn finish_write(&mut self, session: u64, seq: u64) {
         if self.state == State::Open(session)
-            && let Some(offset) = seq.checked_sub(self.answered_below)
+            && let Some(offset) = seq.checked_sub(self.finished_below)
             && let Some(finished) = self.finished.get_mut(offset as usize)
         {
             *finished = true;
@@ -86,15 +86,15 @@ impl Session {
                     .for_each(|earlier| *earlier = true);
             }
             while self.finished.pop_front_if(|finished| *finished).is_some() {
-                self.answered_below += 1;
+                self.finished_below += 1;
             }
         }
     }
 
     /// Which answers of a session the nodes may discard. None, if it has been replaced.
-    pub fn answered_below(&self, session: u64) -> u64 {
+    pub fn finished_below(&self, session: u64) -> u64 {
         if self.state == State::Open(session) {
-            self.answered_below
+            self.finished_below
         } else {
             0
         }

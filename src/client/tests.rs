@@ -174,7 +174,7 @@ fn an_error_says_why_a_write_was_not_sent() {
 }
 
 #[test]
-fn the_window_limits_the_bytes_of_each_lane() {
+fn the_window_limits_the_bytes_of_each_kind() {
     let mut host = Host::with_session();
     assert_eq!(host.call(put(WINDOW_BYTES + 1)).len(), 1, "alone it may go");
     assert_eq!(host.call(put(1)), []);
@@ -182,9 +182,9 @@ fn the_window_limits_the_bytes_of_each_lane() {
     host.wait(5_000.0);
     let timeout = Error::Timeout;
     let errors = [
-        (3, Error::WindowFull),
-        (2, timeout(Lane::Write)),
-        (4, timeout(Lane::StaleRead)),
+        (3, Error::SendWindowFull),
+        (2, timeout(RequestKind::Write)),
+        (4, timeout(RequestKind::StaleRead)),
     ];
     assert_eq!(host.errors, errors);
 }

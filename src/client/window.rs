@@ -1,16 +1,16 @@
 //! Limits how much a client has in flight. Further calls wait in the client, where they take no
 //! space in nodes or channels.
 
-use super::{Lane, Operation};
+use super::{Operation, RequestKind};
 use crate::kv::Op;
 use crate::wire::Ask;
 
-/// The most requests in flight in a lane. Nodes keep at least this many answers per session.
+/// The most requests of a kind in flight. Nodes keep at least this many answers per session.
 pub(super) const REQUESTS_MAX: usize = 2_048;
 
 pub(super) struct Window {
-    /// The requests in flight in each lane, and their bytes.
-    lanes: [(usize, usize); Lane::ALL.len()],
+    /// The requests of each kind in flight, and their bytes.
+    kinds: [(usize, usize); RequestKind::ALL.len()],
     bytes_max: usize,
     /// The size of the largest values that were read recently, or a guess.
     value_bytes: usize,
@@ -19,7 +19,7 @@ pub(super) struct Window {
 impl Window {
     pub fn new(bytes_max: usize) -> Self {
         Self {
-            lanes: Default::default(),
+            kinds: Default::default(),
             bytes_max,
             value_bytes: 64 << 10,
         }
@@ -29,23 +29,23 @@ impl Window {
     pub fn cost(&self, operation: &Operation) -> usize {
         match operation {
             Operation::Write(op) => op_bytes(op),
-            Operation::Other(_) if operation.lane() == Lane::Control => 0,
+            Operation::Other(_) if operation.kind() == RequestKind::Control => 0,
             Operation::Other(ask) => request_bytes(ask) + self.value_bytes,
         }
     }
 
-    pub fn has_room(&self, lane: Lane, cost: usize) -> bool {
-        let (requests, bytes) = self.lanes[lane as usize];
+    pub fn has_room(&self, kind: RequestKind, cost: usize) -> bool {
+        let (requests, bytes) = self.kinds[kind as usize];
         requests == 0 || (requests < REQUESTS_MAX && bytes + cost <= self.bytes_max)
     }
 
-    pub fn add(&mut self, lane: Lane, cost: usize) {
-        let (requests, bytes) = &mut self.lanes[lane as usize];
+    pub fn add(&mut self, kind: RequestKind, cost: usize) {
+        let (requests, bytes) = &mut self.kinds[kind as usize];
         (*requests, *bytes) = (*requests + 1, *bytes + cost);
     }
 
-    pub fn remove(&mut self, lane: Lane, cost: usize) {
-        let (requests, bytes) = &mut self.lanes[lane as usize];
+    pub fn remove(&mut self, kind: RequestKind, cost: usize) {
+        let (requests, bytes) = &mut self.kinds[kind as usize];
         (*requests, *bytes) = (*requests - 1, *bytes - cost);
     }
 

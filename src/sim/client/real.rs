@@ -76,7 +76,7 @@ impl Real {
                     (Some((_, true)), Err(Error::Timeout(_))) => {}
                     (
                         Some((position, true)),
-                        Err(Error::NoLeader | Error::NoSession(_) | Error::WindowFull),
+                        Err(Error::NoLeader | Error::NoSession(_) | Error::SendWindowFull),
                     ) => history.not_sent(position),
                     (_, result) => history.fail(format!("call {call} ended with {result:?}")),
                 },

@@ -1,5 +1,5 @@
 //! Notices at once when the host of a node dies, in any tab: every page queues for a shared lock
-//! that the host holds.
+//! that the host holds. The node then no longer counts as running, so requests go to another one.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -44,7 +44,7 @@ impl Deaths {
         }
         peers.page.updates.publish(Update::Died);
         peers.notify(revival::Input::Died(id));
-        peers.changed();
+        peers.on_state_changed();
     }
 
     /// Resolves when the current host of a node dies. `None` if this tab doesn't know of one.

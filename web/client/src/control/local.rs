@@ -203,7 +203,7 @@ impl LocalNodes {
         let sentence =
             format!("{reason} Node {id} starts here as soon as that tab closes or stops it.");
         self.peers.state.borrow_mut().waiting.insert(id, sentence);
-        self.peers.changed();
+        self.peers.on_state_changed();
     }
 
     pub(super) fn on_started(&self, id: u64) {
@@ -240,6 +240,6 @@ impl LocalNodes {
                 &self.workers.running(),
             );
         }
-        self.peers.changed();
+        self.peers.on_state_changed();
     }
 }

@@ -37,15 +37,15 @@ impl Control {
             } => peers.page.events.add(Event::of(node, term, at_ms, &what)),
             TabMessage::Ended { node, problem } => {
                 peers.state.borrow_mut().on_ended(node, problem);
-                peers.changed();
+                peers.on_state_changed();
             }
             TabMessage::Stopped { node, stopped } => {
                 peers.state.borrow_mut().set_stopped(node, stopped);
-                peers.changed();
+                peers.on_state_changed();
             }
             TabMessage::Wiped { node } => {
                 peers.state.borrow_mut().forget_node(node);
-                peers.publish_status();
+                peers.retarget_and_publish();
             }
             TabMessage::Links(links) => self.links.merge(links),
             TabMessage::Configured(changes) => self.settings.merge(changes),

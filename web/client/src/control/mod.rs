@@ -147,7 +147,7 @@ impl Control {
                 .borrow_mut()
                 .check_silence(ticking_ms(), &here)
             {
-                self.peers.publish_status();
+                self.peers.retarget_and_publish();
             }
             spawn_local(self.peers.query_locks());
         };

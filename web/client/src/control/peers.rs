@@ -34,7 +34,7 @@ pub(crate) struct Peers {
     pub page: &'static PageState,
     pub time: &'static Time,
     pub backend: &'static dyn Backend,
-    /// After a change, call [`Peers::changed`].
+    /// After a change, call [`Peers::on_state_changed`].
     pub state: RefCell<ClusterState>,
     connection: OnceCell<Connection>,
     listener: OnceCell<Listener>,
@@ -86,12 +86,12 @@ impl Peers {
     }
 
     /// Passes a change of the state on to revival, to the requests and to the views.
-    pub fn changed(&self) {
+    pub fn on_state_changed(&self) {
         self.notify(revival::Input::Changed);
-        self.publish_status();
+        self.retarget_and_publish();
     }
-
-    pub fn publish_status(&self) {
+    /// Tells the client whom to ask now, which makes it retry at a new leader. Then tells the views.
+    pub fn retarget_and_publish(&self) {
         if let Some(connection) = self.connection() {
             connection
                 .requests
@@ -149,7 +149,7 @@ impl Peers {
                 }
             });
         }
-        self.changed();
+        self.on_state_changed();
     }
 
     /// Asks every running node for its status.
@@ -207,7 +207,7 @@ impl Peers {
 
     pub fn set_running(&self, running: BTreeSet<u64>) {
         if self.state.borrow_mut().set_running(running) {
-            self.publish_status();
+            self.retarget_and_publish();
         }
     }
 
@@ -215,7 +215,7 @@ impl Peers {
         match registry::find(&self.page.name).await {
             Ok(Some(record)) => {
                 self.state.borrow_mut().record = record;
-                self.changed();
+                self.on_state_changed();
             }
             // It was deleted while this page is open. The nodes will notice.
             Ok(None) => {}

@@ -43,7 +43,7 @@ impl LiveSettings {
         // Before the other tabs learn of it, because they then store their own settings as well.
         self.store();
         self.send();
-        peers.changed();
+        peers.on_state_changed();
         let after = page.settings();
         let differing = before
             .values()
@@ -79,7 +79,7 @@ impl LiveSettings {
             self.store();
         }
         if before.0 != page.settings() {
-            self.peers.changed();
+            self.peers.on_state_changed();
             self.nodes.update_here_soon();
         }
     }

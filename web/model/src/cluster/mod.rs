@@ -1,9 +1,9 @@
 //! What a tab knows about its cluster: from the nodes' statuses, the browser's locks and the
 //! cluster's record.
 //!
-//! `status.rs` puts it together for display, and `checks.rs` says why a call can't succeed.
+//! `status.rs` puts it together for display, and `errors.rs` says why a call can't succeed.
 
-mod checks;
+mod errors;
 mod record;
 mod status;
 #[cfg(test)]

@@ -121,7 +121,7 @@ impl Nodes {
         if is_new {
             peers.record_changed().await;
         }
-        peers.publish_status();
+        peers.retarget_and_publish();
         Ok(())
     }
 

@@ -85,7 +85,7 @@ impl Keeper {
             control.on_message(String::new(), TabMessage::Hello);
             peers.send(TabMessage::Hello);
         }
-        peers.publish_status();
+        peers.retarget_and_publish();
         spawn_local(peers.read_record());
     }
 

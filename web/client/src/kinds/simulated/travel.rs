@@ -67,7 +67,7 @@ pub fn on_jump(peers: &Peers, data: &Data, jump: Jump) {
     ] {
         page.updates.publish(update);
     }
-    peers.publish_status();
+    peers.retarget_and_publish();
 }
 
 fn record_at(jump: &Jump) -> ClusterRecord {

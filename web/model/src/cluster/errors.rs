@@ -1,6 +1,6 @@
 //! Says why a call can't succeed, or why it hasn't.
 
-use tabraft::client::{DATA_BYTES_MAX, Error, Lane};
+use tabraft::client::{DATA_BYTES_MAX, Error, RequestKind};
 
 use super::ClusterState;
 use crate::simulated::PLACE;
@@ -96,7 +96,7 @@ impl ClusterState {
         let mut explained = request_error(error);
         if !matches!(
             error,
-            Error::Timeout(_) | Error::NoLeader | Error::NoSession(_) | Error::WindowFull
+            Error::Timeout(_) | Error::NoLeader | Error::NoSession(_) | Error::SendWindowFull
         ) {
             return explained;
         }
@@ -113,7 +113,7 @@ impl ClusterState {
             unreached.message
         } else if let Some(id) = silent_for(SILENT_MS) {
             self.asleep_sentence(id)
-        } else if error != Error::WindowFull && !self.links.faults().is_empty() {
+        } else if error != Error::SendWindowFull && !self.links.faults().is_empty() {
             "Some links are cut or impaired.".to_owned()
         } else if matches!(error, Error::NoSession(_)) && silent_for(timeout_ms / 2.0).is_none() {
             "A majority has slow disks or slow links.".to_owned()
@@ -142,15 +142,15 @@ fn request_error(error: Error) -> ApiError {
             );
             return ApiError::new(Code::ClusterFull, sentence);
         }
-        Error::Timeout(Lane::Write) => (
+        Error::Timeout(RequestKind::Write) => (
             Code::Timeout,
             "No answer in time. Whether the write took effect is unknown.",
         ),
-        Error::Timeout(Lane::LinearizableRead) => (
+        Error::Timeout(RequestKind::LinearizableRead) => (
             Code::Timeout,
             "No answer in time. A linearizable read needs a leader that reaches a majority.",
         ),
-        Error::WindowFull => (
+        Error::SendWindowFull => (
             Code::Busy,
             "Earlier requests of this tab were not answered in time to make room for this one. \
              Nothing was sent.",
