@@ -118,7 +118,8 @@ pub enum Error {
     NoLeader,
     /// Not sent: this leader didn't open a session in time.
     NoSession(NodeId),
-    /// Not sent: earlier requests filled the window until its time was up.    SendWindowFull,
+    /// Not sent: earlier requests filled the window until its time was up.
+    SendWindowFull,
     /// Not sent: the write would take the cluster beyond [`DATA_BYTES_MAX`].
     ClusterFull,
 }

@@ -92,7 +92,7 @@ mod tests {
     fn set_wall_clock_ahead(ms: f64) {
         let body = format!("const now = Date.now; Date.now = () => now.call(Date) + {ms};");
         let set = js_sys::Function::new_no_args(&body);
-        assert!(set.call0(&JsValue::UNDEFINED).is_ok());
+        assert!(set.call0(&wasm_bindgen::JsValue::UNDEFINED).is_ok());
     }
 
     #[test]

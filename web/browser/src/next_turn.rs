@@ -28,8 +28,6 @@ impl Turn {
         })
     }
 
-    /// # Errors
-    /// The browser's.
     pub fn ask(&self) -> Result<(), JsValue> {
         self.port.post_message(&JsValue::NULL)
     }

@@ -178,9 +178,6 @@ impl Reset {
     }
 
     /// What a reset would delete.
-    ///
-    /// # Errors
-    /// The browser's.
     pub async fn kept(&self) -> Result<Kept, ApiError> {
         let pages = pages().await?.saturating_sub(1);
         Ok(Kept {

@@ -130,9 +130,6 @@ async fn find(
 }
 
 /// Takes the node's lock. Returns `None` if another host holds it and the assignment says not to wait.
-///
-/// # Errors
-/// The browser's.
 pub async fn take_lock(assignment: &Assignment) -> Result<Option<Held>, ApiError> {
     let free = lock_if_free(assignment).await.map_err(no_lock)?;
     if free.is_some() || !assignment.wait {
@@ -144,9 +141,6 @@ pub async fn take_lock(assignment: &Assignment) -> Result<Option<Held>, ApiError
 }
 
 /// Like [`take_lock`], but never waits.
-///
-/// # Errors
-/// The browser's.
 pub async fn lock_if_free(assignment: &Assignment) -> Result<Option<Held>, LockError> {
     let name = names::node_lock(&assignment.cluster, assignment.node);
     lock::acquire(&name, Mode::IfAvailable).await

@@ -121,9 +121,6 @@ impl Links {
     }
 
     /// Sends an encoded envelope to one or more nodes.
-    ///
-    /// # Errors
-    /// The browser's.
     pub fn send(&self, to: &[NodeId], envelope: &[u8]) -> Result<(), JsValue> {
         let mut heard_ms = f64::MIN;
         for other in to {
@@ -241,9 +238,6 @@ impl Group {
     }
 
     /// Sends the envelope. Without a receiver (0), its messages are for all who get them.
-    ///
-    /// # Errors
-    /// The browser's.
     pub fn send(mut self, links: &Links) -> Result<(), JsValue> {
         if self.to.len() > 1
             && let Body::Raft(messages) = &mut self.envelope.body

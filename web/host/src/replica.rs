@@ -207,7 +207,7 @@ impl Replica {
         self.act();
     }
     pub(super) fn pause(&self) {
-        self.0.backlog.borrow_mut().get_or_insert_with(Backlog::new);
+        self.0.backlog.borrow_mut().get_or_insert_default();
         self.publish_now();
     }
 

@@ -3,15 +3,14 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use js_sys::{Array, Object, Reflect};
+use js_sys::{Array, Reflect};
 use serde::Serialize;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::closure::Closure;
 
 use super::arguments::{Arguments, Options, READ, SCAN, WRITE};
 use super::results::{done, effect, number, placed, plain, raw, settings, shown, unmade};
-use super::{Outcome, method, node_method};
-use crate::cluster::Cluster;
+use super::{Api, Outcome};
 use crate::kinds::facts::{NodeFacts, Value};
 use model::{ApiError, Event, Recovery};
 
@@ -39,28 +38,26 @@ struct WholeEvent<'a> {
     recovery: Option<Recovery>,
 }
 
-/// # Errors
-/// The browser's.
-pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
-    method(api, cluster, "put", |me, args| async move {
+pub fn install(api: &Api) {
+    api.add("put", |me, args| async move {
         let (key, value) = (args.text(0, "key")?, args.bytes(1, "value")?);
         Ok(placed(
             me.data.put(&key, value, args.call(2, &WRITE)?).await?,
         ))
-    })?;
-    method(api, cluster, "get", |me, args| async move {
+    });
+    api.add("get", |me, args| async move {
         let (call, shown) = (args.call(1, &READ)?, shape(&args, 1)?);
         let value = me.data.get(&args.text(0, "key")?, call).await?;
         Ok(value.map_or(JsValue::NULL, |value| shown(&value)))
-    })?;
-    method(api, cluster, "delete", |me, args| async move {
+    });
+    api.add("delete", |me, args| async move {
         let written = me
             .data
             .delete(&args.text(0, "key")?, args.call(1, &WRITE)?)
             .await?;
         effect(written, "existed")
-    })?;
-    method(api, cluster, "cas", |me, args| async move {
+    });
+    api.add("cas", |me, args| async move {
         let (key, value) = (args.text(0, "key")?, args.bytes(2, "value")?);
         let expected = match args.0.get(1) {
             none if none.is_null() || none.is_undefined() => None,
@@ -69,8 +66,8 @@ pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
         let call = args.call(3, &WRITE)?;
         let written = me.data.cas(&key, expected, value, call).await?;
         effect(written, "swapped")
-    })?;
-    method(api, cluster, "scan", |me, args| async move {
+    });
+    api.add("scan", |me, args| async move {
         let prefix = match args.0.get(0) {
             none if none.is_undefined() => String::new(),
             _ => args.text(0, "prefix")?,
@@ -84,15 +81,13 @@ pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
             JsValue::from(row)
         });
         Ok(rows.collect::<Array>().into())
-    })?;
-    method(api, cluster, "status", |me, _| async move {
+    });
+    api.add("status", |me, _| async move {
         let status = plain(&me.data.fresh_status().await?)?;
         with_facts(status, &me.kind.facts())
-    })?;
-    node_method(api, cluster, "traffic", |me, _| async move {
-        plain(&me.traffic())
-    })?;
-    method(api, cluster, "watch", |me, args| async move {
+    });
+    api.add_for_nodes("traffic", |me, _| async move { plain(&me.traffic()) });
+    api.add("watch", |me, args| async move {
         let called = args.function(0, "changed")?;
         let watch = me.data.watch(Rc::new(move || {
             if let Err(error) = called.call0(&JsValue::UNDEFINED) {
@@ -105,12 +100,12 @@ pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
         std::mem::forget(watch.clone());
         let end = Closure::<dyn Fn()>::new(move || drop(watch.take()));
         Ok(end.into_js_value())
-    })?;
-    method(api, cluster, "signIn", |me, args| async move {
+    });
+    api.add("signIn", |me, args| async move {
         let (name, password) = (args.text(0, "name")?, args.text(1, "password")?);
         done(me.kind.sign_in(&name, &password).await)
-    })?;
-    method(api, cluster, "events", |me, args| async move {
+    });
+    api.add("events", |me, args| async move {
         args.check_options(0, &EVENTS)?;
         if let Some(index) = args.whole(0, "index", 1.0, 9e15)? {
             return plain(&me.control()?.nodes.steps(index as u64).await?);
@@ -123,16 +118,11 @@ pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
             recovery: event.recovery,
         });
         plain(&whole.collect::<Vec<_>>())
-    })?;
-    method(api, cluster, "entry", |me, args| async move {
+    });
+    api.add("entry", |me, args| async move {
         plain(&me.control()?.nodes.entry(args.node(0, "index")?).await?)
-    })?;
-    method(
-        api,
-        cluster,
-        "settings",
-        |me, _| async move { settings(&me) },
-    )
+    });
+    api.add("settings", |me, _| async move { settings(&me) });
 }
 
 /// Adds the facts that aren't part of a status, in the order of the nodes.

@@ -1,12 +1,11 @@
 //! The console's calls for members, and for snapshots as files.
 
-use js_sys::{Array, Object};
+use js_sys::Array;
 use wasm_bindgen::JsValue;
 
+use super::Api;
 use super::arguments::{Arguments, Options, TIMED};
-use super::node_method as method;
 use super::results::{file, number, object};
-use crate::cluster::Cluster;
 use crate::control::{Control, snapshots};
 use model::ApiError;
 use model::membership::{self, Goal};
@@ -28,10 +27,8 @@ const RESTORE: Options = Options {
     optional: false,
 };
 
-/// # Errors
-/// The browser's.
-pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
-    method(api, cluster, "addNode", |me, args| async move {
+pub fn install(api: &Api) {
+    api.add_for_nodes("addNode", |me, args| async move {
         // The id may be left out.
         let (id, options) = match args.0.get(0) {
             first if first.is_object() => (None, 0),
@@ -46,33 +43,27 @@ pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
                 .change_within(Goal::Add { id, learner }, timeout_ms)
                 .await?,
         ))
-    })?;
-    method(api, cluster, "promote", |me, args| {
-        change(me, args, Goal::Promote)
-    })?;
-    method(api, cluster, "removeNode", |me, args| {
-        change(me, args, Goal::Remove)
-    })?;
-    method(api, cluster, "replace", |me, args| {
-        change(me, args, Goal::Replace)
-    })?;
-    method(api, cluster, "transferLeader", |me, args| {
+    });
+    api.add_for_nodes("promote", |me, args| change(me, args, Goal::Promote));
+    api.add_for_nodes("removeNode", |me, args| change(me, args, Goal::Remove));
+    api.add_for_nodes("replace", |me, args| change(me, args, Goal::Replace));
+    api.add_for_nodes("transferLeader", |me, args| {
         change(me, args, Goal::TransferLeader)
-    })?;
-    method(api, cluster, "snapshot", |me, args| async move {
+    });
+    api.add_for_nodes("snapshot", |me, args| async move {
         args.check_options(1, &TIMED)?;
         let id = args.node(0, "id")?;
         let timeout_ms = args.timeout_ms(1, snapshots::TIMEOUT_MS)?;
         let index = me.snapshots.take(id, timeout_ms).await?;
         object(&[("index", number(index))])
-    })?;
-    method(api, cluster, "exportSnapshot", |me, args| async move {
+    });
+    api.add_for_nodes("exportSnapshot", |me, args| async move {
         args.check_options(0, &EXPORT)?;
         let node = args.whole(0, "node", 1.0, 9e15)?.map(|id| id as u64);
         let timeout_ms = args.timeout_ms(0, snapshots::TIMEOUT_MS)?;
         file(me.snapshots.export(node, timeout_ms).await?.file)
-    })?;
-    method(api, cluster, "continueWithRest", |me, _| async move {
+    });
+    api.add_for_nodes("continueWithRest", |me, _| async move {
         let continued = me.snapshots.continue_with_rest().await?;
         let nodes: Array = continued.nodes.iter().map(|it| number(*it)).collect();
         object(&[
@@ -80,8 +71,8 @@ pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
             ("keys", number(continued.keys)),
             ("nodes", nodes.into()),
         ])
-    })?;
-    method(api, cluster, "restore", |me, args| async move {
+    });
+    api.add_for_nodes("restore", |me, args| async move {
         let file = args.blob(0, "file")?;
         args.check_options(1, &RESTORE)?;
         let name = args.option(1, "cluster")?;
@@ -97,7 +88,7 @@ pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
             ("index", number(restored.index)),
             ("keys", number(restored.keys)),
         ])
-    })
+    });
 }
 
 /// A call with an id and a timeout. Only a replacement has a result: the new node.

@@ -1,12 +1,11 @@
 //! The console's `exportTo`, `importFrom` and `beside`, for tabs and etcd.
 
-use js_sys::{Array, Function, Object, Reflect};
+use js_sys::{Array, Function, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 
 use super::arguments::Arguments;
 use super::results::{number, object, plain, unmade};
-use super::{Outcome, node_method};
-use crate::cluster::Cluster;
+use super::{Api, Outcome};
 use crate::moving::{Move, Moved, Way};
 use model::ApiError;
 use model::settings;
@@ -24,29 +23,24 @@ const OPTIONS: [&str; 7] = [
     "timeoutMs",
 ];
 
-/// # Errors
-/// The browser's.
-pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
-    let me = *cluster;
+pub fn install(api: &Api) {
+    let me = api.cluster;
     for way in Way::BOTH {
-        node_method(api, cluster, way.call(), move |_, args| async move {
+        api.add_for_nodes(way.call(), move |_, args| async move {
             args.check_names(0, &OPTIONS)?;
             let timeout_ms = args.whole(0, "timeoutMs", 1.0, 600_000.0)?;
             let timeout_ms = timeout_ms.unwrap_or(TIMEOUT_MS);
             let moved = me.moving()?.copy(way, &wanted(&args)?, timeout_ms).await?;
             result(moved, way.counts())
-        })?;
+        });
     }
-    install_beside(api, cluster)
+    install_beside(api);
 }
 
 /// `beside`: measures tabs and etcd under the same load.
-///
-/// # Errors
-/// The browser's.
-fn install_beside(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
-    let me = *cluster;
-    node_method(api, cluster, "beside", move |_, args| async move {
+fn install_beside(api: &Api) {
+    let me = api.cluster;
+    api.add_for_nodes("beside", move |_, args| async move {
         let names: Vec<_> = OPTIONS
             .into_iter()
             .chain(["ops", "inFlight", "valueBytes"])
@@ -82,7 +76,7 @@ fn install_beside(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
             Ok::<_, ApiError>(figures)
         });
         object(&[("tabs", tabs?), ("etcd", etcd?)])
-    })
+    });
 }
 
 fn result(moved: Moved, as_of: &str) -> Outcome {

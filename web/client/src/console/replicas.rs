@@ -1,12 +1,8 @@
 //! The console's calls for nodes, their links and their disks.
 
-use js_sys::Object;
-use wasm_bindgen::JsValue;
-
+use super::Api;
 use super::arguments::Options;
-use super::node_method as method;
 use super::results::{done, plain};
-use crate::cluster::Cluster;
 use model::{ApiError, FaultyLink, Place, Stored};
 
 const CORRUPT: Options = Options {
@@ -15,19 +11,17 @@ const CORRUPT: Options = Options {
     optional: false,
 };
 
-/// # Errors
-/// The browser's.
-pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
-    method(api, cluster, "start", |me, args| async move {
+pub fn install(api: &Api) {
+    api.add_for_nodes("start", |me, args| async move {
         done(me.nodes.start(args.node(0, "id")?).await)
-    })?;
-    method(api, cluster, "stop", |me, args| async move {
+    });
+    api.add_for_nodes("stop", |me, args| async move {
         done(me.nodes.stop(args.node(0, "id")?).await)
-    })?;
-    method(api, cluster, "crash", |me, args| async move {
+    });
+    api.add_for_nodes("crash", |me, args| async move {
         done(me.nodes.crash(args.node(0, "id")?).await)
-    })?;
-    method(api, cluster, "pause", |me, args| async move {
+    });
+    api.add_for_nodes("pause", |me, args| async move {
         let ms = match args.0.get(1) {
             none if none.is_undefined() => None,
             ms => {
@@ -37,36 +31,32 @@ pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
             }
         };
         done(me.nodes.pause(args.node(0, "id")?, ms).await)
-    })?;
-    method(api, cluster, "resume", |me, args| async move {
+    });
+    api.add_for_nodes("resume", |me, args| async move {
         done(me.nodes.resume(args.node(0, "id")?).await)
-    })?;
-    method(api, cluster, "openTab", |me, args| async move {
+    });
+    api.add_for_nodes("openTab", |me, args| async move {
         done(me.nodes.open_tab(args.node(0, "id")?).await)
-    })?;
-    method(api, cluster, "partition", |me, args| async move {
+    });
+    api.add_for_nodes("partition", |me, args| async move {
         done(me.links.partition(args.groups(0)?).await)
-    })?;
-    method(api, cluster, "heal", |me, _| async move {
-        done(me.links.heal().await)
-    })?;
-    let kind = cluster.kind;
-    method(api, cluster, "links", move |_, _| async move {
-        plain(&kind.faults())
-    })?;
-    method(api, cluster, "link", |me, args| async move {
+    });
+    api.add_for_nodes("heal", |me, _| async move { done(me.links.heal().await) });
+    let kind = api.cluster.kind;
+    api.add_for_nodes("links", move |_, _| async move { plain(&kind.faults()) });
+    api.add_for_nodes("link", |me, args| async move {
         let (from, to) = (args.node(0, "from")?, args.node(1, "to")?);
         let fault = args.fault(2)?;
         done(me.links.set(vec![FaultyLink { from, to, fault }]).await)
-    })?;
-    method(api, cluster, "disk", |me, args| async move {
+    });
+    api.add_for_nodes("disk", |me, args| async move {
         let id = args.node(0, "id")?;
         done(me.disks.set_fault(id, args.disk_fault(1)?).await)
-    })?;
-    method(api, cluster, "wipe", |me, args| async move {
+    });
+    api.add_for_nodes("wipe", |me, args| async move {
         done(me.members.wipe(args.node(0, "id")?).await)
-    })?;
-    method(api, cluster, "corrupt", |me, args| async move {
+    });
+    api.add_for_nodes("corrupt", |me, args| async move {
         let id = args.node(0, "id")?;
         args.check_options(1, &CORRUPT)?;
         let what = args.choice(
@@ -85,8 +75,8 @@ pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
                 .corrupt(id, what, place.unwrap_or(Place::Last))
                 .await,
         )
-    })?;
-    method(api, cluster, "configure", |me, args| async move {
+    });
+    api.add_for_nodes("configure", |me, args| async move {
         done(me.settings.configure(args.change(0)?).await)
-    })
+    });
 }

@@ -1,13 +1,12 @@
 //! The console's call for the time of a simulated cluster.
 
-use js_sys::{Array, Object};
+use js_sys::Array;
 use tabraft::sim::meddling::Meddling;
 use wasm_bindgen::JsValue;
 
+use super::Api;
 use super::arguments::WHOLE_MAX;
-use super::node_method as method;
 use super::results::object;
-use crate::cluster::Cluster;
 use model::ApiError;
 use model::settings::SPEEDS;
 use model::simulated::{Coming, DELAY_MS, Moment, ToSimulation};
@@ -16,11 +15,9 @@ const OPTIONS: [&str; 10] = [
     "plays", "speed", "step", "stepBack", "to", "run", "event", "action", "delayMs", "expire",
 ];
 
-/// # Errors
-/// The browser's.
-pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
-    let (page, time) = (cluster.page, cluster.time);
-    method(api, cluster, "time", move |_, args| async move {
+pub fn install(api: &Api) {
+    let (page, time) = (api.cluster.page, api.cluster.time);
+    api.add_for_nodes("time", move |_, args| async move {
         page.ready().await?;
         args.check_names(0, &OPTIONS)?;
         let (plays, speed) = (
@@ -69,7 +66,7 @@ pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
             time.send(&ToSimulation::StepBack)?;
         }
         answer(&time.settled().await?)
-    })
+    });
 }
 
 fn answer(now: &Moment) -> Result<JsValue, ApiError> {

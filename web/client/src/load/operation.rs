@@ -7,9 +7,6 @@ use model::load::plan::Operation;
 use model::{ApiError, Call, Consistency};
 
 /// Runs the operation. Returns whether a write had an effect.
-///
-/// # Errors
-/// The cluster's.
 pub async fn perform(
     store: &dyn Store,
     operation: Operation,

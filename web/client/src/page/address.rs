@@ -73,9 +73,6 @@ pub fn for_host(cluster: &str, id: u64) -> Result<String, ApiError> {
 }
 
 /// The URL that opens another cluster and hosts it.
-///
-/// # Errors
-/// As [`parameters`].
 pub fn for_cluster(cluster: &str) -> Result<String, ApiError> {
     let url = page()?;
     url.search_params().set("cluster", cluster);
@@ -86,9 +83,6 @@ pub fn for_cluster(cluster: &str) -> Result<String, ApiError> {
 }
 
 /// The URL that makes the page a client of an etcd cluster. It never contains a name or a password.
-///
-/// # Errors
-/// As [`parameters`].
 pub fn for_etcd(endpoints: &[String]) -> Result<String, ApiError> {
     let url = page()?;
     url.set_search("");
@@ -98,9 +92,6 @@ pub fn for_etcd(endpoints: &[String]) -> Result<String, ApiError> {
 }
 
 /// The URL that opens the page with these parameters only, in any browser.
-///
-/// # Errors
-/// As [`parameters`].
 pub fn with(parameters: &[(&str, String)]) -> Result<String, ApiError> {
     let url = page()?;
     url.set_search("");

@@ -55,9 +55,6 @@ pub async fn read(file: &Blob, kind: Kind, tell: impl AsyncFn(f64)) -> Result<Ve
 }
 
 /// Whether tabraft has made the file. An empty one counts, because it can't be anything else.
-///
-/// # Errors
-/// `BROWSER`.
 pub async fn is_ours(file: &Blob) -> Result<bool, ApiError> {
     let head = slice(file, 0.0, HEAD.min(file.size())).await?;
     Ok(head
@@ -67,17 +64,11 @@ pub async fn is_ours(file: &Blob) -> Result<bool, ApiError> {
 }
 
 /// Reads a whole file of any kind.
-///
-/// # Errors
-/// `BROWSER`.
 pub async fn read_all(file: &Blob) -> Result<Vec<u8>, ApiError> {
     slice(file, 0.0, file.size()).await
 }
 
 /// Whether the file says that it is of this kind. It may still be damaged.
-///
-/// # Errors
-/// `BROWSER`.
 pub async fn is_of(file: &Blob, kind: Kind) -> Result<bool, ApiError> {
     let head = slice(file, 0.0, HEAD.min(file.size())).await?;
     Ok(head.starts_with(MAGIC) && head.get(MAGIC.len()) == Some(&(kind as u8)))

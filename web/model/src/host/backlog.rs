@@ -14,14 +14,16 @@ pub struct Backlog {
     budget: Budget,
 }
 
-impl Backlog {
-    pub fn new() -> Self {
+impl Default for Backlog {
+    fn default() -> Self {
         Self {
             inputs: VecDeque::new(),
             budget: Budget::new(BACKLOG_MAX),
         }
     }
+}
 
+impl Backlog {
     /// Drops inputs when there is no room, as any channel may. Results that the node itself asked
     /// for are always kept.
     pub fn keep(&mut self, input: Input, bytes: usize) {

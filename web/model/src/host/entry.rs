@@ -133,9 +133,10 @@ fn quoted(bytes: &[u8]) -> String {
     let head = &bytes[..bytes.len().min(4 * TOLD_MAX + 4)];
     let text = String::from_utf8_lossy(head);
     let told: String = text.chars().take(TOLD_MAX).collect();
-    match told.len() < bytes.len() && text.chars().nth(TOLD_MAX).is_some() {
-        true => format!("“{told}…” ({} bytes)", bytes.len()),
-        false => format!("“{told}”"),
+    if told.len() < bytes.len() && text.chars().nth(TOLD_MAX).is_some() {
+        format!("“{told}…” ({} bytes)", bytes.len())
+    } else {
+        format!("“{told}”")
     }
 }
 

@@ -95,10 +95,9 @@ impl Steps {
             return Vec::new();
         };
         let gone = STEPS.iter().filter(|(_, mark)| mark(&first.marks) >= index);
-        let names = gone.filter_map(|((leading, following), _)| match first.leads {
-            true => *leading,
-            false => *following,
-        });
+        let names = gone.filter_map(
+            |((leading, following), _)| if first.leads { *leading } else { *following },
+        );
         names.map(str::to_owned).collect()
     }
 
@@ -128,9 +127,10 @@ impl Steps {
 fn kept(before: &Marks, after: &Marks) -> u64 {
     // When entries are replaced, raft-rs takes `persisted` back to the one before them. The end of
     // the log isn't enough, because there can be as many new entries as old ones.
-    match after.persisted < before.persisted || after.last < before.last {
-        true => after.persisted,
-        false => u64::MAX,
+    if after.persisted < before.persisted || after.last < before.last {
+        after.persisted
+    } else {
+        u64::MAX
     }
 }
 

@@ -9,9 +9,6 @@ use model::{ApiError, Place, Stored};
 use view_model::nodes::verb::Verb;
 
 /// Runs a verb. The sentence says what it did.
-///
-/// # Errors
-/// The cluster's.
 pub async fn run(verb: Verb, cluster: Cluster, id: u64) -> Result<String, ApiError> {
     let Control {
         nodes,

@@ -1,23 +1,20 @@
 //! The console's calls for this tab's history and the linearizability check.
 
 use bytes::Bytes;
-use js_sys::{Array, Object};
+use js_sys::Array;
 use tabraft::check::linear::{Call, Operation, Return};
 use wasm_bindgen::JsValue;
 
 use super::arguments::TIMED;
 use super::results::{file, number, object, shown};
-use super::{Outcome, method};
-use crate::cluster::Cluster;
+use super::{Api, Outcome};
 use browser::deadline::Deadline;
 
 /// How long the check may take by default, in milliseconds.
 const TIMEOUT_MS: f64 = 5_000.0;
 
-/// # Errors
-/// The browser's.
-pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
-    method(api, cluster, "check", |me, args| async move {
+pub fn install(api: &Api) {
+    api.add("check", |me, args| async move {
         args.check_options(0, &TIMED)?;
         let deadline = Deadline::after(args.timeout_ms(0, TIMEOUT_MS)?);
         let standing = me.data.check_all(deadline).await?;
@@ -30,18 +27,18 @@ pub fn install(api: &Object, cluster: &Cluster) -> Result<(), JsValue> {
             fields.push(("reason", broken.to_string().into()));
         }
         object(&fields)
-    })?;
-    method(api, cluster, "history", |me, _| async move {
+    });
+    api.add("history", |me, _| async move {
         let (operations, clock_error_ms) = me.data.history().await?;
         let rows = operations.iter().map(row).collect::<Result<Array, _>>()?;
         object(&[
             ("clockErrorMs", clock_error_ms.into()),
             ("operations", rows.into()),
         ])
-    })?;
-    method(api, cluster, "exportHistory", |me, _| async move {
+    });
+    api.add("exportHistory", |me, _| async move {
         file(me.data.export_history().await?.0)
-    })
+    });
 }
 
 /// An operation as an object. If it wasn't answered, `returnedMs` is missing.
