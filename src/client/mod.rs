@@ -75,7 +75,7 @@ pub enum Output {
 /// One read or write of the client's user.
 #[derive(Clone, Debug)]
 pub struct Call {
-    /// Chosen by the caller, to recognize the result.
+    /// Chosen by the caller, to recognize the result. Later calls have larger ones.
     pub id: u64,
     pub operation: Operation,
     /// The only node to ask. `None` for the [`Target`].

@@ -57,12 +57,17 @@ impl Client {
         match (request.purpose, request.ask) {
             (Purpose::Call(call), Ask::Write { op, .. }) if request.attempts == 1 => {
                 self.retries += 1;
-                self.queues[RequestKind::Write as usize].push_front(Call {
-                    id: call,
-                    operation: Operation::Write(op),
-                    node: request.pinned_node,
-                    deadline_ms: request.deadline_ms,
-                });
+                let queue = &mut self.queues[RequestKind::Write as usize];
+                let position = queue.partition_point(|queued| queued.id < call);
+                queue.insert(
+                    position,
+                    Call {
+                        id: call,
+                        operation: Operation::Write(op),
+                        node: request.pinned_node,
+                        deadline_ms: request.deadline_ms,
+                    },
+                );
             }
             (Purpose::Call(call), _) => self.done(call, Err(Error::SessionExpired)),
             (Purpose::OpenSession, _) => self.session.close(),

@@ -31,6 +31,10 @@ impl Client {
     /// Makes the first attempt of a call. Returns it if it must wait for a node to ask, for room in
     /// the window or for a session.
     fn begin(&mut self, now_ms: f64, call: Call, batch: &mut Batch) -> Option<Call> {
+        if matches!(&call.operation, Operation::Write(op) if self.overfills(op)) {
+            self.done(call.id, Err(Error::ClusterFull));
+            return None;
+        }
         let kind = call.operation.kind();
         let bytes = self.window.cost(&call.operation);
         if !self.window.has_room(kind, bytes) || call.node.or(self.target.id()).is_none() {
@@ -38,10 +42,6 @@ impl Client {
         }
         let ask = match call.operation {
             Operation::Other(ask) => ask,
-            Operation::Write(op) if self.overfills(&op) => {
-                self.done(call.id, Err(Error::ClusterFull));
-                return None;
-            }
             Operation::Write(op) => match self.session.next_write() {
                 Some((session, seq)) => Ask::Write {
                     session,

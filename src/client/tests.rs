@@ -1,6 +1,6 @@
 //! What the simulator doesn't reach or doesn't check: limits, timers and expired sessions.
 
-use super::window::REQUESTS_MAX;
+use super::window::{REQUESTS_MAX, request_bytes};
 use super::*;
 use crate::kv::{Applied, Outcome};
 use crate::wire::{Address, Body, Reply, Request};
@@ -157,6 +157,17 @@ fn an_expired_write_gets_a_new_session_only_if_it_was_sent_once() {
     assert_eq!(host.reply(&once[0], EXPIRED), []);
     host.reply(&again[0], applied(21));
     assert!(host.client.is_idle() && host.errors.len() == 1);
+}
+
+#[test]
+fn expired_writes_keep_their_order() {
+    let mut host = Host::with_session();
+    let (first, second) = (host.call(put(1)), host.call(put(2)));
+    let open = host.reply(&first[0], EXPIRED);
+    host.reply(&second[0], EXPIRED);
+    let again = host.reply(&open[0], applied(20));
+    let sizes = again.iter().map(|(_, request)| request_bytes(&request.ask));
+    assert_eq!(sizes.collect::<Vec<_>>(), [2, 3]);
 }
 
 #[test]

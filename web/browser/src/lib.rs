@@ -1,6 +1,5 @@
 //! Wrappers around browser APIs that pages and workers both use.
 //!
-//! - [`base64`]: bytes as text
 //! - [`channel`]: `BroadcastChannel`; [`lock`]: Web Locks, which allow at most one live host per node
 //! - [`clock`]: the time; [`deadline`]: time limits; [`random`]: random numbers
 //! - [`deflate`]: making bytes smaller
@@ -11,7 +10,6 @@
 //! - [`persistence`]: asking the browser not to delete the site's data
 //! - [`web_storage`]: the storage for small texts
 
-pub mod base64;
 pub mod channel;
 pub mod clock;
 pub mod deadline;

@@ -17,7 +17,7 @@ use crate::runs::Runs;
 use crate::state::PageState;
 use crate::time::Time;
 use model::settings::{self, Settings};
-use model::{ApiError, Update};
+use model::{ApiError, Status, Update};
 
 /// The page's buttons and `window.tabraft` both call these handles.
 #[derive(Clone, Copy)]
@@ -70,6 +70,13 @@ impl Cluster {
             runs,
             reset,
         }
+    }
+
+    /// The status, after asking every member.
+    pub async fn fresh_status(self) -> Result<Status, ApiError> {
+        self.page.ready().await?;
+        self.kind.refresh().await?;
+        Ok(self.kind.status())
     }
 
     /// Fails with `UNSUPPORTED` if this page can't control the nodes.

@@ -190,7 +190,7 @@ impl Replay {
                 // Without answers, there is nothing to show.
                 let told = control.nodes.entry(index).await.unwrap_or_default();
                 // What the page shows may be older than the write.
-                let Ok(now) = self.client.cluster().data.fresh_status().await else {
+                let Ok(now) = self.client.cluster().fresh_status().await else {
                     return;
                 };
                 let before = live.history.with_value(|history| {

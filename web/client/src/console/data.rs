@@ -83,7 +83,7 @@ pub fn install(api: &Api) {
         Ok(rows.collect::<Array>().into())
     });
     api.add("status", |me, _| async move {
-        let status = plain(&me.data.fresh_status().await?)?;
+        let status = plain(&me.fresh_status().await?)?;
         with_facts(status, &me.kind.facts())
     });
     api.add_for_nodes("traffic", |me, _| async move { plain(&me.traffic()) });

@@ -14,9 +14,8 @@ use model::speed::{Kind, Load};
 const SECONDS: f64 = 10.0;
 
 const OPS_MAX: f64 = 10_000_000.0;
-const IN_FLIGHT_MAX: f64 = 4_096.0;
-/// The maximum size of a value, in bytes.
-const VALUE_BYTES_MAX: f64 = 1_048_576.0;
+const BENCH_IN_FLIGHT_MAX: f64 = 4_096.0;
+const BENCH_BYTES_MAX: f64 = 1_048_576.0;
 
 pub fn install(api: &Api) {
     api.add("load", |me, args| async move {
@@ -31,8 +30,8 @@ pub fn install(api: &Api) {
         let ops = [("put", Kind::Put), ("get", Kind::Get)];
         let load = Load {
             ops: whole("ops", OPS_MAX, 10_000)?,
-            in_flight: whole("inFlight", IN_FLIGHT_MAX, 64)?,
-            value_bytes: whole("valueBytes", VALUE_BYTES_MAX, 256)? as usize,
+            in_flight: whole("inFlight", BENCH_IN_FLIGHT_MAX, 64)?,
+            value_bytes: whole("valueBytes", BENCH_BYTES_MAX, 256)? as usize,
             kind: args.choice(0, "op", &ops)?.unwrap_or(Kind::Put),
         };
         let beside = args.flag(0, "floor")?.unwrap_or(true);

@@ -121,10 +121,7 @@ impl Control {
         })
         .map_err(no_channel)?;
         data.connect(
-            Rc::new(NodeStore {
-                peers,
-                local: self.local,
-            }),
+            Rc::new(NodeStore(peers)),
             Checker::new(name, identity, client)?,
         );
         peers.connect(Connection {

@@ -9,16 +9,12 @@ use tabraft::client::Operation;
 use tabraft::kv::{Op, Outcome};
 use tabraft::wire::{Answer, Ask, Read};
 
-use super::local::LocalNodes;
 use super::peers::Peers;
 use crate::data::store::{Pair, Store, StoreFuture, Watch};
 use crate::state::updates::Subscriber;
-use model::{ApiError, Call, Consistency, Status, Update, Written};
+use model::{ApiError, Call, Consistency, Update, Written};
 
-pub struct NodeStore {
-    pub peers: &'static Peers,
-    pub local: &'static LocalNodes,
-}
+pub struct NodeStore(pub &'static Peers);
 
 impl NodeStore {
     /// `result` converts the answer, unless it is of the wrong kind.
@@ -28,7 +24,7 @@ impl NodeStore {
         call: Call,
         result: fn(Answer) -> Option<T>,
     ) -> StoreFuture<T> {
-        let peers = self.peers;
+        let peers = self.0;
         Box::pin(async move {
             if let Some(id) = call.node.filter(|id| !peers.state().is_running(*id)) {
                 peers.state().check_listed(id)?;
@@ -88,18 +84,8 @@ impl Store for NodeStore {
         )
     }
 
-    fn status(&self) -> StoreFuture<Status> {
-        let (peers, local) = (self.peers, self.local);
-        Box::pin(async move {
-            peers.refresh().await?;
-            Ok(peers
-                .state()
-                .status(&peers.page.name, &local.workers.running()))
-        })
-    }
-
     fn watch(&self, changed: Rc<dyn Fn()>) -> Watch {
-        let peers = self.peers;
+        let peers = self.0;
         // The state of the node that has applied the most.
         let newest = move || {
             let nodes = peers.state().status("", &[]).nodes.into_iter();

@@ -10,7 +10,7 @@ use tabraft::kv::command::check_key;
 use super::checker::Checker;
 use super::store::{Pair, Store, StoreFuture, Watch};
 use browser::clock::ticking_ms;
-use model::{Call, Consistency, Status, Written};
+use model::{Call, Consistency, Written};
 
 /// Called for every call that was answered, with whether it was a write and how long it took, in
 /// milliseconds.
@@ -92,10 +92,6 @@ impl Store for CheckedStore {
 
     fn scan(&self, prefix: &str, limit: u32, call: Call) -> StoreFuture<Vec<Pair>> {
         self.timed(false, self.store.scan(prefix, limit, call))
-    }
-
-    fn status(&self) -> StoreFuture<Status> {
-        self.store.status()
     }
 
     fn watch(&self, changed: Rc<dyn Fn()>) -> Watch {

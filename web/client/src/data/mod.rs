@@ -21,7 +21,7 @@ use self::checker::Checker;
 use self::store::{Pair, Store, Watch};
 use crate::state::PageState;
 use browser::persistence;
-use model::{ApiError, Call, Status, Update, Written};
+use model::{ApiError, Call, Update, Written};
 
 /// How often to check new operations, in milliseconds.
 const CHECK_EVERY_MS: u32 = 2_000;
@@ -100,11 +100,6 @@ impl Data {
 
     pub async fn scan(&self, prefix: &str, limit: u32, call: Call) -> Result<Vec<Pair>, ApiError> {
         self.store().await?.scan(prefix, limit, call).await
-    }
-
-    /// The status, after asking every member.
-    pub async fn fresh_status(&self) -> Result<Status, ApiError> {
-        self.store().await?.status().await
     }
 
     /// Calls `changed` when the data may have changed, until the watch is dropped. Fails with

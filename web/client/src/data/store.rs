@@ -10,7 +10,7 @@ use bytes::Bytes;
 use tabraft::check::linear::Position;
 use tabraft::kv::Op;
 
-use model::{ApiError, Call, Status, Written};
+use model::{ApiError, Call, Written};
 
 /// The future result of a call.
 pub type StoreFuture<T> = Pin<Box<dyn Future<Output = Result<T, ApiError>>>>;
@@ -31,9 +31,6 @@ pub trait Store {
 
     /// Up to `limit` pairs whose keys start with `prefix`, sorted by key.
     fn scan(&self, prefix: &str, limit: u32, call: Call) -> StoreFuture<Vec<Pair>>;
-
-    /// The cluster's status, after asking its members.
-    fn status(&self) -> StoreFuture<Status>;
 
     /// Calls `changed` soon after the data may have changed, until the watch is dropped. Several
     /// changes in quick succession may share a call.

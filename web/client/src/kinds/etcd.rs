@@ -83,6 +83,17 @@ impl ClusterKind for EtcdCluster {
         Box::pin(ready(address::for_etcd(&self.page.settings().endpoints)))
     }
 
+    fn refresh(&self) -> KindFuture<'_, ()> {
+        Box::pin(async {
+            self.etcd
+                .get()
+                .ok_or_else(ApiError::closed)?
+                .fresh_status()
+                .await;
+            Ok(())
+        })
+    }
+
     fn status(&self) -> Status {
         self.etcd.get().map(Etcd::known_status).unwrap_or_default()
     }
@@ -188,11 +199,6 @@ impl Store for Etcd {
     fn scan(&self, prefix: &str, limit: u32, call: Call) -> StoreFuture<Vec<Pair>> {
         let (etcd, keys) = (self.clone(), Keys::under(prefix.as_bytes()));
         Box::pin(async move { Ok(etcd.range(&keys, limit, None, call).await?.pairs) })
-    }
-
-    fn status(&self) -> StoreFuture<Status> {
-        let etcd = self.clone();
-        Box::pin(async move { Ok(etcd.fresh_status().await) })
     }
 
     fn check_watch(&self) -> StoreFuture<()> {

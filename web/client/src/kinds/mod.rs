@@ -37,6 +37,17 @@ pub trait ClusterKind {
     /// experiment. Fails with `TOO_LARGE` if a simulated run is too long.
     fn link<'a>(&'a self, experiment: Option<&'a str>) -> KindFuture<'a, String>;
 
+    /// Asks every member for its status.
+    fn refresh(&self) -> KindFuture<'_, ()> {
+        Box::pin(async {
+            self.control()
+                .ok_or_else(ApiError::closed)?
+                .peers
+                .refresh()
+                .await
+        })
+    }
+
     /// The last known status.
     fn status(&self) -> Status {
         self.control().map(Control::status).unwrap_or_default()

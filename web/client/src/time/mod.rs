@@ -3,14 +3,12 @@
 
 mod sharing;
 
-use std::cell::{Cell, OnceCell, RefCell};
-use std::collections::BTreeSet;
-
 use bytes::Bytes;
 use futures_channel::oneshot;
 use gloo_timers::future::TimeoutFuture;
 use js_sys::Array;
 use serde::Serialize;
+use std::cell::{Cell, OnceCell, RefCell};
 use wasm_bindgen::prelude::*;
 use web_sys::{ErrorEvent, MessageEvent, Worker, WorkerOptions, WorkerType};
 
@@ -59,10 +57,9 @@ impl Time {
     }
 
     /// Starts the worker, and makes all channels lead to it. Returns when it will be ready.
-    /// `on_running` gets the nodes that run.
     pub(crate) fn start(
         &'static self,
-        on_running: impl Fn(BTreeSet<u64>) + 'static,
+        on_moment: impl Fn(&Moment) + 'static,
         on_jump: impl Fn(Jump) + 'static,
     ) -> Result<oneshot::Receiver<Result<(), ApiError>>, ApiError> {
         let options = WorkerOptions::new();
@@ -90,9 +87,8 @@ impl Time {
                     _ = self.ready.take().map(|caller| caller.send(Ok(())));
                 }
                 Ok(FromSimulation::Moment(moment)) => {
-                    let running = moment.running.iter().copied().collect();
-                    self.on_moment(*moment);
-                    on_running(running);
+                    self.set_moment(*moment);
+                    on_moment(&self.moment.borrow());
                     self.page.updates.publish(Update::Moment);
                 }
                 Ok(FromSimulation::Jumped(jump)) => on_jump(*jump),
@@ -133,7 +129,7 @@ impl Time {
         }
     }
 
-    fn on_moment(&self, moment: Moment) {
+    fn set_moment(&self, moment: Moment) {
         clock::set_cluster_ms(self.unix_ms(moment.ms));
         let before = self.moment.replace(moment);
         let now = self.moment.borrow();

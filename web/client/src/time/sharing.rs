@@ -1,5 +1,6 @@
 //! Saves simulated runs as files and links, and opens them.
 
+use base64::prelude::{BASE64_URL_SAFE_NO_PAD as BASE64, Engine};
 use bytes::Bytes;
 use futures_channel::oneshot;
 use tabraft::frame::{self, Kind};
@@ -8,7 +9,7 @@ use web_sys::Blob;
 
 use super::Time;
 use crate::page::{address, saved_file, window};
-use browser::{base64, deflate};
+use browser::deflate;
 use model::simulated::ToSimulation;
 use model::{ApiError, Code};
 
@@ -40,8 +41,8 @@ impl Time {
         let experiment = address::experiment_parameter(experiment)?;
         let run = self.save().await?;
         let run = match deflate::deflate(&run).await {
-            Ok(small) => base64::encode_for_url(&small),
-            Err(_) => base64::encode_for_url(&run),
+            Ok(small) => BASE64.encode(&small),
+            Err(_) => BASE64.encode(&run),
         };
         let mut parameters = vec![("engine", "sim".to_owned())];
         let speed = self.moment().map_or(1.0, |it| it.speed);
@@ -116,7 +117,7 @@ async fn run_in(text: &str) -> Option<Vec<u8>> {
     }
     let is_run = |bytes: &Vec<u8>| frame::open(Kind::Simulation, bytes).is_ok();
     for end in ["", "-", "_"] {
-        let Some(bytes) = base64::decode_from_url(&format!("{text}{end}")) else {
+        let Ok(bytes) = BASE64.decode(format!("{text}{end}")) else {
             continue;
         };
         // The first links weren't compressed.
@@ -149,7 +150,7 @@ mod tests {
         for length in 1..=3 {
             for last in 0..=u8::MAX {
                 let run = frame::encode(Kind::Simulation, &vec![last; length]);
-                if let Some(text) = base64::encode_for_url(&run).strip_suffix(['-', '_']) {
+                if let Some(text) = BASE64.encode(&run).strip_suffix(['-', '_']) {
                     assert_eq!(run_in(text).await, Some(run));
                     cut += 1;
                 }

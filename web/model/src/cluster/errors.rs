@@ -113,7 +113,9 @@ impl ClusterState {
             unreached.message
         } else if let Some(id) = silent_for(SILENT_MS) {
             self.asleep_sentence(id)
-        } else if error != Error::SendWindowFull && !self.links.faults().is_empty() {
+        } else if error != Error::SendWindowFull
+            && (self.has_simulated_cuts || !self.links.faults().is_empty())
+        {
             "Some links are cut or impaired.".to_owned()
         } else if matches!(error, Error::NoSession(_)) && silent_for(timeout_ms / 2.0).is_none() {
             "A majority has slow disks or slow links.".to_owned()

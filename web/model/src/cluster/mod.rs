@@ -30,6 +30,8 @@ pub struct ClusterState {
     /// The cluster's record, as last read.
     pub record: ClusterRecord,
     pub links: Links,
+    /// Whether a simulated scenario has cut further links.
+    pub has_simulated_cuts: bool,
     /// Nodes whose lock a tab is waiting for.
     pub awaited: BTreeSet<u64>,
     /// Nodes that this tab is waiting to host, and what it is waiting for.

@@ -170,6 +170,11 @@ impl Change {
             (_, Input::Reserved(id)) => self.node = id,
             (Some(Output::Confirm { .. }), _) => self.prepend(vec![Step::RetryConfirm]),
             (Some(Output::Propose { .. }), Input::Failed(error)) => self.refusal = Some(error),
+            // The node is removed, so there is nothing to continue.
+            (Some(Output::Wipe(_)), Input::Failed(error)) => {
+                self.begun = None;
+                return Err(error);
+            }
             // The next status shows who leads.
             (Some(Output::Transfer { .. }), _) | (_, Input::Ok) => {}
             // It may have been removed by a tab that died before it recorded that.

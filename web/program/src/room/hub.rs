@@ -300,7 +300,7 @@ impl Hub {
     }
 }
 
-fn require(holds: bool, code: &str, message: &str) -> Result<(), Refusal> {
+fn require(holds: bool, code: Code, message: &str) -> Result<(), Refusal> {
     holds
         .then_some(())
         .ok_or_else(|| Refusal::new(code, message))

@@ -49,7 +49,7 @@ pub struct Options {
     #[arg(
         long,
         requires = "share",
-        value_name = Code::File,
+        value_name = "FILE",
         default_value = "tabraft-room.json"
     )]
     room_file: PathBuf,

@@ -16,7 +16,7 @@ use crate::state::PageState;
 use crate::state::offers::{Offers, Words};
 use crate::time::Time;
 use model::cluster::ClusterRecord;
-use model::simulated::{IDENTITY, Start};
+use model::simulated::{IDENTITY, Moment, Start};
 use model::{ApiError, Code, FaultyLink, LinkFault};
 use storage::registry::record::keep_unstored;
 
@@ -89,10 +89,11 @@ impl SimulatedCluster {
             self.control.peers.page,
             self.control.peers.time,
         );
-        let ready = time.start(
-            |running| peers.set_running(running),
-            |jump| travel::on_jump(peers, self.data, jump),
-        )?;
+        let on_moment = |moment: &Moment| {
+            peers.state.borrow_mut().has_simulated_cuts = !moment.cuts.is_empty();
+            peers.set_running(moment.running.iter().copied().collect());
+        };
+        let ready = time.start(on_moment, |jump| travel::on_jump(peers, self.data, jump))?;
         let settings = page.settings();
         let own = &settings.simulation;
         let disks = match own.copy.as_str() {
