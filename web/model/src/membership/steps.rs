@@ -90,7 +90,7 @@ impl Change {
             Step::RetryConfirm if is_late => {
                 let no_quorum = cluster.check_quorum("to agree on anything").err();
                 let late = || self.late(Code::Timeout, "No leader confirmed the membership", "");
-                let refusal = self.refusal.clone();
+                let refusal = self.refusal.clone().filter(|error| !is_final(error));
                 let refusal = refusal
                     .filter(|error| error.code != Code::LearnerBehind || no_quorum.is_none());
                 return Err(refusal.or(no_quorum).unwrap_or_else(late));
@@ -200,14 +200,7 @@ impl Change {
                     .copied()
                     .filter(|change| !is_in_effect(*change, members));
                 let missing: Vec<MemberChange> = missing.collect();
-                // A refusal may also come from a retry of a change that took effect.
                 let refusal = self.refusal.take();
-                let is_final = |error: &ApiError| {
-                    matches!(
-                        error.code,
-                        Code::NotMember | Code::AlreadyMember | Code::LastVoter
-                    )
-                };
                 if missing.is_empty() {
                     return Ok(vec![]);
                 }
@@ -251,7 +244,8 @@ impl Change {
     }
 
     fn why_not_changed(&self) -> ApiError {
-        match (self.refusal.clone(), &self.report) {
+        let refusal = self.refusal.clone().filter(|error| !is_final(error));
+        match (refusal, &self.report) {
             (Some(error), Some(report)) if error.code == Code::LearnerBehind => {
                 behind(self.node, report, true)
             }
@@ -272,6 +266,15 @@ impl Change {
         };
         ApiError::new(code, format!("{what} within {limit}.{rest}"))
     }
+}
+
+/// Whether a retry is pointless. Such a refusal counts only after the next confirmation, because
+/// its cause may be an earlier attempt of the same change.
+fn is_final(refusal: &ApiError) -> bool {
+    matches!(
+        refusal.code,
+        Code::NotMember | Code::AlreadyMember | Code::LastVoter
+    )
 }
 
 fn is_in_effect(change: MemberChange, members: &Membership) -> bool {
