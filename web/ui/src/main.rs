@@ -120,7 +120,7 @@ fn App(client: Client) -> impl IntoView {
     let controls = Controls::new(client, live);
     let guide = GuideState::default();
     guide.experiment.set(cluster.page.settings().experiment);
-    updates::subscribe(cluster.clone(), live, reports, move || player.forget_past());
+    updates::subscribe(cluster, live, reports, move || player.forget_past());
     provide_context(Viewing(shown.viewing));
 
     let room = cluster.room().map(|_| room::follow(client));

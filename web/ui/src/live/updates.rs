@@ -43,7 +43,7 @@ struct Updates {
 /// cluster has gone to another moment.
 pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl Fn() + 'static) {
     let updates = Rc::new(Updates {
-        cluster: cluster.clone(),
+        cluster,
         live,
         reports,
         due: RefCell::default(),
