@@ -198,6 +198,7 @@ fn the_window_limits_the_bytes_of_each_kind() {
         (4, timeout(RequestKind::StaleRead)),
     ];
     assert_eq!(host.errors, errors);
+    assert!(!host.client.has_queued(), "a failed call is never sent");
 }
 
 #[test]

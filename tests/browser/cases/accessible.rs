@@ -1,11 +1,7 @@
 //! Checks the page's accessibility with axe-core, in each of its states.
 
-use anyhow::{Result, ensure};
-use serde_json::{Value, json};
 use tabraft_browser_tests::axe::Violation;
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::screen::Screen;
-use tabraft_browser_tests::tab::Tab;
+use tabraft_browser_tests::prelude::*;
 
 use crate::experiments::outcome;
 use crate::guided::{cut_off, done};
@@ -15,9 +11,7 @@ const SIZES: [(u32, u32); 3] = [(1920, 1080), (1280, 900), (390, 800)];
 /// There are no serious or critical violations, whatever the cluster's state and whatever is open, on wide
 /// and narrow screens, dark and light.
 pub async fn axe_finds_nothing(case: &Case) -> Result<()> {
-    let tab = case
-        .open("main", "&nodes=3&host=auto&revive=manual")
-        .await?;
+    let tab = case.open_healthy(3, "&revive=manual").await?;
     let leader = tab.healthy(3).await?;
     for key in ["apple", "banana", "cherry"] {
         tab.put(key, &format!("a value for {key}")).await?;
@@ -31,10 +25,10 @@ pub async fn axe_finds_nothing(case: &Case) -> Result<()> {
 
     tab.press(&format!("crash-{leader}")).await?;
     let (next, _) = tab.leader_other_than(&[leader]).await?;
-    badge(&tab, "degraded").await?;
+    tab.shows_badge("degraded").await?;
     looks += look(&tab, "leader crashed").await?;
     tab.press(&format!("crash-{next}")).await?;
-    badge(&tab, "no majority").await?;
+    tab.shows_badge("no majority").await?;
     looks += look(&tab, "no majority").await?;
     tab.press(&format!("start-{leader}")).await?;
     tab.press(&format!("start-{next}")).await?;
@@ -42,14 +36,14 @@ pub async fn axe_finds_nothing(case: &Case) -> Result<()> {
 
     cut_off(&tab, leader).await?;
     tab.leader_other_than(&[leader]).await?;
-    badge(&tab, "degraded").await?;
+    tab.shows_badge("degraded").await?;
     looks += look(&tab, "partition").await?;
     tab.press("heal").await?;
     tab.healthy(3).await?;
 
     planted(&tab).await?;
     tab.call("reset", json!([{ "confirm": true }])).await?;
-    tab.shows("reset-said", "the end", |it| it == "Everything was reset.")
+    tab.says_exactly("reset-said", "Everything was reset.")
         .await?;
     looks += look(&tab, "reset").await?;
     println!("  {}: {looks} looks", case.name);
@@ -60,8 +54,7 @@ pub async fn axe_finds_nothing(case: &Case) -> Result<()> {
 /// and a moment of the past.
 pub async fn axe_finds_nothing_elsewhere(case: &Case) -> Result<()> {
     let tab = case.open("nine", "&nodes=9&host=auto&colour=red").await?;
-    tab.shows("notices", "what is wrong", |it| it.contains("colour"))
-        .await?;
+    tab.says("notices", "colour").await?;
     tab.healthy(9).await?;
     tab.bring_axe().await?;
     let mut looks = look(&tab, "nine nodes, a notice").await?;
@@ -72,8 +65,7 @@ pub async fn axe_finds_nothing_elsewhere(case: &Case) -> Result<()> {
     tab.bring_axe().await?;
 
     tab.press("let-me").await?;
-    tab.shows("step-0", "what to do", |it| it.starts_with("Now"))
-        .await?;
+    tab.says_first("step-0", "Now").await?;
     looks += look(&tab, "a guide waits").await?;
     for n in 0..4 {
         // The page takes the third step, which only watches.
@@ -86,8 +78,7 @@ pub async fn axe_finds_nothing_elsewhere(case: &Case) -> Result<()> {
     looks += look(&tab, "a guide has ended").await?;
 
     tab.press_at("timeline-slider", 0.5).await?;
-    tab.shows("past-moment", "the past", |it| it.starts_with("Showing "))
-        .await?;
+    tab.says_first("past-moment", "Showing ").await?;
     looks += look(&tab, "the past").await?;
     tab.press("live").await?;
     println!("  {}: {looks} looks", case.name);
@@ -104,8 +95,7 @@ async fn panels(tab: &Tab) -> Result<usize> {
     tab.choose("link-direction", "there").await?;
     tab.choose("link-state", "mixed").await?;
     tab.press("link-set").await?;
-    tab.shows("links-count", "a fault", |it| it.contains("1 of 6"))
-        .await?;
+    tab.says("links-count", "1 of 6").await?;
     looks += look(tab, "links").await?;
     tab.press("heal").await?;
 
@@ -124,44 +114,34 @@ async fn panels(tab: &Tab) -> Result<usize> {
 
     tab.fill("settings-snapshot-entries", "0").await?;
     tab.press("settings-apply").await?;
-    tab.shows("settings-told", "the refusal", |it| it.contains("must be"))
-        .await?;
+    tab.says("settings-told", "must be").await?;
     looks += look(tab, "settings").await?;
     tab.press_put().await?;
     tab.press("steps-open").await?;
-    tab.shows("entry-steps", "the steps", |it| it.contains("proposed by"))
-        .await?;
+    tab.says("entry-steps", "proposed by").await?;
     looks += look(tab, "steps of a write").await?;
     tab.press_at("log-cursor", 0.02).await?;
-    tab.shows("entry", "an entry", |it| it.starts_with("Entry "))
-        .await?;
+    tab.says_first("entry", "Entry ").await?;
     tab.choose("logs-window", "all").await?;
     tab.choose("speed-in-flight", "1").await?;
     tab.press("measure").await?;
-    tab.shows("speed-told", "the figures", |it| it.contains("a second"))
-        .await?;
+    tab.says("speed-told", "a second").await?;
     looks += look(tab, "speed").await?;
 
     tab.press("load-start").await?;
     tab.shows("load-reached", "a rate", |it| it != "–" && it != "0")
         .await?;
     tab.press("reset").await?;
-    tab.shows("reset-list", "what will be lost", |it| {
-        it.contains("its record")
-    })
-    .await?;
+    tab.says("reset-list", "its record").await?;
     tab.press("share").await?;
-    tab.shows("share-told", "the link", |it| it.contains("http"))
-        .await?;
+    tab.says("share-told", "http").await?;
     looks += look(tab, "load, reset asked, link").await?;
     tab.press("reset-keep").await?;
     tab.press("load-stop").await?;
-    tab.shows("load-told", "its end", |it| it.contains("acknowledged"))
-        .await?;
+    tab.says("load-told", "acknowledged").await?;
     let open = "await tabraft.openRun(await tabraft.exportRun())";
-    tab.run(open, Value::Null).await?;
-    tab.shows("run-about", "the run", |it| it.contains("saved run"))
-        .await?;
+    tab.execute(open).await?;
+    tab.says("run-about", "saved run").await?;
     looks += look(tab, "saved run").await?;
     tab.press("close-run").await?;
     Ok(looks)
@@ -171,7 +151,7 @@ async fn panels(tab: &Tab) -> Result<usize> {
 async fn planted(tab: &Tab) -> Result<()> {
     let plant = "const it = document.createElement('button'); it.id = 'planted';\
                  document.querySelector('main').append(it)";
-    tab.run(plant, Value::Null).await?;
+    tab.execute(plant).await?;
     let found = tab.violations().await?;
     let named = |it: &Violation| {
         it.is_serious() && it.id == "button-name" && it.places.iter().any(|p| p.contains("planted"))
@@ -181,13 +161,7 @@ async fn planted(tab: &Tab) -> Result<()> {
         "the button wasn't found: {found:#?}"
     );
     let uproot = "document.querySelector('#planted').remove()";
-    tab.run(uproot, Value::Null).await?;
-    Ok(())
-}
-
-async fn badge(tab: &Tab, word: &str) -> Result<()> {
-    tab.shows("badge", word, |it| it.eq_ignore_ascii_case(word))
-        .await?;
+    tab.execute(uproot).await?;
     Ok(())
 }
 

@@ -1,13 +1,6 @@
 //! The page as an app: its security policy, its use without a server, and its updates.
 
-use std::time::Duration;
-
-use anyhow::{Context, Result, ensure};
-use serde::Deserialize;
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::tab::{Tab, error_of};
-use tabraft_browser_tests::wait::{SOON, eventually};
+use tabraft_browser_tests::prelude::*;
 use thirtyfour::prelude::*;
 
 use crate::builds::Build;
@@ -22,8 +15,7 @@ const MARKUP: [&str; 4] = [
 /// Keys and values are displayed as text, whatever they contain. If a script gets into the page anyway, the
 /// security policy stops it.
 pub async fn nothing_inline(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.healthy(3).await?;
+    let tab = case.open_healthy(3, "").await?;
     for (n, markup) in MARKUP.iter().enumerate() {
         if n % 2 == 0 {
             tab.put(markup, markup).await?;
@@ -46,7 +38,7 @@ pub async fn nothing_inline(case: &Case) -> Result<()> {
         .await?;
     }
     let look = "return [window.ran ?? '', document.querySelectorAll('main :is(img, script, iframe, b[onload], [onerror])').length]";
-    let (ran, elements): (String, usize) = tab.eval(look, Value::Null).await?;
+    let (ran, elements): (String, usize) = tab.query(look).await?;
     ensure!(ran.is_empty(), "{ran} ran");
     ensure!(elements == 0, "the markup created {elements} elements");
     case.ensure_clean().await?;
@@ -148,7 +140,7 @@ async fn seen(tab: &Tab) -> Result<Seen> {
           notice: document.getElementById("version").innerText,
         };
     "#;
-    tab.eval(look, Value::Null).await
+    tab.query(look).await
 }
 
 /// Waits until the tab runs this build, and the browser stores this build and no other.
@@ -178,16 +170,8 @@ async fn reload(tab: &Tab) -> Result<()> {
 /// Does the same as [`reload`], for a page that may then reload itself once more.
 async fn load_anew(tab: &Tab) -> Result<()> {
     let reload = "window.isOld = true; setTimeout(() => location.reload())";
-    tab.run(reload, Value::Null).await?;
-    eventually("the reloaded page", SOON, async || {
-        let look = "return window.isOld !== true";
-        ensure!(
-            tab.eval::<bool>(look, Value::Null).await?,
-            "it is still the old one"
-        );
-        Ok(())
-    })
-    .await
+    tab.execute(reload).await?;
+    tab.until("window.isOld !== true").await
 }
 
 /// Reloads the page and waits until nothing of an older build is stored. This doesn't ask the service worker,
@@ -197,10 +181,7 @@ async fn give_up(tab: &Tab) -> Result<()> {
     eventually("the older build to be deleted", GIVEN_UP, async || {
         let look =
             "return !navigator.serviceWorker.controller && (await caches.keys()).length === 0";
-        ensure!(
-            tab.eval::<bool>(look, Value::Null).await?,
-            "it is still there"
-        );
+        ensure!(tab.query::<bool>(look).await?, "it is still there");
         Ok(())
     })
     .await
@@ -210,8 +191,7 @@ async fn give_up(tab: &Tab) -> Result<()> {
 pub async fn without_server(case: &Case) -> Result<()> {
     let build = Build::first(&case.folder().join("first"))?;
     case.server.serve_build(&build.folder);
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.healthy(3).await?;
+    let tab = case.open_healthy(3, "").await?;
     tab.put("before", "1").await?;
     keeps(&tab, &build).await?;
     case.ensure_clean().await?;
@@ -226,14 +206,13 @@ pub async fn without_server(case: &Case) -> Result<()> {
     // The page can also be opened again.
     reload(&tab).await.context("without the server")?;
     tab.healthy(3).await?;
-    ensure!(tab.get("before").await?.as_deref() == Some("1"));
+    tab.ensure_value("before", "1").await?;
     tab.put("after", "2").await?;
     let other = case.open("main", "&nodes=3&host=none").await?;
-    ensure!(other.get("after").await?.as_deref() == Some("2"));
+    other.ensure_value("after", "2").await?;
     let leader = other.healthy(3).await?;
     other.call("crash", json!([leader])).await?;
     other.call("start", json!([leader])).await?;
-    other.healthy(3).await?;
     other.agreement(3).await?;
     let another = case.open("another", "&nodes=3&host=auto").await?;
     another.healthy(3).await?;
@@ -258,7 +237,7 @@ async fn looks_for_update(tab: &Tab, what: &str, sign: &str) -> Result<()> {
          return {sign}"
     );
     eventually(what, FOUND, async || {
-        ensure!(tab.eval::<bool>(&look, Value::Null).await?, "not yet");
+        ensure!(tab.query::<bool>(&look).await?, "not yet");
         Ok(())
     })
     .await
@@ -286,7 +265,7 @@ pub async fn new_version(case: &Case) -> Result<()> {
     let listen = "const registration = await navigator.serviceWorker.getRegistration();\
                   window.found = false;\
                   registration.onupdatefound = () => { window.found = true; }";
-    one.run(listen, Value::Null).await?;
+    one.execute(listen).await?;
     case.server.serve_build(&half.folder);
     looks_for_update(&one, "the incomplete build to be found", "window.found").await?;
     keeps(&one, &first).await?;
@@ -303,10 +282,7 @@ pub async fn new_version(case: &Case) -> Result<()> {
     let offered = "document.getElementById('version').hasChildNodes()";
     looks_for_update(&two, "the new build to be offered", offered).await?;
     for tab in [&one, &two] {
-        tab.shows("version", "the offer", |it| {
-            it.contains("new version") && it.contains("restart")
-        })
-        .await?;
+        tab.says_all("version", &["new version", "restart"]).await?;
     }
     reload(&two).await?;
     one.healthy(3).await?;
@@ -322,10 +298,7 @@ pub async fn new_version(case: &Case) -> Result<()> {
     ensure!(editions(case) == 0, "a worker of the new build ran");
     one.put("meanwhile", "2").await?;
 
-    two.shows("version", "the offer again", |it| {
-        it.contains("new version")
-    })
-    .await?;
+    two.says("version", "new version").await?;
     {
         let driver = two.browser.driver_at(&two.window).await?;
         let button = driver
@@ -347,8 +320,8 @@ pub async fn new_version(case: &Case) -> Result<()> {
     for tab in [&one, &two] {
         keeps(tab, &second).await?;
         ensure!(seen(tab).await?.notice.is_empty(), "it is still offered");
-        ensure!(tab.get("before").await?.as_deref() == Some("1"));
-        ensure!(tab.get("meanwhile").await?.as_deref() == Some("2"));
+        tab.ensure_value("before", "1").await?;
+        tab.ensure_value("meanwhile", "2").await?;
     }
     ensure!(one.hosts(1).await? && one.hosts(2).await? && two.hosts(3).await?);
     ensure!(
@@ -389,7 +362,7 @@ pub async fn development_is_fresh(case: &Case) -> Result<()> {
     .await?;
     tab.ready().await?;
     tab.healthy(3).await?;
-    ensure!(tab.get("before").await?.as_deref() == Some("1"));
+    tab.ensure_value("before", "1").await?;
     // The browser doesn't store this build, so a change is visible at the next reload.
     let page = std::fs::read_to_string(development.join("index.html"))?;
     let changed = page.replace(
@@ -400,10 +373,7 @@ pub async fn development_is_fresh(case: &Case) -> Result<()> {
     std::fs::write(development.join("index.html"), changed)?;
     reload(&tab).await?;
     let look = "return document.head.innerHTML.includes('<!-- new -->')";
-    ensure!(
-        tab.eval::<bool>(look, Value::Null).await?,
-        "the page is an old one"
-    );
+    ensure!(tab.query::<bool>(look).await?, "the page is an old one");
     Ok(())
 }
 
@@ -423,20 +393,15 @@ pub async fn worker_missing(case: &Case) -> Result<()> {
 /// The page meets the browser's requirements for installation.
 pub async fn installable(case: &Case) -> Result<()> {
     let tab = case.open("main", "&nodes=3&host=auto").await?;
-    let driver = tab.browser.driver_at(&tab.window).await?;
-    let cdp = driver.cdp();
-    let told = cdp.send_raw("Page.getAppManifest", json!({})).await?;
+    let told = tab.cdp("Page.getAppManifest", json!({})).await?;
     ensure!(told["errors"] == json!([]), "{}", told["errors"]);
     let url = told["url"].as_str().unwrap_or_default();
     ensure!(url.ends_with("/some/where/manifest.webmanifest"), "{url}");
     let manifest: Value =
         serde_json::from_str(told["data"].as_str().context("there is no manifest")?)?;
     ensure!(manifest["display"] == "standalone");
-    let wrong = cdp
-        .send_raw("Page.getInstallabilityErrors", json!({}))
-        .await?;
+    let wrong = tab.cdp("Page.getInstallabilityErrors", json!({})).await?;
     ensure!(wrong["installabilityErrors"] == json!([]), "{wrong}");
-    drop(driver);
     let sizes = "return Promise.all(args.map(async ({ src, type, sizes }) => {
           const image = new Image();
           image.src = src;

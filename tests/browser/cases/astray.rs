@@ -1,18 +1,13 @@
 //! Experiments in which the user doesn't do what a step asks. They end, say why, and don't claim anything
 //! that didn't happen.
 
-use anyhow::{Result, ensure};
-use serde_json::Value;
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::tab::Tab;
-use tabraft_browser_tests::wait::{SOON, eventually};
+use tabraft_browser_tests::prelude::*;
 
 use crate::experiments::choose;
 use crate::guided::{begin, cut_off, done};
 
 pub async fn experiments_gone_astray(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.healthy(3).await?;
+    let tab = case.open_healthy(3, "").await?;
     not_begun(&tab).await?;
     woken_too_early(&tab).await?;
     crashed_not_cut_off(&tab).await?;
@@ -26,15 +21,10 @@ async fn not_begun(tab: &Tab) -> Result<()> {
     tab.press(&format!("stop-{stopped}")).await?;
     choose(tab, "a-write").await?;
     let words = format!("Node {stopped} isn't running");
-    tab.shows("obstacle", &words, |it| it.contains(&words))
-        .await?;
+    tab.says("obstacle", &words).await?;
     tab.press("remove-obstacle").await?;
     tab.agreement(3).await?;
-    eventually("the obstacle to be gone", SOON, async || {
-        ensure!(tab.text("obstacle").await?.is_empty());
-        Ok(())
-    })
-    .await
+    tab.says_exactly("obstacle", "").await.map(drop)
 }
 
 /// If the leader is resumed before the others have a new value, its old value isn't stale yet.
@@ -82,23 +72,15 @@ async fn ended_while_a_node_stops(tab: &Tab) -> Result<()> {
         tabraftExperiments.stop();
         await stopping;
         return wrong ?? null"#;
-    let wrong: Option<String> = tab.eval(leave, Value::Null).await?;
+    let wrong: Option<String> = tab.query(leave).await?;
     ensure!(wrong.is_none(), "{wrong:?}");
     tab.agreement(3).await?;
-    eventually("the experiment to end", SOON, async || {
-        let ended: Option<String> = tab
-            .eval("return globalThis.ended ?? null", Value::Null)
-            .await?;
-        ensure!(ended.as_deref() == Some("Stopped"), "it ended as {ended:?}");
-        Ok(())
-    })
-    .await
+    tab.until("globalThis.ended === 'Stopped'").await
 }
 
 /// Waits until the experiment ends with this sentence. It must show no findings, and restore the cluster.
 async fn ends(tab: &Tab, sentence: &str) -> Result<()> {
-    tab.shows("experiment-told", sentence, |it| it.contains(sentence))
-        .await?;
+    tab.says("experiment-told", sentence).await?;
     ensure!(!tab.has("findings").await?, "it shows findings");
     tab.agreement(3).await.map(drop)
 }
@@ -106,28 +88,23 @@ async fn ends(tab: &Tab, sentence: &str) -> Result<()> {
 /// The user chooses another experiment while one is running, either by hand or automatically. The first one
 /// ends, the page keeps working, and the second one can be completed.
 pub async fn another_experiment(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.healthy(3).await?;
+    let tab = case.open_healthy(3, "").await?;
     begin(&tab, "first-election").await?;
-    tab.shows("guide", "the waiting step", |it| {
-        it.contains("An election") && it.contains("Step 1 of 4") && it.contains("3 of 3 nodes")
-    })
-    .await?;
+    tab.says_all("guide", &["An election", "Step 1 of 4", "3 of 3 nodes"])
+        .await?;
     choose(&tab, "leader-crash").await?;
     tab.press("do-it").await?;
     begin(&tab, "a-write").await?;
-    tab.shows("guide", "the next one", |it| {
-        it.contains("A write is replicated") && it.contains("No key written in this step yet")
-    })
+    tab.says_all(
+        "guide",
+        &["A write is replicated", "No key written in this step yet"],
+    )
     .await?;
     tab.press("help-it").await?;
     done(&tab, 0).await?;
     tab.press("next-it").await?;
     done(&tab, 1).await?;
-    tab.shows("experiment-told", "the verdict", |it| {
-        it.contains("as Raft promises")
-    })
-    .await?;
+    tab.says("experiment-told", "as Raft promises").await?;
     tab.agreement(3).await?;
     Ok(())
 }
@@ -135,9 +112,8 @@ pub async fn another_experiment(case: &Case) -> Result<()> {
 /// If an experiment's tab is reloaded, closed or killed, the changes of the experiment end with it. Other tabs of the
 /// cluster don't disturb it before that.
 pub async fn experiment_cut_short(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.healthy(3).await?;
-    let before = settings(&tab).await?;
+    let tab = case.open_healthy(3, "").await?;
+    let before = tab.settings().await?;
     take_two_steps(&tab).await?;
     tab.reload().await?;
     undone(&tab, &before).await?;
@@ -158,17 +134,17 @@ pub async fn experiment_cut_short(case: &Case) -> Result<()> {
     let other = case.open("main", "").await?;
     take_two_steps(&tab).await?;
     ensure!(
-        settings(&other).await? != before,
+        other.settings().await? != before,
         "the experiment changed nothing"
     );
     let refused = "return tabraftExperiments.run('a-write').catch((error) => error.message)";
-    let refused: String = other.eval(refused, Value::Null).await?;
+    let refused: String = other.query(refused).await?;
     ensure!(
         refused.contains("Another tab runs “A follower too far behind”"),
         "{refused}"
     );
     ensure!(
-        settings(&other).await? != before,
+        other.settings().await? != before,
         "another tab has undone it"
     );
     tab.close().await?;
@@ -182,10 +158,6 @@ pub async fn experiment_cut_short(case: &Case) -> Result<()> {
     undone(&case.open("main", "").await?, &before).await
 }
 
-async fn settings(tab: &Tab) -> Result<Value> {
-    tab.run("return tabraft.settings()", Value::Null).await
-}
-
 async fn take_two_steps(tab: &Tab) -> Result<()> {
     begin(tab, "far-behind").await?;
     for n in 0..2 {
@@ -197,10 +169,10 @@ async fn take_two_steps(tab: &Tab) -> Result<()> {
 
 async fn undone(tab: &Tab, before: &Value) -> Result<()> {
     eventually("the settings from before", SOON, async || {
-        let now = settings(tab).await?;
+        let now = tab.settings().await?;
         ensure!(now == *before, "{now}, not {before}");
         let look = "return tabraftExperiments.cutShort() ?? null";
-        let left: Option<String> = tab.eval(look, Value::Null).await?;
+        let left: Option<String> = tab.query(look).await?;
         ensure!(
             left.is_none(),
             "the changes of {left:?} are still being undone"

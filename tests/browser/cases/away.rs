@@ -1,13 +1,7 @@
 //! What users can take away: a run as a file, and a link.
 
-use std::time::{Duration, Instant};
-
-use anyhow::{Context, Result, ensure};
-use serde_json::{Value, json};
 use tabraft_browser_tests::browser::Browser;
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::tab::{Tab, code_of, error_of};
-use tabraft_browser_tests::wait::{SOON, eventually};
+use tabraft_browser_tests::prelude::*;
 
 /// Longer than one large step of the timeline's slider when it shows two minutes.
 const LEADS: Duration = Duration::from_millis(2_500);
@@ -31,7 +25,7 @@ const OPEN: &str = r#"
 
 async fn cluster_shown(tab: &Tab) -> Result<String> {
     let look = "return document.querySelector('h1 .cluster').textContent";
-    tab.eval(look, Value::Null).await
+    tab.query(look).await
 }
 
 /// Waits until the page shows its own cluster and no saved run.
@@ -59,8 +53,7 @@ pub async fn saved_run(case: &Case) -> Result<()> {
     let leader = old.healthy(3).await?;
     let term = old.status().await?.term;
     let words = format!("Node {leader} leads in term {term}");
-    old.shows("sentence", &words, |it| it.contains(&words))
-        .await?;
+    old.says("sentence", &words).await?;
     // The node must lead for longer than one large step of the timeline's slider.
     let began = Instant::now();
     let mut n = 0;
@@ -72,18 +65,12 @@ pub async fn saved_run(case: &Case) -> Result<()> {
     old.press(&format!("crash-{leader}")).await?;
     let (next, later) = old.leader_other_than(&[leader]).await?;
     old.put("k", "after").await?;
-    old.shows("sentence", "the next leader", |it| {
-        it.contains(&format!("Node {next} leads in term {later}"))
-    })
-    .await?;
-    old.shows("keys", "the last write", |it| it.contains("after"))
+    old.says("sentence", &format!("Node {next} leads in term {later}"))
         .await?;
+    old.says("keys", "after").await?;
     let then = old.status().await?;
     old.press("save-run").await?;
-    old.shows("run-told", "the file", |it| {
-        it.starts_with("Saved as tabraft-")
-    })
-    .await?;
+    old.says_first("run-told", "Saved as tabraft-").await?;
     let file = export(&old, "exportRun").await?;
     let backup = export(&old, "exportSnapshot").await?;
 
@@ -99,18 +86,11 @@ pub async fn saved_run(case: &Case) -> Result<()> {
     std::fs::write(&path, decoded(&tab, &file).await?)?;
     tab.choose_file("run-file", &path).await?;
     tab.until("document.querySelector('.tools').hidden").await?;
-    let about = tab
-        .shows("run-about", "the run", |it| {
-            it.contains("saved run of cluster")
-        })
-        .await?;
+    let about = tab.says("run-about", "saved run of cluster").await?;
     ensure!(about.contains(&then.cluster), "{about}");
     ensure!(cluster_shown(&tab).await? == then.cluster);
     let words = format!("Node {next} leads in term {later}");
-    tab.shows("sentence", &words, |it| {
-        it.contains(&words) && it.contains("as of ")
-    })
-    .await?;
+    tab.says_all("sentence", &[&words, "as of "]).await?;
     let views = "const text = (what) => document.querySelector(what)?.textContent ?? 'nothing';\
                  return [text('.map .labels'), text(`[data-testid=log-${args}] > .unseen`),\
                          text(`[data-testid=node-${args}] [data-testid=role]`), text('[data-testid=events]')]";
@@ -126,28 +106,21 @@ pub async fn saved_run(case: &Case) -> Result<()> {
         it.contains("after") && !it.contains("mine")
     })
     .await?;
-    let settings: String = tab
-        .eval(
-            "return document.querySelector('[data-testid=run] .hint').title",
-            Value::Null,
-        )
-        .await?;
+    let look = "return document.querySelector('[data-testid=run] .hint').title";
+    let settings: String = tab.query(look).await?;
     ensure!(settings.contains("tick_ms=60"), "{settings}");
 
     // Go to the new leader, to the crash, to a moment before it, and to the end.
     tab.focus("timeline-slider").await?;
-    tab.type_keys(&thirtyfour::Key::PageDown.value().to_string().repeat(2))
+    tab.type_keys(&Key::PageDown.value().to_string().repeat(2))
         .await?;
-    tab.type_keys(&thirtyfour::Key::Left.value().to_string().repeat(2))
+    tab.type_keys(&Key::Left.value().to_string().repeat(2))
         .await?;
     let words = format!("Node {leader} leads in term {term}");
-    tab.shows("sentence", &words, |it| it.contains(&words))
-        .await?;
-    tab.type_keys(&String::from(thirtyfour::Key::End.value()))
-        .await?;
+    tab.says("sentence", &words).await?;
+    tab.press_key(Key::End).await?;
     let words = format!("Node {next} leads in term {later}");
-    tab.shows("sentence", "the end of the run", |it| it.contains(&words))
-        .await?;
+    tab.says("sentence", &words).await?;
 
     nothing_can_be_changed(&tab, next).await?;
     // A wrong file doesn't close the run.
@@ -165,7 +138,7 @@ pub async fn saved_run(case: &Case) -> Result<()> {
     })
     .await?;
     live_is_shown(&tab, &own).await?;
-    ensure!(tab.get("mine").await?.as_deref() == Some("2"));
+    tab.ensure_value("mine", "2").await?;
 
     tab.run(OPEN, json!({ "file": file })).await?;
     ensure!(cluster_shown(&tab).await? == then.cluster);
@@ -215,12 +188,6 @@ async fn refusals(tab: &Tab, file: &str, backup: &str) -> Result<()> {
     Ok(())
 }
 
-/// Clicks a button, even if it is disabled.
-async fn click(tab: &Tab, hook: &str) -> Result<()> {
-    let click = "document.querySelector(`[data-testid=${args}]`).click()";
-    tab.run(click, json!(hook)).await.map(drop)
-}
-
 /// Every action is refused with a reason, and the live cluster doesn't change.
 async fn nothing_can_be_changed(tab: &Tab, node: u64) -> Result<()> {
     let before = tab.status().await?.node(1)?.applied;
@@ -234,25 +201,17 @@ async fn nothing_can_be_changed(tab: &Tab, node: u64) -> Result<()> {
     ];
     tab.fill("settings-snapshot-entries", "77").await?;
     for (act, told) in acts {
-        let look = "return document.querySelector(`[data-testid=${args}]`).ariaDisabled";
-        let disabled: Option<String> = tab.eval(look, json!(act)).await?;
-        ensure!(disabled.as_deref() == Some("true"), "{act}: {disabled:?}");
-        click(tab, act).await?;
-        tab.shows(told, act, |it| {
-            it.contains("A saved run is shown") && it.contains("SAVED_RUN")
-        })
-        .await?;
+        ensure!(!tab.is_enabled(act).await?, "{act} is enabled");
+        tab.force_click(act).await?;
+        tab.says_all(told, &["A saved run is shown", "SAVED_RUN"])
+            .await?;
     }
-    click(tab, &format!("crash-{node}")).await?;
-    tab.shows("rows-told", "the refusal", |it| {
-        it.contains("A saved run is shown")
-    })
-    .await?;
+    tab.force_click(&format!("crash-{node}")).await?;
+    tab.says("rows-told", "A saved run is shown").await?;
     let after = tab.status().await?;
     ensure!(
         after.node(1)?.applied == before && after.nodes.len() == 1,
-        "{}",
-        after.in_short()
+        "{after}"
     );
     Ok(())
 }
@@ -278,8 +237,7 @@ pub async fn link_for_others(case: &Case) -> Result<()> {
         ("share-experiment", "experiment-told"),
     ] {
         tab.press(button).await?;
-        tab.shows(told, "the link", |it| it.contains("http"))
-            .await?;
+        tab.says(told, "http").await?;
         let look = "return document.querySelector(`[data-testid=${args}] a`).href";
         links.push(tab.eval::<String>(look, json!(told)).await?);
     }
@@ -292,11 +250,8 @@ pub async fn link_for_others(case: &Case) -> Result<()> {
     ensure!(called == json!(links[0]), "{called}");
     let bare = tab.call("shareLink", json!([])).await?;
     ensure!(!bare.to_string().contains("experiment"), "{bare}");
-    let code = code_of(
-        tab.call("shareLink", json!([{ "experiment": "a b" }]))
-            .await,
-    )?;
-    ensure!(code == "BAD_ARGUMENT", "{code}");
+    let wrong = json!([{ "experiment": "a b" }]);
+    tab.refuses("shareLink", wrong, "BAD_ARGUMENT").await?;
     for absent in ["host=", "catchup_entries", "durability"] {
         ensure!(!links[0].contains(absent), "{}", links[0]);
     }

@@ -1,10 +1,7 @@
 //! Exports a cluster's state as a file, and restores it as a new cluster.
 
-use anyhow::{Context, Result, ensure};
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
+use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::storage;
-use tabraft_browser_tests::tab::{Tab, error_of};
 
 const KEYS: usize = 2_000;
 
@@ -33,15 +30,14 @@ const EXPORT: &str = r#"
 /// name of an existing cluster are refused with an error that says which of them it was, and nothing is
 /// created.
 pub async fn export_restore(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.healthy(3).await?;
+    let tab = case.open_healthy(3, "").await?;
     let fill = "for (let n = 0; n < args; n += 200) await Promise.all(\
                     Array.from({ length: 200 }, (_, k) => tabraft.put(`key/${n + k}`, `value ${n + k}`)))";
     tab.run(fill, json!(KEYS)).await?;
     let old = tab.status().await?.cluster;
     let rows = rows(&tab).await?;
     ensure!(rows.len() == KEYS, "{} keys", rows.len());
-    let (file, record): (String, String) = tab.eval(EXPORT, Value::Null).await?;
+    let (file, record): (String, String) = tab.query(EXPORT).await?;
 
     let other = case.open("main", "&nodes=3&host=none").await?;
     let copy = format!("{old}-copy");
@@ -109,10 +105,10 @@ pub async fn export_restore(case: &Case) -> Result<()> {
     restored.put("only in the copy", "1").await?;
     restored.put("key/0", "changed").await?;
     tab.put("only in the old", "1").await?;
-    ensure!(tab.get("only in the copy").await?.is_none());
-    ensure!(tab.get("key/0").await?.as_deref() == Some("value 0"));
-    ensure!(restored.get("only in the old").await?.is_none());
-    ensure!(restored.get("key/0").await?.as_deref() == Some("changed"));
+    tab.ensure_absent("only in the copy").await?;
+    tab.ensure_value("key/0", "value 0").await?;
+    restored.ensure_absent("only in the old").await?;
+    restored.ensure_value("key/0", "changed").await?;
     let error = error_of(restore(&other, &whole, &copy).await)?;
     ensure!(
         error.code == "CLUSTER_EXISTS",

@@ -1,15 +1,11 @@
 //! Users' mistakes: wrong arguments and URL parameters.
 
-use anyhow::{Context, Result, ensure};
-use serde_json::Value;
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::tab::{Tab, code_of};
+use tabraft_browser_tests::prelude::*;
 
 /// Every wrong call fails with the right code, every call just inside the limits succeeds, and the cluster
 /// stays healthy.
 pub async fn bad_calls(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.healthy(3).await?;
+    let tab = case.open_healthy(3, "").await?;
     tab.put("k", "v").await?;
 
     let wrong = [
@@ -86,7 +82,7 @@ pub async fn bad_calls(case: &Case) -> Result<()> {
     ];
     let mut different = vec![];
     for (call, expected) in wrong {
-        match code_of(tab.run(&format!("return {call}"), Value::Null).await) {
+        match code_of(tab.execute(&format!("return {call}")).await) {
             Ok(code) if code == expected => {}
             Ok(code) => different.push(format!("{call}: {code}, not {expected}")),
             Err(error) => different.push(format!("{call}: {error:#}, not {expected}")),
@@ -97,19 +93,17 @@ pub async fn bad_calls(case: &Case) -> Result<()> {
     inside_the_limits(&tab).await?;
 
     // A crashed node can't crash, and a running one can't start.
-    tab.call("crash", serde_json::json!([3])).await?;
+    tab.call("crash", json!([3])).await?;
     for call in ["tabraft.crash(3)", "tabraft.pause(3)", "tabraft.stop(3)"] {
-        let code = code_of(tab.run(&format!("return {call}"), Value::Null).await).context(call)?;
+        let code = code_of(tab.execute(&format!("return {call}")).await).context(call)?;
         ensure!(code == "NOT_RUNNING", "{call}: {code}");
     }
-    tab.call("start", serde_json::json!([3])).await?;
+    tab.call("start", json!([3])).await?;
     tab.healthy(3).await?;
-    let code = code_of(tab.run("return tabraft.start(3)", Value::Null).await)?;
+    let code = code_of(tab.execute("return tabraft.start(3)").await)?;
     ensure!(code == "ALREADY_RUNNING", "starting a running node: {code}");
-    ensure!(
-        tab.get("k").await?.as_deref() == Some("v"),
-        "a refused call wrote something"
-    );
+    // No refused call has written anything.
+    tab.ensure_value("k", "v").await?;
     tab.agreement(3).await?;
     Ok(())
 }
@@ -124,20 +118,14 @@ async fn inside_the_limits(tab: &Tab) -> Result<()> {
     for key in keys {
         let there =
             format!("await tabraft.put({key}, 'v'); return await tabraft.get({key}) === 'v'");
-        ensure!(
-            tab.run(&there, Value::Null).await? == Value::Bool(true),
-            "{key}"
-        );
+        ensure!(tab.execute(&there).await? == Value::Bool(true), "{key}");
     }
     for value in ["'x'.repeat(2 ** 20)", "'\u{e9}'.repeat(2 ** 19)"] {
         let there = format!(
             "const value = {value}; await tabraft.put('big', value);\
              return await tabraft.get('big') === value"
         );
-        ensure!(
-            tab.run(&there, Value::Null).await? == Value::Bool(true),
-            "{value}"
-        );
+        ensure!(tab.execute(&there).await? == Value::Bool(true), "{value}");
     }
     tab.agreement(3).await?;
     Ok(())
@@ -168,7 +156,7 @@ pub async fn bad_url(case: &Case) -> Result<()> {
         .collect();
     let tab = case.open("all", &all).await?;
     for (name, _) in bad {
-        tab.shows("notices", name, |it| it.contains(name)).await?;
+        tab.says("notices", name).await?;
     }
     tab.healthy(3).await?;
     // Right parameters cause no notices.
@@ -177,7 +165,7 @@ pub async fn bad_url(case: &Case) -> Result<()> {
     let tab = case.open("fine", fine).await?;
     tab.healthy(3).await?;
     let look = "return document.querySelector('[data-testid=notices]')?.innerText.trim() ?? ''";
-    let notices = tab.run(look, Value::Null).await?;
+    let notices = tab.execute(look).await?;
     ensure!(
         notices == Value::String(String::new()),
         "there are notices: {notices}"

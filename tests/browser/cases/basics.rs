@@ -1,11 +1,8 @@
 //! What every user does first.
 
-use anyhow::{Context, Result, ensure};
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::{Case, dist};
+use tabraft_browser_tests::case::dist;
+use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::server::Server;
-use tabraft_browser_tests::tab::Tab;
-use tabraft_browser_tests::wait::{SOON, eventually};
 
 /// Opens the page, writes and reads, both with the API and with the page's form. This is done in one tab that
 /// hosts all replicas, and in three tabs with one replica each.
@@ -82,16 +79,17 @@ async fn data_calls(tab: &Tab) -> Result<()> {
         written["index"].as_u64() > Some(first),
         "put answered {written} after {first}"
     );
-    ensure!(tab.get("k").await?.as_deref() == Some("v2 \u{1F980} \"quoted\" \u{0}"));
-    ensure!(tab.get("nobody wrote this").await?.is_none());
+    tab.ensure_value("k", "v2 \u{1F980} \"quoted\" \u{0}")
+        .await?;
+    tab.ensure_absent("nobody wrote this").await?;
     tab.put("empty", "").await?;
-    ensure!(tab.get("empty").await?.as_deref() == Some(""));
+    tab.ensure_value("empty", "").await?;
 
     let gone = tab.call("delete", json!(["empty"])).await?;
     ensure!(gone["existed"] == json!(true), "delete answered {gone}");
     let gone = tab.call("delete", json!(["empty"])).await?;
     ensure!(gone["existed"] == json!(false), "delete answered {gone}");
-    ensure!(tab.get("empty").await?.is_none());
+    tab.ensure_absent("empty").await?;
 
     for (expected, swapped, value) in [
         (Value::Null, true, "1"),
@@ -105,7 +103,7 @@ async fn data_calls(tab: &Tab) -> Result<()> {
             answer["swapped"] == json!(swapped),
             "cas({expected}, {new}) answered {answer}"
         );
-        ensure!(tab.get("n").await?.as_deref() == Some(value));
+        tab.ensure_value("n", value).await?;
     }
 
     // A scan returns keys in the order of their bytes, and only those with the prefix.
@@ -147,26 +145,21 @@ async fn form(tab: &Tab, key: &str, value: &str) -> Result<()> {
         Ok(())
     })
     .await?;
-    ensure!(
-        tab.get(key).await?.as_deref() == Some(value),
-        "the form wrote another value"
-    );
+    tab.ensure_value(key, value).await?;
 
     tab.fill("key", key).await?;
     tab.press("get").await?;
-    tab.shows("result", "the read's result", |it| it.contains(value))
-        .await?;
+    tab.says("result", value).await?;
 
     tab.fill("key", key).await?;
     tab.press("delete").await?;
-    tab.shows("result", "the deletion", |it| it.contains("Deleted"))
-        .await?;
+    tab.says("result", "Deleted").await?;
     eventually("the row to disappear", SOON, async || {
         ensure!(tab.row(key).await?.is_none(), "it is still there");
         Ok(())
     })
     .await?;
-    ensure!(tab.get(key).await?.is_none());
+    tab.ensure_absent(key).await?;
     // Other tabs read this key later.
     tab.put(key, value).await?;
     Ok(())
@@ -185,33 +178,26 @@ pub async fn client_only_tab(case: &Case) -> Result<()> {
     // Crash and start the leader, which another tab hosts.
     let leader = client.healthy(3).await?;
     client.call("crash", json!([leader])).await?;
-    reaches(&client, leader, "stopped").await?;
+    client.sees_state(leader, "stopped").await?;
     client.leader_other_than(&[leader]).await?;
     client.put("after the crash", "1").await?;
     client.call("start", json!([leader])).await?;
-    client.healthy(3).await?;
-
     let leader = client.healthy(3).await?;
     client.call("pause", json!([leader])).await?;
-    reaches(&client, leader, "paused").await?;
+    client.sees_state(leader, "paused").await?;
     client.leader_other_than(&[leader]).await?;
     client.put("during the pause", "1").await?;
     client.call("resume", json!([leader])).await?;
-    client.healthy(3).await?;
-
     let leader = client.healthy(3).await?;
-    let others: Vec<u64> = (1..=3).filter(|id| *id != leader).collect();
-    client
-        .call("partition", json!([[[leader], others]]))
-        .await?;
+    client.isolate(leader, 3).await?;
     client.leader_other_than(&[leader]).await?;
     client.put("during the partition", "1").await?;
     client.call("heal", json!([])).await?;
     client.healthy(3).await?;
 
-    let follower = others[0];
+    let follower = others(leader, 3)[0];
     client.call("stop", json!([follower])).await?;
-    reaches(&client, follower, "stopped").await?;
+    client.sees_state(follower, "stopped").await?;
     client.call("start", json!([follower])).await?;
     client.healthy(3).await?;
 
@@ -220,26 +206,10 @@ pub async fn client_only_tab(case: &Case) -> Result<()> {
         "during the pause",
         "during the partition",
     ] {
-        ensure!(
-            tabs[0].get(key).await?.as_deref() == Some("1"),
-            "{key:?} is missing"
-        );
+        tabs[0].ensure_value(key, "1").await?;
     }
     client.agreement(3).await?;
     Ok(())
-}
-
-async fn reaches(tab: &Tab, node: u64, state: &str) -> Result<()> {
-    eventually(state, SOON, async || {
-        let status = tab.status().await?;
-        ensure!(
-            status.node(node)?.state == state,
-            "node {node}: {}",
-            status.in_short()
-        );
-        Ok(())
-    })
-    .await
 }
 
 /// The build works under any path, with or without the file's name.
@@ -254,7 +224,7 @@ pub async fn relocatable(case: &Case) -> Result<()> {
         case.keep(&tab);
         tab.healthy(3).await?;
         tab.put("k", "v").await?;
-        ensure!(tab.get("k").await?.as_deref() == Some("v"));
+        tab.ensure_value("k", "v").await?;
         ensure!(
             server.missing().is_empty(),
             "files weren't found under {mount}: {:?}",
@@ -272,11 +242,7 @@ pub async fn relocatable(case: &Case) -> Result<()> {
             server.served()
         );
         // Leave the page, because it would print errors once its server has ended.
-        tab.browser
-            .driver_at(&tab.window)
-            .await?
-            .goto("about:blank")
-            .await?;
+        tab.navigate("about:blank").await?;
     }
     Ok(())
 }

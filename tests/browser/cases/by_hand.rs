@@ -2,12 +2,8 @@
 
 use std::path::PathBuf;
 
-use anyhow::{Context, Result, ensure};
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
+use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::storage;
-use tabraft_browser_tests::tab::Tab;
-use tabraft_browser_tests::wait::{SOON, eventually};
 
 /// Takes a snapshot, adds a learner, promotes it, transfers leadership, removes, wipes, saves, restores and
 /// replaces, all with the page's buttons. Each one describes its result in words.
@@ -25,10 +21,11 @@ pub async fn from_the_page(case: &Case) -> Result<()> {
     }
 
     tab.press(&format!("snapshot-{leader}")).await?;
-    card_says(&tab, leader, "Snapshot taken at index").await?;
+    tab.says(&format!("node-{leader}"), "Snapshot taken at index")
+        .await?;
 
     tab.press("add-learner").await?;
-    says(&tab, "nodes-told", "Node 4 has joined").await?;
+    tab.says("nodes-told", "Node 4 has joined").await?;
     tab.shows("node-4/role", "a learner", |it| {
         let role = it.to_lowercase();
         role.contains("learner") || role.contains("listener")
@@ -36,11 +33,10 @@ pub async fn from_the_page(case: &Case) -> Result<()> {
     .await?;
     tab.press("more-4").await?;
     tab.press("promote-4").await?;
-    card_says(&tab, 4, "It is a voter.").await?;
+    tab.says("node-4", "It is a voter.").await?;
     tab.press("transfer-4").await?;
-    card_says(&tab, 4, "It leads.").await?;
-    tab.shows("sentence", "who leads", |it| it.contains("Node 4 leads"))
-        .await?;
+    tab.says("node-4", "It leads.").await?;
+    tab.says("sentence", "Node 4 leads").await?;
 
     // The page asks first. Answering no changes nothing.
     tab.press("remove-1").await?;
@@ -51,23 +47,21 @@ pub async fn from_the_page(case: &Case) -> Result<()> {
     );
     tab.press("remove-1").await?;
     tab.press("confirm-remove-1").await?;
-    says(&tab, "problem-1", "was removed from the cluster").await?;
+    tab.says("problem-1", "was removed from the cluster")
+        .await?;
     tab.press("wipe-1").await?;
     tab.press("confirm-wipe-1").await?;
-    eventually("its card to disappear", SOON, async || {
-        ensure!(!tab.has("node-1").await?, "{}", tab.text("node-1").await?);
-        Ok(())
-    })
-    .await?;
+    tab.until("!the('node-1')").await?;
 
     // Damage a node's log, then replace the node.
     tab.press("stop-2").await?;
-    says(&tab, "rows-told", "Stopped.").await?;
+    tab.says("rows-told", "Stopped.").await?;
     tab.press("damage-wal-2").await?;
     tab.press("confirm-damage-wal-2").await?;
-    card_says(&tab, 2, "One bit of the last record is flipped.").await?;
+    tab.says("node-2", "One bit of the last record is flipped.")
+        .await?;
     tab.press("start-2").await?;
-    says(&tab, "problem-2", "damaged").await?;
+    tab.says("problem-2", "damaged").await?;
     tab.press("replace-2").await?;
     tab.press("confirm-replace-2").await?;
     tab.sees("the new node to become a voter", |it| {
@@ -84,15 +78,15 @@ pub async fn from_the_page(case: &Case) -> Result<()> {
     let cluster = format!("{}-again", tab.status().await?.cluster);
     tab.fill("restore-name", &cluster).await?;
     tab.press("restore-go").await?;
-    says(&tab, "restore-told", "Restored: 3 keys").await?;
+    tab.says("restore-told", "Restored: 3 keys").await?;
     let databases = storage::databases(&tab).await?;
     ensure!(databases.contains(&format!("tabraft:{cluster}")));
     let restored = case.open("main-again", query).await?;
     restored.healthy(3).await?;
-    ensure!(restored.get("cherry").await?.as_deref() == Some("ripe"));
+    restored.ensure_value("cherry", "ripe").await?;
     // Restoring under the same name again is refused, and the page says why.
     tab.press("restore-go").await?;
-    says(&tab, "restore-told", "CLUSTER_EXISTS").await?;
+    tab.says("restore-told", "CLUSTER_EXISTS").await?;
 
     tab.put("after all", "1").await?;
     tab.agreement(3).await?;
@@ -102,33 +96,14 @@ pub async fn from_the_page(case: &Case) -> Result<()> {
     Ok(())
 }
 
-async fn says(tab: &Tab, name: &str, words: &str) -> Result<()> {
-    tab.shows(name, words, |it| it.contains(words)).await?;
-    Ok(())
-}
-
-async fn card_says(tab: &Tab, id: u64, words: &str) -> Result<()> {
-    says(tab, &format!("node-{id}"), words).await
-}
-
 /// Clicks the button that saves a snapshot, and returns the file.
 async fn save(case: &Case, tab: &Tab) -> Result<PathBuf> {
     let folder = case.folder().join("downloads");
     std::fs::create_dir_all(&folder)?;
-    {
-        let driver = tab.browser.driver_at(&tab.window).await?;
-        let allow = json!({ "behavior": "allow", "downloadPath": folder });
-        let _: Value = driver
-            .cdp()
-            .send_raw("Browser.setDownloadBehavior", allow)
-            .await?;
-    }
+    let allow = json!({ "behavior": "allow", "downloadPath": folder });
+    tab.cdp("Browser.setDownloadBehavior", allow).await?;
     tab.press("export").await?;
-    let text = tab
-        .shows("cluster-told", "the file's name", |it| {
-            it.contains("Saved as")
-        })
-        .await?;
+    let text = tab.says("cluster-told", "Saved as").await?;
     eventually("the file", SOON, async || {
         let entry = std::fs::read_dir(&folder)?
             .next()

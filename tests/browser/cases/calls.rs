@@ -1,22 +1,14 @@
 //! Console calls while nodes end, while another tab makes the same changes, and with wrong arguments.
 
-use std::time::{Duration, Instant};
-
-use anyhow::{Context, Result, ensure};
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
 use tabraft_browser_tests::entry;
+use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::runner::{CHROMIUM, Entry};
-use tabraft_browser_tests::status::Status;
-use tabraft_browser_tests::tab::{Tab, error_of};
-use tabraft_browser_tests::wait::{SOON, eventually};
 
 use super::calls;
 
 pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, calls::everybody_hears),
     entry!(CHROMIUM, calls::changes_from_two_tabs),
-    entry!(CHROMIUM, calls::retried_calls),
     entry!(CHROMIUM, calls::never_joined),
     entry!(CHROMIUM, calls::causes),
     entry!(CHROMIUM, calls::options),
@@ -67,9 +59,7 @@ pub async fn changes_from_two_tabs(case: &Case) -> Result<()> {
     let at_once = "while (Date.now() < args.at) await new Promise((done) => setTimeout(done, 0));
         await Promise.all([tabraft.link(...args.link), tabraft.configure(args.change)])";
     for n in 1..=5 {
-        let at = one
-            .eval::<f64>("return Date.now() + 150", Value::Null)
-            .await?;
+        let at = one.query::<f64>("return Date.now() + 150").await?;
         let fault = json!({ "delayMs": n });
         let one_changes =
             json!({ "at": at, "link": [1, 2, fault], "change": { "snapshotEntries": 9_000 + n } });
@@ -109,79 +99,26 @@ async fn changed(tab: &Tab) -> Result<Value> {
     let look = "const { snapshotEntries, catchupEntries } = await tabraft.settings();
         const links = (await tabraft.links()).map((it) => [it.from, it.to, it.fault.delayMs]);
         return [links.sort(), snapshotEntries, catchupEntries]";
-    tab.run(look, Value::Null).await
-}
-
-/// A call that is repeated after a timeout continues what it had started. Its error says how to do that.
-pub async fn retried_calls(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.healthy(3).await?;
-    tab.put("k", "v").await?;
-    let impatient = "const said = [];
-        for (let n = 0; n < 5; n++) {
-            await tabraft[args.call](...args.args, { timeoutMs: 100 }).then(
-                (id) => said.push({ id }), (error) => said.push({ node: error.node, text: error.message }));
-        }
-        return said";
-    // The disks are so slow that no node can be added within the timeout.
-    slow(&tab, 400.0).await?;
-    let said = tab
-        .run(impatient, json!({ "call": "addNode", "args": [] }))
-        .await?;
-    slow(&tab, 0.0).await?;
-    let named: Vec<&Value> = said
-        .as_array()
-        .context("the result isn't an array")?
-        .iter()
-        .filter(|it| it["node"] == json!(4) && text(it).contains("addNode(4)"))
-        .collect();
-    ensure!(!named.is_empty(), "no error names the node: {said}");
-    let added: u64 = tab.eval("return tabraft.addNode()", Value::Null).await?;
-    ensure!(added == 4, "another node was added: {added}");
-    tab.healthy(4).await?;
-    let more: u64 = tab.eval("return tabraft.addNode()", Value::Null).await?;
-    ensure!(more == 5, "the next node has the id {more} instead of 5");
-
-    slow(&tab, 400.0).await?;
-    let said = tab
-        .run(impatient, json!({ "call": "replace", "args": [5] }))
-        .await?;
-    slow(&tab, 0.0).await?;
-    let new: u64 = tab.eval("return tabraft.replace(5)", Value::Null).await?;
-    ensure!(new == 6, "node {new} replaced it, after the errors {said}");
-    slow(&tab, 400.0).await?;
-    tab.run(impatient, json!({ "call": "removeNode", "args": [6] }))
-        .await?;
-    slow(&tab, 0.0).await?;
-    tab.call("removeNode", json!([6])).await?;
-    let status = tab
-        .sees("four voters", |it| Ok(it.voters()? == [1, 2, 3, 4]))
-        .await?;
-    ensure!(status.nodes.iter().all(|it| it.id <= 6), "{status:?}");
-
-    Ok(())
+    tab.execute(look).await
 }
 
 /// A node whose addition was lost isn't described as removed, doesn't start at the next visit, and can be
 /// removed.
 pub async fn never_joined(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.healthy(3).await?;
+    let tab = case.open_healthy(3, "").await?;
     tab.put("k", "v").await?;
     // All nodes crash before a disk has stored the addition.
     slow(&tab, 60_000.0).await?;
-    let add = "return tabraft.addNode({ learner: true, timeoutMs: 1000 })";
-    let error = error_of(tab.run(add, Value::Null).await)?;
+    let add = "return tabraft.addNode({ learner: true, timeoutMs: 1000 })
+        .catch((error) => { harness.named = error.node; throw error; })";
+    let error = error_of(tab.execute(add).await)?;
     ensure!(
         error.message.contains("addNode(4, {learner: true})"),
         "{error}"
     );
-    for id in 1..=3 {
-        tab.call("crash", json!([id])).await?;
-    }
-    for id in 1..=3 {
-        tab.call("start", json!([id])).await?;
-    }
+    tab.until("harness.named === 4").await?;
+    tab.call_each("crash", 1..=3).await?;
+    tab.call_each("start", 1..=3).await?;
     let never_joined = |status: &Status| {
         let node = status.node(4)?;
         let says = node.problem.contains("has not joined") && !node.problem.contains("removed");
@@ -206,17 +143,14 @@ pub async fn never_joined(case: &Case) -> Result<()> {
 
 /// Errors name the cause, and arrive as soon as the cause is known.
 pub async fn causes(case: &Case) -> Result<()> {
-    let tab = case
-        .open("main", "&nodes=3&host=auto&revive=manual")
-        .await?;
-    tab.healthy(3).await?;
+    let tab = case.open_healthy(3, "&revive=manual").await?;
     let client = case.open("main", "&host=none").await?;
     client.healthy(3).await?;
 
     // There is a leader. Only its slow disk delays the first write.
     slow(&tab, 1_500.0).await?;
     let first = "return tabraft.put('k', 'v', { timeoutMs: 400 })";
-    let error = error_of(client.run(first, Value::Null).await)?;
+    let error = error_of(client.execute(first).await)?;
     ensure!(
         error.code == "BUSY" && error.message.contains("disks"),
         "{error}"
@@ -246,7 +180,7 @@ pub async fn causes(case: &Case) -> Result<()> {
     let both = "const first = tabraft.addNode({ learner: true });
         const second = await tabraft.addNode({ timeoutMs: 1 }).catch((it) => it.message);
         return [await first, second]";
-    let (id, said): (u64, String) = tab.eval(both, Value::Null).await?;
+    let (id, said): (u64, String) = tab.query(both).await?;
     ensure!(!said.contains("nother tab"), "{said}");
 
     tab.call("removeNode", json!([id])).await?;
@@ -265,8 +199,7 @@ pub async fn causes(case: &Case) -> Result<()> {
 /// Otherwise it prints a warning that names the option. Calls that request bytes get keys and values as
 /// bytes.
 pub async fn options(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.healthy(3).await?;
+    let tab = case.open_healthy(3, "").await?;
     tab.call("link", json!([1, 2, { "lossPct": 100 }])).await?;
     for (call, meant) in [
         ("tabraft.link(1, 2, { loss: 100 })", "lossPct"),
@@ -289,7 +222,7 @@ pub async fn options(case: &Case) -> Result<()> {
         ("tabraft.load({ rates: 5 })", "rate"),
         ("tabraft.reset({ confrm: true })", "confirm"),
     ] {
-        let error = error_of(tab.run(&format!("return {call}"), Value::Null).await)?;
+        let error = error_of(tab.execute(&format!("return {call}")).await)?;
         ensure!(error.code == "BAD_ARGUMENT", "{call}: {error}");
         ensure!(error.message.contains(meant), "{call}: {error}");
     }
@@ -310,7 +243,7 @@ pub async fn options(case: &Case) -> Result<()> {
                 outcome: () => [] });
         } finally { console.warn = warn; }
         return heard";
-    let heard: Vec<String> = tab.eval(heard, Value::Null).await?;
+    let heard: Vec<String> = tab.query(heard).await?;
     let wanted = ["timeoutMs", "ttl", "timeoutMs", "author"];
     let is_right =
         heard.len() == wanted.len() && heard.iter().zip(wanted).all(|(it, name)| it.contains(name));
@@ -318,7 +251,7 @@ pub async fn options(case: &Case) -> Result<()> {
     let wrong =
         "tabraftExperiments.add({ id: 'mine', title: 'Mine', about: '', nodes: 3, steps: [],
         outcome: () => [], afer: () => tabraft.heal() })";
-    let said = error_of(tab.run(wrong, Value::Null).await)?;
+    let said = error_of(tab.execute(wrong).await)?;
     ensure!(said.message.contains("after"), "{said}");
 
     let bytes = "const sent = new TextEncoder().encode('caf\u{e9}');
@@ -329,7 +262,7 @@ pub async fn options(case: &Case) -> Result<()> {
         return [kind(await tabraft.get('bytes/1')), kind(await tabraft.get('bytes/1', { bytes: true })),
             await tabraft.get('bytes/none', { bytes: true }),
             pairs(await tabraft.scan('bytes/')), pairs(await tabraft.scan('bytes/', { bytes: true, limit: 1 }))]";
-    let got = tab.run(bytes, Value::Null).await?;
+    let got = tab.execute(bytes).await?;
     let wanted = json!([
         "caf\u{e9}",
         "99,97,102,195,169",
@@ -339,10 +272,6 @@ pub async fn options(case: &Case) -> Result<()> {
     ]);
     ensure!(got == wanted, "{got}");
     Ok(())
-}
-
-fn text(value: &Value) -> &str {
-    value["text"].as_str().unwrap_or_default()
 }
 
 /// Delays the writes of all disks.

@@ -1,14 +1,15 @@
 //! Deaths of a worker, of the process behind a tab, and of the whole browser.
 
-use anyhow::{Context, Result, ensure};
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::load::{self, Load, Shape};
-use tabraft_browser_tests::tab::{Tab, code_of};
-use tabraft_browser_tests::wait::{SOON, eventually};
+use tabraft_browser_tests::prelude::*;
 
 /// Turns off everything that helps after a death, except Raft itself.
 const PLAIN: &str = "&succession=off&salvage=off";
+
+/// Opens a tab of a cluster of three nodes.
+async fn open(case: &Case, host: impl std::fmt::Display, query: &str) -> Result<Tab> {
+    let query = format!("&nodes=3&host={host}{query}");
+    case.open("main", &query).await
+}
 
 /// The leader's worker is terminated. Writes continue from the same tab, and the replica catches up after its
 /// restart.
@@ -27,9 +28,7 @@ pub async fn crash_leader_worker_without_succession(case: &Case) -> Result<()> {
 }
 
 async fn crash_leader_worker_with(case: &Case, query: &str) -> Result<()> {
-    let tab = case
-        .open("main", &format!("&nodes=3&host=auto{query}"))
-        .await?;
+    let tab = open(case, "auto", query).await?;
     let old = tab.healthy(3).await?;
     let old_term = tab.status().await?.node(old)?.term;
     let load = Load::start(&tab, "load", Shape::default()).await?;
@@ -46,8 +45,7 @@ async fn crash_leader_worker_with(case: &Case, query: &str) -> Result<()> {
         "the crashed node isn't stopped"
     );
     let words = format!("Node {new} leads");
-    tab.shows("sentence", &words, |it| it.contains(&words))
-        .await?;
+    tab.says("sentence", &words).await?;
     load.goes_on(&case.server, 100).await?;
 
     tab.call("start", json!([old])).await?;
@@ -77,9 +75,7 @@ pub async fn kill_leader_renderer_plain(case: &Case) -> Result<()> {
 
 async fn kill_leader_renderer_with(case: &Case, query: &str) -> Result<()> {
     let mut tabs = Vec::from(case.open_three("main", query).await?);
-    let mut client = case
-        .open("main", &format!("&nodes=3&host=none{query}"))
-        .await?;
+    let mut client = open(case, "none", query).await?;
     let leader = client.healthy(3).await?;
     let load = Load::start(&client, "load", Shape::default()).await?;
     load.goes_on(&case.server, 50).await?;
@@ -120,32 +116,26 @@ async fn kill_leader_renderer_with(case: &Case, query: &str) -> Result<()> {
 
     for n in died {
         tabs[n].close().await?;
-        tabs[n] = case
-            .open("main", &format!("&nodes=3&host={}{query}", n + 1))
-            .await?;
+        tabs[n] = open(case, n + 1, query).await?;
     }
     if client_lives {
         load.goes_on(&case.server, 20).await?;
         load.stop_without_failures().await?;
     } else {
         client.close().await?;
-        client = case
-            .open("main", &format!("&nodes=3&host=none{query}"))
-            .await?;
+        client = open(case, "none", query).await?;
     }
-    client.healthy(3).await?;
     client.agreement(3).await?;
     let reopened = &tabs[leader as usize - 1];
     let status = reopened.status().await?;
     let node = status.node(leader)?;
     ensure!(
         node.here && node.epoch > epoch,
-        "it wasn't opened again: {}",
-        status.in_short()
+        "it wasn't opened again: {status}"
     );
     load::verify(&case.server, reopened, "load").await?;
     reopened.put("after all", "1").await?;
-    ensure!(client.get("after all").await?.as_deref() == Some("1"));
+    client.ensure_value("after all", "1").await?;
     Ok(())
 }
 
@@ -162,32 +152,13 @@ pub async fn kill_two_at_once_plain(case: &Case) -> Result<()> {
 }
 
 async fn kill_two_at_once_with(case: &Case, query: &str) -> Result<()> {
-    let one = case
-        .open("main", &format!("&nodes=3&host=1{query}"))
-        .await?;
+    let one = open(case, "1", query).await?;
     let before = case.browser.windows().await?;
     let url = case.url("main", &format!("&nodes=3&host=2{query}"));
     one.run("window.open(args)", json!(url)).await?;
-    let two = eventually("the opened tab", SOON, async || {
-        let windows = case.browser.windows().await?;
-        let window = windows
-            .into_iter()
-            .find(|it| !before.contains(it))
-            .context("there is no new tab")?;
-        Ok(Tab {
-            browser: case.browser.clone(),
-            window,
-        })
-    })
-    .await?;
-    case.keep(&two);
-    two.ready().await?;
-    let three = case
-        .open("main", &format!("&nodes=3&host=3{query}"))
-        .await?;
-    let client = case
-        .open("main", &format!("&nodes=3&host=none{query}"))
-        .await?;
+    let two = case.opened_tab(&before).await?;
+    let three = open(case, "3", query).await?;
+    let client = open(case, "none", query).await?;
     client.healthy(3).await?;
     let mut pids = vec![];
     for tab in [&one, &two, &three, &client] {
@@ -209,13 +180,9 @@ async fn kill_two_at_once_with(case: &Case, query: &str) -> Result<()> {
     load.goes_on(&case.server, 50).await?;
     one.kill_renderer().await?;
     ensure!(!two.answers().await, "the second tab is still alive");
-    three
-        .shows("badge", "no majority", |it| {
-            it.eq_ignore_ascii_case("no majority")
-        })
-        .await?;
+    three.shows_badge("no majority").await?;
     let write = "return tabraft.put('alone', '1', { timeoutMs: 1500 })";
-    let code = code_of(client.run(write, Value::Null).await).context("a write without quorum")?;
+    let code = code_of(client.execute(write).await).context("a write without quorum")?;
     ensure!(
         code == "TIMEOUT" || code == "NO_LEADER",
         "a write without quorum: {code}"
@@ -238,15 +205,11 @@ async fn kill_two_at_once_with(case: &Case, query: &str) -> Result<()> {
         tab.close().await?;
     }
     for id in [1, 2] {
-        case.open("main", &format!("&nodes=3&host={id}{query}"))
-            .await?;
+        open(case, id, query).await?;
     }
     client.healthy(3).await?;
     load.goes_on(&case.server, 50).await?;
-    load.stop_without_failures().await?;
-    three.agreement(3).await?;
-    load::verify(&case.server, &three, "load").await?;
-    Ok(())
+    load.stop_and_verify(&case.server, &three, 3).await
 }
 
 /// All processes of the browser are killed with SIGKILL during writes. This happens twice: with all replicas
@@ -262,57 +225,38 @@ pub async fn kill_whole_browser_plain(case: &Case) -> Result<()> {
 }
 
 async fn kill_whole_browser_with(case: &Case, query: &str) -> Result<()> {
-    let tab = case
-        .open("main", &format!("&nodes=3&host=auto{query}"))
-        .await?;
+    let tab = open(case, "auto", query).await?;
     tab.healthy(3).await?;
-    let load = Load::start(
-        &tab,
-        "first",
-        Shape {
-            in_flight: 16,
-            ..Shape::default()
-        },
-    )
-    .await?;
+    let shape = Shape {
+        in_flight: 16,
+        ..Shape::default()
+    };
+    let load = Load::start(&tab, "first", shape).await?;
     load.goes_on(&case.server, 300).await?;
     case.browser.kill().await?;
 
     case.browser.restart().await?;
     let tabs = case.open_three("main", query).await?;
-    let client = case
-        .open("main", &format!("&nodes=3&host=none{query}"))
-        .await?;
+    let client = open(case, "none", query).await?;
     let first = all_there(case, &client, "first").await?;
-    let load = Load::start(
-        &client,
-        "second",
-        Shape {
-            in_flight: 16,
-            ..Shape::default()
-        },
-    )
-    .await?;
+    let load = Load::start(&client, "second", shape).await?;
     load.goes_on(&case.server, 300).await?;
     case.browser.kill().await?;
     drop(tabs);
 
     case.browser.restart().await?;
-    let tab = case
-        .open("main", &format!("&nodes=3&host=auto{query}"))
-        .await?;
+    let tab = open(case, "auto", query).await?;
     ensure!(
         all_there(case, &tab, "first").await? == first,
         "the first load's writes changed"
     );
     all_there(case, &tab, "second").await?;
     tab.put("after all", "1").await?;
-    ensure!(tab.get("after all").await?.as_deref() == Some("1"));
+    tab.ensure_value("after all", "1").await?;
     Ok(())
 }
 
 async fn all_there(case: &Case, tab: &Tab, load: &str) -> Result<usize> {
-    tab.healthy(3).await?;
     tab.agreement(3).await?;
     let count = load::verify(&case.server, tab, load).await?;
     // Each replica must also have as many keys as the leader.

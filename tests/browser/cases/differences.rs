@@ -1,16 +1,11 @@
 //! The marks in the table of keys that show where replicas differ.
 
-use anyhow::{Context, Result, ensure};
-use serde_json::json;
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::tab::Tab;
-use tabraft_browser_tests::wait::{SOON, eventually};
+use tabraft_browser_tests::prelude::*;
 
 /// While a follower is paused or cut off, it has older values, lacks new keys and still has deleted ones.
 /// Each row says so, and a sentence counts them. When the follower has caught up, no row is marked any more.
 pub async fn replicas_differ(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.healthy(3).await?;
+    let tab = case.open_healthy(3, "").await?;
     tab.put("a", "1").await?;
     tab.put("b", "1").await?;
     tab.agreement(3).await?;
@@ -28,8 +23,7 @@ pub async fn replicas_differ(case: &Case) -> Result<()> {
     // The paused follower doesn't answer, but what it had is known.
     let follower = tab.status().await?.followers()[0];
     tab.call("pause", json!([follower])).await?;
-    tab.sees("the pause", |it| Ok(it.node(follower)?.state == "paused"))
-        .await?;
+    tab.sees_state(follower, "paused").await?;
     tab.put("a", "2").await?;
     tab.put("c", "3").await?;
     tab.call("delete", json!(["b"])).await?;
@@ -55,15 +49,13 @@ pub async fn replicas_differ(case: &Case) -> Result<()> {
     );
 
     // The page must ask a running node, because it doesn't know yet what the node has under the new prefix.
-    let others: Vec<u64> = (1..=3).filter(|id| *id != follower).collect();
-    tab.call("partition", json!([[[follower], others]])).await?;
+    tab.isolate(follower, 3).await?;
     tab.put("a", "4").await?;
     tab.fill("prefix", "a").await?;
     row(&tab, "a", &format!("≠ {node}: older")).await?;
     ensure!(value(&tab, "a").await? == format!("Node {follower} has “2”."));
     let words = "behind: 1 of 1 key differs.";
-    tab.shows("keys-compared", words, |it| it.contains(words))
-        .await?;
+    tab.says("keys-compared", words).await?;
     tab.call("heal", json!([])).await?;
     all_hold(&tab, "2 keys").await?;
     row(&tab, "a", "= same").await
@@ -71,7 +63,7 @@ pub async fn replicas_differ(case: &Case) -> Result<()> {
 
 async fn all_hold(tab: &Tab, keys: &str) -> Result<()> {
     let words = format!("All 3 nodes hold the same {keys}, by their digests.");
-    tab.shows("keys-compared", &words, |it| it == words).await?;
+    tab.says_exactly("keys-compared", &words).await?;
     Ok(())
 }
 

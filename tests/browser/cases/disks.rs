@@ -2,20 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use anyhow::{Context, Result, ensure};
-use serde::Deserialize;
-use serde_json::json;
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::load::{self, Load, Shape};
-use tabraft_browser_tests::tab::Tab;
-use tabraft_browser_tests::wait::{SOON, eventually};
+use tabraft_browser_tests::prelude::*;
 
 /// A replica repeats aborted disk writes. One with a slow disk doesn't slow the others down. One with a full
 /// disk says so and ends, whether it leads or not. It can be started again when there is space.
 pub async fn disk_faults(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    let client = case.open("main", "&nodes=3&host=none").await?;
-    client.healthy(3).await?;
+    let (tab, client) = case.open_with_client().await?;
     let load = Load::start(&client, "load", Shape::default()).await?;
     load.goes_on(&case.server, 50).await?;
     let follower = client.status().await?.followers()[0];
@@ -58,27 +50,16 @@ pub async fn disk_faults(case: &Case) -> Result<()> {
     client.call("start", json!([leader])).await?;
     client.healthy(3).await?;
     load.goes_on(&case.server, 50).await?;
-    load.stop_without_failures().await?;
-    client.agreement(3).await?;
-    load::verify(&case.server, &client, "load").await?;
-    Ok(())
+    load.stop_and_verify(&case.server, &client, 3).await
 }
 
 /// Fills a replica's disk and waits until the replica has failed and the page says why.
 async fn full(tab: &Tab, client: &Tab, id: u64) -> Result<()> {
     client.call("disk", json!([id, { "full": true }])).await?;
-    let status = client
-        .sees(
-            "it to fail",
-            |status| Ok(status.node(id)?.state == "failed"),
-        )
-        .await?;
+    let status = client.sees_state(id, "failed").await?;
     let problem = status.node(id)?.problem.clone();
     ensure!(problem.contains("no room left"), "it says {problem:?}");
-    tab.shows(&format!("problem-{id}"), &problem, |it| {
-        it.contains(&problem)
-    })
-    .await?;
+    tab.says(&format!("problem-{id}"), &problem).await?;
     Ok(())
 }
 
@@ -130,7 +111,7 @@ pub async fn steps_of_a_write(case: &Case) -> Result<()> {
             };
             for (before, after) in due {
                 let (Some(one), Some(other)) = (at.get(*before), at.get(*after)) else {
-                    anyhow::bail!("node {id} lacks {before} or {after}: {at:?}");
+                    bail!("node {id} lacks {before} or {after}: {at:?}");
                 };
                 ensure!(one <= other, "node {id}: {before} after {after}: {at:?}");
             }

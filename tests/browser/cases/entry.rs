@@ -1,12 +1,6 @@
 //! One entry of the log: its contents on each node, and when it went through each step.
 
-use anyhow::{Context, Result, ensure};
-use serde::Deserialize;
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::tab::{Tab, code_of};
-use tabraft_browser_tests::wait::{SOON, eventually};
-use thirtyfour::Key;
+use tabraft_browser_tests::prelude::*;
 
 /// The number of rows in the table of steps.
 const STEPS: usize = 6;
@@ -24,9 +18,7 @@ struct EntryAt {
 /// kind of entry, for one that nodes disagree about, and for one that a node no longer remembers. Before
 /// that, and while the past is shown, the page asks no node.
 pub async fn entry_of_the_log(case: &Case) -> Result<()> {
-    let tab = case
-        .open("main", "&nodes=3&host=auto&revive=manual")
-        .await?;
+    let tab = case.open_healthy(3, "&revive=manual").await?;
     let leader = tab.healthy(3).await?;
     let written = tab.put("greeting", "hello").await?;
     let index = written["index"]
@@ -60,7 +52,7 @@ pub async fn entry_of_the_log(case: &Case) -> Result<()> {
     disagreed(&tab).await?;
     forgotten(&tab, index).await?;
     of_the_past(&tab).await?;
-    ensure!(code_of(tab.call("entry", json!([0])).await)? == "BAD_ARGUMENT");
+    tab.refuses("entry", json!([0]), "BAD_ARGUMENT").await?;
     Ok(())
 }
 
@@ -68,17 +60,12 @@ pub async fn entry_of_the_log(case: &Case) -> Result<()> {
 async fn by_keys(tab: &Tab) -> Result<()> {
     tab.focus("log-cursor").await?;
     for key in [Key::Home, Key::Right, Key::Left] {
-        tab.type_keys(&key.value().to_string()).await?;
+        tab.press_key(key).await?;
     }
-    let look = "return document.querySelector('[data-testid=log-cursor]').ariaValueText";
-    eventually("the cursor to move", SOON, async || {
-        let at: String = tab.eval(look, Value::Null).await?;
-        ensure!(at.starts_with("Entry 2: term "), "{at}");
-        Ok(())
-    })
-    .await?;
+    tab.until("the('log-cursor').ariaValueText.startsWith('Entry 2: term ')")
+        .await?;
     ensure!(!open(tab).await?, "it opened before an entry was chosen");
-    tab.type_keys(&Key::Enter.value().to_string()).await?;
+    tab.press_key(Key::Enter).await?;
     is(tab, 2, "the empty entry that a new leader").await?;
     tab.press("entry-before").await?;
     is(tab, 1, "compacted: the snapshot at 1").await?;
@@ -86,12 +73,8 @@ async fn by_keys(tab: &Tab) -> Result<()> {
     tab.press("entry-after").await?;
     is(tab, 3, "opens a client's session").await?;
     tab.focus("log-cursor").await?;
-    tab.type_keys(&Key::Escape.value().to_string()).await?;
-    eventually("it to close", SOON, async || {
-        ensure!(!open(tab).await?, "it is still open");
-        Ok(())
-    })
-    .await
+    tab.press_key(Key::Escape).await?;
+    tab.until("!the('entry').checkVisibility()").await
 }
 
 async fn every_kind(tab: &Tab) -> Result<()> {
@@ -148,11 +131,10 @@ async fn every_kind(tab: &Tab) -> Result<()> {
 /// An entry that only a leader without a majority has, and the others' entry with the same index.
 async fn disagreed(tab: &Tab) -> Result<()> {
     let leader = tab.healthy(4).await?;
-    let others: Vec<u64> = (1..=4).filter(|id| *id != leader).collect();
     let index = last(tab).await? + 1;
-    tab.call("partition", json!([[[leader], others]])).await?;
+    tab.isolate(leader, 4).await?;
     let alone = json!(["who", "alone", { "node": leader, "timeoutMs": 300 }]);
-    ensure!(code_of(tab.call("put", alone).await)? == "TIMEOUT");
+    tab.refuses("put", alone, "TIMEOUT").await?;
     let (next, term) = tab.leader_other_than(&[leader]).await?;
     tab.call("put", json!(["who", "others", { "node": next }]))
         .await?;
@@ -161,7 +143,6 @@ async fn disagreed(tab: &Tab) -> Result<()> {
     ensure!(told.contains(&format!("Term {term}")), "{told}");
     ensure!(told.matches("Term ").count() >= 2, "{told}");
     tab.press("heal").await?;
-    tab.healthy(4).await?;
     tab.agreement(4).await?;
     let found = entry(tab, index).await?;
     let same = |it: &EntryAt| it.term == term && !it.text.contains("alone");
@@ -173,14 +154,10 @@ async fn disagreed(tab: &Tab) -> Result<()> {
 async fn forgotten(tab: &Tab, index: u64) -> Result<()> {
     let victim = tab.status().await?.followers()[0];
     tab.press(&format!("crash-{victim}")).await?;
-    tab.sees("the node to stop", |status| {
-        Ok(status.node(victim)?.state == "stopped")
-    })
-    .await?;
+    tab.sees_state(victim, "stopped").await?;
     click(tab, index).await?;
     let words = format!("Node {victim} did not answer");
-    tab.shows("entry-told", &words, |it| it.contains(&words))
-        .await?;
+    tab.says("entry-told", &words).await?;
     tab.press(&format!("start-{victim}")).await?;
     tab.healthy(4).await?;
     click(tab, index).await?;
@@ -205,24 +182,16 @@ async fn forgotten(tab: &Tab, index: u64) -> Result<()> {
 async fn of_the_past(tab: &Tab) -> Result<()> {
     tab.focus("timeline-slider").await?;
     for key in [Key::PageDown, Key::PageDown] {
-        tab.type_keys(&key.value().to_string()).await?;
+        tab.press_key(key).await?;
     }
-    eventually("the past", SOON, async || {
-        ensure!(tab.is_enabled("live").await?, "it still shows the present");
-        Ok(())
-    })
-    .await?;
+    tab.until("the('live').ariaDisabled !== 'true'").await?;
     tab.focus("log-cursor").await?;
-    tab.type_keys(&Key::Enter.value().to_string()).await?;
+    tab.press_key(Key::Enter).await?;
     let words = "only of the live cluster";
-    tab.shows("entry", words, |it| it.contains(words)).await?;
+    tab.says("entry", words).await?;
     ensure!(!tab.has("entry-steps").await?, "a node was asked");
     tab.press("live").await?;
-    eventually("the entry's steps", SOON, async || {
-        ensure!(tab.has("entry-steps").await?, "no node was asked");
-        Ok(())
-    })
-    .await?;
+    tab.until("the('entry-steps')").await?;
     ensure!(steps(tab).await?.len() == STEPS);
     Ok(())
 }
@@ -234,11 +203,11 @@ async fn click(tab: &Tab, index: u64) -> Result<()> {
     eventually(&title, SOON, async || {
         let look = "const range = document.querySelector('[data-testid=logs-range]').textContent;
             return range.replaceAll(',', '').split(' to ').map(Number)";
-        let [first, last]: [f64; 2] = tab.eval(look, Value::Null).await?;
+        let [first, last]: [f64; 2] = tab.query(look).await?;
         let part = (index as f64 - first + 0.5) / (last - first + 1.0);
         tab.press_at("log-cursor", part).await?;
         let look = "return document.querySelector('[data-testid=entry] h3').textContent";
-        let shown: String = tab.eval(look, Value::Null).await?;
+        let shown: String = tab.query(look).await?;
         ensure!(shown == title, "it shows {shown:?}");
         Ok(())
     })
@@ -248,21 +217,20 @@ async fn click(tab: &Tab, index: u64) -> Result<()> {
 /// Waits until the page shows an entry and describes it with `words`. Returns the whole description.
 async fn is(tab: &Tab, index: u64, words: &str) -> Result<String> {
     let title = format!("Entry {index}");
-    tab.shows("entry", &title, |it| it.starts_with(&title))
-        .await?;
-    tab.shows("entry-is", words, |it| it.contains(words)).await
+    tab.says_first("entry", &title).await?;
+    tab.says("entry-is", words).await
 }
 
 async fn open(tab: &Tab) -> Result<bool> {
     let look = "return document.querySelector('[data-testid=entry]').checkVisibility()";
-    tab.eval(look, Value::Null).await
+    tab.query(look).await
 }
 
 /// The cells of the table of steps, by row.
 async fn steps(tab: &Tab) -> Result<Vec<Vec<String>>> {
     let look = "const rows = document.querySelectorAll('[data-testid=entry-steps] tbody tr');
         return [...rows].map((row) => [...row.cells].map((it) => it.innerText))";
-    tab.eval(look, Value::Null).await
+    tab.query(look).await
 }
 
 async fn entry(tab: &Tab, index: u64) -> Result<Vec<EntryAt>> {
@@ -272,5 +240,5 @@ async fn entry(tab: &Tab, index: u64) -> Result<Vec<EntryAt>> {
 /// The highest index in any node's log.
 async fn last(tab: &Tab) -> Result<u64> {
     let look = "return Math.max(...(await tabraft.status()).nodes.map((it) => it.lastIndex))";
-    tab.eval(look, Value::Null).await
+    tab.query(look).await
 }

@@ -1,16 +1,10 @@
 //! The page as a client of etcd. It makes the same calls as for a cluster of tabs, but to three real etcd
 //! processes, and `etcdctl` checks the results.
 
-use std::time::Duration;
-
-use anyhow::{Context, Result, ensure};
-use serde_json::{Value, json};
 use tabraft::check::linear::{Initial, Return, Verdict, check, check_positions};
-use tabraft_browser_tests::case::Case;
 use tabraft_browser_tests::etcd::Trio;
 use tabraft_browser_tests::operations::{Operations, history};
-use tabraft_browser_tests::tab::{Tab, code_of, error_of};
-use tabraft_browser_tests::wait::{SOON, eventually};
+use tabraft_browser_tests::prelude::*;
 
 /// The maximum number of steps of the linearizability checker.
 const WORK_MAX: u64 = 20_000_000;
@@ -25,8 +19,7 @@ pub async fn open(case: &Case, endpoints: &str) -> Result<Tab> {
 /// the errors in the browser's log, which come from refused requests and killed members.
 pub async fn leave(case: &Case, tabs: &[&Tab]) -> Result<()> {
     for tab in tabs {
-        let driver = tab.browser.driver_at(&tab.window).await?;
-        driver.goto(case.server.blank()).await?;
+        tab.navigate(&case.server.blank()).await?;
     }
     case.forget_errors().await
 }
@@ -56,7 +49,7 @@ pub async fn etcd_client(case: &Case) -> Result<()> {
         seen.push(await tabraft.scan("p/"), (await tabraft.scan("p/", { limit: 2 })).length);
         return seen;
     "#;
-    let seen = tab.run(work, Value::Null).await?;
+    let seen = tab.execute(work).await?;
     let pairs = json!([["p/1", "p/1"], ["p/2", "p/2"], ["p/3", "p/3"]]);
     let wanted = json!([
         true, "2", null, false, true, true, false, false, false, true, false, true, "3", pairs, 2
@@ -65,11 +58,11 @@ pub async fn etcd_client(case: &Case) -> Result<()> {
 
     // Bytes that aren't text are stored and read unchanged.
     trio.ctl(&["put", "theirs", "grüße"]).await?;
-    ensure!(tab.get("theirs").await?.as_deref() == Some("grüße"));
+    tab.ensure_value("theirs", "grüße").await?;
     let bytes = "await tabraft.put('bytes', new window.Uint8Array([0, 255, 10, 128]));\
                  const got = await tabraft.get('bytes');\
                  return got?.constructor?.name === 'Uint8Array' ? [...got] : got";
-    let got = tab.run(bytes, Value::Null).await?;
+    let got = tab.execute(bytes).await?;
     ensure!(got == json!([0, 255, 10, 128]), "{got}");
     let told = trio.ctl(&["get", "bytes", "-w", "json"]).await?;
     ensure!(told.contains("\"value\":\"AP8KgA==\""), "{told}");
@@ -104,9 +97,9 @@ pub async fn etcd_client(case: &Case) -> Result<()> {
     }
 
     let long = json!(["k".repeat(1_025), "x"]);
-    ensure!(code_of(tab.call("put", long).await)? == "KEY_TOO_LARGE");
+    tab.refuses("put", long, "KEY_TOO_LARGE").await?;
     let large = "return tabraft.put('large', 'x'.repeat(2 ** 20 + 1))";
-    ensure!(code_of(tab.run(large, Value::Null).await)? == "VALUE_TOO_LARGE");
+    ensure!(code_of(tab.execute(large).await)? == "VALUE_TOO_LARGE");
     for call in [
         "crash(1)",
         "partition([[1], [2, 3]])",
@@ -116,9 +109,7 @@ pub async fn etcd_client(case: &Case) -> Result<()> {
         "configure({})",
         "exportTo({ endpoints: 'http://127.0.0.1:1' })",
     ] {
-        let result = tab
-            .run(&format!("return tabraft.{call}"), Value::Null)
-            .await;
+        let result = tab.execute(&format!("return tabraft.{call}")).await;
         ensure!(code_of(result)? == "UNSUPPORTED", "{call}");
     }
     let none = tab.call("get", json!(["a", { "node": 9 }])).await;
@@ -149,8 +140,7 @@ pub async fn etcd_client(case: &Case) -> Result<()> {
 
 /// Uses the page like a user.
 async fn on_the_page(tab: &Tab, trio: &Trio) -> Result<()> {
-    tab.shows("badge", "a healthy etcd", |it| it == "HEALTHY")
-        .await?;
+    tab.says_exactly("badge", "HEALTHY").await?;
     tab.shows("sentence", "its members", |it| {
         it.ends_with("All 3 members answer.")
     })
@@ -171,17 +161,15 @@ async fn on_the_page(tab: &Tab, trio: &Trio) -> Result<()> {
     tab.fill("key", "typed").await?;
     tab.fill("value", "by hand").await?;
     tab.press("put").await?;
-    tab.shows("result", "the revision", |it| {
-        it.starts_with("Written at revision ")
-    })
-    .await?;
+    tab.says_first("result", "Written at revision ").await?;
     let told = trio.ctl(&["get", "typed", "--print-value-only"]).await?;
     ensure!(told.trim() == "by hand", "{told}");
     tab.fill("key", "bytes").await?;
     tab.press("get").await?;
-    tab.shows("result", "the bytes", |it| {
-        it.starts_with("“bytes” is 0x00ff0a80 (4 B, binary), linearizable")
-    })
+    tab.says_first(
+        "result",
+        "“bytes” is 0x00ff0a80 (4 B, binary), linearizable",
+    )
     .await?;
     // The table also shows what others write.
     trio.ctl(&["put", "later", "seen"]).await?;
@@ -192,15 +180,15 @@ async fn on_the_page(tab: &Tab, trio: &Trio) -> Result<()> {
     })
     .await?;
     let watch = "window.changes = 0; window.unwatch = await tabraft.watch(() => window.changes++)";
-    tab.run(watch, Value::Null).await?;
+    tab.execute(watch).await?;
     eventually("the watch to report a change", SOON, async || {
         trio.ctl(&["put", "watched", "1"]).await?;
-        let changes: u64 = tab.eval("return window.changes", Value::Null).await?;
+        let changes: u64 = tab.query("return window.changes").await?;
         ensure!(changes > 0, "it reported none");
         Ok(())
     })
     .await?;
-    tab.run("window.unwatch()", Value::Null).await?;
+    tab.execute("window.unwatch()").await?;
     Ok(())
 }
 
@@ -213,18 +201,13 @@ pub async fn etcd_member_killed(case: &Case) -> Result<()> {
     let operations = Operations::start(&tab, "load", 3).await?;
     goes_on(&operations, 100).await?;
     trio.kill(first).await?;
-    tab.shows("badge", "the state DEGRADED", |it| it == "DEGRADED")
-        .await?;
+    tab.says_exactly("badge", "DEGRADED").await?;
     let node = format!("node-{}/problem", first + 1);
-    tab.shows(&node, "the dead member", |it| {
-        it.contains("does not answer")
-    })
-    .await?;
+    tab.says(&node, "does not answer").await?;
     goes_on(&operations, 100).await?;
     trio.run(first)?;
     let second = trio.healthy().await?;
-    tab.shows("badge", "the state HEALTHY", |it| it == "HEALTHY")
-        .await?;
+    tab.says_exactly("badge", "HEALTHY").await?;
     trio.kill(second).await?;
     goes_on(&operations, 100).await?;
     trio.run(second)?;
@@ -324,28 +307,24 @@ pub async fn etcd_sign_in(case: &Case) -> Result<()> {
     tab.fill("etcd-user", "root").await?;
     tab.fill("etcd-password", SECRET).await?;
     tab.press("sign-in").await?;
-    tab.shows("sign-in-told", "that it worked", |it| {
-        it.starts_with("Signed in as root")
-    })
-    .await?;
+    tab.says_first("sign-in-told", "Signed in as root").await?;
     tab.put("k", "v").await?;
     let look = "const kept = JSON.stringify([location.href, { ...localStorage }, { ...sessionStorage },\
                     document.documentElement.outerHTML,\
                     [...document.querySelectorAll('input')].map((it) => it.value)]);\
                 return kept";
-    let kept: String = tab.eval(look, Value::Null).await?;
+    let kept: String = tab.query(look).await?;
     ensure!(!kept.contains(SECRET), "the page has stored the password");
 
     // A shared link opens the same cluster, but contains no credentials.
     let link = "return [...new URL(await tabraft.shareLink()).searchParams]";
-    let link = tab.run(link, Value::Null).await?;
+    let link = tab.execute(link).await?;
     ensure!(
         link == json!([["engine", "etcd"], ["endpoints", trio.urls()]]),
         "{link}"
     );
     tab.press("share").await?;
-    let told = tab.shows("share-told", "the link", |it| it.contains("engine=etcd"));
-    let told = told.await?;
+    let told = tab.says("share-told", "engine=etcd").await?;
     ensure!(
         !told.contains("root") && !told.contains("correct"),
         "{told}"
@@ -357,8 +336,7 @@ pub async fn etcd_sign_in(case: &Case) -> Result<()> {
         trio.run(at)?;
     }
     eventually("a new token", SOON, async || {
-        ensure!(tab.get("k").await?.as_deref() == Some("v"));
-        Ok(())
+        tab.ensure_value("k", "v").await
     })
     .await?;
     let put = tab.put("k", "w").await;

@@ -1,21 +1,15 @@
 //! The load generator with an etcd cluster, from the page and from the console, and the linearizability check
 //! of its operations.
 
-use std::time::Duration;
-
-use anyhow::{Context, Result, ensure};
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
 use tabraft_browser_tests::etcd::Trio;
-use tabraft_browser_tests::tab::{Tab, code_of};
-use tabraft_browser_tests::wait::{SOON, eventually};
+use tabraft_browser_tests::prelude::*;
 
 use super::etcd::{leave, open};
 
 /// The number of the load's acknowledged operations.
 async fn acknowledged(tab: &Tab) -> Result<u64> {
     let look = "return (await tabraft.loadFigures())?.acknowledged ?? 0";
-    tab.eval(look, Value::Null).await
+    tab.query(look).await
 }
 
 /// A load that was started with the page's form continues while a member is dead, and ends when it is
@@ -40,16 +34,17 @@ pub async fn etcd_load(case: &Case) -> Result<()> {
         it.parse().is_ok_and(|rate: u64| (20..=60).contains(&rate))
     })
     .await?;
-    ensure!(code_of(tab.call("load", json!([{}])).await)? == "BUSY");
+    tab.refuses("load", json!([{}]), "BUSY").await?;
     trio.kill(leader).await?;
     let before = acknowledged(&tab).await?;
     reaches(before + 100).await?;
     trio.run(leader)?;
     trio.healthy().await?;
     tab.press("load-stop").await?;
-    tab.shows("load-told", "the summary", |it| {
-        it.contains("operations acknowledged in") && it.contains("of 50 wanted, median")
-    })
+    tab.says_all(
+        "load-told",
+        &["operations acknowledged in", "of 50 wanted, median"],
+    )
     .await?;
 
     let mix = json!({ "put": 40, "get": 30, "stale": 10, "cas": 15, "delete": 5 });
@@ -64,7 +59,7 @@ pub async fn etcd_load(case: &Case) -> Result<()> {
                  for (const { op, key } of (await tabraft.history()).operations)\
                      if (key.startsWith('load/')) kinds[op] = (kinds[op] ?? 0) + 1;\
                  return kinds";
-    let kinds: Value = tab.eval(kinds, Value::Null).await?;
+    let kinds: Value = tab.query(kinds).await?;
     for kind in ["put", "get", "cas", "delete"] {
         ensure!(kinds[kind].as_u64() > Some(0), "{kind}: {kinds}");
     }
@@ -90,10 +85,8 @@ pub async fn etcd_load(case: &Case) -> Result<()> {
 
     tab.choose("speed-in-flight", "1").await?;
     tab.press("measure").await?;
-    let said = tab.shows("speed-told", "the figures", |it| {
-        it.contains("writes a second, 1 at once.")
-    });
-    said.await?;
+    tab.says("speed-told", "writes a second, 1 at once.")
+        .await?;
     let rows = tab.text("speed-bars").await?;
     ensure!(rows.contains("etcd from this page, writes"), "{rows}");
     ensure!(trio.ctl(&["get", "bench/0"]).await?.contains("bench/0"));

@@ -2,15 +2,9 @@
 //!
 //! `MOVED=100000` sets the number of pairs. The default is small, to keep the test short.
 
-use std::time::{Duration, Instant};
-
-use anyhow::{Context, Result, ensure};
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
 use tabraft_browser_tests::etcd::Trio;
+use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::runner::number_from;
-use tabraft_browser_tests::tab::{Tab, error_of};
-use tabraft_browser_tests::wait::{SOON, eventually};
 
 const PAIRS: u64 = 20_000;
 const LONG: Duration = Duration::from_secs(600);
@@ -88,8 +82,8 @@ pub async fn etcd_there_and_back(case: &Case) -> Result<()> {
         "{back} {there}"
     );
     let look = "const got = await tabraft.get('house/100'); return [...got]";
-    ensure!(other.run(look, Value::Null).await? == json!([255, 100, 0]));
-    ensure!(other.get("elsewhere").await?.is_none());
+    ensure!(other.execute(look).await? == json!([255, 100, 0]));
+    other.ensure_absent("elsewhere").await?;
     let verdict = other
         .begin("return tabraft.check({ timeoutMs: 60000 })", Value::Null)
         .await?;
@@ -107,8 +101,7 @@ pub async fn etcd_there_and_back(case: &Case) -> Result<()> {
 pub async fn etcd_beside_tabs(case: &Case) -> Result<()> {
     let trio = Trio::start(&["--cors=*"]).await?;
     trio.healthy().await?;
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.healthy(3).await?;
+    let tab = case.open_healthy(3, "").await?;
     let options = json!({ "endpoints": trio.urls(), "ops": 400, "inFlight": 8 });
     let told = moved(&tab, "beside", options).await?;
     for side in ["tabs", "etcd"] {
@@ -149,9 +142,9 @@ pub async fn etcd_beside_tabs(case: &Case) -> Result<()> {
         "{sides}"
     );
     let link = "return document.querySelector('[data-testid=open-etcd]').href";
-    let link: String = tab.eval(link, Value::Null).await?;
+    let link: String = tab.query(link).await?;
     let page = case.open_at(&link).await?;
-    ensure!(page.get("by/hand").await?.as_deref() == Some("yes"));
+    page.ensure_value("by/hand", "yes").await?;
     super::etcd::leave(case, &[&page]).await?;
     trio.end().await
 }
@@ -162,8 +155,7 @@ pub async fn etcd_export_killed(case: &Case) -> Result<()> {
     const SOME: u64 = 10_000;
     let mut trio = Trio::start(&["--cors=*"]).await?;
     let leader = trio.healthy().await?;
-    let host = case.open("main", "&nodes=3&host=auto").await?;
-    host.healthy(3).await?;
+    let host = case.open_healthy(3, "").await?;
     furnish(&host, SOME).await?;
     let options = json!({ "endpoints": trio.urls(), "prefix": "house/" });
     let mover = case.open("main", "&nodes=3&host=none").await?;
@@ -174,7 +166,7 @@ pub async fn etcd_export_killed(case: &Case) -> Result<()> {
                  } }).catch(() => {})";
     mover.run(start, options.clone()).await?;
     eventually("the tab to leave halfway", SOON, async || {
-        let gone: bool = mover.eval("return !window.tabraft", Value::Null).await?;
+        let gone: bool = mover.query("return !window.tabraft").await?;
         ensure!(gone, "it is still copying");
         Ok(())
     })
@@ -186,7 +178,7 @@ pub async fn etcd_export_killed(case: &Case) -> Result<()> {
         "return tabraft.exportTo({ ...args, onProgress: (done) => { window.told = done } })";
     let going = host.begin(again, options.clone()).await?;
     eventually("the export to continue", SOON, async || {
-        let told: u64 = host.eval("return window.told ?? 0", Value::Null).await?;
+        let told: u64 = host.query("return window.told ?? 0").await?;
         ensure!(told > half || going.is_over().await?, "{told}");
         Ok(())
     })
@@ -274,7 +266,8 @@ pub async fn etcd_nothing_half_done(case: &Case) -> Result<()> {
         "Nothing was written",
     )
     .await?;
-    ensure!(tab.get("p/new").await?.is_none(), "some pairs were written");
+    // No pair was written.
+    tab.ensure_absent("p/new").await?;
     trio.ctl(&["del", "p/z"]).await?;
     let done = moved(&tab, "importFrom", options).await?;
     ensure!(done["pairs"] == 301 && done["written"] == 1, "{done}");
@@ -304,10 +297,10 @@ pub async fn etcd_large_values(case: &Case) -> Result<()> {
     let page = super::etcd::open(case, &trio.urls()).await?;
     // Return only the number of pairs, in case this succeeds.
     let all = "return (await tabraft.scan('p/', { limit: 1000 })).length";
-    let error = error_of(page.run(all, Value::Null).await)?;
+    let error = error_of(page.execute(all).await)?;
     ensure!(error.code == "ANSWER_TOO_LARGE", "{error}");
     let some = "return (await tabraft.scan('p/b', { limit: 3 })).map(([, it]) => it.length)";
-    let some = page.run(some, Value::Null).await?;
+    let some = page.execute(some).await?;
     ensure!(some == json!([1 << 20, 1 << 20, 1 << 20]), "{some}");
     super::etcd::leave(case, &[&page]).await?;
     let tab = case.open("main", "&nodes=1&host=auto").await?;

@@ -1,9 +1,7 @@
 //! The accessibility of the page for etcd clusters.
 
-use anyhow::Result;
-use serde_json::Value;
-use tabraft_browser_tests::case::Case;
 use tabraft_browser_tests::etcd::Trio;
+use tabraft_browser_tests::prelude::*;
 
 use super::accessible::look;
 use super::etcd::{leave, open};
@@ -17,7 +15,7 @@ pub async fn etcd_pages(case: &Case) -> Result<()> {
     let tab = open(case, &trio.urls()).await?;
     let fill = "for (let n = 0; n < 40; n++) await tabraft.put(`fruit/${n}`, `a value ${n}`);\
                 await tabraft.put('bytes', new window.Uint8Array([0, 255, 10, 128]))";
-    tab.run(fill, Value::Null).await?;
+    tab.execute(fill).await?;
     tab.bring_axe().await?;
     tab.press("put").await?;
     // A faster load would take the processor from axe-core.
@@ -30,21 +28,16 @@ pub async fn etcd_pages(case: &Case) -> Result<()> {
     look(&tab, "etcd").await?;
     whole(&tab, "etcd").await?;
     trio.kill(leader).await?;
-    tab.shows("badge", "the state DEGRADED", |it| it == "DEGRADED")
-        .await?;
+    tab.says_exactly("badge", "DEGRADED").await?;
     look(&tab, "etcd without a member").await?;
     whole(&tab, "etcd-degraded").await?;
     tab.press("load-stop").await?;
-    tab.shows("load-told", "the summary", |it| {
-        it.contains("operations acknowledged in")
-    })
-    .await?;
+    tab.says("load-told", "operations acknowledged in").await?;
     trio.run(leader)?;
     trio.healthy().await?;
     leave(case, &[&tab]).await?;
 
-    let tabs = case.open("main", "&nodes=3&host=auto").await?;
-    tabs.healthy(3).await?;
+    let tabs = case.open_healthy(3, "").await?;
     tabs.fill("endpoints", &trio.urls()).await?;
     tabs.fill("moving-prefix", "house/").await?;
     whole(&tabs, "etcd-moving-idle").await?;
@@ -52,12 +45,9 @@ pub async fn etcd_pages(case: &Case) -> Result<()> {
                     for (let n = from; n < 3000; n += 100) await tabraft.put(`house/${n}`, 'x'.repeat(100));\
                 };\
                 await Promise.all(Array.from({ length: 100 }, (_, n) => lane(n)))";
-    tabs.run(fill, Value::Null).await?;
+    tabs.execute(fill).await?;
     tabs.press("export-to").await?;
-    tabs.shows("moving-told", "the summary", |it| {
-        it.contains("3,000 pairs")
-    })
-    .await?;
+    tabs.says("moving-told", "3,000 pairs").await?;
     tabs.press("beside").await?;
     tabs.shows("sides", "both measurements", |it| {
         it.matches("Linearizable").count() == 2
@@ -69,10 +59,7 @@ pub async fn etcd_pages(case: &Case) -> Result<()> {
     // An error stays in the section where the action was started.
     tabs.fill("endpoints", "http://127.0.0.1:1").await?;
     tabs.press("import-from").await?;
-    tabs.shows("moving-told", "the reason for the failure", |it| {
-        it.contains("does not answer")
-    })
-    .await?;
+    tabs.says("moving-told", "does not answer").await?;
     whole(&tabs, "etcd-moving-refused").await?;
     case.forget_errors().await?;
     trio.end().await

@@ -4,18 +4,15 @@
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use anyhow::{Context, Result, ensure};
 use axum::body::Body;
 use hyper::body::Incoming;
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper::{Method, Request, Response};
 use hyper_util::rt::TokioIo;
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
 use tabraft_browser_tests::etcd::Trio;
 use tabraft_browser_tests::http;
-use tabraft_browser_tests::tab::error_of;
+use tabraft_browser_tests::prelude::*;
 use tokio::net::TcpListener;
 
 use super::etcd::{leave, open};

@@ -1,18 +1,12 @@
 //! How the page works with etcd 3.4 to 3.6: authentication, learners, members without a leader, watches.
 
-use std::time::{Duration, Instant};
-
-use anyhow::{Context, Result, ensure};
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
 use tabraft_browser_tests::entry;
 use tabraft_browser_tests::etcd::Trio;
 use tabraft_browser_tests::etcd::imitation::{
     Imitation, Standing, V3_4_45, V3_5_27, V3_6_9, V3_6_14, Version,
 };
+use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::runner::{CHROMIUM, Entry};
-use tabraft_browser_tests::tab::{Tab, code_of, error_of};
-use tabraft_browser_tests::wait::{SOON, eventually};
 
 use super::etcd::{leave, open};
 use super::etcd_versions;
@@ -40,7 +34,7 @@ async fn etcd_status_for_users(case: &Case) -> Result<()> {
         etcd.enable_auth("secret", &[("guest", "guest", "guests/")]);
         let tab = open(case, &etcd.urls()).await?;
         let watch = "await tabraft.watch(() => {})";
-        let watched = tab.run(watch, Value::Null).await.map(drop);
+        let watched = tab.execute(watch).await.map(drop);
         for code in [
             code_of(tab.put("k", "v").await)?,
             code_of(tab.get("k").await)?,
@@ -53,7 +47,7 @@ async fn etcd_status_for_users(case: &Case) -> Result<()> {
 
         tab.call("signIn", json!(["guest", "guest"])).await?;
         tab.put("guests/1", "one").await?;
-        ensure!(tab.get("guests/1").await?.as_deref() == Some("one"));
+        tab.ensure_value("guests/1", "one").await?;
         ensure!(code_of(tab.put("k", "v").await)? == "DENIED");
         ensure!(code_of(tab.get("k").await)? == "DENIED");
         told_of_changes(&tab, &etcd, "guests/2").await?;
@@ -85,8 +79,8 @@ async fn etcd_status_for_users(case: &Case) -> Result<()> {
 /// Starts a watch, writes as another client, and waits until the watch reports the change.
 async fn told_of_changes(tab: &Tab, etcd: &Imitation, key: &str) -> Result<()> {
     let watch = "window.changes = 0; window.unwatch = await tabraft.watch(() => window.changes++)";
-    tab.run(watch, Value::Null).await?;
-    let changes = async || tab.eval::<u64>("return window.changes", Value::Null).await;
+    tab.execute(watch).await?;
+    let changes = async || tab.query::<u64>("return window.changes").await;
     // The watch may still report an earlier change.
     let before = changes().await?;
     etcd.put(key, "theirs");
@@ -95,7 +89,7 @@ async fn told_of_changes(tab: &Tab, etcd: &Imitation, key: &str) -> Result<()> {
         Ok(())
     })
     .await?;
-    tab.run("window.unwatch()", Value::Null).await?;
+    tab.execute("window.unwatch()").await?;
     Ok(())
 }
 
@@ -106,12 +100,10 @@ async fn etcd_tokens_lost(case: &Case) -> Result<()> {
     tab.put("k", "1").await?;
     etcd.enable_auth("secret", &[("guest", "guest", "k")]);
     ensure!(code_of(tab.get("k").await)? == "SIGN_IN");
-    tab.shows("notices", "the request to sign in", |it| {
-        it.contains("Sign in with a name and a password")
-    })
-    .await?;
+    tab.says("notices", "Sign in with a name and a password")
+        .await?;
     tab.call("signIn", json!(["guest", "guest"])).await?;
-    ensure!(tab.get("k").await?.as_deref() == Some("1"));
+    tab.ensure_value("k", "1").await?;
     let authenticated = || {
         let all = (0..3).map(|at| etcd.asked(at, "/v3/auth/authenticate").0);
         all.sum::<usize>()
@@ -121,7 +113,7 @@ async fn etcd_tokens_lost(case: &Case) -> Result<()> {
     (0..3).for_each(|at| etcd.forget_tokens(at));
     let before = authenticated();
     let reads = "await Promise.all(Array.from({ length: 12 }, () => tabraft.get('k')))";
-    tab.run(reads, Value::Null).await?;
+    tab.execute(reads).await?;
     ensure!(
         authenticated() == before + 1,
         "the reads didn't share one new token"
@@ -158,16 +150,13 @@ async fn etcd_member_cut_off(case: &Case) -> Result<()> {
     etcd.stand(0, Standing::Holding);
     let began = Instant::now();
     let reads = "return Promise.all(Array.from({ length: 8 }, () => tabraft.get('k')))";
-    let read = tab.run(reads, Value::Null).await?;
+    let read = tab.execute(reads).await?;
     let took = began.elapsed();
     ensure!(read == json!(vec!["v"; 8]), "{read}");
     ensure!(took < Duration::from_secs(4), "the reads took {took:?}");
 
     etcd.stand(0, Standing::Leaderless);
-    tab.shows("sentence", "the next leader", |it| {
-        it.contains("Node 2 leads in term 5.")
-    })
-    .await?;
+    tab.says("sentence", "Node 2 leads in term 5.").await?;
     let asked = || (etcd.asked(0, RANGE).0, etcd.asked(0, PUT).0);
     let before = asked();
     for n in 0..20 {
@@ -192,7 +181,7 @@ async fn etcd_member_cut_off(case: &Case) -> Result<()> {
     let before = asked();
     let stale = "return Promise.all(Array.from({ length: 12 }, () =>\
                  tabraft.get('k', { consistency: 'stale' })))";
-    ensure!(tab.run(stale, Value::Null).await? == json!(vec!["19"; 12]));
+    ensure!(tab.execute(stale).await? == json!(vec!["19"; 12]));
     ensure!(asked() == before, "the page sent reads to a removed member");
     leave(case, &[&tab]).await
 }
@@ -212,7 +201,7 @@ async fn etcd_learners(case: &Case) -> Result<()> {
                         return tabraft.get(`k${n}`);\
                     };\
                     return Promise.all(Array.from({ length: 40 }, (_, n) => one(n)))";
-        let read = tab.run(work, Value::Null).await?;
+        let read = tab.execute(work).await?;
         let wanted: Vec<_> = (0..40).map(|n| n.to_string()).collect();
         ensure!(read == json!(wanted), "{read}");
         told_of_changes(&tab, &etcd, "k").await?;
@@ -270,18 +259,18 @@ async fn etcd_many_watches(case: &Case) -> Result<()> {
         let watch = "window.changes = [0, 0];\
                      const watch = (n) => tabraft.watch(() => window.changes[n]++);\
                      window.ends = [await watch(0), await watch(1)]";
-        tab.run(watch, Value::Null).await?;
+        tab.execute(watch).await?;
         tabs.push(tab);
     }
     let soon = json!({ "timeoutMs": 3_000 });
     for tab in &tabs {
         tab.call("put", json!(["k", "v", soon])).await?;
-        tab.run("window.changes = [0, 0]", Value::Null).await?;
+        tab.execute("window.changes = [0, 0]").await?;
     }
     eventually("all watches to report a change", SOON, async || {
         trio.ctl(&["put", "k", "theirs"]).await?;
         for (n, tab) in tabs.iter().enumerate() {
-            let changes: [u64; 2] = tab.eval("return window.changes", Value::Null).await?;
+            let changes: [u64; 2] = tab.query("return window.changes").await?;
             ensure!(!changes.contains(&0), "tab {n}: {changes:?}");
         }
         Ok(())
@@ -322,11 +311,11 @@ async fn etcd_watch_of_some_keys(case: &Case) -> Result<()> {
         if let Some(name) = user {
             tab.call("signIn", json!([name, name])).await?;
         }
-        let refused = tab.run(watch, Value::Null).await;
+        let refused = tab.execute(watch).await;
         ensure!(code_of(refused)? == code, "{user:?}");
     }
     tab.call("signIn", json!(["guest", "guest"])).await?;
-    tab.run(watch, Value::Null).await?;
+    tab.execute(watch).await?;
     eventually("a watch of each range", SOON, async || {
         let watches = trio.metric("etcd_debugging_mvcc_watcher_total").await?;
         ensure!(watches == 2.0, "there are {watches} watches");
@@ -340,11 +329,11 @@ async fn etcd_watch_of_some_keys(case: &Case) -> Result<()> {
         ensure!(trio.ctl(&told).await?.trim() == value);
     }
     for key in ["a", "b/1"] {
-        tab.run("window.changes = 0", Value::Null).await?;
+        tab.execute("window.changes = 0").await?;
         trio.ctl(&["--user=root:secret", "put", key, "theirs"])
             .await?;
         eventually("the watch to report a change", SOON, async || {
-            let changes: u64 = tab.eval("return window.changes", Value::Null).await?;
+            let changes: u64 = tab.query("return window.changes").await?;
             ensure!(changes > 0, "it reported none");
             Ok(())
         })
@@ -370,7 +359,7 @@ async fn etcd_limits(case: &Case) -> Result<()> {
     let tab = case.open("main", "&nodes=1&host=auto").await?;
     let fill = "for (let n = 0; n < 60; n++) await tabraft.put(`p/${n}`, 'x'.repeat(4000));\
                 await tabraft.put('large', 'x'.repeat(200000))";
-    tab.run(fill, Value::Null).await?;
+    tab.execute(fill).await?;
     let options = json!([{ "endpoints": etcd.urls(), "prefix": "p/" }]);
     let there = tab.call("exportTo", options.clone()).await?;
     ensure!(there["written"] == 60, "{there}");

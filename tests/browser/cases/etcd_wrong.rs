@@ -3,15 +3,12 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use anyhow::{Context, Result, ensure};
 use axum::Router;
 use axum::http::{Method, StatusCode, Uri};
-use serde_json::Value;
-use tabraft_browser_tests::case::Case;
 use tabraft_browser_tests::etcd::Trio;
 use tabraft_browser_tests::etcd::imitation::{Imitation, V3_6_14};
-use tabraft_browser_tests::tab::{ApiError, Tab, error_of};
-use tabraft_browser_tests::wait::{SOON, eventually};
+use tabraft_browser_tests::prelude::*;
+use tabraft_browser_tests::tab::ApiError;
 use tokio::net::TcpListener;
 
 /// A server that pretends to be etcd. It answers every request with the same body, and POST requests with
@@ -53,11 +50,10 @@ async fn refused(case: &Case, endpoints: &str) -> Result<(ApiError, String)> {
     case.keep(&tab);
     let query = format!("?engine=etcd&endpoints={endpoints}");
     let url = case.server.page(&query);
-    tab.browser.driver_at(&tab.window).await?.goto(&url).await?;
+    tab.navigate(&url).await?;
     let error = error_of(tab.ready().await).with_context(|| endpoints.to_owned())?;
     // The user can read the same message.
-    tab.shows("notices", "why", |it| it.contains(&error.message))
-        .await?;
+    tab.says("notices", &error.message).await?;
     let put = error_of(tab.put("k", "v").await)?;
     ensure!(
         put.code == error.code,
@@ -145,10 +141,7 @@ pub async fn etcd_wrong_endpoints(case: &Case) -> Result<()> {
     let mixed = format!("{},{},{}", with.url(0), without.url(0), json.url);
     let tab = super::etcd::open(case, &mixed).await?;
     for word in ["--cors", "not as etcd's v3 gateway does"] {
-        tab.shows("notices", "a notice about the endpoint", |it| {
-            it.contains(word)
-        })
-        .await?;
+        tab.says("notices", word).await?;
     }
     for n in 0..20 {
         tab.put(&format!("k{n}"), "v").await?;
@@ -185,7 +178,7 @@ pub async fn etcd_same_id(case: &Case) -> Result<()> {
     for n in 0..10 {
         etcd.put("k", &n.to_string());
     }
-    tab.call("status", serde_json::json!([])).await?;
+    tab.call("status", json!([])).await?;
     let error = error_of(tab.put("k", "mine").await)?;
     ensure!(error.code == "FOREIGN_CLUSTER", "{error}");
     ensure!(
@@ -200,7 +193,7 @@ async fn foreign_later(tab: &Tab, with: Trio, mut other: Trio) -> Result<()> {
     let before = with.url(0);
     with.end().await?;
     eventually("the endpoint to stop answering", SOON, async || {
-        let options = serde_json::json!(["k", { "timeoutMs": 200 }]);
+        let options = json!(["k", { "timeoutMs": 200 }]);
         let error = error_of(tab.call("get", options).await)?;
         ensure!(
             ["UNREACHABLE", "TIMEOUT"].contains(&error.code.as_str()),
@@ -215,7 +208,7 @@ async fn foreign_later(tab: &Tab, with: Trio, mut other: Trio) -> Result<()> {
     other.run(0)?;
     other.healthy().await?;
     eventually("the page to notice the other cluster", SOON, async || {
-        let put = serde_json::json!(["k", "v", { "timeoutMs": 200 }]);
+        let put = json!(["k", "v", { "timeoutMs": 200 }]);
         let error = error_of(tab.call("put", put).await)?;
         let named = error.code == "UNREACHABLE" && error.message.contains("is a member of cluster");
         ensure!(named, "{error}");
@@ -228,7 +221,7 @@ async fn foreign_later(tab: &Tab, with: Trio, mut other: Trio) -> Result<()> {
         "the page wrote to the other cluster: {found}"
     );
     let look = "return (await tabraft.events({ since: 0 })).map((it) => it.text).join(' ')";
-    let told: String = tab.eval(look, Value::Null).await?;
+    let told: String = tab.query(look).await?;
     ensure!(told.contains("is a member of cluster"), "{told}");
     other.end().await
 }

@@ -1,13 +1,6 @@
 //! The page's own experiments. Each one runs to its end, and its claims hold.
 
-use std::time::Duration;
-
-use anyhow::{Context, Result, bail, ensure};
-use serde::Deserialize;
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::tab::Tab;
-use tabraft_browser_tests::wait::eventually;
+use tabraft_browser_tests::prelude::*;
 
 use crate::steady;
 
@@ -53,8 +46,7 @@ async fn half(case: &Case, which: usize) -> Result<()> {
 }
 
 async fn library(tab: &Tab) -> Result<Vec<Listed>> {
-    tab.eval("return tabraftExperiments.list()", Value::Null)
-        .await
+    tab.query("return tabraftExperiments.list()").await
 }
 
 /// Lets the page take each step, and examines the page whenever the guide waits. All claims must hold.
@@ -69,7 +61,7 @@ async fn step_by_step(tab: &Tab, it: &Listed, problems: &mut Vec<String>) -> Res
                 const free = (id) => button(id) && button(id).ariaDisabled !== 'true';
                 const text = document.querySelector('.guide .page').innerText;
                 return [['let-me', 'next-experiment', 'next-it', 'help-it'].find(free) ?? '', text]";
-            let (waits, text): (String, String) = tab.eval(look, Value::Null).await?;
+            let (waits, text): (String, String) = tab.query(look).await?;
             let is_same = text == before || waits == "help-it" && waits == pressed;
             ensure!(!waits.is_empty() && !is_same, "it is busy");
             Ok((waits, text))
@@ -93,10 +85,7 @@ async fn step_by_step(tab: &Tab, it: &Listed, problems: &mut Vec<String>) -> Res
         .filter(|(_, _, word)| !word.contains("✓"))
         .collect();
     ensure!(wrong.is_empty(), "these claims don't hold: {wrong:?}");
-    tab.shows("experiment-told", "the verdict", |it| {
-        it.contains("as Raft promises")
-    })
-    .await?;
+    tab.says("experiment-told", "as Raft promises").await?;
     Ok(rows)
 }
 
@@ -123,7 +112,7 @@ pub async fn outcome(tab: &Tab) -> Result<Vec<Row>> {
         told: String,
     }
     eventually("the outcome", WHOLE, async || {
-        let found: Look = tab.eval(look, Value::Null).await?;
+        let found: Look = tab.query(look).await?;
         ensure!(!found.rows.is_empty(), "it says {:?}", found.told);
         Ok(found.rows)
     })
@@ -133,8 +122,7 @@ pub async fn outcome(tab: &Tab) -> Result<Vec<Row>> {
 /// Experiments that a user adds. If a claim doesn't hold, the page says so. An experiment that fails says
 /// why, and one that is stopped restores the cluster. One that doesn't fit the cluster is refused.
 pub async fn experiments_of_ones_own(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.healthy(3).await?;
+    let tab = case.open_healthy(3, "").await?;
     let add = r#"
         const about = "Nothing.";
         const never = { ask: "Wait.", act: () => tabraft.partition([[1], [2, 3]]), seen: () => false };
@@ -147,28 +135,19 @@ pub async fn experiments_of_ones_own(case: &Case) -> Result<()> {
             after: () => tabraft.heal() });
         tabraftExperiments.add({ id: "five", title: "Five", about, nodes: 5, steps: [], outcome: () => [] });
     "#;
-    tab.run(add, Value::Null).await?;
-    let refused: String = tab
-        .eval(
-            "return tabraft.put('', '1').catch((it) => it.message)",
-            Value::Null,
-        )
-        .await?;
+    tab.execute(add).await?;
+    let refused = error_of(tab.call("put", json!(["", "1"])).await)?.message;
     choose(&tab, "five").await?;
-    tab.shows("obstacle", "that it needs five nodes", |it| {
-        it.contains("needs 5 nodes")
-    })
-    .await?;
+    tab.says("obstacle", "needs 5 nodes").await?;
     for (id, words) in [("bad", refused.as_str()), ("odd", "7")] {
         choose(&tab, id).await?;
         tab.press("do-it").await?;
-        tab.shows("experiment-told", words, |it| it.contains(words))
-            .await?;
+        tab.says("experiment-told", words).await?;
     }
     // A step that acts must tell the user what to do.
     let mute = "tabraftExperiments.add({ id: 'mute', title: 'Mute', about: 'Nothing.', nodes: 3,
         steps: [{ act: () => {}, seen: () => 'x' }], outcome: () => [] })";
-    let mute = tab.run(mute, Value::Null).await;
+    let mute = tab.execute(mute).await;
     ensure!(mute.is_err(), "a step without a text was accepted");
     choose(&tab, "wrong").await?;
     tab.press("do-it").await?;
@@ -177,31 +156,20 @@ pub async fn experiments_of_ones_own(case: &Case) -> Result<()> {
         rows.len() == 1 && rows[0].2.contains("does not hold"),
         "{rows:?}"
     );
-    tab.shows("experiment-told", "that the claim doesn't hold", |it| {
-        it.contains("not happen as expected")
-    })
-    .await?;
+    tab.says("experiment-told", "not happen as expected")
+        .await?;
 
     choose(&tab, "slow").await?;
     tab.press("do-it").await?;
-    tab.shows("step-0", "its step", |it| it.starts_with("Now"))
-        .await?;
+    tab.says_first("step-0", "Now").await?;
     tab.press("stop-it").await?;
-    tab.shows("experiment-told", "that the experiment was stopped", |it| {
-        it.contains("were undone")
-    })
-    .await?;
+    tab.says("experiment-told", "were undone").await?;
     // This would fail if the experiment's partition were still there.
     tab.put("after all", "1").await?;
     tab.agreement(3).await?;
     // An experiment that would ruin this cluster must run in another one.
     choose(&tab, "lost-quorum").await?;
-    let hidden: bool = tab
-        .eval(
-            "return document.querySelector('[data-testid=do-it]').hidden",
-            json!(null),
-        )
-        .await?;
+    let hidden: bool = tab.property("do-it", "hidden").await?;
     ensure!(hidden, "the page offers to run it here");
     let unknown = case
         .open("main", "&nodes=3&host=none&experiment=none-such")

@@ -1,18 +1,12 @@
 //! When a replica has two hosts, they never both write.
 
-use anyhow::{Result, ensure};
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::load::{self, Load, Shape};
+use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::storage;
-use tabraft_browser_tests::tab::Tab;
 
 /// A host whose lock is stolen ends and says so, and another host takes the replica. A zombie is a host that
 /// doesn't notice that it was replaced. It can't store anything once another host has opened the database.
 pub async fn same_id_twice(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    let other = case.open("main", "&nodes=3&host=none").await?;
-    other.healthy(3).await?;
+    let (tab, other) = case.open_with_client().await?;
     let load = Load::start(&other, "load", Shape::default()).await?;
     load.goes_on(&case.server, 50).await?;
 
@@ -28,12 +22,12 @@ pub async fn same_id_twice(case: &Case) -> Result<()> {
     load.goes_on(&case.server, 50).await?;
     let later = storage::replica(&other, id).await?;
     ensure!(left == later, "it kept writing without its lock");
-    other.run("harness.release()", Value::Null).await?;
+    other.execute("harness.release()").await?;
     other.call("start", json!([id])).await?;
     other.healthy(3).await?;
     let now = other.status().await?;
     let node = now.node(id)?;
-    ensure!(node.here && node.epoch > epoch, "{}", now.in_short());
+    ensure!(node.here && node.epoch > epoch, "{now}");
     ensure!(node.problem.is_empty(), "it still says {:?}", node.problem);
 
     // The host still has its lock, but another host has opened the database.
@@ -55,10 +49,7 @@ pub async fn same_id_twice(case: &Case) -> Result<()> {
         ensure!(epoch == two + 1, "epoch {epoch} after {two}");
     }
     load.goes_on(&case.server, 50).await?;
-    load.stop_without_failures().await?;
-    other.agreement(3).await?;
-    load::verify(&case.server, &other, "load").await?;
-    Ok(())
+    load.stop_and_verify(&case.server, &other, 3).await
 }
 
 /// Waits until a replica has failed with a problem that contains `words`.

@@ -1,13 +1,6 @@
 //! The first visit of a new user, and what the page remembers at the next visit.
 
-use std::time::{Duration, Instant};
-
-use anyhow::{Context, Result, ensure};
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::screen::Screen;
-use tabraft_browser_tests::tab::Tab;
-use tabraft_browser_tests::wait::{SOON, eventually};
+use tabraft_browser_tests::prelude::*;
 
 /// A new user only has the page's text. The first write takes one click, the page offers help after a crash,
 /// and the experiment that it suggests runs to its end.
@@ -21,8 +14,7 @@ pub async fn first_visit(case: &Case) -> Result<()> {
     for (field, text) in [("key", "mine"), ("value", "1")] {
         tab.press(field).await?;
         tab.type_keys(text).await?;
-        let look = "return document.querySelector(`[data-testid=${args}]`).value";
-        let typed: String = tab.eval(look, json!(field)).await?;
+        let typed: String = tab.property(field, "value").await?;
         ensure!(typed == text, "{field}: {typed}");
     }
 
@@ -31,10 +23,9 @@ pub async fn first_visit(case: &Case) -> Result<()> {
     tab.press(&format!("crash-{leader}")).await?;
     tab.leader_other_than(&[leader]).await?;
     let offer = format!("Start node {leader}");
-    tab.shows("help", &offer, |it| it == offer).await?;
+    tab.says_exactly("help", &offer).await?;
     tab.press("put").await?;
     tab.press("help").await?;
-    tab.healthy(3).await?;
     tab.agreement(3).await?;
     let crash = began.elapsed();
 
@@ -49,7 +40,7 @@ pub async fn first_visit(case: &Case) -> Result<()> {
                 let look = "const it = document.activeElement.getBoundingClientRect();
                 return [document.activeElement.dataset.testid,
                         it.top >= 0 && it.bottom <= innerHeight]";
-                let seen: Value = tab.eval(look, Value::Null).await?;
+                let seen: Value = tab.query(look).await?;
                 ensure!(seen == json!(["next-it", true]), "{seen}");
                 Ok(())
             },
@@ -62,12 +53,8 @@ pub async fn first_visit(case: &Case) -> Result<()> {
     tab.press("guide-me").await?;
     tab.press("stop-it").await?;
     tab.press("do-it").await?;
-    eventually("the outcome", Duration::from_secs(40), async || {
-        let said = tab.text("experiment-told").await?;
-        ensure!(said == "Everything happened as Raft promises.", "{said:?}");
-        Ok(())
-    })
-    .await?;
+    tab.says_exactly("experiment-told", "Everything happened as Raft promises.")
+        .await?;
     println!("  {}: first write {first:?}, crash {crash:?}", case.name);
     Ok(())
 }
@@ -75,29 +62,17 @@ pub async fn first_visit(case: &Case) -> Result<()> {
 /// Changed settings are stored. They apply at the next visit to the cluster, before a node starts. Settings
 /// that match the URL aren't stored, and another cluster with the same name doesn't get them.
 pub async fn settings_kept(case: &Case) -> Result<()> {
-    let tab = case
-        .open("main", "&nodes=3&host=auto&catchup_entries=77")
-        .await?;
-    tab.healthy(3).await?;
+    let tab = case.open_healthy(3, "&catchup_entries=77").await?;
     tab.fill("settings-snapshot-entries", "20").await?;
     tab.choose("settings-salvage", "off").await?;
     tab.press("settings-apply").await?;
-    tab.shows("settings-told", "that the settings were applied", |it| {
-        it.contains("kept for this cluster")
-    })
-    .await?;
-    ensure!(
-        kept(&tab).await?.contains("\"snapshotEntries\":20"),
-        "{}",
-        kept(&tab).await?
-    );
+    tab.says("settings-told", "kept for this cluster").await?;
+    let stored = kept(&tab).await?;
+    ensure!(stored.contains("\"snapshotEntries\":20"), "{stored}");
     tab.reload().await?;
     tab.healthy(3).await?;
-    ensure!(
-        in_force(&tab).await? == json!([20, 77, false]),
-        "{}",
-        in_force(&tab).await?
-    );
+    let now = in_force(&tab).await?;
+    ensure!(now == json!([20, 77, false]), "{now}");
     // The nodes use these settings.
     for n in 0..60 {
         tab.put(&format!("k{n}"), "1").await?;
@@ -108,22 +83,16 @@ pub async fn settings_kept(case: &Case) -> Result<()> {
     .await?;
     // Settings in a tab's URL only apply to that tab, and don't change what is stored.
     let other = case.open("main", "&host=none&snapshot_entries=500").await?;
-    ensure!(
-        in_force(&other).await? == json!([500, 5_000, false]),
-        "{}",
-        in_force(&other).await?
-    );
+    let now = in_force(&other).await?;
+    ensure!(now == json!([500, 5_000, false]), "{now}");
     let step_down = json!([{ "stepDownTicks": 321 }]);
     other.call("configure", step_down).await?;
     let both = ["\"snapshotEntries\":20", "\"stepDownTicks\":321"];
     let after = kept(&other).await?;
     ensure!(both.iter().all(|it| after.contains(it)), "{after}");
     // The other tabs apply its change, but not the settings of its URL.
-    ensure!(
-        in_force(&tab).await? == json!([20, 77, false]),
-        "{}",
-        in_force(&tab).await?
-    );
+    let now = in_force(&tab).await?;
+    ensure!(now == json!([20, 77, false]), "{now}");
     other.close().await?;
 
     // Change the settings back to those of the URL. Then there is nothing to store.
@@ -140,11 +109,8 @@ pub async fn settings_kept(case: &Case) -> Result<()> {
     tab.run(wrong, json!(name)).await?;
     tab.reload().await?;
     tab.healthy(3).await?;
-    ensure!(
-        in_force(&tab).await?[0] == json!(10_000),
-        "{}",
-        in_force(&tab).await?
-    );
+    let now = in_force(&tab).await?;
+    ensure!(now[0] == json!(10_000), "{now}");
     tab.call("configure", json!([{ "snapshotEntries": 30 }]))
         .await?;
     let spoil = "const key = `tabraft:${args}:settings`;
@@ -152,13 +118,8 @@ pub async fn settings_kept(case: &Case) -> Result<()> {
     tab.run(spoil, json!(name)).await?;
     ensure!(kept(&tab).await?.contains(":\"x"), "{}", kept(&tab).await?);
     tab.reload().await?;
-    eventually("the page to say so", SOON, async || {
-        let look = "return document.body.innerText";
-        let said: String = tab.eval(look, Value::Null).await?;
-        ensure!(said.contains("Settings kept for this cluster cannot be read."));
-        Ok(())
-    })
-    .await
+    tab.until("document.body.innerText.includes('Settings kept for this cluster cannot be read.')")
+        .await
 }
 
 async fn kept(tab: &Tab) -> Result<String> {
@@ -172,5 +133,5 @@ async fn kept(tab: &Tab) -> Result<String> {
 async fn in_force(tab: &Tab) -> Result<Value> {
     let look = "const it = await tabraft.settings();
         return [it.snapshotEntries, it.catchupEntries, it.salvage]";
-    tab.run(look, Value::Null).await
+    tab.execute(look).await
 }

@@ -2,18 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use anyhow::{Result, ensure};
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::load::{self, Load, Shape};
-use tabraft_browser_tests::wait::{SOON, eventually};
+use tabraft_browser_tests::prelude::*;
 
 /// While the cluster works, each channel gets garbage, truncated and bit-flipped copies of real messages, and
 /// messages of other versions. The cluster isn't harmed and reports no errors.
 pub async fn foreign_messages(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    let client = case.open("main", "&nodes=3&host=none").await?;
-    client.healthy(3).await?;
+    let (tab, client) = case.open_with_client().await?;
     client.put("k", "v").await?;
 
     // This tab has the same origin, but isn't part of the cluster.
@@ -21,9 +15,7 @@ pub async fn foreign_messages(case: &Case) -> Result<()> {
     let cluster = client.status().await?.cluster;
     let mut names: BTreeSet<String> = BTreeSet::new();
     for one in [&tab, &client] {
-        let created: Vec<String> = one
-            .eval("return [...harness.channels]", Value::Null)
-            .await?;
+        let created: Vec<String> = one.query("return [...harness.channels]").await?;
         names.extend(created.into_iter().filter(|it| it.contains(&cluster)));
     }
     let nodes = [
@@ -41,15 +33,11 @@ pub async fn foreign_messages(case: &Case) -> Result<()> {
         ensure!(known, "{cluster} has no channel {kind} among {names:?}");
     }
 
-    let load = Load::start(
-        &client,
-        "load",
-        Shape {
-            in_flight: 4,
-            ..Shape::default()
-        },
-    )
-    .await?;
+    let shape = Shape {
+        in_flight: 4,
+        ..Shape::default()
+    };
+    let load = Load::start(&client, "load", shape).await?;
     let listen = r#"
         harness.heard = {};
         harness.open = args.map((name) => {
@@ -65,10 +53,7 @@ pub async fn foreign_messages(case: &Case) -> Result<()> {
     stranger.run(listen, json!(names)).await?;
     eventually("real messages", SOON, async || {
         let counts: serde_json::Map<String, Value> = stranger
-            .eval(
-                "return Object.fromEntries(Object.entries(harness.heard).map(([k, v]) => [k, v.length]))",
-                Value::Null,
-            )
+            .query("return Object.fromEntries(Object.entries(harness.heard).map(([k, v]) => [k, v.length]))")
             .await?;
         // The leader gets requests, and the answers of its followers.
         for kind in [":node:", ":nodes", ":nodes:", ":client:"] {
@@ -79,7 +64,7 @@ pub async fn foreign_messages(case: &Case) -> Result<()> {
     })
     .await?;
 
-    let posted = stranger.run(POST_GARBAGE, Value::Null).await?;
+    let posted = stranger.execute(POST_GARBAGE).await?;
     ensure!(
         posted["frames"].as_u64() > Some(60),
         "no frames to distort: {posted}"
@@ -89,10 +74,9 @@ pub async fn foreign_messages(case: &Case) -> Result<()> {
     // There is still one leader, writes work, the replicas are equal, and no false data was accepted.
     load.goes_on(&case.server, 200).await?;
     load.stop_without_failures().await?;
-    client.healthy(3).await?;
     client.agreement(3).await?;
     load::verify(&case.server, &tab, "load").await?;
-    ensure!(client.get("k").await?.as_deref() == Some("v"));
+    client.ensure_value("k", "v").await?;
     let keys = client.status().await?.node(1)?.keys;
     let acked = case.server.acked_count("load") as u64;
     // The keys are "k" and those of the acknowledged writes. There are no others.
@@ -102,7 +86,7 @@ pub async fn foreign_messages(case: &Case) -> Result<()> {
     );
     for tab in [&tab, &client] {
         tab.put("after", "1").await?;
-        ensure!(tab.get("after").await?.as_deref() == Some("1"));
+        tab.ensure_value("after", "1").await?;
     }
     Ok(())
 }

@@ -1,9 +1,6 @@
 //! The runs of other programs: the page checks them and shows them line by line.
 
-use anyhow::{Result, ensure};
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::tab::error_of;
+use tabraft_browser_tests::prelude::*;
 
 /// Node c forgets that it has voted for a, so a and b both lead. Nobody writes a commit index.
 const RUN: &str = r#"=== RUN   TestElection
@@ -20,8 +17,7 @@ const RUN: &str = r#"=== RUN   TestElection
 /// A file of another Raft names the first broken promise. Its moment is shown on the map, in the logs and in the table, and
 /// each line before it can be shown, too.
 pub async fn run_of_another_raft(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=1&host=auto").await?;
-    tab.healthy(1).await?;
+    let tab = case.open_healthy(1, "").await?;
     let open = "await tabraft.openRun(new File([args], 'run.txt'))";
     let wrong = error_of(tab.run(open, json!("{id:1 state:leader term:1}")).await)?;
     ensure!(
@@ -30,19 +26,20 @@ pub async fn run_of_another_raft(case: &Case) -> Result<()> {
     );
 
     tab.run(open, json!(RUN)).await?;
-    tab.shows("trace-headline", "the broken promise", |it| {
-        it == "Two leaders in term 1: node a from line 6, node b from line 9"
-    })
+    tab.says_exactly(
+        "trace-headline",
+        "Two leaders in term 1: node a from line 6, node b from line 9",
+    )
     .await?;
-    tab.shows("sentence", "both leaders", |it| {
-        it.contains("Node a leads in term 1. Node b leads in term 1.")
-    })
+    tab.says(
+        "sentence",
+        "Node a leads in term 1. Node b leads in term 1.",
+    )
     .await?;
-    tab.shows("past-moment", "its time", |it| it.contains("0.600 s"))
-        .await?;
+    tab.says("past-moment", "0.600 s").await?;
     let cells = "return [...document.querySelectorAll('tbody.card')]\
                  .map((it) => ['.id', '.term', '.vote', '.commit'].map((at) => it.querySelector(at).textContent).join())";
-    let rows: Vec<String> = tab.eval(cells, json!(null)).await?;
+    let rows: Vec<String> = tab.query(cells).await?;
     ensure!(
         rows == ["Node a,1,a,–", "Node b,1,b,–", "Node c,1,b,–"],
         "{rows:?}"
@@ -59,11 +56,10 @@ pub async fn run_of_another_raft(case: &Case) -> Result<()> {
         it.ends_with("Node a leads in term 1.")
     })
     .await?;
-    tab.shows("past-moment", "its time", |it| it.contains("0.400 s"))
-        .await?;
+    tab.says("past-moment", "0.400 s").await?;
     // The map shows the message that this line is about.
     let sent = "return [...document.querySelectorAll('.votes b')].map((it) => it.textContent)";
-    let sent: Vec<String> = tab.eval(sent, json!(null)).await?;
+    let sent: Vec<String> = tab.query(sent).await?;
     ensure!(sent == ["AppendEntries"], "{sent:?}");
     tab.press("close-run").await?;
     tab.healthy(1).await?;
@@ -74,10 +70,7 @@ pub async fn run_of_another_raft(case: &Case) -> Result<()> {
                 const dataTransfer = new DataTransfer(); dataTransfer.items.add(file);\
                 document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }))";
     tab.run(drop, json!(RUN)).await?;
-    tab.shows("run-about", "the dropped file", |it| {
-        it.contains("dropped.txt")
-    })
-    .await?;
+    tab.says("run-about", "dropped.txt").await?;
     Ok(())
 }
 
@@ -113,13 +106,12 @@ fn messages() -> String {
 /// Messages alone show terms, votes, logs and commands, what each line changes, and the cause of a finding. A file that
 /// unpacks to too much is refused.
 pub async fn messages_of_another_raft(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=1&host=auto").await?;
-    tab.healthy(1).await?;
+    let tab = case.open_healthy(1, "").await?;
     let bomb = "const part = new Uint8Array(1 << 20).fill(32); let left = 513;\
                 const text = new ReadableStream({ pull: (to) => (left-- ? to.enqueue(part) : to.close()) });\
                 const packed = await new Response(text.pipeThrough(new CompressionStream('gzip'))).blob();\
                 await tabraft.openRun(new File([packed], 'large.gz'))";
-    let wrong = error_of(tab.run(bomb, json!(null)).await)?;
+    let wrong = error_of(tab.execute(bomb).await)?;
     ensure!(
         wrong.code == "BAD_FILE" && wrong.message.contains("512 MiB"),
         "{wrong}"
@@ -127,32 +119,22 @@ pub async fn messages_of_another_raft(case: &Case) -> Result<()> {
 
     let open = "await tabraft.openRun(new File([args], 'run.txt'))";
     tab.run(open, json!(messages())).await?;
-    tab.shows("trace-headline", "the broken promise", |it| {
-        it.starts_with("Node n2 leads in term 4 (line 13) without")
-    })
+    tab.says_first(
+        "trace-headline",
+        "Node n2 leads in term 4 (line 13) without",
+    )
     .await?;
-    tab.shows("trace-verdict", "the test's failure", |it| {
-        it.contains("--- FAIL: TestFigure8 (line 15)")
-    })
-    .await?;
+    tab.says("trace-verdict", "--- FAIL: TestFigure8 (line 15)")
+        .await?;
     tab.until("[...document.querySelectorAll('.logs .command')].map((it) => it.textContent).join() === '1: x,1: x,2: y'")
         .await?;
     tab.press("tab-events").await?;
     tab.until("document.querySelector('.events').textContent.includes('sends “accepted” to node n0; appends entry 1')")
         .await?;
 
-    tab.run(
-        "document.querySelector('[data-testid=trace-began] button').click()",
-        json!(null),
-    )
-    .await?;
-    tab.shows("trace-causes", "the causes of the first mistake", |it| {
-        it.contains("compare the entry's term")
-    })
-    .await?;
-    tab.shows("sentence", "the leader of that moment", |it| {
-        it.contains("Node n0 leads in term 3.")
-    })
-    .await?;
+    tab.execute("document.querySelector('[data-testid=trace-began] button').click()")
+        .await?;
+    tab.says("trace-causes", "compare the entry's term").await?;
+    tab.says("sentence", "Node n0 leads in term 3.").await?;
     Ok(())
 }

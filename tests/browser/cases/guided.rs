@@ -1,10 +1,6 @@
 //! Experiments whose steps the user takes, using the controls that each step names.
 
-use anyhow::{Result, ensure};
-use serde_json::Value;
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::tab::Tab;
-use tabraft_browser_tests::wait::eventually;
+use tabraft_browser_tests::prelude::*;
 
 use crate::experiments::{Row, WHOLE, choose, outcome};
 
@@ -12,12 +8,8 @@ use crate::experiments::{Row, WHOLE, choose, outcome};
 /// user does, and finds the same results.
 pub async fn experiment_by_hand(case: &Case) -> Result<()> {
     let tab = case
-        .open(
-            "main",
-            "&nodes=3&host=auto&experiment=leader-crash&tick_ms=200",
-        )
+        .open_healthy(3, "&experiment=leader-crash&tick_ms=200")
         .await?;
-    tab.healthy(3).await?;
     tab.press("let-me").await?;
     waits(&tab, 0, "No key written in this step yet").await?;
     tab.press("put").await?;
@@ -27,10 +19,8 @@ pub async fn experiment_by_hand(case: &Case) -> Result<()> {
     waits(&tab, 1, &now).await?;
     // Look at the first step again, and at the cluster as it was.
     tab.press("step-before").await?;
-    tab.shows("guide-now", "what happened", |it| it.contains("Why? "))
-        .await?;
-    tab.shows("sentence", "the past", |it| it.contains("as of "))
-        .await?;
+    tab.says("guide-now", "Why? ").await?;
+    tab.says("sentence", "as of ").await?;
     tab.press("next-it").await?;
     waits(&tab, 1, &now).await?;
     tab.shows("sentence", "the present", |it| !it.contains("as of "))
@@ -54,15 +44,15 @@ pub async fn experiment_by_hand(case: &Case) -> Result<()> {
         now != old.leader || term > old.term,
         "{now} leads in term {term}"
     );
-    ensure!(tab.get("greeting").await?.as_deref() == Some("hello"));
+    tab.ensure_value("greeting", "hello").await?;
     Ok(())
 }
 
 /// The user takes the steps about a full disk, a leader without a majority, and compaction. Then there is an
 /// election in which the user asks the page to take each step.
 pub async fn experiments_by_hand(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.healthy(3).await?;
+    let tab = case.open_healthy(3, "").await?;
+    every_step_has_words(&tab).await?;
     full_disk(&tab).await?;
     stale_leader(&tab).await?;
     compaction(&tab).await?;
@@ -125,7 +115,7 @@ pub async fn cut_off(tab: &Tab, id: u64) -> Result<()> {
 async fn compaction(tab: &Tab) -> Result<()> {
     begin(tab, "compaction").await?;
     waits(tab, 0, "Snapshot entries is").await?;
-    let before = settings(tab).await?;
+    let before = tab.settings().await?;
     tab.fill("settings-snapshot-entries", "200").await?;
     tab.fill("settings-catchup-entries", "50").await?;
     tab.press("settings-apply").await?;
@@ -146,13 +136,9 @@ async fn compaction(tab: &Tab) -> Result<()> {
     done(tab, 4).await?;
     let rows = holds(tab).await?;
     ensure!(rows[0].1.contains("from the majority"), "{rows:?}");
-    let after = settings(tab).await?;
+    let after = tab.settings().await?;
     ensure!(before == after, "{before} before, {after} after");
     Ok(())
-}
-
-async fn settings(tab: &Tab) -> Result<Value> {
-    tab.run("return tabraft.settings()", Value::Null).await
 }
 
 pub async fn begin(tab: &Tab, id: &str) -> Result<()> {
@@ -195,8 +181,7 @@ async fn holds(tab: &Tab) -> Result<Vec<Row>> {
 
 /// A step that acts says what the user should do, or that the page does it. A step without either text only
 /// observes. The test finds a step's actions by searching its source code for calls.
-pub async fn every_step_has_words(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=1&host=none").await?;
+async fn every_step_has_words(tab: &Tab) -> Result<()> {
     let look = r#"
         const calls = "put|delete|cas|crash|start|stop|pause|resume|openTab|partition|link|heal|addNode|promote|" +
             "removeNode|replace|transferLeader|snapshot|exportSnapshot|restore|disk|corrupt|wipe|configure|load|stopLoad";
@@ -216,7 +201,7 @@ pub async fn every_step_has_words(case: &Case) -> Result<()> {
             }
         }
         return wrong"#;
-    let wrong: Vec<String> = tab.eval(look, Value::Null).await?;
+    let wrong: Vec<String> = tab.query(look).await?;
     ensure!(wrong.is_empty(), "{wrong:#?}");
     Ok(())
 }

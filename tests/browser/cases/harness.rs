@@ -1,13 +1,9 @@
 //! Tests of the test framework. A passing test only means something if it would fail with a bad page.
 
-use anyhow::{Result, ensure};
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::ensure_kept;
 use tabraft_browser_tests::load::verify;
+use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::server::COLLECTOR;
-use tabraft_browser_tests::tab::{Tab, code_of};
-use tabraft_browser_tests::wait::{SOON, eventually, is_broken};
+use tabraft_browser_tests::wait::is_broken;
 
 const DEEDS: [&str; 6] = [
     "printed in the page",
@@ -78,12 +74,9 @@ pub async fn harness_notices(case: &Case) -> Result<()> {
 }
 
 async fn errors_are_errors(tab: &Tab) -> Result<()> {
-    let fine = code_of(tab.run("return 1", Value::Null).await);
+    let fine = code_of(tab.execute("return 1").await);
     ensure!(fine.is_err(), "an answer counts as an error");
-    let no_error = code_of(
-        tab.run("throw { code: 'TIMEOUT', message: 'x' }", Value::Null)
-            .await,
-    );
+    let no_error = code_of(tab.execute("throw { code: 'TIMEOUT', message: 'x' }").await);
     ensure!(no_error.is_err(), "a plain object counts as an Error");
     let error = "throw Object.assign(new Error('late'), { code: args })";
     ensure!(code_of(tab.run(error, json!("TIMEOUT")).await)? == "TIMEOUT");

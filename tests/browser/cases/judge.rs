@@ -1,14 +1,8 @@
 //! The linearizability check of a tab's operations in the page.
 
-use std::time::Duration;
-
-use anyhow::{Context, Result, ensure};
-use serde_json::{Value, json};
 use tabraft::check::edn;
 use tabraft::check::linear::{Verdict, check};
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::tab::Tab;
-use tabraft_browser_tests::wait::{SOON, eventually};
+use tabraft_browser_tests::prelude::*;
 
 /// The timeout for a verdict, which waits for reports from other tabs.
 const VERDICT: Duration = Duration::from_secs(20);
@@ -21,7 +15,7 @@ async fn verdict(tab: &Tab) -> Result<Value> {
 /// What `tabraft check` finds in the history that the tab saves.
 async fn verdict_on_file(tab: &Tab) -> Result<Verdict> {
     let look = "return (await tabraft.exportHistory()).text()";
-    let text: String = tab.eval(look, Value::Null).await?;
+    let text: String = tab.query(look).await?;
     let saved = edn::read(&text)?;
     Ok(check(&saved.operations, saved.initial, 1_000_000))
 }
@@ -29,12 +23,9 @@ async fn verdict_on_file(tab: &Tab) -> Result<Verdict> {
 /// A tab's operations are recorded, checked, shown, and saved in Jepsen's format. Stale reads aren't
 /// included, and neither are operations whose error guarantees that nothing happened.
 pub async fn verdict_of_a_tab(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.healthy(3).await?;
-    tab.shows("verdict", "no verdict yet", |it| {
-        it == "No operations of this tab to check yet."
-    })
-    .await?;
+    let tab = case.open_healthy(3, "").await?;
+    tab.says_exactly("verdict", "No operations of this tab to check yet.")
+        .await?;
     let work = r#"
         for (let n = 0; n < 40; n++) {
             const key = `k${n % 4}`;
@@ -47,20 +38,18 @@ pub async fn verdict_of_a_tab(case: &Case) -> Result<()> {
         await tabraft.put("", "x").catch(() => {});
         await tabraft.put("k", "x".repeat(2 ** 20 + 1)).catch(() => {});
     "#;
-    tab.run(work, Value::Null).await?;
+    tab.execute(work).await?;
     let found = verdict(&tab).await?;
     ensure!(
         found == json!({ "linearizable": true, "ops": 160, "leftOut": 0 }),
         "{found}"
     );
-    tab.shows("verdict", "the verdict", |it| {
-        it == "Linearizable: 160 operations checked."
-    })
-    .await?;
+    tab.says_exactly("verdict", "Linearizable: 160 operations checked.")
+        .await?;
 
     let look = "const { operations, clockErrorMs } = await tabraft.history();\
                 return [operations.length, operations[0], clockErrorMs]";
-    let (count, first, error_ms): (usize, Value, f64) = tab.eval(look, Value::Null).await?;
+    let (count, first, error_ms): (usize, Value, f64) = tab.query(look).await?;
     ensure!(count == 160, "{count} operations");
     let told = [
         "client",
@@ -79,7 +68,7 @@ pub async fn verdict_of_a_tab(case: &Case) -> Result<()> {
     ensure!(error_ms < 1_000.0, "{error_ms} ms from the wall clock");
 
     let look = "const file = await tabraft.exportHistory(); return [file.name, await file.text()]";
-    let (name, text): (String, String) = tab.eval(look, Value::Null).await?;
+    let (name, text): (String, String) = tab.query(look).await?;
     ensure!(name.ends_with("-history.edn"), "{name}");
     let lines: Vec<&str> = text.lines().collect();
     ensure!(lines.len() == 1 + 2 * 160, "{} lines", lines.len());
@@ -130,7 +119,7 @@ pub async fn keys_of_others(case: &Case) -> Result<()> {
     tab.put("late", "2").await?;
     let late = case.open("main", "&nodes=3&host=none").await?;
     late.put("late", "1").await?;
-    ensure!(tab.get("late").await?.as_deref() == Some("1"));
+    tab.ensure_value("late", "1").await?;
     let found = verdict(&tab).await?;
     ensure!(found["linearizable"] == json!(true), "{found}");
     late.close().await?;
@@ -139,9 +128,9 @@ pub async fn keys_of_others(case: &Case) -> Result<()> {
                    BroadcastChannel.prototype.postMessage = function (message) {\
                        if (!this.name.endsWith(':writes')) post.call(this, message);\
                    }";
-    other.run(silence, Value::Null).await?;
+    other.execute(silence).await?;
     other.put("mine", "1").await?;
-    ensure!(tab.get("mine").await?.as_deref() == Some("1"));
+    tab.ensure_value("mine", "1").await?;
     let found = verdict(&tab).await?;
     ensure!(found["linearizable"] == json!(false), "{found}");
     let reason = found["reason"].as_str().unwrap_or_default();
@@ -152,25 +141,17 @@ pub async fn keys_of_others(case: &Case) -> Result<()> {
         matches!(&on_file, Verdict::NotLinearizable { key, .. } if key == "mine"),
         "{on_file:?}"
     );
-    tab.shows("verdict", "the contradiction", |it| {
-        it.starts_with(&format!("Not linearizable: {words}"))
-    })
-    .await?;
+    tab.says_first("verdict", &format!("Not linearizable: {words}"))
+        .await?;
     // The timeline shows the contradiction at the time when it was found. It is only drawn while it is
     // visible.
-    {
-        let driver = tab.browser.driver_at(&tab.window).await?;
-        driver
-            .cdp()
-            .send_raw("Page.bringToFront", json!({}))
-            .await?;
-    }
+    tab.cdp("Page.bringToFront", json!({})).await?;
     tab.reveal("timeline").await?;
     let look = "const row = document.querySelector('[data-testid=timeline-0]');\
                 row?.scrollIntoView({ block: 'center' });\
                 return row?.querySelector('[data-kind=contradiction]')?.title ?? null";
     eventually("the contradiction on the timeline", SOON, async || {
-        let title: Option<String> = tab.eval(look, Value::Null).await?;
+        let title: Option<String> = tab.query(look).await?;
         let title = title.context("there is no mark")?;
         ensure!(title.contains(words), "{title}");
         Ok(())

@@ -1,10 +1,6 @@
 //! The page's layout doesn't jump when something happens in the cluster.
 
-use anyhow::{Context, Result, ensure};
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::screen::Screen;
-use tabraft_browser_tests::tab::Tab;
+use tabraft_browser_tests::prelude::*;
 
 /// The largest allowed layout shift, as Chromium measures it: the part of the screen that moved, times the
 /// distance. Chromium considers a total of up to 0.1 good for a whole visit, but this limit is for each
@@ -24,8 +20,7 @@ pub async fn nothing_jumps(case: &Case) -> Result<()> {
         tab.on_screen(screen).await?;
         tab.healthy(3).await?;
         tab.put("first", "1").await?;
-        tab.shows("keys", "the first key", |it| it.contains("first"))
-            .await?;
+        tab.says("keys", "first").await?;
         let watch = "harness.shifts = [];
             const name = ({ node }) => {
               const of = node?.nodeType === 1 ? node : node?.parentElement;
@@ -38,10 +33,10 @@ pub async fn nothing_jumps(case: &Case) -> Result<()> {
                 harness.shifts.push({ value, of });
               }
             }).observe({ type: 'layout-shift' })";
-        tab.run(watch, Value::Null).await?;
+        tab.execute(watch).await?;
         events(&tab).await?;
         // Each shift comes with the elements that moved, and from where to where.
-        let seen: Vec<Value> = tab.eval("return harness.shifts", Value::Null).await?;
+        let seen: Vec<Value> = tab.query("return harness.shifts").await?;
         let most = seen.iter().filter_map(|it| it["value"].as_f64());
         let most = most.fold(0.0, f64::max);
         println!("  {}: {most:.4} at {screen}", case.name);
@@ -50,7 +45,7 @@ pub async fn nothing_jumps(case: &Case) -> Result<()> {
         let jump = "document.querySelector('main').style.paddingTop = '120px';
             await new Promise((done) => setTimeout(done, 500));
             return harness.shifts.length";
-        let after: usize = tab.eval(jump, Value::Null).await?;
+        let after: usize = tab.query(jump).await?;
         ensure!(after > seen.len(), "a jump wasn't measured");
     }
     Ok(())
@@ -59,38 +54,25 @@ pub async fn nothing_jumps(case: &Case) -> Result<()> {
 async fn events(tab: &Tab) -> Result<()> {
     let old = tab.healthy(3).await?;
     tab.call("crash", json!([old])).await?;
-    shows(tab, "degraded").await?;
+    tab.shows_badge("degraded").await?;
     tab.call("start", json!([old])).await?;
     tab.healthy(3).await?;
-    shows(tab, "healthy").await?;
+    tab.shows_badge("healthy").await?;
 
     let leader = tab.healthy(3).await?;
-    let others: Vec<u64> = (1..=3).filter(|id| *id != leader).collect();
-    tab.call("partition", json!([[[leader], others]])).await?;
-    shows(tab, "degraded").await?;
+    tab.isolate(leader, 3).await?;
+    tab.shows_badge("degraded").await?;
     tab.leader_other_than(&[leader]).await?;
     tab.call("heal", json!([])).await?;
     tab.healthy(3).await?;
-    shows(tab, "healthy").await?;
+    tab.shows_badge("healthy").await?;
 
-    let sleeper = *tab
-        .status()
-        .await?
-        .followers()
-        .first()
-        .context("there is no follower")?;
+    let sleeper = tab.status().await?.followers()[0];
     tab.call("pause", json!([sleeper])).await?;
-    shows(tab, "degraded").await?;
+    tab.shows_badge("degraded").await?;
     tab.call("resume", json!([sleeper])).await?;
-    shows(tab, "healthy").await?;
+    tab.shows_badge("healthy").await?;
     tab.put("second", "2").await?;
-    tab.shows("keys", "the second key", |it| it.contains("second"))
-        .await?;
-    Ok(())
-}
-
-async fn shows(tab: &Tab, word: &str) -> Result<()> {
-    tab.shows("badge", word, |it| it.eq_ignore_ascii_case(word))
-        .await?;
+    tab.says("keys", "second").await?;
     Ok(())
 }

@@ -1,13 +1,6 @@
 //! The page with only a keyboard.
 
-use anyhow::{Result, ensure};
-use serde::Deserialize;
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::screen::Screen;
-use tabraft_browser_tests::tab::Tab;
-use tabraft_browser_tests::wait::{SOON, eventually};
-use thirtyfour::Key;
+use tabraft_browser_tests::prelude::*;
 
 /// From the first load, a user with only a keyboard writes a key, finds the leader, crashes it, reads how the
 /// cluster recovered, cuts a link, heals it, and opens the list of shortcuts, on a wide and on a narrow
@@ -31,42 +24,34 @@ pub async fn keys_alone(case: &Case) -> Result<()> {
 /// `?` works as soon as the page is open, Escape leaves a field, and `X` leads to the guide's next step, not to its end.
 pub async fn experiment_by_keys(case: &Case) -> Result<()> {
     let tab = case.open("main", "").await?;
-    let at = async |name: &str| {
-        tab.until(&format!("document.activeElement === the('{name}')"))
-            .await
-    };
-    let press = async |key: Key| tab.type_keys(&String::from(key.value())).await;
     tab.healthy(3).await?;
-    at("key").await?;
+    tab.until_focused("key").await?;
     tab.type_keys("?").await?;
-    at("keys-close").await?;
-    press(Key::Escape).await?;
-    at("key").await?;
-    press(Key::Escape).await?;
+    tab.until_focused("keys-close").await?;
+    tab.press_key(Key::Escape).await?;
+    tab.until_focused("key").await?;
+    tab.press_key(Key::Escape).await?;
     tab.type_keys("x").await?;
-    at("guide-me").await?;
-    press(Key::Enter).await?;
+    tab.until_focused("guide-me").await?;
+    tab.press_key(Key::Enter).await?;
     // The third step only looks.
     for acts in [true, true, false, true] {
         if acts {
             tab.until("the('help-it') && the('help-it').ariaDisabled !== 'true'")
                 .await?;
             tab.type_keys("x").await?;
-            at("next-it").await?;
-            press(Key::Tab).await?;
-            at("help-it").await?;
-            press(Key::Enter).await?;
+            tab.until_focused("next-it").await?;
+            tab.press_key(Key::Tab).await?;
+            tab.until_focused("help-it").await?;
+            tab.press_key(Key::Enter).await?;
         }
         tab.until("the('next-it').ariaDisabled !== 'true'").await?;
         tab.type_keys("x").await?;
-        at("next-it").await?;
-        press(Key::Enter).await?;
+        tab.until_focused("next-it").await?;
+        tab.press_key(Key::Enter).await?;
     }
-    tab.shows("experiment-told", "the verdict", |it| {
-        it.contains("as Raft promises")
-    })
-    .await
-    .map(drop)
+    tab.says("experiment-told", "as Raft promises").await?;
+    Ok(())
 }
 
 async fn main_path(hands: &Hands<'_>) -> Result<()> {
@@ -84,10 +69,9 @@ async fn main_path(hands: &Hands<'_>) -> Result<()> {
     hands.at("value").await?;
     hands.fill("what?").await?;
     hands.press(Key::Enter).await?;
-    tab.shows("result", "a write", |it| it.contains("Written at index"))
-        .await?;
+    tab.says("result", "Written at index").await?;
     hands.at("value").await?;
-    ensure!(tab.get("wmnles").await?.as_deref() == Some("what?"));
+    tab.ensure_value("wmnles", "what?").await?;
 
     // Find the leader and crash it.
     hands.press(Key::Tab).await?;
@@ -106,10 +90,7 @@ async fn main_path(hands: &Hands<'_>) -> Result<()> {
         format!("Node {next} leads"),
         format!("Node {leader} has crashed"),
     );
-    tab.shows("sentence", "who leads and who crashed", |it| {
-        it.contains(&leads) && it.contains(&crashed)
-    })
-    .await?;
+    tab.says_all("sentence", &[&leads, &crashed]).await?;
     hands.at(&crash).await?;
 
     // Start it again.
@@ -130,11 +111,7 @@ async fn main_path(hands: &Hands<'_>) -> Result<()> {
     hands.picture("keyboard-link").await?;
     hands.tab_to("heal").await?;
     hands.press(Key::Enter).await?;
-    eventually("no faults", SOON, async || {
-        ensure!(!tab.is_enabled("heal").await?, "a link is still cut");
-        Ok(())
-    })
-    .await?;
+    tab.until("the('heal').ariaDisabled === 'true'").await?;
     hands.at("heal").await?;
     tab.healthy(3).await?;
 
@@ -161,22 +138,14 @@ async fn main_path(hands: &Hands<'_>) -> Result<()> {
     // When a card disappears with its node, the focus moves to the part of the page around it.
     tab.call("stop", json!([3])).await?;
     tab.call("removeNode", json!([3])).await?;
-    eventually("the button that wipes the node", SOON, async || {
-        ensure!(tab.has("wipe-3").await?, "it isn't there");
-        Ok(())
-    })
-    .await?;
+    tab.until("the('wipe-3')").await?;
     tab.focus("wipe-3").await?;
     hands.press(Key::Enter).await?;
     hands.at("keep-wipe-3").await?;
     hands.type_holding(Key::Shift, Key::Tab).await?;
     hands.at("confirm-wipe-3").await?;
     hands.press(Key::Enter).await?;
-    eventually("the card to disappear", SOON, async || {
-        ensure!(!tab.has("node-3").await?, "it is still there");
-        Ok(())
-    })
-    .await?;
+    tab.until("!the('node-3')").await?;
     hands.at("nodes-title").await
 }
 
@@ -197,9 +166,7 @@ async fn one_way(hands: &Hands<'_>) -> Result<()> {
     hands.fill("25").await?;
     hands.picture("keyboard-form").await?;
     hands.press(Key::Enter).await?;
-    let said = tab
-        .shows("map-told", "the result", |it| it.contains("25 %"))
-        .await?;
+    let said = tab.says("map-told", "25 %").await?;
     ensure!(said.starts_with("The link from "), "{said}");
     ensure!(hands.focused().await?.name.starts_with("link-"));
     tab.call("heal", json!([])).await?;
@@ -218,10 +185,8 @@ async fn list_of_keys(hands: &Hands<'_>) -> Result<()> {
     hands.press(Key::Tab).await?;
     hands.at("single-keys").await?;
     hands.press(Key::Space).await?;
-    tab.shows("single-keys-told", "the switch", |it| {
-        it == "Single-key shortcuts are off."
-    })
-    .await?;
+    tab.says_exactly("single-keys-told", "Single-key shortcuts are off.")
+        .await?;
     hands.press(Key::Escape).await?;
     hands.at(&before).await?;
     // While shortcuts are off, neither the letters nor `?` have an effect, even after a reload.
@@ -231,8 +196,7 @@ async fn list_of_keys(hands: &Hands<'_>) -> Result<()> {
     tab.reload().await?;
     tab.healthy(3).await?;
     // Until the cluster is healthy, there is an additional button before the others.
-    tab.shows("badge", "healthy", |it| it.eq_ignore_ascii_case("healthy"))
-        .await?;
+    tab.shows_badge("healthy").await?;
     // A button among the tools still opens the list.
     hands.enter().await?;
     hands.tab_back_to("tools").await?;
@@ -245,10 +209,8 @@ async fn list_of_keys(hands: &Hands<'_>) -> Result<()> {
     hands.at("keys-close").await?;
     hands.press(Key::Tab).await?;
     hands.press(Key::Space).await?;
-    tab.shows("single-keys-told", "the switch", |it| {
-        it == "Single-key shortcuts are on."
-    })
-    .await?;
+    tab.says_exactly("single-keys-told", "Single-key shortcuts are on.")
+        .await?;
     hands.press(Key::Escape).await?;
     hands.at("list-keys").await
 }
@@ -291,9 +253,9 @@ impl Hands<'_> {
     /// Moves the focus into a page that was just loaded. The browser may not pass the first key on to it.
     async fn enter(&self) -> Result<()> {
         eventually("the focus on the page", SOON, async || {
-            self.tab.type_keys(&String::from(Key::Tab.value())).await?;
+            self.tab.press_key(Key::Tab).await?;
             let look = "return document.activeElement !== document.body";
-            let there: bool = self.tab.eval(look, Value::Null).await?;
+            let there: bool = self.tab.query(look).await?;
             ensure!(there, "it isn't there");
             Ok(())
         })
@@ -367,9 +329,9 @@ impl Hands<'_> {
                 seen: inside && !!top && (it.contains(top) || top.contains(it)),\
             }";
         eventually("the focus to be seen", SOON, async || {
-            let found: Option<Focused> = self.tab.eval(look, Value::Null).await?;
+            let found: Option<Focused> = self.tab.query(look).await?;
             let Some(found) = found else {
-                anyhow::bail!("nothing has the focus");
+                bail!("nothing has the focus");
             };
             ensure!(found.ring && found.seen, "{found:?} at {}", self.screen);
             Ok(found)

@@ -1,10 +1,6 @@
 //! What must be large enough, in view and within reach: by finger, zoomed, on paper, and with many nodes.
 
-use anyhow::{Result, ensure};
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::screen::Screen;
-use tabraft_browser_tests::tab::Tab;
+use tabraft_browser_tests::prelude::*;
 
 const PHONE: Screen = Screen::new(390, 664, false);
 const LAPTOP: Screen = Screen::new(1280, 800, false);
@@ -36,9 +32,8 @@ pub async fn fit_for_fingers(case: &Case) -> Result<()> {
         for pane in [
             "write", "logs", "keys", "nodes", "timeline", "events", "load",
         ] {
-            let choose = "document.querySelector(`[data-testid=tab-${args}]`).click()";
-            tab.run(choose, json!(pane)).await?;
-            let unfit: Vec<String> = tab.eval(UNFIT_FOR_FINGERS, Value::Null).await?;
+            tab.force_click(&format!("tab-{pane}")).await?;
+            let unfit: Vec<String> = tab.query(UNFIT_FOR_FINGERS).await?;
             ensure!(unfit.is_empty(), "{pane}: {unfit:#?}");
         }
     }
@@ -53,7 +48,7 @@ async fn swipe_up_from_the_time_bar(tab: &Tab) -> Result<()> {
             const place = { clientX: x + 100 + by, clientY: y + 20 - 5 * by };
             bar.dispatchEvent(new PointerEvent(type, { pointerType: 'touch', bubbles: true, ...place }));
         }";
-    tab.run(swipe, Value::Null).await.map(drop)
+    tab.execute(swipe).await.map(drop)
 }
 
 /// At 200 %, the page opens at its top. Paper has the keys, the logs and the whole table, whatever tab is in front.
@@ -101,7 +96,7 @@ pub async fn labels_of_many_nodes(case: &Case) -> Result<()> {
         ].map((it) => it.outerHTML)";
     for screen in [LAPTOP, Screen::new(2560, 1440, false), PHONE] {
         tab.on_screen(screen).await?;
-        let wrong: Vec<String> = tab.eval(look, Value::Null).await?;
+        let wrong: Vec<String> = tab.query(look).await?;
         ensure!(wrong.is_empty(), "at {screen}: {wrong:#?}");
     }
     Ok(())

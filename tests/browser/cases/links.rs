@@ -1,12 +1,6 @@
 //! Making links slow, lossy or one-way with the page alone.
 
-use anyhow::{Context, Result, ensure};
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::screen::Screen;
-use tabraft_browser_tests::tab::Tab;
-use tabraft_browser_tests::wait::{SOON, eventually};
-use thirtyfour::Key;
+use tabraft_browser_tests::prelude::*;
 
 /// Shorter than an election timeout, so that the leader doesn't change.
 const LATE_MS: f64 = 250.0;
@@ -15,14 +9,11 @@ const LATE_MS: f64 = 250.0;
 /// it takes effect: if the messages to all followers are late, commits are late, and if a direction is cut,
 /// nothing arrives.
 pub async fn link_faults_by_hand(case: &Case) -> Result<()> {
-    let tab = case
-        .open("main", "&nodes=3&host=auto&revive=manual")
-        .await?;
+    let tab = case.open_healthy(3, "&revive=manual").await?;
     let leader = tab.healthy(3).await?;
-    let others: Vec<u64> = (1..=3).filter(|id| *id != leader).collect();
+    let others = others(leader, 3);
     let (near, far) = (others[0], others[1]);
-    tab.shows("links-count", "no faults", |it| it == "all work")
-        .await?;
+    tab.says_exactly("links-count", "all work").await?;
     commits_in_time(&tab).await?;
 
     // The form refuses an invalid value and says why.
@@ -30,13 +21,9 @@ pub async fn link_faults_by_hand(case: &Case) -> Result<()> {
     tab.choose("link-state", "slow").await?;
     tab.fill("link-delay", "soon").await?;
     tab.press("link-set").await?;
-    says(
-        &tab,
-        "link-told",
-        "Delay must be a number from 0 to 60000 ms.",
-    )
-    .await?;
-    says(&tab, &way(leader, near), "works").await?;
+    tab.says("link-told", "Delay must be a number from 0 to 60000 ms.")
+        .await?;
+    tab.says(&way(leader, near), "works").await?;
 
     // Delay the messages to both followers. With only one of them delayed, the other would complete the
     // quorum.
@@ -44,9 +31,9 @@ pub async fn link_faults_by_hand(case: &Case) -> Result<()> {
         open_form(&tab, leader, to).await?;
         choose(&tab, leader, to, "slow", Some(("link-delay", LATE_MS))).await?;
         let said = format!("The link from {leader} to {to} delays messages by {LATE_MS} ms.");
-        says(&tab, "link-told", &said).await?;
-        says(&tab, &way(leader, to), "250 ms late").await?;
-        says(&tab, &way(to, leader), "works").await?;
+        tab.says("link-told", &said).await?;
+        tab.says(&way(leader, to), "250 ms late").await?;
+        tab.says(&way(to, leader), "works").await?;
     }
     let slow = commit(&tab).await?;
     ensure!(
@@ -58,38 +45,33 @@ pub async fn link_faults_by_hand(case: &Case) -> Result<()> {
         let on_the_map = format!("{leader}→{to} 250 ms");
         ensure!(words.contains(&on_the_map), "{on_the_map} in {words:?}");
     }
-    says(&tab, "links-count", "2 of 6 directions impaired").await?;
+    tab.says("links-count", "2 of 6 directions impaired")
+        .await?;
     pictures(&tab, "links-slow").await?;
     // The form begins with the current fault.
     open_form(&tab, near, far).await?;
     open_form(&tab, leader, far).await?;
-    let typed: String = tab
-        .eval(
-            "return document.querySelector('[data-testid=link-delay]').value",
-            Value::Null,
-        )
-        .await?;
+    let typed: String = tab.property("link-delay", "value").await?;
     ensure!(typed == "250", "the form begins with {typed:?}");
     choose(&tab, leader, far, "works", None).await?;
     commits_in_time(&tab).await?;
     tab.press("heal").await?;
-    says(&tab, "links-count", "all work").await?;
+    tab.says("links-count", "all work").await?;
 
     // Cut one direction. The follower receives nothing, but the others receive its messages.
     open_form(&tab, leader, near).await?;
     choose(&tab, leader, near, "cut", None).await?;
-    says(
-        &tab,
+    tab.says(
         "link-told",
         &format!("The link from {leader} to {near} is cut."),
     )
     .await?;
-    says(&tab, &way(leader, near), "cut").await?;
-    says(&tab, &way(near, leader), "works").await?;
+    tab.says(&way(leader, near), "cut").await?;
+    tab.says(&way(near, leader), "works").await?;
     let words = map_words(&tab).await?;
     ensure!(words == [format!("{leader}→{near} cut")], "{words:?}");
     let button = format!("link-{}-{}", leader.min(near), leader.max(near));
-    let label = label(&tab, &button).await?;
+    let label: String = tab.property(&button, "ariaLabel").await?;
     ensure!(
         label.starts_with("Restore the link")
             && label.ends_with(&format!(", cut from {leader} to {near}")),
@@ -105,8 +87,7 @@ pub async fn link_faults_by_hand(case: &Case) -> Result<()> {
     // The link's menu on the map restores it.
     tab.press(&button).await?;
     tab.press("map-menu/cut-link").await?;
-    says(&tab, "links-count", "all work").await?;
-    tab.healthy(3).await?;
+    tab.says("links-count", "all work").await?;
     tab.agreement(3).await?;
 
     // Combine all faults, in both directions, on a phone.
@@ -123,10 +104,10 @@ pub async fn link_faults_by_hand(case: &Case) -> Result<()> {
     let said = format!(
         "The link {a}–{b} delays messages by 20 to 30 ms, loses 5 %, doubles 50 %, both ways."
     );
-    says(&tab, "link-told", &said).await?;
+    tab.says("link-told", &said).await?;
     for (from, to) in [(a, b), (b, a)] {
         let words = "20 to 30 ms late, 5 % lost, 50 % doubled";
-        says(&tab, &way(from, to), words).await?;
+        tab.says(&way(from, to), words).await?;
     }
     pictures(&tab, "links-mixed").await?;
     tab.press("heal").await?;
@@ -138,10 +119,7 @@ pub async fn link_faults_by_hand(case: &Case) -> Result<()> {
 /// Nine nodes have 36 links. The list shows the links of one node, or only the impaired ones. With the
 /// keyboard, the map can open the form of any link.
 pub async fn many_links(case: &Case) -> Result<()> {
-    let tab = case
-        .open("main", "&nodes=9&host=auto&revive=manual")
-        .await?;
-    tab.healthy(9).await?;
+    let tab = case.open_healthy(9, "&revive=manual").await?;
     tab.until("the('link-8-9')").await?;
     ensure!(listed(&tab).await?.is_empty(), "{:?}", listed(&tab).await?);
     tab.choose("links-listed", "4").await?;
@@ -158,19 +136,10 @@ pub async fn many_links(case: &Case) -> Result<()> {
     // Open a link's menu from the map with the keyboard. Escape closes it.
     tab.focus("link-1-2").await?;
     tab.type_keys("c").await?;
-    let focused = async |wanted: &str| {
-        eventually(&format!("the focus at {wanted}"), SOON, async || {
-            let look = "return document.activeElement.dataset.testid ?? ''";
-            let at: String = tab.eval(look, Value::Null).await?;
-            ensure!(at == wanted, "the focus is at {at}");
-            Ok(())
-        })
-        .await
-    };
-    focused("link-direction").await?;
-    says(&tab, "map-menu", "Link 1–2").await?;
-    tab.type_keys(&Key::Escape.value().to_string()).await?;
-    focused("link-1-2").await?;
+    tab.until_focused("link-direction").await?;
+    tab.says("map-menu", "Link 1–2").await?;
+    tab.press_key(Key::Escape).await?;
+    tab.until_focused("link-1-2").await?;
     tab.press("heal").await?;
     tab.choose("links-listed", "all").await?;
     ensure!(listed(&tab).await?.len() == 36);
@@ -182,23 +151,17 @@ async fn listed(tab: &Tab) -> Result<Vec<String>> {
     let look =
         "return [...document.querySelectorAll('[data-testid=links] [data-testid^=edit-link-]')]
         .map((it) => it.dataset.testid.slice('edit-link-'.length))";
-    tab.eval(look, Value::Null).await
+    tab.query(look).await
 }
 
 fn way(from: u64, to: u64) -> String {
     format!("way-{from}-{to}")
 }
 
-async fn says(tab: &Tab, name: &str, words: &str) -> Result<()> {
-    tab.shows(name, words, |it| it.contains(words)).await?;
-    Ok(())
-}
-
 /// Opens a link's form if it isn't open.
 async fn open_form(tab: &Tab, one: u64, other: u64) -> Result<()> {
     let name = format!("edit-link-{}-{}", one.min(other), one.max(other));
-    let look = "return document.querySelector(`[data-testid=${args}]`).ariaExpanded";
-    if tab.eval::<String>(look, json!(name)).await? == "false" {
+    if tab.property::<String>(&name, "ariaExpanded").await? == "false" {
         tab.press(&name).await?;
     }
     Ok(())
@@ -267,12 +230,7 @@ async fn commits_in_time(tab: &Tab) -> Result<()> {
 /// The texts next to the links on the map.
 async fn map_words(tab: &Tab) -> Result<Vec<String>> {
     let look = "return [...document.querySelectorAll('.ring .how')].map((it) => it.textContent)";
-    tab.eval(look, Value::Null).await
-}
-
-async fn label(tab: &Tab, name: &str) -> Result<String> {
-    let look = "return document.querySelector(`[data-testid=${args}]`).ariaLabel";
-    tab.eval(look, json!(name)).await
+    tab.query(look).await
 }
 
 async fn pictures(tab: &Tab, name: &str) -> Result<()> {
@@ -280,7 +238,7 @@ async fn pictures(tab: &Tab, name: &str) -> Result<()> {
         let width = tab.on_screen(screen).await?;
         ensure!(width <= screen.width, "{name} at {screen}: {width} wide");
         let show = "document.querySelector('.map').scrollIntoView()";
-        tab.run(show, Value::Null).await?;
+        tab.execute(show).await?;
         tab.picture(&format!("{name}-{screen}")).await?;
     }
     tab.on_own_screen().await

@@ -2,14 +2,8 @@
 //! linearizability.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
 
-use anyhow::{Result, ensure};
-use serde::Deserialize;
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::tab::{Tab, code_of};
-use tabraft_browser_tests::wait::{SOON, eventually};
+use tabraft_browser_tests::prelude::*;
 
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -32,19 +26,18 @@ async fn kinds(tab: &Tab) -> Result<BTreeMap<String, u64>> {
                  for (const { op, key } of (await tabraft.history()).operations)\
                      if (key.startsWith('load/')) kinds[op] = (kinds[op] ?? 0) + 1;\
                  return kinds";
-    tab.eval(count, Value::Null).await
+    tab.query(count).await
 }
 
 async fn now(tab: &Tab) -> Result<Option<Figures>> {
-    tab.eval("return tabraft.loadFigures()", Value::Null).await
+    tab.query("return tabraft.loadFigures()").await
 }
 
 /// Runs a mix of operations at a fixed rate for three seconds. There are as many operations of each kind as
 /// requested, and they are linearizable. With one operation at a time, the load can't reach a high rate, and
 /// says so. Wrong options are refused.
 pub async fn load_of_a_mix(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.healthy(3).await?;
+    let tab = case.open_healthy(3, "").await?;
     ensure!(
         now(&tab).await?.is_none(),
         "there are figures without a load"
@@ -102,8 +95,7 @@ pub async fn load_of_a_mix(case: &Case) -> Result<()> {
         json!([{ "inFlight": 1_024, "valueBytes": 1_048_576 }]),
         json!([{ "speed": 1 }]),
     ] {
-        let code = code_of(tab.call("load", wrong.clone()).await)?;
-        ensure!(code == "BAD_ARGUMENT", "{wrong}: {code}");
+        tab.refuses("load", wrong, "BAD_ARGUMENT").await?;
     }
     Ok(())
 }
@@ -121,9 +113,7 @@ const WATCHED_LOAD: &str = "let last = performance.now(), longest = 0;\
 /// there is a quorum again, and ends when it is stopped. While it runs, there can be no other load and no
 /// measurement.
 pub async fn load_piles_nothing_up(case: &Case) -> Result<()> {
-    let tab = case
-        .open("main", "&nodes=3&host=auto&revive=manual")
-        .await?;
+    let tab = case.open_healthy(3, "&revive=manual").await?;
     let leader = tab.healthy(3).await?;
     let wish = json!([{ "rate": 500, "inFlight": 8, "seconds": 600 }]);
     let load = tab.begin("return tabraft.load(...args)", wish).await?;
@@ -144,19 +134,15 @@ pub async fn load_piles_nothing_up(case: &Case) -> Result<()> {
         ("bench", json!([{ "floor": false }])),
     ];
     for (call, args) in busy {
-        let code = code_of(tab.call(call, args).await)?;
-        ensure!(code == "BUSY", "{call}: {code}");
+        tab.refuses(call, args, "BUSY").await?;
     }
 
-    let others = [1, 2, 3].into_iter().filter(|id| *id != leader);
-    for id in others.clone() {
-        tab.call("crash", json!([id])).await?;
-    }
+    tab.call_each("crash", others(leader, 3)).await?;
     eventually("operations to fail", SOON, async || {
         let told = now(&tab).await?;
         let told = told.filter(|it| !it.errors.is_empty());
         let Some(told) = told else {
-            anyhow::bail!("no errors yet");
+            bail!("no errors yet");
         };
         // Each of the eight parallel operations fails once in five seconds and then pauses.
         let failed: u64 = told.errors.values().sum();
@@ -165,9 +151,7 @@ pub async fn load_piles_nothing_up(case: &Case) -> Result<()> {
     })
     .await?;
     let before = now(&tab).await?.map_or(0, |it| it.acknowledged);
-    for id in others {
-        tab.call("start", json!([id])).await?;
-    }
+    tab.call_each("start", others(leader, 3)).await?;
     reaches(before + 500).await?;
     tab.call("stopLoad", json!([])).await?;
     let told: Figures = serde_json::from_value(load.outcome(Duration::from_secs(20)).await?)?;
@@ -185,7 +169,7 @@ async fn keeps_to_its_rate(tab: &Tab, rate: f64) -> Result<()> {
         let told = now(tab).await?;
         let told = told.filter(|it| it.running && it.seconds > 2.0);
         let Some(told) = told else {
-            anyhow::bail!("it hasn't run for long enough");
+            bail!("it hasn't run for long enough");
         };
         let begun = told.acknowledged + told.in_flight + told.errors.values().sum::<u64>();
         let due = (rate * told.seconds).floor() as u64 + 1;
@@ -195,7 +179,7 @@ async fn keeps_to_its_rate(tab: &Tab, rate: f64) -> Result<()> {
     .await?;
     for _ in 0..20 {
         let Some(told) = now(tab).await? else {
-            anyhow::bail!("no load is running");
+            bail!("no load is running");
         };
         let made = told.acknowledged + told.in_flight;
         ensure!(made as f64 <= rate * told.seconds + 1.0, "{told:?}");
@@ -203,25 +187,14 @@ async fn keeps_to_its_rate(tab: &Tab, rate: f64) -> Result<()> {
     Ok(())
 }
 
-/// Clicks a button, even if it is disabled.
-async fn click(tab: &Tab, hook: &str) -> Result<()> {
-    let click = "document.querySelector(`[data-testid=${args}]`).click()";
-    tab.run(click, json!(hook)).await.map(drop)
-}
-
 /// Configures, starts, watches and stops a load with the page.
 pub async fn load_from_the_page(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.healthy(3).await?;
-    click(&tab, "load-stop").await?;
-    tab.shows("load-told", "that none runs", |it| it == "No load runs.")
-        .await?;
+    let tab = case.open_healthy(3, "").await?;
+    tab.force_click("load-stop").await?;
+    tab.says_exactly("load-told", "No load runs.").await?;
     tab.fill("load-put", "60").await?;
     tab.press("load-start").await?;
-    tab.shows("load-told", "the refusal", |it| {
-        it.contains("It makes 110.")
-    })
-    .await?;
+    tab.says("load-told", "It makes 110.").await?;
     tab.fill("load-put", "50").await?;
     tab.choose("load-rate", "50").await?;
     tab.press("load-start").await?;
@@ -230,19 +203,11 @@ pub async fn load_from_the_page(case: &Case) -> Result<()> {
         it.parse().is_ok_and(|rate: u64| (49..=51).contains(&rate))
     })
     .await?;
-    tab.shows("load-wanted", "the requested rate", |it| {
-        it == "of 50 wanted"
-    })
-    .await?;
-    click(&tab, "load-start").await?;
-    tab.shows("load-told", "the refusal", |it| it.contains("A load runs."))
-        .await?;
+    tab.says_exactly("load-wanted", "of 50 wanted").await?;
+    tab.force_click("load-start").await?;
+    tab.says("load-told", "A load runs.").await?;
     tab.press("load-stop").await?;
-    let said = tab
-        .shows("load-told", "the summary", |it| {
-            it.contains("operations acknowledged in")
-        })
-        .await?;
+    let said = tab.says("load-told", "operations acknowledged in").await?;
     ensure!(
         said.contains("of 50 wanted, median") && said.contains("Errors: none."),
         "{said}"

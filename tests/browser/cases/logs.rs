@@ -1,15 +1,7 @@
 //! The view of the logs. It can scroll to any index, and either follows the newest entry or stays where it
 //! is.
 
-use anyhow::{Result, ensure};
-use serde::Deserialize;
-use serde_json::{Value, json};
-use tabraft_browser_tests::browser::Kind;
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::load::{Load, Shape};
-use tabraft_browser_tests::tab::Tab;
-use tabraft_browser_tests::wait::{SOON, eventually};
-use thirtyfour::Key;
+use tabraft_browser_tests::prelude::*;
 
 /// How many entries the view shows beyond the one to which a key has moved the cursor.
 const AROUND: u64 = 2;
@@ -39,8 +31,7 @@ impl Seen {
 /// compacted, they are shown as folded, and the view stays where it is, also in the past. A button makes the
 /// view follow the newest entry again. Marks in the followers' rows show what the leader knows about them.
 pub async fn logs_scroll(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.healthy(3).await?;
+    let tab = case.open_healthy(3, "").await?;
     write(&tab, "before", WRITES).await?;
     let last = newest(&tab).await?;
     ensure!(last > WRITES, "{last}");
@@ -62,8 +53,7 @@ pub async fn logs_scroll(case: &Case) -> Result<()> {
     tab.choose("logs-window", "all").await?;
     until(&tab, "all", |it| it.from == 1 && it.to == last).await?;
     go_to(&tab, "100").await?;
-    let look = "return document.querySelector('[data-testid=logs-window]').value";
-    let chosen: String = tab.eval(look, Value::Null).await?;
+    let chosen: String = tab.property("logs-window", "value").await?;
     ensure!(chosen == "tail", "{chosen}");
     stays_at(&tab, around_100).await?;
 
@@ -75,15 +65,16 @@ pub async fn logs_scroll(case: &Case) -> Result<()> {
     until(&tab, "the visible entries to be folded", folded).await?;
     stays_at(&tab, around_100).await?;
     go_to(&tab, "100").await?;
-    tab.shows("logs-told", "that it is compacted", |it| {
-        it.contains("Entry 100 is compacted") && it.contains("the logs contain entries ")
-    })
+    tab.says_all(
+        "logs-told",
+        &["Entry 100 is compacted", "the logs contain entries "],
+    )
     .await?;
     stays_at(&tab, around_100).await?;
 
     // The view also stays there in the past, when nothing there was folded.
     tab.focus("timeline-slider").await?;
-    press(&tab, Key::Home).await?;
+    tab.press_key(Key::Home).await?;
     until(&tab, "the first moment", |it| {
         it.rows.iter().all(|row| row[1] == 0)
     })
@@ -105,21 +96,21 @@ pub async fn logs_scroll(case: &Case) -> Result<()> {
 async fn by_keys(tab: &Tab, last: u64) -> Result<()> {
     let room = seen(tab).await?.room();
     tab.focus("log-cursor").await?;
-    press(tab, Key::Home).await?;
+    tab.press_key(Key::Home).await?;
     until(tab, "the first entry after the folded ones", |it| {
         it.from == 1 && !it.follows && it.cursor.starts_with("Entry 2: ")
     })
     .await?;
     let seen = seen(tab).await?;
     ensure!(seen.rows.iter().all(|row| row[1] == 1), "{seen:?}");
-    press(tab, Key::PageUp).await?;
+    tab.press_key(Key::PageUp).await?;
     let next = 2 + room;
     let from = next + AROUND - (room - 1);
     until(tab, "the next page", |it| {
         it.from == from && it.cursor.starts_with(&format!("Entry {next}: "))
     })
     .await?;
-    press(tab, Key::End).await?;
+    tab.press_key(Key::End).await?;
     follows(tab, last).await
 }
 
@@ -137,10 +128,7 @@ async fn by_index(tab: &Tab, last: u64) -> Result<()> {
     ] {
         go_to(tab, typed).await?;
         let there = format!("contain entries 2 to {}", grouped(last));
-        tab.shows("logs-told", words, |it| {
-            it.contains(words) && it.contains(&there)
-        })
-        .await?;
+        tab.says_all("logs-told", &[words, &there]).await?;
     }
     stays_at(tab, 1_500 - seen(tab).await?.room() / 2).await
 }
@@ -166,7 +154,7 @@ async fn by_wheel(tab: &Tab) -> Result<()> {
              const event = new WheelEvent('wheel', {{ ...turn, bubbles: true, cancelable: true }});\
              return !document.querySelector('[data-testid=log-cursor]').dispatchEvent(event)"
         );
-        let taken: bool = tab.eval(&wheel, Value::Null).await?;
+        let taken: bool = tab.query(&wheel).await?;
         ensure!(taken == is_ours, "{turn}: {taken}");
         stays_at(tab, before + by).await?;
     }
@@ -237,7 +225,7 @@ async fn by_overview(tab: &Tab, last: u64) -> Result<()> {
                 track.dispatchEvent(new PointerEvent('pointermove', at(left)));\
                 track.dispatchEvent(new PointerEvent('pointerup', at(left)));\
                 track.dispatchEvent(new PointerEvent('pointermove', at(right)))";
-    tab.run(drag, Value::Null).await?;
+    tab.execute(drag).await?;
     until(tab, "the beginning", |it| it.from == 1 && !it.follows).await?;
     Ok(())
 }
@@ -255,17 +243,10 @@ async fn by_finger(tab: &Tab) -> Result<()> {
         it.from > before.from + before.room() / 2
     })
     .await?;
-    let is_open = async || {
-        let look = "return !document.querySelector('[data-testid=entry]').hidden";
-        tab.eval::<bool>(look, Value::Null).await
-    };
-    ensure!(!is_open().await?, "the swipe opened an entry");
+    let is_hidden: bool = tab.property("entry", "hidden").await?;
+    ensure!(is_hidden, "the swipe opened an entry");
     tab.touch(&[("log-cursor", 0.5)]).await?;
-    eventually("the entry", SOON, async || {
-        ensure!(is_open().await?, "it isn't shown");
-        Ok(())
-    })
-    .await?;
+    tab.until("!the('entry').hidden").await?;
     tab.press("entry-close").await
 }
 
@@ -277,7 +258,7 @@ async fn marks(tab: &Tab) -> Result<()> {
                 return [1, 2, 3].map((id) => ['.match', '.next']\
                     .map((mark) => of(id).querySelectorAll(mark).length))";
     eventually("the marks", SOON, async || {
-        let found: Vec<[usize; 2]> = tab.eval(look, Value::Null).await?;
+        let found: Vec<[usize; 2]> = tab.query(look).await?;
         for (id, marks) in (1..).zip(&found) {
             let due = if id == leader { [0, 0] } else { [1, 1] };
             ensure!(*marks == due, "node {id} of leader {leader}: {found:?}");
@@ -301,9 +282,7 @@ async fn write(tab: &Tab, name: &str, writes: u64) -> Result<()> {
         writes,
         ..Shape::default()
     };
-    let load = Load::start(tab, name, shape).await?;
-    load.reaches(writes).await?;
-    load.stop_without_failures().await?;
+    Load::complete(tab, name, shape).await?;
     tab.agreement(3).await?;
     Ok(())
 }
@@ -311,11 +290,7 @@ async fn write(tab: &Tab, name: &str, writes: u64) -> Result<()> {
 /// Types an index and presses Enter.
 async fn go_to(tab: &Tab, typed: &str) -> Result<()> {
     tab.fill("logs-index", typed).await?;
-    press(tab, Key::Enter).await
-}
-
-async fn press(tab: &Tab, key: Key) -> Result<()> {
-    tab.type_keys(&key.value().to_string()).await
+    tab.press_key(Key::Enter).await
 }
 
 async fn follows(tab: &Tab, last: u64) -> Result<()> {
@@ -350,7 +325,7 @@ async fn seen(tab: &Tab) -> Result<Seen> {
                 const rows = [...document.querySelectorAll('[data-testid=logs] .track')].map((row) =>\
                   [row.querySelectorAll('b').length, row.querySelectorAll('b.folded').length]);\
                 return { from, to, follows, cursor, rows }";
-    tab.eval(look, Value::Null).await
+    tab.query(look).await
 }
 
 /// The highest index in any node's log.

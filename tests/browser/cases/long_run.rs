@@ -1,18 +1,11 @@
 //! Two nodes die and are revived, any number of times.
 
 use std::fmt;
-use std::time::Duration;
 
-use anyhow::{Context, Result, bail, ensure};
 use fastrand::Rng;
-use serde_json::json;
-use tabraft_browser_tests::browser::Kind;
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::load::{self, Load, Shape};
+use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::processes;
 use tabraft_browser_tests::runner::number_from;
-use tabraft_browser_tests::tab::Tab;
-use tabraft_browser_tests::wait::{SOON, eventually};
 
 const QUERY: &str = "&nodes=2";
 /// How many writes must be acknowledged after a death before it counts as survived. This takes about a
@@ -224,11 +217,8 @@ impl<'a> Run<'a> {
                 tab.reload().await?;
                 handed_back = true;
             }
-            eventually("the replica's own tab to host it", SOON, async || {
-                ensure!(tab.hosts(id).await?, "{}", tab.status().await?.in_short());
-                Ok(())
-            })
-            .await?;
+            tab.sees("its own replica", |status| Ok(status.node(id)?.here))
+                .await?;
         }
         self.client.healthy(2).await?;
         self.client.status().await?.ensure_no_divergence()?;

@@ -2,12 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use anyhow::{Context, Result, ensure};
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
+use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::status::NodeStatus;
-use tabraft_browser_tests::tab::Tab;
-use tabraft_browser_tests::wait::{SOON, eventually};
 
 /// Records the classes of all dots that appear.
 const WATCH: &str = "
@@ -23,11 +19,11 @@ const WATCH: &str = "
 pub async fn messages_on_the_map(case: &Case) -> Result<()> {
     let tab = case.open("main", "&nodes=3&host=auto").await?;
     let leader = tab.healthy(3).await?;
-    tab.run(WATCH, Value::Null).await?;
+    tab.execute(WATCH).await?;
     // The votes of the first election may still be on their way to the map.
     for _ in 0..2 {
         comes(&tab, "heartbeat").await?;
-        tab.run("harness.dots.length = 0", Value::Null).await?;
+        tab.execute("harness.dots.length = 0").await?;
     }
     comes(&tab, "heartbeat").await?;
     eventually("dots of a write", SOON, async || {
@@ -40,40 +36,23 @@ pub async fn messages_on_the_map(case: &Case) -> Result<()> {
         !dots(&tab).await?.contains("vote"),
         "votes without an election"
     );
-    let others: Vec<u64> = (1..=3).filter(|id| *id != leader).collect();
-    tab.call("partition", json!([[[leader], others]])).await?;
+    tab.isolate(leader, 3).await?;
     comes(&tab, "heartbeat lost").await?;
     comes(&tab, "vote").await?;
     tab.call("heal", json!([])).await?;
     tab.healthy(3).await?;
     // Each dot is removed again.
-    eventually("a dot", SOON, async || {
-        let take =
-            "harness.dot = document.querySelector('.dots').lastElementChild; return !!harness.dot";
-        let taken: bool = tab.eval(take, Value::Null).await?;
-        ensure!(taken, "there is none");
-        Ok(())
-    })
-    .await?;
-    eventually("the dot to be removed", SOON, async || {
-        let gone: bool = tab
-            .eval("return !harness.dot.isConnected", Value::Null)
-            .await?;
-        ensure!(gone, "it is still there");
-        Ok(())
-    })
-    .await?;
+    tab.until("harness.dot = document.querySelector('.dots').lastElementChild")
+        .await?;
+    tab.until("!harness.dot.isConnected").await?;
     Ok(())
 }
 
 /// The replay of an election ends when it would contradict the status line: here, because the new leader crashes, too.
 pub async fn replay_of_an_election(case: &Case) -> Result<()> {
-    let tab = case
-        .open("main", "&nodes=3&host=auto&revive=manual")
-        .await?;
+    let tab = case.open_healthy(3, "&revive=manual").await?;
     let first = tab.healthy(3).await?;
-    tab.shows("sentence", "the leader", |it| it.contains(" leads"))
-        .await?;
+    tab.says("sentence", " leads").await?;
     tab.allow_replays().await?;
     tab.press(&format!("crash-{first}")).await?;
     let (second, _) = tab.leader_other_than(&[first]).await?;
@@ -85,15 +64,13 @@ pub async fn replay_of_an_election(case: &Case) -> Result<()> {
         .await?;
     tab.call("crash", json!([second])).await?;
     tab.shows("replay", "no replay", str::is_empty).await?;
-    tab.shows(&format!("map-role-{second}"), "the crash", |it| {
-        it == "crashed"
-    })
-    .await?;
+    tab.says_exactly(&format!("map-role-{second}"), "crashed")
+        .await?;
     Ok(())
 }
 
 async fn dots(tab: &Tab) -> Result<BTreeSet<String>> {
-    tab.eval("return harness.dots", Value::Null).await
+    tab.query("return harness.dots").await
 }
 
 async fn comes(tab: &Tab, class: &str) -> Result<()> {
@@ -123,7 +100,7 @@ pub async fn votes_and_tabs_on_the_map(case: &Case) -> Result<()> {
             is_hosted(tab, id, host, own).await?;
         }
         let look = "return document.title";
-        let title: String = tab.eval(look, Value::Null).await?;
+        let title: String = tab.query(look).await?;
         ensure!(title.starts_with(&format!("{own} · ")), "{title}");
     }
 
@@ -161,9 +138,7 @@ pub async fn votes_and_tabs_on_the_map(case: &Case) -> Result<()> {
 
 /// The tab's name according to the page.
 async fn name(tab: &Tab) -> Result<String> {
-    let said = tab
-        .shows("tab-name", "its name", |it| it.contains("tab "))
-        .await?;
+    let said = tab.says("tab-name", "tab ").await?;
     let name = said.rsplit(' ').next().context("the page shows no name")?;
     Ok(name.to_owned())
 }
@@ -192,16 +167,18 @@ async fn votes(tab: &Tab) -> Result<()> {
         let leader = status.node(status.leader)?;
         let voted = |it: &&NodeStatus| (it.vote, it.term) == (leader.id, leader.term);
         let count = status.nodes.iter().filter(voted).count();
-        ensure!(count >= 2, "{count} votes: {}", status.in_short());
+        ensure!(count >= 2, "{count} votes: {status}");
         for node in &status.nodes {
             let vote = match node.vote {
                 0 => "hasn't voted".to_owned(),
                 vote => format!("voted for {vote}"),
             };
             let wanted = format!("term {}, {vote}", node.term);
-            let term = content(tab, &format!("map-term-{}", node.id)).await?;
-            let shown = content(tab, &format!("map-vote-{}", node.id)).await?;
-            let shown = format!("{term}, {shown}");
+            let text = async |part: &str| {
+                let name = format!("map-{part}-{}", node.id);
+                tab.property::<String>(&name, "textContent").await
+            };
+            let shown = format!("{}, {}", text("term").await?, text("vote").await?);
             ensure!(
                 shown == wanted,
                 "the map shows {shown:?} instead of {wanted:?}"
@@ -215,17 +192,9 @@ async fn votes(tab: &Tab) -> Result<()> {
 /// Waits until an element has exactly this text, even if it isn't visible.
 async fn shows(tab: &Tab, name: &str, wanted: &str) -> Result<()> {
     eventually(&format!("{wanted:?} in `{name}`"), SOON, async || {
-        let shown = content(tab, name).await?;
+        let shown: String = tab.property(name, "textContent").await?;
         ensure!(shown == wanted, "it has {shown:?}");
         Ok(())
     })
     .await
-}
-
-/// An element's text. This also works for text in an SVG image.
-async fn content(tab: &Tab, name: &str) -> Result<String> {
-    let look = "const path = args.split('/').map((it) => `[data-testid=${it}]`).join(' ');\
-                return document.querySelector(path)?.textContent ?? null";
-    let found: Option<String> = tab.eval(look, json!(name)).await?;
-    found.with_context(|| format!("finding `{name}` on the page"))
 }

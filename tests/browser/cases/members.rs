@@ -1,20 +1,12 @@
 //! Members join and leave. A member that has forgotten its vote can't return.
 
-use std::time::{Duration, Instant};
-
-use anyhow::{Context, Result, ensure};
-use serde_json::json;
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::load::{self, Load, Shape};
+use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::storage;
-use tabraft_browser_tests::tab::{Tab, code_of, error_of};
 
 /// Under load, a learner joins and is promoted, a follower is removed and wiped, the leader is removed, and
 /// leadership is transferred. No write fails or is lost.
 pub async fn members_change(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    let client = case.open("main", "&nodes=3&host=none").await?;
-    client.healthy(3).await?;
+    let (tab, client) = case.open_with_client().await?;
     let load = Load::start(&client, "load", Shape::default()).await?;
     load.goes_on(&case.server, 50).await?;
 
@@ -38,12 +30,8 @@ pub async fn members_change(case: &Case) -> Result<()> {
     let leaving = leaving.context("there is no follower")?;
     remove(&client, leaving).await?;
     let words = "was removed from the cluster";
-    tab.shows(&format!("problem-{leaving}"), words, |it| {
-        it.contains(words)
-    })
-    .await?;
-    let code = code_of(client.call("start", json!([leaving])).await)?;
-    ensure!(code == "REMOVED", "starting a removed node: {code}");
+    tab.says(&format!("problem-{leaving}"), words).await?;
+    client.refuses("start", json!([leaving]), "REMOVED").await?;
     client.call("wipe", json!([leaving])).await?;
     for one in [&tab, &client] {
         one.sees("it to disappear", |it| Ok(it.node(leaving).is_err()))
@@ -99,15 +87,11 @@ async fn remove(tab: &Tab, id: u64) -> Result<()> {
 
 /// Without a quorum, members can't be added or removed. The calls fail at once and change nothing.
 pub async fn members_without_quorum(case: &Case) -> Result<()> {
-    let tab = case
-        .open("main", "&nodes=3&host=auto&revive=manual")
-        .await?;
+    let tab = case.open_healthy(3, "&revive=manual").await?;
     let leader = tab.healthy(3).await?;
     tab.put("k", "v").await?;
-    let others: Vec<u64> = (1..=3).filter(|id| *id != leader).collect();
-    for id in &others {
-        tab.call("crash", json!([id])).await?;
-    }
+    let others = others(leader, 3);
+    tab.call_each("crash", others.clone()).await?;
     let before = storage::databases(&tab).await?;
     let asked = Instant::now();
     for (call, args) in [("addNode", json!([])), ("removeNode", json!([others[0]]))] {
@@ -130,13 +114,11 @@ pub async fn members_without_quorum(case: &Case) -> Result<()> {
         "a node was left behind"
     );
 
-    for id in others {
-        tab.call("start", json!([id])).await?;
-    }
+    tab.call_each("start", others).await?;
     tab.healthy(3).await?;
     tab.add_node(None, false).await?;
     tab.healthy(4).await?;
-    ensure!(tab.get("k").await?.as_deref() == Some("v"));
+    tab.ensure_value("k", "v").await?;
     tab.agreement(4).await?;
     Ok(())
 }
@@ -148,7 +130,7 @@ pub async fn sizes(case: &Case) -> Result<()> {
         let tab = case.open(&format!("of-{size}"), &query).await?;
         tab.healthy(size).await?;
         tab.put("k", "v").await?;
-        ensure!(tab.get("k").await?.as_deref() == Some("v"));
+        tab.ensure_value("k", "v").await?;
         let status = tab.status().await?;
         ensure!(status.quorum == size as u64 / 2 + 1, "{}", status.quorum);
         tab.agreement(size).await?;
@@ -158,8 +140,7 @@ pub async fn sizes(case: &Case) -> Result<()> {
 
 /// A member that has lost its disk can neither start with its old id nor join again with it.
 pub async fn forgotten_never_votes(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.healthy(3).await?;
+    let tab = case.open_healthy(3, "").await?;
     tab.put("before", "1").await?;
     tab.agreement(3).await?;
     let lost = tab.status().await?.followers()[0];
@@ -167,14 +148,10 @@ pub async fn forgotten_never_votes(case: &Case) -> Result<()> {
     tab.call("crash", json!([lost])).await?;
     tab.call("wipe", json!([lost])).await?;
     for _ in 0..2 {
-        let code = code_of(tab.call("start", json!([lost])).await)?;
-        ensure!(code == "FORGOTTEN", "starting it: {code}");
+        tab.refuses("start", json!([lost]), "FORGOTTEN").await?;
     }
     let node = format!("problem-{lost}");
-    tab.shows(&node, "that it has forgotten its vote", |it| {
-        it.contains("forgotten")
-    })
-    .await?;
+    tab.says(&node, "forgotten").await?;
     tab.put("without it", "1").await?;
     let code = code_of(tab.add_node(Some(lost), false).await)?;
     // Both codes are right: it is still a member, and its id has been used.
@@ -186,20 +163,18 @@ pub async fn forgotten_never_votes(case: &Case) -> Result<()> {
     ensure!(storage::count(&disk, "wal") == 0, "it wrote to its log");
 
     tab.call("removeNode", json!([lost])).await?;
-    let left: Vec<u64> = (1..=3).filter(|id| *id != lost).collect();
+    let left = others(lost, 3);
     has_voters(&tab, &left).await?;
-    let code = code_of(tab.call("start", json!([lost])).await)?;
-    ensure!(code == "REMOVED", "starting it after its removal: {code}");
+    tab.refuses("start", json!([lost]), "REMOVED").await?;
     tab.agreement(2).await?;
-    ensure!(tab.get("before").await?.as_deref() == Some("1"));
+    tab.ensure_value("before", "1").await?;
     Ok(())
 }
 
 /// The id of a removed member can be used again. The new member starts with an empty disk, catches up and
 /// becomes a voter. Its log contains the old removal, but that doesn't remove it again.
 pub async fn removed_id_again(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.healthy(3).await?;
+    let tab = case.open_healthy(3, "").await?;
     tab.put("before", "1").await?;
     let status = tab.status().await?;
     let id = status.followers()[0];
@@ -239,9 +214,7 @@ pub async fn damaged_replaced(case: &Case) -> Result<()> {
         writes: 200,
         ..Shape::default()
     };
-    let load = Load::start(&tab, "load", shape).await?;
-    load.reaches(200).await?;
-    load.stop_without_failures().await?;
+    Load::complete(&tab, "load", shape).await?;
     tab.agreement(3).await?;
 
     let victim = tab.status().await?.followers()[0];
@@ -277,10 +250,7 @@ pub async fn damaged_replaced(case: &Case) -> Result<()> {
         kept["snapshots"] == damaged["snapshots"],
         "its snapshots were changed"
     );
-    tab.shows(&format!("problem-{victim}"), &said[0], |it| {
-        it.contains(&said[0])
-    })
-    .await?;
+    tab.says(&format!("problem-{victim}"), &said[0]).await?;
 
     let new: u64 = tab
         .eval("return tabraft.replace(args)", json!(victim))

@@ -1,18 +1,12 @@
 //! All faults in one test, for any length of time: `NEMESIS_SECONDS=3600 NEMESIS_SEED=7`.
 
 use std::collections::BTreeMap;
-use std::time::{Duration, Instant};
 
-use anyhow::{Context, Result, ensure};
 use fastrand::Rng;
-use serde_json::json;
 use tabraft::check::linear::{Initial, Operation, Verdict, check, check_positions};
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::ensure_kept;
 use tabraft_browser_tests::operations::{Operations, history};
+use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::runner::number_from;
-use tabraft_browser_tests::tab::Tab;
-use tabraft_browser_tests::wait::eventually;
 
 const QUERY: &str = "&nodes=5&snapshot_entries=300&catchup_entries=100";
 const NODES: u64 = 5;
@@ -100,7 +94,6 @@ pub async fn nemesis(case: &Case) -> Result<()> {
         let done = client.operations.stop().await?;
         ensure_kept!(done.wrong.is_empty(), "unexpected errors: {:?}", done.wrong);
     }
-    run.operator.healthy(NODES as usize).await?;
     run.operator.agreement(NODES as usize).await?;
     run.report(period, took)
 }
@@ -194,7 +187,7 @@ impl<'a> Run<'a> {
                 self.tolerant("partition", json!([sides])).await
             }
             Fault::CutLeaderOff => {
-                let others: Vec<u64> = (1..=NODES).filter(|id| *id != leader).collect();
+                let others = others(leader, NODES);
                 self.tolerant("partition", json!([[[leader], others]]))
                     .await
             }

@@ -1,11 +1,6 @@
 //! All panels show the same moment: the present, the past, or a scene of a replay.
 
-use anyhow::{Result, ensure};
-use serde::Deserialize;
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::tab::Tab;
-use tabraft_browser_tests::wait::{SOON, eventually};
+use tabraft_browser_tests::prelude::*;
 
 /// What the panels say about one node.
 #[derive(Debug, Deserialize)]
@@ -25,9 +20,7 @@ struct Said {
 /// Replays a write and an election scene by scene, looks back, goes to an event, and goes through simulated ones.
 pub async fn panels_agree(case: &Case) -> Result<()> {
     // With long ticks, a busy machine causes no other election.
-    let tab = case
-        .open("main", "&nodes=3&host=auto&revive=manual&tick_ms=200")
-        .await?;
+    let tab = case.open_healthy(3, "&revive=manual&tick_ms=200").await?;
     let leader = tab.healthy(3).await?;
     tab.allow_replays().await?;
     agree(&tab, "at first").await?;
@@ -52,14 +45,10 @@ pub async fn panels_agree(case: &Case) -> Result<()> {
     }
     tab.press("live").await?;
     tab.press("tab-events").await?;
-    tab.run(
-        "document.querySelector('[data-testid=events] li > button').click()",
-        Value::Null,
-    )
-    .await?;
-    tab.press("tab-nodes").await?;
-    tab.shows("sentence", "the event's moment", |it| it.contains("as of "))
+    tab.execute("document.querySelector('[data-testid=events] li > button').click()")
         .await?;
+    tab.press("tab-nodes").await?;
+    tab.says("sentence", "as of ").await?;
     agree(&tab, "at an event").await?;
 
     let tab = case.open("simulated", "&engine=sim&nodes=3&seed=7").await?;
@@ -95,13 +84,13 @@ pub async fn replay_only_if_wanted(case: &Case) -> Result<()> {
         the('put').click();
         while (!the('result').textContent.includes('Written')) await new Promise((done) => setTimeout(done));
         the('delete').click()";
-    tab.run(put_and_delete, Value::Null).await?;
+    tab.execute(put_and_delete).await?;
     only_offered(&tab).await?;
 
     // If the panel was drawn while replays were off, the first click switches them on.
     let stored = "return localStorage['tabraft.replays'] ?? ''";
     tab.press("settings-replays").await?;
-    if tab.eval::<String>(stored, Value::Null).await? == "on" {
+    if tab.query::<String>(stored).await? == "on" {
         tab.press("settings-replays").await?;
     }
     tab.go_to(&case.url("off", "")).await?;
@@ -118,7 +107,7 @@ async fn scenes(tab: &Tab) -> Result<Vec<String>> {
         while (!the('replay').textContent) await new Promise((done) => setTimeout(done, 20));
         the('replay-play').click();
         return the('replay').textContent";
-    let mut all: Vec<String> = vec![tab.eval(pause, Value::Null).await?];
+    let mut all: Vec<String> = vec![tab.query(pause).await?];
     loop {
         agree(tab, all.last().map_or("", |it| it)).await?;
         tab.press("mark-after").await?;
@@ -146,7 +135,7 @@ async fn agree(tab: &Tab, when: &str) -> Result<()> {
         });\
         return [nodes, of('sentence').innerText]";
     eventually(&format!("the panels to agree {when}"), SOON, async || {
-        let (nodes, sentence): (Vec<Said>, String) = tab.eval(look, json!(null)).await?;
+        let (nodes, sentence): (Vec<Said>, String) = tab.query(look).await?;
         for it in &nodes {
             ensure!(it.map == it.table, "{it:?}");
             let is_uncommitted = ["in memory", "on disk"].contains(&it.entry.as_str());

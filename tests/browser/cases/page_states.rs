@@ -1,18 +1,12 @@
 //! What the page says about the cluster's state, and that it fits on the screen. `PICTURES=1` saves screenshots.
 
-use anyhow::{Result, ensure};
-use serde_json::json;
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::screen::Screen;
-use tabraft_browser_tests::tab::Tab;
+use tabraft_browser_tests::prelude::*;
 
 /// The page's sentence distinguishes the states healthy, recovered, no quorum and partitioned. The page fits
 /// on a wide screen and on a phone.
 pub async fn page_states(case: &Case) -> Result<()> {
     // With `revive=manual`, no node is revived while the test examines the page.
-    let tab = case
-        .open("main", "&nodes=3&host=auto&revive=manual")
-        .await?;
+    let tab = case.open_healthy(3, "&revive=manual").await?;
     let leader = tab.healthy(3).await?;
     for key in ["apple", "banana", "cherry"] {
         tab.put(key, &format!("a value for {key}")).await?;
@@ -26,12 +20,9 @@ pub async fn page_states(case: &Case) -> Result<()> {
     let (next, _) = tab.leader_other_than(&[leader]).await?;
     leads(&tab, next, "DEGRADED").await?;
     let crashed = format!("Node {leader} has crashed");
-    let recovered = tab
-        .shows("sentence", &crashed, |it| it.contains(&crashed))
-        .await?;
+    let recovered = tab.says("sentence", &crashed).await?;
     let role = format!("node-{leader}/role");
-    tab.shows(&role, "that it has crashed", |it| it == "crashed")
-        .await?;
+    tab.says_exactly(&role, "crashed").await?;
     pictures(&tab, "leader-crashed").await?;
 
     // Leave only one of three nodes running.
@@ -40,10 +31,7 @@ pub async fn page_states(case: &Case) -> Result<()> {
     let stuck = tab
         .shows("sentence", "no quorum, with counts", counts)
         .await?;
-    tab.shows("badge", "no majority", |it| {
-        it.eq_ignore_ascii_case("no majority")
-    })
-    .await?;
+    tab.shows_badge("no majority").await?;
     pictures(&tab, "no-quorum").await?;
 
     tab.press(&format!("start-{leader}")).await?;
@@ -51,8 +39,7 @@ pub async fn page_states(case: &Case) -> Result<()> {
     let leader = tab.healthy(3).await?;
     leads(&tab, leader, "HEALTHY").await?;
 
-    let others: Vec<u64> = (1..=3).filter(|id| *id != leader).collect();
-    tab.call("partition", json!([[[leader], others]])).await?;
+    tab.isolate(leader, 3).await?;
     let (next, _) = tab.leader_other_than(&[leader]).await?;
     let parted = leads(&tab, next, "DEGRADED").await?;
     ensure!(
@@ -85,33 +72,23 @@ pub async fn page_states(case: &Case) -> Result<()> {
 
 /// Every view fits on a phone, a laptop and a wide screen. The page never scrolls.
 pub async fn every_view(case: &Case) -> Result<()> {
-    let tab = case
-        .open("main", "&nodes=3&host=auto&experiment=leader-crash")
-        .await?;
-    tab.healthy(3).await?;
+    let tab = case.open_healthy(3, "&experiment=leader-crash").await?;
     for n in 0..40 {
         tab.put(&format!("fruit/{n}"), &format!("a value {n}"))
             .await?;
     }
     tab.press("do-it").await?;
-    tab.shows("experiment-told", "its outcome", |it| {
-        it.contains("as Raft promises")
-    })
-    .await?;
+    tab.says("experiment-told", "as Raft promises").await?;
     tab.press_put().await?;
     tab.press_at("log-cursor", 0.9).await?;
-    tab.shows("entry", "an entry", |it| it.starts_with("Entry "))
-        .await?;
+    tab.says_first("entry", "Entry ").await?;
     every_tab(&tab).await?;
     let nine = case.open("nine", "&nodes=9&host=auto").await?;
     nine.healthy(9).await?;
     nine.choose("links-listed", "9").await?;
     nine.call("partition", json!([[[1, 2, 3, 4, 5], [6, 7, 8, 9]]]))
         .await?;
-    nine.shows("badge", "degraded", |it| {
-        it.eq_ignore_ascii_case("degraded")
-    })
-    .await?;
+    nine.shows_badge("degraded").await?;
     whole(&nine, "views-of-nine").await
 }
 
@@ -137,7 +114,7 @@ pub async fn whole(tab: &Tab, name: &str) -> Result<()> {
     ] {
         let wide = tab.on_screen(screen).await?;
         let look = "return document.documentElement.scrollHeight";
-        let high: u32 = tab.eval(look, json!(null)).await?;
+        let high: u32 = tab.query(look).await?;
         tab.picture(&format!("{name}-{screen}")).await?;
         ensure!(
             wide <= screen.width && high <= screen.height,
@@ -149,11 +126,9 @@ pub async fn whole(tab: &Tab, name: &str) -> Result<()> {
 
 /// Waits until the page shows `badge` and says that `leader` leads. Returns the sentence.
 async fn leads(tab: &Tab, leader: u64, badge: &str) -> Result<String> {
-    tab.shows("badge", badge, |it| it.eq_ignore_ascii_case(badge))
-        .await?;
+    tab.shows_badge(badge).await?;
     let words = format!("Node {leader} leads");
-    tab.shows("sentence", &words, |it| it.contains(&words))
-        .await
+    tab.says("sentence", &words).await
 }
 
 /// The page must fit on a wide screen and on a phone.

@@ -1,27 +1,16 @@
 //! Leaders that don't know yet that they have been replaced.
 
-use std::time::Duration;
-
-use anyhow::{Context, Result, bail, ensure};
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::status::Status;
-use tabraft_browser_tests::tab::{ApiError, Tab, code_of};
-use tabraft_browser_tests::wait::{SOON, eventually};
+use tabraft_browser_tests::prelude::*;
+use tabraft_browser_tests::tab::ApiError;
 
 /// The timeout of calls that are expected to time out.
 const VAIN_MS: u64 = 2_000;
-
-fn others(leader: u64) -> Vec<u64> {
-    (1..=3).filter(|id| *id != leader).collect()
-}
 
 /// A leader that is cut off from the majority acknowledges no write and answers no linearizable read.
 /// Meanwhile, the others elect a new leader and continue. After healing, the entries that only the old leader
 /// had are gone.
 pub async fn leader_cut_off(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    let client = case.open("main", "&nodes=3&host=none").await?;
+    let (tab, client) = case.open_with_client().await?;
     let old = client.healthy(3).await?;
     client.put("k", "before").await?;
     client.agreement(3).await?;
@@ -32,7 +21,7 @@ pub async fn leader_cut_off(case: &Case) -> Result<()> {
                        tabraft.put('only there', 'cut off', args.toOld), tabraft.get('k', args.toOld)];\
                    return Promise.all(calls.map((it) => it.then(() => 'answered', ({ code }) => code)))";
     let to_old = json!({ "node": old, "timeoutMs": VAIN_MS });
-    let sides = json!([[old], others(old)]);
+    let sides = json!([[old], others(old, 3)]);
     let in_vain = client
         .begin(in_vain, json!({ "sides": sides, "toOld": to_old }))
         .await?;
@@ -40,8 +29,8 @@ pub async fn leader_cut_off(case: &Case) -> Result<()> {
     // Meanwhile, on the other side.
     let (new, _) = client.leader_other_than(&[old]).await?;
     ensure!(client.put("k", "after").await?["index"].as_u64() > Some(0));
-    ensure!(client.get("k").await?.as_deref() == Some("after"));
-    let via_other = json!({ "node": others(old)[0] });
+    client.ensure_value("k", "after").await?;
+    let via_other = json!({ "node": others(old, 3)[0] });
     ensure!(client.call("get", json!(["k", via_other])).await? == json!("after"));
 
     let codes = in_vain.outcome(SOON).await?;
@@ -69,8 +58,7 @@ pub async fn leader_cut_off(case: &Case) -> Result<()> {
     let node = status.node(old)?;
     ensure!(
         node.last_index > node.commit,
-        "it accepted nothing: {}",
-        status.in_short()
+        "it accepted nothing: {status}"
     );
     ensure!(tab.get_stale("k", old).await?.as_deref() == Some("before"));
     // The page draws uncommitted entries as outlines.
@@ -91,7 +79,6 @@ pub async fn leader_cut_off(case: &Case) -> Result<()> {
     );
 
     client.call("heal", json!([])).await?;
-    client.healthy(3).await?;
     client.agreement(3).await?;
     for node in 1..=3 {
         let value = client.get_stale("k", node).await?;
@@ -115,11 +102,9 @@ pub async fn leader_cut_off(case: &Case) -> Result<()> {
 /// twice, this notices it: either the second `cas` fails, and the step reports `swapped: false`, or a late
 /// copy flips the key back, and the next step fails.
 pub async fn applied_once(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    let client = case.open("main", "&nodes=3&host=none").await?;
-    client.healthy(3).await?;
+    let (tab, client) = case.open_with_client().await?;
     for from in 1..=3u64 {
-        for to in others(from) {
+        for to in others(from, 3) {
             let fault = json!({ "duplicatePct": 50, "jitterMs": 30 });
             client.call("link", json!([from, to, fault])).await?;
         }
@@ -161,9 +146,7 @@ pub async fn applied_once(case: &Case) -> Result<()> {
         if round == 1 {
             tab.call("crash", json!([leader])).await?;
         } else {
-            client
-                .call("partition", json!([[[leader], others(leader)]]))
-                .await?;
+            client.isolate(leader, 3).await?;
         }
         client.leader_other_than(&[leader]).await?;
         flipped(&client, 10).await?;
@@ -196,18 +179,17 @@ fn leading(status: &Status) -> Result<u64> {
     let leader = status.node(status.leader)?;
     ensure!(
         leader.role == "leader" && leader.state == "running",
-        "{}",
-        status.in_short()
+        "{status}"
     );
     Ok(leader.id)
 }
 
 async fn flipped(client: &Tab, more: u64) -> Result<()> {
     let look = "return [harness.flips.done, harness.flips.bad]";
-    let (from, _): (u64, Vec<String>) = client.eval(look, Value::Null).await?;
+    let (from, _): (u64, Vec<String>) = client.query(look).await?;
     let mut wrong = vec![];
     let went_on = eventually("more flips", SOON, async || {
-        let (done, bad): (u64, Vec<String>) = client.eval(look, Value::Null).await?;
+        let (done, bad): (u64, Vec<String>) = client.query(look).await?;
         if !bad.is_empty() {
             wrong = bad;
             return Ok(());
@@ -228,7 +210,7 @@ async fn stop_flipping(client: &Tab) -> Result<u64> {
         .outcome(Duration::from_secs(30))
         .await?;
     ensure!(bad == json!([]), "{bad}");
-    client.eval("return harness.flips.done", Value::Null).await
+    client.query("return harness.flips.done").await
 }
 
 /// A paused leader resumes and still believes that it leads. It must not answer linearizable reads with its
@@ -284,7 +266,6 @@ pub async fn paused_leader(case: &Case) -> Result<()> {
                 _ => bail!(error),
             },
         }
-        client.healthy(3).await?;
         client.agreement(3).await?;
     }
     Ok(())

@@ -2,16 +2,13 @@
 
 use std::fs;
 
-use anyhow::{Context, Result, ensure};
 use axum::http::StatusCode;
 use axum::response::IntoResponse;
-use serde_json::{Value, json};
 use tabraft_browser_tests::build::numberless;
-use tabraft_browser_tests::case::{Case, dist};
+use tabraft_browser_tests::case::dist;
+use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::runner::Missing;
 use tabraft_browser_tests::server::{MOUNT, Server, file, with_collector};
-use tabraft_browser_tests::tab::Tab;
-use tabraft_browser_tests::wait::{SOON, eventually};
 
 use crate::builds::Build;
 
@@ -55,13 +52,13 @@ pub async fn program_in_parts(case: &Case) -> Result<()> {
     let tab = case.open("main", "").await?;
     tab.press_put().await?;
     eventually("the page to ask for the second file", SOON, async || {
-        let asked = tab.run("return window.asked", Value::Null).await?;
+        let asked = tab.execute("return window.asked").await?;
         ensure!(asked == json!(true) || waits(&tab).await? > 0);
         Ok(())
     })
     .await?;
     let history: String = tab
-        .eval("return (await tabraft.exportHistory()).text()", Value::Null)
+        .query("return (await tabraft.exportHistory()).text()")
         .await?;
     ensure!(history.contains(":invoke"), "{history}");
     ensure!(waits(&tab).await? == 1, "the page didn't wait");
@@ -77,7 +74,7 @@ pub async fn program_in_parts(case: &Case) -> Result<()> {
     ensure!(tab.call("exportHistory", json!([])).await.is_err());
     eventually("the page to say what is missing", SOON, async || {
         let look = "return document.querySelector('.halted')?.textContent";
-        let said: Option<String> = tab.eval(look, Value::Null).await?;
+        let said: Option<String> = tab.query(look).await?;
         let said = said.context("it says nothing")?;
         ensure!(
             said.contains("a part of it is missing, and the server answers 404"),
@@ -107,7 +104,7 @@ pub async fn undisturbed_loading(case: &Case) -> Result<()> {
           installing.onstatechange = () => installing.state === 'activated' && done();
         });
         return Boolean(navigator.serviceWorker.controller)";
-    let is_taken: bool = tab.eval(activate, Value::Null).await?;
+    let is_taken: bool = tab.query(activate).await?;
     ensure!(
         !is_taken,
         "a service worker took over a page that was still loading"
@@ -162,5 +159,5 @@ fn serve(server: &Server, complete: bool) {
 async fn waits(tab: &Tab) -> Result<usize> {
     let look = "const all = performance.getEntriesByType('resource');
                 return all.filter((it) => it.initiatorType === 'xmlhttprequest').length";
-    tab.eval(look, Value::Null).await
+    tab.query(look).await
 }

@@ -1,12 +1,8 @@
 //! The page as people use it: translated, in high contrast, with any keyboard layout and any number format.
 
-use anyhow::{Result, ensure};
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
 use tabraft_browser_tests::entry;
+use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::runner::{CHROMIUM, Entry};
-use tabraft_browser_tests::tab::Tab;
-use tabraft_browser_tests::wait::{SOON, eventually};
 
 use crate::guided::cut_off;
 use crate::people;
@@ -34,24 +30,19 @@ pub async fn translated(case: &Case) -> Result<()> {
         let leader = tab.healthy(3).await?;
         tab.fill("value", "Typed by hand").await?;
         tab.run(include_str!("translator.js"), json!(way)).await?;
-        is_translated(&tab, "nodes-title", "NODES").await?;
+        tab.until("document.getElementById('nodes-title').textContent === 'NODES'")
+            .await?;
 
         // Write a key with the form. The typed text must be stored unchanged.
         tab.press_put().await?;
-        ensure!(tab.get("greeting").await?.as_deref() == Some("Typed by hand"));
+        tab.ensure_value("greeting", "Typed by hand").await?;
         tab.press("get").await?;
-        tab.shows("result", "the unchanged value", |it| {
-            it.contains("“Typed by hand”")
-        })
-        .await?;
+        tab.says("result", "“Typed by hand”").await?;
 
         // An election, a node that ends and starts again, and links that fail and are healed.
         tab.press(&format!("crash-{leader}")).await?;
         let (next, _) = tab.leader_other_than(&[leader]).await?;
-        tab.shows("sentence", "the new leader", |it| {
-            it.contains(&format!("NODE {next} LEADS"))
-        })
-        .await?;
+        tab.says("sentence", &format!("NODE {next} LEADS")).await?;
         same(&tab, &plain).await?;
         tab.press(&format!("start-{leader}")).await?;
         cut_off(&tab, leader).await?;
@@ -60,7 +51,7 @@ pub async fn translated(case: &Case) -> Result<()> {
         tab.press("heal").await?;
         tab.healthy(3).await?;
         same(&tab, &plain).await?;
-        tab.run("translator.stop()", Value::Null).await?;
+        tab.execute("translator.stop()").await?;
     }
     Ok(())
 }
@@ -69,10 +60,9 @@ pub async fn translated(case: &Case) -> Result<()> {
 pub async fn lines_and_newest_keys(case: &Case) -> Result<()> {
     let tab = case.open("main", "&nodes=1").await?;
     tab.healthy(1).await?;
-    tab.shows("other-address", "the hint", |it| it.contains("localhost"))
-        .await?;
+    tab.says("other-address", "localhost").await?;
     let puts = "for (let n = 10; n < 250; n++) await tabraft.put(`k${n}`, '1')";
-    tab.run(puts, Value::Null).await?;
+    tab.execute(puts).await?;
     tab.put("z", "1").await?;
     tab.shows("recent-keys", "the last key", |it| it.starts_with('z'))
         .await?;
@@ -80,14 +70,11 @@ pub async fn lines_and_newest_keys(case: &Case) -> Result<()> {
     tab.focus("value").await?;
     let paste =
         "document.execCommand('selectAll'); document.execCommand('insertText', false, 'one\\ntwo')";
-    tab.run(paste, Value::Null).await?;
-    tab.type_keys(&String::from(thirtyfour::Key::Enter.value()))
-        .await?;
-    tab.shows("result", "the write", |it| it.contains("Written at index"))
-        .await?;
-    ensure!(tab.get("k30").await?.as_deref() == Some("one\ntwo"));
-    tab.shows("recent-keys", "the newest key", |it| it.starts_with("k30"))
-        .await?;
+    tab.execute(paste).await?;
+    tab.press_key(Key::Enter).await?;
+    tab.says("result", "Written at index").await?;
+    tab.ensure_value("k30", "one\ntwo").await?;
+    tab.says_first("recent-keys", "k30").await?;
     Ok(())
 }
 
@@ -121,33 +108,20 @@ pub async fn translated_once(case: &Case) -> Result<()> {
             font.textContent = text.data;
             text.replaceWith(font);
         }";
-    tab.run(once, Value::Null).await?;
+    tab.execute(once).await?;
     tab.call("crash", json!([leader])).await?;
     let (next, _) = tab.leader_other_than(&[leader]).await?;
-    tab.shows("sentence", "the new leader", |it| {
-        it.contains(&format!("Node {next} leads"))
-    })
-    .await?;
+    tab.says("sentence", &format!("Node {next} leads")).await?;
     same(&tab, &plain).await?;
 
     // Run an experiment, whose steps appear and disappear.
     tab.call("start", json!([leader])).await?;
     tab.press("experiment-leader-crash").await?;
-    tab.run(once, Value::Null).await?;
+    tab.execute(once).await?;
     tab.press("do-it").await?;
     let rows = crate::experiments::outcome(&tab).await?;
     ensure!(rows.len() == 3, "{rows:?}");
     same(&tab, &plain).await
-}
-
-async fn is_translated(tab: &Tab, id: &str, words: &str) -> Result<()> {
-    eventually(words, SOON, async || {
-        let look = "return document.getElementById(args).textContent";
-        let text: String = tab.eval(look, json!(id)).await?;
-        ensure!(text == words, "it reads {text:?}");
-        Ok(())
-    })
-    .await
 }
 
 /// The events that a page lists, and those that it knows, in lower case, without spaces and sorted.
@@ -160,12 +134,12 @@ const EVENTS: &str = "
 /// Waits until both tabs show the same, and the first one lists each of its events once.
 async fn same(one: &Tab, other: &Tab) -> Result<()> {
     eventually("the same on both pages", SOON, async || {
-        let there: Vec<String> = other.eval(SHOWN, Value::Null).await?;
-        let here: Vec<String> = one.eval(SHOWN, Value::Null).await?;
+        let there: Vec<String> = other.query(SHOWN).await?;
+        let here: Vec<String> = one.query(SHOWN).await?;
         for (here, there) in here.iter().zip(&there) {
             ensure!(here == there, "{here}\n  but without translation: {there}");
         }
-        let (listed, heard): (Vec<String>, Vec<String>) = one.eval(EVENTS, Value::Null).await?;
+        let (listed, heard): (Vec<String>, Vec<String>) = one.query(EVENTS).await?;
         ensure!(listed == heard, "it lists {listed:?}\n  of {heard:?}");
         Ok(())
     })
@@ -175,10 +149,7 @@ async fn same(one: &Tab, other: &Tab) -> Result<()> {
 /// Any keyboard layout, different ways to write numbers, keys that look alike, and colours that the user has
 /// chosen.
 pub async fn typed_and_seen(case: &Case) -> Result<()> {
-    let tab = case
-        .open("main", "&nodes=3&host=auto&revive=manual")
-        .await?;
-    tab.healthy(3).await?;
+    let tab = case.open_healthy(3, "&revive=manual").await?;
     any_keyboard(&tab).await?;
     any_number(&tab).await?;
     look_alikes(&tab).await?;
@@ -225,14 +196,12 @@ async fn any_number(tab: &Tab) -> Result<()> {
     for (typed, wanted) in [("0,5", "0.5 %"), ("12.5 %", "12.5 %")] {
         tab.fill("link-lost", typed).await?;
         tab.press("link-set").await?;
-        tab.shows("link-told", typed, |it| it.contains(wanted))
-            .await?;
+        tab.says("link-told", wanted).await?;
     }
     tab.choose("link-state", "slow").await?;
     tab.fill("link-delay", "1,500").await?;
     tab.press("link-set").await?;
-    tab.shows("link-told", "a question", |it| it.contains("1.5 or 1500"))
-        .await?;
+    tab.says("link-told", "1.5 or 1500").await?;
     tab.call("heal", json!([])).await?;
     Ok(())
 }
@@ -267,15 +236,8 @@ async fn look_alikes(tab: &Tab) -> Result<()> {
 /// must still differ.
 async fn forced_colours(tab: &Tab) -> Result<()> {
     let features = json!([{ "name": "forced-colors", "value": "active" }]);
-    {
-        // This block releases the driver at its end, because only one caller can use it at a time.
-        let driver = tab.browser.driver_at(&tab.window).await?;
-        let media = json!({ "features": features });
-        driver
-            .cdp()
-            .send_raw("Emulation.setEmulatedMedia", media)
-            .await?;
-    }
+    let media = json!({ "features": features });
+    tab.cdp("Emulation.setEmulatedMedia", media).await?;
     let look = "
         const pairs = [
             ['.logs .track b', '.logs .track'],
@@ -286,7 +248,7 @@ async fn forced_colours(tab: &Tab) -> Result<()> {
         ];
         const colour = (part) => getComputedStyle(document.querySelector(part)).backgroundColor;
         return pairs.filter(([one, other]) => colour(one) === colour(other))";
-    let same: Vec<Vec<String>> = tab.eval(look, Value::Null).await?;
+    let same: Vec<Vec<String>> = tab.query(look).await?;
     ensure!(same.is_empty(), "these look the same: {same:?}");
     Ok(())
 }

@@ -1,16 +1,7 @@
 //! More requests than a cluster can handle at once. They wait, none is lost, memory use stays limited, and
 //! heartbeats continue.
 
-use std::time::Duration;
-
-use anyhow::{Context, Result, ensure};
-use serde::Deserialize;
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::ensure_kept;
-use tabraft_browser_tests::load::{Load, Shape};
-use tabraft_browser_tests::tab::{Tab, code_of};
-use tabraft_browser_tests::wait::{SOON, all_along, eventually};
+use tabraft_browser_tests::prelude::*;
 
 /// More calls than a page can hold.
 const SMALL: u64 = 70_000;
@@ -27,15 +18,13 @@ struct Traffic {
 }
 
 async fn traffic(tab: &Tab) -> Result<Traffic> {
-    tab.eval("return await tabraft.traffic()", Value::Null)
-        .await
+    tab.query("return await tabraft.traffic()").await
 }
 
 /// Makes many calls without waiting for any. All are answered, each write is applied once, and the number of
 /// requests in flight stays within its limit.
 pub async fn many_at_once(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.healthy(3).await?;
+    let tab = case.open_healthy(3, "").await?;
     let before = tab.agreement(3).await?.applied;
     for (what, many, bytes) in [("small", SMALL, 16), ("large", LARGE, 1 << 20)] {
         let begin = "const value = 'x'.repeat(args.bytes);
@@ -57,7 +46,7 @@ pub async fn many_at_once(case: &Case) -> Result<()> {
             ensure_kept!(seen.under_way <= most + 4, "{what}: {seen:?}");
             waited = seen.waiting.max(waited);
             let look = "return harness.pressed";
-            let pressed: Value = tab.eval(look, Value::Null).await?;
+            let pressed: Value = tab.query(look).await?;
             ensure!(
                 pressed["over"] == true,
                 "{what}: not all were answered: {seen:?}"
@@ -85,49 +74,6 @@ pub async fn many_at_once(case: &Case) -> Result<()> {
         "there are {entries} more entries than writes: {seen:?}"
     );
     Ok(())
-}
-
-/// A call that times out while it waits in the page was never sent, and its error says so. It doesn't delay
-/// calls that needn't wait. Calls that were sent are answered as soon as that is possible.
-pub async fn no_room_in_time(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    let leader = tab.healthy(3).await?;
-    tab.put("before", "1").await?;
-    let others: Vec<u64> = (1..=3).filter(|id| *id != leader).collect();
-    for id in &others {
-        tab.call("crash", json!([id])).await?;
-    }
-    // Seven values of 1 MiB, with their keys, fit into the limit of 8 MiB.
-    let begin = "harness.sent = []; harness.late = [];
-        const value = 'x'.repeat(1 << 20);
-        for (let n = 0; n < 9; n++) {
-          const [of, timeoutMs] = n < 7 ? ['sent', 60_000] : ['late', 1_000];
-          tabraft.put(`${of}/${n}`, value, { timeoutMs })
-            .then(() => 'applied', ({ code }) => code).then((it) => harness[of].push(it));
-        }
-        return await tabraft.get('before', { consistency: 'stale', node: args });";
-    let stale = tab.run(begin, json!(leader)).await?;
-    ensure!(stale == "1", "the stale read returned {stale}");
-    settled(&tab, "late", &["BUSY"; 2]).await?;
-    for id in &others {
-        tab.call("start", json!([id])).await?;
-    }
-    tab.healthy(3).await?;
-    settled(&tab, "sent", &["applied"; 7]).await?;
-    for n in [7, 8] {
-        let late = tab.get(&format!("late/{n}")).await?;
-        ensure!(late.is_none(), "a write that wasn't sent took effect");
-    }
-    Ok(())
-}
-
-async fn settled(tab: &Tab, which: &str, wanted: &[&str]) -> Result<()> {
-    eventually("all calls to be answered", SOON, async || {
-        let got: Value = tab.eval("return harness[args]", json!(which)).await?;
-        ensure!(got == json!(wanted), "{which}: {got}");
-        Ok(())
-    })
-    .await
 }
 
 /// Large values, and snapshots of them, leave room for heartbeats, so there is no election.
@@ -170,8 +116,7 @@ pub async fn large_values_and_heartbeats(case: &Case) -> Result<()> {
 /// Once the leader reports that the cluster is full, the page refuses writes, but no deletes. Filling it takes minutes, so
 /// this test repeats the leader's reports with another size.
 pub async fn full_cluster(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.healthy(3).await?;
+    let tab = case.open_healthy(3, "").await?;
     let put = json!(["key", "value"]);
     tab.call("put", put.clone()).await?;
     let status = tab.status().await?;
@@ -179,16 +124,15 @@ pub async fn full_cluster(case: &Case) -> Result<()> {
     let names = names.map(|name| format!("tabraft:{}:{name}", status.cluster));
     tab.run(REPORT_FULL, json!(names)).await?;
     eventually("the cluster to be full", SOON, async || {
-        ensure!(code_of(tab.call("put", put.clone()).await)? == "CLUSTER_FULL");
-        Ok(())
+        tab.refuses("put", put.clone(), "CLUSTER_FULL").await
     })
     .await?;
-    let reported: u64 = tab.eval("return harness.reported", Value::Null).await?;
+    let reported: u64 = tab.query("return harness.reported").await?;
     ensure!(reported == 8, "the leader reported {reported} bytes");
     tab.call("delete", json!(["key"])).await?;
 
     let end = "harness.repeaters.forEach((channel) => channel.close())";
-    tab.run(end, Value::Null).await?;
+    tab.execute(end).await?;
     eventually("room for a write", SOON, async || {
         tab.call("put", put.clone()).await.map(drop)
     })

@@ -4,12 +4,9 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::PathBuf;
 
-use anyhow::{Context, Result, ensure};
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::{Case, dist, workspace};
+use tabraft_browser_tests::case::{dist, workspace};
+use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::server::{MOUNT, Server};
-use tabraft_browser_tests::tab::Tab;
-use tabraft_browser_tests::wait::{SOON, eventually};
 
 /// Puts an origin's stored data into this one.
 const FILL: &str = r#"
@@ -57,10 +54,7 @@ pub async fn released_data(case: &Case) -> Result<()> {
         // Each build's data needs an origin of its own.
         let server = Server::start(&dist(), MOUNT).await?;
         let blank = Tab::open_blank(&case.browser).await?;
-        {
-            let driver = case.browser.driver_at(&blank.window).await?;
-            driver.goto(server.blank()).await?;
-        }
+        blank.navigate(&server.blank()).await?;
         blank
             .run(FILL, json_of(&folder.join("origin.json"))?)
             .await?;
@@ -119,7 +113,7 @@ async fn simulated_run(case: &Case, server: &Server, expected: &Value) -> Result
         return { leader, nodes: nodes.map(({ id, state, term, lastIndex, digest }) =>
             ({ id, state, term, lastIndex, digest })) }";
     eventually("the released run", SOON, async || {
-        let found: Value = tab.eval(look, Value::Null).await?;
+        let found: Value = tab.query(look).await?;
         let is_same = found["leader"] == expected["leader"] && found["nodes"] == expected["nodes"];
         ensure!(is_same, "{found}, not {expected}");
         Ok(())
@@ -132,18 +126,14 @@ async fn simulated_run(case: &Case, server: &Server, expected: &Value) -> Result
 async fn open_all(case: &Case, server: &Server, cluster: &str, nodes: usize) -> Result<Tab> {
     let url = server.page(&format!("?cluster={cluster}"));
     let tab = case.open_at(&url).await?;
-    for id in 1..=nodes {
-        tab.call("start", json!([id])).await?;
-    }
-    tab.healthy(nodes).await?;
+    tab.call_each("start", 1..=nodes as u64).await?;
     tab.agreement(nodes).await?;
     Ok(tab)
 }
 
 /// Everything that code could use in a released build is still there.
 pub async fn released_calls(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.healthy(3).await?;
+    let tab = case.open_healthy(3, "").await?;
     tab.put("key", "value").await?;
     let look = "const keys = (it) => Object.keys(it);
         const status = await tabraft.status();
@@ -156,7 +146,7 @@ pub async fn released_calls(case: &Case) -> Result<()> {
             settings: await tabraft.settings(),
             event: keys((await tabraft.events())[0]),
         }";
-    let now: Value = tab.eval(look, Value::Null).await?;
+    let now: Value = tab.query(look).await?;
     for folder in released()? {
         let then = json_of(&folder.join("api.json"))?;
         for (group, names) in then.as_object().context("api.json isn't an object")? {

@@ -1,14 +1,8 @@
 //! *Reset everything* lists what it will delete, then deletes it for all tabs at once, and never reports a
 //! partial reset as complete.
 
-use std::time::Duration;
-
-use anyhow::{Result, ensure};
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
+use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::storage;
-use tabraft_browser_tests::tab::{Tab, code_of, error_of};
-use tabraft_browser_tests::wait::{SOON, all_along, eventually};
 
 /// Longer than a reset waits for a database that is still open.
 const BLOCKED: Duration = Duration::from_secs(40);
@@ -27,12 +21,11 @@ const FOREIGN: &str = r#"
 /// The keys of the site's local storage, and the names of its caches.
 async fn kept(tab: &Tab) -> Result<(Vec<String>, Vec<String>)> {
     let look = "return [Object.keys(localStorage).sort(), await caches.keys()]";
-    tab.eval(look, Value::Null).await
+    tab.query(look).await
 }
 
 async fn said(tab: &Tab, words: &str) -> Result<String> {
-    tab.shows("reset-said", words, |it| it.contains(words))
-        .await
+    tab.says("reset-said", words).await
 }
 
 /// There are two clusters in four tabs, and a client. The page lists everything and asks first. Then nothing
@@ -45,7 +38,7 @@ pub async fn reset_everything(case: &Case) -> Result<()> {
     other.healthy(1).await?;
     client.healthy(3).await?;
     client.put("k", "v").await?;
-    client.run(FOREIGN, Value::Null).await?;
+    client.execute(FOREIGN).await?;
     let cluster = client.status().await?.cluster;
     let more = other.status().await?.cluster;
 
@@ -67,16 +60,12 @@ pub async fn reset_everything(case: &Case) -> Result<()> {
     }
     ensure!(!names("databases").contains("other") && !names("stored").contains("other"));
     ensure!(listed["otherTabs"] == json!(4), "{listed}");
-    ensure!(
-        client.get("k").await?.as_deref() == Some("v"),
-        "data was deleted without confirmation"
-    );
+    // Nothing is deleted without confirmation.
+    client.ensure_value("k", "v").await?;
 
     client.press("reset").await?;
     let asked = client
-        .shows("reset-list", "what will be lost", |it| {
-            it.contains("all that nodes 1, 2, 3 stored")
-        })
+        .says("reset-list", "all that nodes 1, 2, 3 stored")
         .await?;
     // The question is no higher than what it contains.
     client.until("[...document.querySelectorAll('.reset .question')].some((it) => \
@@ -112,17 +101,11 @@ pub async fn reset_everything(case: &Case) -> Result<()> {
     other.ready().await?;
     other.healthy(1).await?;
     ensure!(!other.has("reset-said").await? || other.text("reset-said").await?.is_empty());
-    ensure!(
-        other.get("k").await?.is_none(),
-        "the old value is still there"
-    );
+    other.ensure_absent("k").await?;
     client.press("start-anew").await?;
     client.ready().await?;
     let notices: Vec<String> = client
-        .eval(
-            "return [...document.querySelectorAll('.notice')].map((it) => it.innerText)",
-            Value::Null,
-        )
+        .query("return [...document.querySelectorAll('.notice')].map((it) => it.innerText)")
         .await?;
     ensure!(notices.is_empty(), "{notices:?}");
     Ok(())
@@ -131,8 +114,7 @@ pub async fn reset_everything(case: &Case) -> Result<()> {
 /// If a tab doesn't answer, nothing is deleted. If a database is still open somewhere, the error names it,
 /// and everything else is deleted.
 pub async fn reset_half_done(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.healthy(3).await?;
+    let tab = case.open_healthy(3, "").await?;
     tab.put("k", "v").await?;
     let before = storage::databases(&tab).await?;
     ensure!(before.len() == 4, "{before:?}");
@@ -140,7 +122,7 @@ pub async fn reset_half_done(case: &Case) -> Result<()> {
     let frozen = case.open("main", "&nodes=3&host=none").await?;
     let hold = "navigator.locks.request('tabraft:reset', { mode: 'shared' },\
                     () => new Promise((done) => { window.letGo = done; }))";
-    frozen.run(&format!("{{ {hold} }}"), Value::Null).await?;
+    frozen.execute(&format!("{{ {hold} }}")).await?;
     let error = error_of(tab.call("reset", json!([{ "confirm": true }])).await)?;
     ensure!(error.code == "TABS_SILENT", "{error}");
     ensure!(
@@ -153,10 +135,7 @@ pub async fn reset_half_done(case: &Case) -> Result<()> {
     tab.press("start-anew").await?;
     tab.ready().await?;
     tab.healthy(3).await?;
-    ensure!(
-        tab.get("k").await?.as_deref() == Some("v"),
-        "the write was lost"
-    );
+    tab.ensure_value("k", "v").await?;
 
     // Close the frozen tab. Now another connection keeps a database open.
     frozen.close().await?;
@@ -171,11 +150,8 @@ pub async fn reset_half_done(case: &Case) -> Result<()> {
     let reset = tab
         .begin("return tabraft.reset({ confirm: true })", Value::Null)
         .await?;
-    eventually("the reset to begin", SOON, async || {
-        ensure!(tab.text("reset-said").await? == "Everything is being deleted.");
-        Ok(())
-    })
-    .await?;
+    tab.says_exactly("reset-said", "Everything is being deleted.")
+        .await?;
     let error = error_of(reset.outcome(BLOCKED).await)?;
     ensure!(
         error.code == "RESET_INCOMPLETE"
@@ -188,6 +164,6 @@ pub async fn reset_half_done(case: &Case) -> Result<()> {
     ensure!(more.contains("Deleted: ") && more.contains(&name), "{more}");
     let left = storage::databases(&tab).await?;
     ensure!(left.iter().all(|it| *it == name), "{left:?}: {more}");
-    tab.run("window.kept.close()", Value::Null).await?;
+    tab.execute("window.kept.close()").await?;
     Ok(())
 }

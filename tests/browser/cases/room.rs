@@ -1,12 +1,7 @@
 //! Separate browsers form one cluster through `tabraft --share`.
 
-use anyhow::{Result, ensure};
-use serde_json::{Value, json};
-use tabraft_browser_tests::browser::Kind;
-use tabraft_browser_tests::case::Case;
+use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::room::{HOST, Room, with_room};
-use tabraft_browser_tests::tab::{Tab, code_of};
-use tabraft_browser_tests::wait::{SOON, eventually};
 
 const LOCAL: &str = "127.0.0.1";
 
@@ -20,8 +15,7 @@ pub async fn lock(phone: &Tab, is_locked: bool) -> Result<()> {
 
 /// The teacher's page with two nodes, and a phone with node 4.
 async fn two_devices(case: &Case, room: &mut Room<'_>) -> Result<(Tab, Tab)> {
-    let teacher = case.open_at(&room.teachers_url()).await?;
-    teacher.healthy(3).await?;
+    let teacher = room.teacher().await?;
     teacher.put("before", "1").await?;
     teacher
         .shows("room-url", "the room's address", |it| it == room.url())
@@ -36,13 +30,9 @@ async fn two_devices(case: &Case, room: &mut Room<'_>) -> Result<(Tab, Tab)> {
         .await?;
     teacher.until("the('device-B')").await?;
     teacher.press("room-spread").await?;
-    teacher
-        .shows("room-told", "the voters", |it| it.contains("vote: A, B"))
-        .await?;
+    teacher.says("room-told", "vote: A, B").await?;
     phone
-        .shows("room-me", "its node", |it| {
-            it.contains("node 4") && it.contains("Keep your screen on")
-        })
+        .says_all("room-me", &["node 4", "Keep your screen on"])
         .await?;
     phone.agreement(3).await?;
     ensure!(phone.get_stale("before", 4).await?.as_deref() == Some("1"));
@@ -54,15 +44,11 @@ pub async fn room_lesson(case: &Case) -> Result<()> {
     with_room(case, async |room| {
         let (teacher, phone) = two_devices(case, room).await?;
         for (call, args) in [("addNode", json!([])), ("removeNode", json!([2]))] {
-            ensure!(code_of(phone.call(call, args).await)? == "DENIED");
+            phone.refuses(call, args, "DENIED").await?;
         }
-        ensure!(
-            code_of(
-                teacher
-                    .call("configure", json!([{ "salvage": true }]))
-                    .await
-            )? == "UNSUPPORTED"
-        );
+        teacher
+            .refuses("configure", json!([{ "salvage": true }]), "UNSUPPORTED")
+            .await?;
         teacher.call("crash", json!([4])).await?;
         teacher
             .sees("the crash", |it| Ok(!it.is_running(4)))
@@ -80,7 +66,7 @@ pub async fn room_lesson(case: &Case) -> Result<()> {
                 Ok(it.node(4)?.problem.contains("Device B is away"))
             })
             .await?;
-        ensure!(code_of(teacher.call("start", json!([4])).await)? == "UNREACHABLE");
+        teacher.refuses("start", json!([4]), "UNREACHABLE").await?;
         teacher
             .call("delete", json!(["mine", { "timeoutMs": 30_000 }]))
             .await?;
@@ -90,24 +76,19 @@ pub async fn room_lesson(case: &Case) -> Result<()> {
         lock(&phone, false).await?;
         phone.agreement(3).await?;
         // It has missed the deletion, and must not blame the cluster for that.
-        ensure!(phone.get("mine").await?.is_none());
+        phone.ensure_absent("mine").await?;
         let verdict = phone.call("check", json!([])).await?;
         ensure!(verdict["linearizable"] == true, "{verdict}");
         over_http(room, &phone).await?;
         phone
-            .run(
-                "await tabraft.openRun(await tabraft.exportRun())",
-                Value::Null,
-            )
+            .execute("await tabraft.openRun(await tabraft.exportRun())")
             .await?;
         phone.press("close-run").await?;
 
         let old = teacher.status().await?.cluster;
         phone.press("room-reset-sure").await?;
         phone.press("room-reset").await?;
-        phone
-            .shows("room-reset-told", "a refusal", |it| it.contains("DENIED"))
-            .await?;
+        phone.says("room-reset-told", "DENIED").await?;
         teacher.press("room-reset-sure").await?;
         teacher.press("room-reset").await?;
         phone
@@ -116,7 +97,7 @@ pub async fn room_lesson(case: &Case) -> Result<()> {
                 |it| Ok(it.cluster != old && it.leader != 0),
             )
             .await?;
-        ensure!(phone.get("before").await?.is_none());
+        phone.ensure_absent("before").await?;
         phone
             .until("!(await indexedDB.databases()).some((it) => it.name.includes('room'))")
             .await?;
@@ -135,14 +116,14 @@ pub async fn room_mishaps(case: &Case) -> Result<()> {
                 window.Worker = Real;
                 return new Real('missing.js', options);
             }";
-        phone.run(fail_once, Value::Null).await?;
+        phone.execute(fail_once).await?;
         lock(&phone, true).await?;
         lock(&phone, false).await?;
         teacher.hears_of("could not be loaded").await?;
         teacher.agreement(3).await?;
 
         // A browser that is killed may lose this.
-        phone.run("localStorage.clear()", Value::Null).await?;
+        phone.execute("localStorage.clear()").await?;
         let second = Tab::open(&phone.browser, &room.url()).await?;
         phone.close().await?;
         second.sees("its node", |it| Ok(it.node(4)?.here)).await?;
@@ -166,7 +147,7 @@ pub async fn room_mishaps(case: &Case) -> Result<()> {
 async fn over_http(room: &Room<'_>, page: &Tab) -> Result<()> {
     let curl = async |request, body: &[u8]| room.request(request, LOCAL, &[], body).await;
     ensure!(curl("PUT /keys/a/%C3%BC%20b", b"hello").await?.0 == 204);
-    ensure!(page.get("a/ü b").await?.as_deref() == Some("hello"));
+    page.ensure_value("a/ü b", "hello").await?;
     ensure!(curl("PUT /keys/raw", &[0, 255]).await?.0 == 204);
     ensure!(curl("GET /keys/raw", b"").await? == (200, vec![0, 255]));
     ensure!(curl("DELETE /keys/raw", b"").await?.0 == 204);
@@ -211,10 +192,10 @@ pub async fn room_of_thirty(case: &Case) -> Result<()> {
                 for (const id of [1, 2, 3]) device.tell({ listen: `tabraft:${cluster}:status:${id}` });
                 await device.next('bytes');
             }))";
-        class.run(join, Value::Null).await?;
+        class.execute(join).await?;
         teacher.until("the('room-devices').tBodies[0].rows.length === 31").await?;
         teacher.press("device-B/make-learner").await?;
-        class.shows("room-me", "its node", |it| it.contains("node 4 (learner)")).await?;
+        class.says("room-me", "node 4 (learner)").await?;
         teacher.put("k", "v").await?;
         teacher.agreement(4).await.map(drop)
     })
@@ -281,11 +262,9 @@ pub async fn room_is_closed(case: &Case) -> Result<()> {
         }
         let tab = Tab::open_blank(&case.browser).await?;
         let says = async |url: String, words: &str| {
-            case.browser.driver_at(&tab.window).await?.goto(url).await?;
+            tab.navigate(&url).await?;
             eventually(words, SOON, async || {
-                let text: String = tab
-                    .eval("return document.body.innerText", Value::Null)
-                    .await?;
+                let text: String = tab.query("return document.body.innerText").await?;
                 ensure!(text.contains(words), "{text}");
                 Ok(())
             })

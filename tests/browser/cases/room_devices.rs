@@ -1,15 +1,10 @@
 //! No device, client or network stops the rest of a room.
 
-use anyhow::{Context, Result, ensure};
 use futures_util::future::join_all;
-use serde_json::{Value, json};
-use tabraft_browser_tests::browser::Kind;
-use tabraft_browser_tests::case::Case;
+use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::processes;
 use tabraft_browser_tests::room::{HOST, Room, with_room};
 use tabraft_browser_tests::status::NodeStatus;
-use tabraft_browser_tests::tab::Tab;
-use tabraft_browser_tests::wait::SOON;
 use tabraft_browser_tests::wifi::Wifi;
 
 use crate::room::lock;
@@ -36,9 +31,7 @@ async fn join(room: &mut Room<'_>, kind: Kind) -> Result<(Tab, Wifi)> {
 async fn spread(teacher: &Tab, voters: &str) -> Result<String> {
     teacher.press("room-spread").await?;
     let voters = format!("vote: {voters}.");
-    teacher
-        .shows("room-told", "the voters", |it| it.contains(&voters))
-        .await?;
+    teacher.says("room-told", &voters).await?;
     teacher.text("room-told").await
 }
 
@@ -55,8 +48,7 @@ async fn starts(teacher: &Tab) -> Result<Vec<(u64, u64)>> {
 /// while clients write too much, and no node stops. When B is locked, the others elect a leader and write.
 pub async fn room_with_bad_devices(case: &Case) -> Result<()> {
     with_room(case, async |room| {
-        let teacher = case.open_at(&room.teachers_url()).await?;
-        teacher.healthy(3).await?;
+        let teacher = room.teacher().await?;
         let (webkit, slow) = join(room, Kind::WebKit).await?;
         let (stalled, stalling) = join(room, Kind::Chromium).await?;
         stalling.faults().stalls = Some(("worker_loader.js", usize::MAX));
@@ -66,7 +58,7 @@ pub async fn room_with_bad_devices(case: &Case) -> Result<()> {
         let leader = teacher.healthy(3).await?;
         ensure!(webkit.hosts(leader).await? && slow.faults().sockets == 1);
         let status = teacher.status().await?;
-        ensure!(status.nodes.len() == 3, "{}", status.in_short());
+        ensure!(status.nodes.len() == 3, "{status}");
 
         slow.faults().bytes_per_second = Some(SLOW);
         let before = starts(&teacher).await?;
@@ -99,7 +91,7 @@ pub async fn room_with_bad_devices(case: &Case) -> Result<()> {
         teacher.agreement(3).await?;
         spread(&teacher, "A, B, C").await?;
         teacher.agreement(3).await?;
-        ensure!(webkit.get("meanwhile").await?.as_deref() == Some("1"));
+        webkit.ensure_value("meanwhile", "1").await?;
         Ok(())
     })
     .await?;
@@ -110,8 +102,7 @@ pub async fn room_with_bad_devices(case: &Case) -> Result<()> {
 /// on, and no node stops.
 pub async fn room_in_slow_network(case: &Case) -> Result<()> {
     with_room(case, async |room| {
-        let teacher = case.open_at(&room.teachers_url()).await?;
-        teacher.healthy(3).await?;
+        let teacher = room.teacher().await?;
         let (phone, wifi) = join(room, Kind::Chromium).await?;
         teacher.until("the('device-B')").await?;
         spread(&teacher, "A, B").await?;
@@ -141,14 +132,13 @@ pub async fn room_in_slow_network(case: &Case) -> Result<()> {
 /// A device that freezes while the votes are spread is named and skipped.
 pub async fn room_with_frozen_device(case: &Case) -> Result<()> {
     with_room(case, async |room| {
-        let teacher = case.open_at(&room.teachers_url()).await?;
-        teacher.healthy(3).await?;
+        let teacher = room.teacher().await?;
         let (frozen, _wifi) = join(room, Kind::Chromium).await?;
         let (_phone, _wifi) = join(room, Kind::Chromium).await?;
         teacher.until("the('device-C')").await?;
         // It hangs while it holds the lock for changing the members.
         let hang = "indexedDB.open = () => { window.hangs = true; return new EventTarget(); }";
-        frozen.run(hang, Value::Null).await?;
+        frozen.execute(hang).await?;
         teacher.press("room-spread").await?;
         frozen.until("window.hangs").await?;
         processes::freeze(&frozen.browser.pids().await?, true);
@@ -164,13 +154,12 @@ pub async fn room_with_frozen_device(case: &Case) -> Result<()> {
 /// The network drops all connections without a word, and then loses the first request for the worker's files.
 pub async fn room_after_dropped_connections(case: &Case) -> Result<()> {
     with_room(case, async |room| {
-        let teacher = case.open_at(&room.teachers_url()).await?;
-        teacher.healthy(3).await?;
+        let teacher = room.teacher().await?;
         let (phone, wifi) = join(room, Kind::Chromium).await?;
         teacher.until("the('device-B')").await?;
         let count =
             "window.wakeLocks = 0; navigator.wakeLock = { request: async () => void wakeLocks++ }";
-        phone.run(count, Value::Null).await?;
+        phone.execute(count).await?;
         spread(&teacher, "A, B").await?;
         phone.until("wakeLocks === 1").await?;
         let status = phone.status().await?;

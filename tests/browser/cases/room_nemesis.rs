@@ -1,21 +1,13 @@
 //! Five browsers with a node each read and write, while they are killed, frozen and cut off, and the room's program is
 //! killed. Each fault happens once, and again until `ROOM_SECONDS` have passed. `ROOM_SEED` chooses the victims.
 
-use std::time::{Duration, Instant};
-
-use anyhow::{Context, Result, ensure};
 use fastrand::Rng;
-use serde_json::json;
 use tabraft::check::linear::{Initial, Verdict, check, check_positions};
-use tabraft_browser_tests::browser::Kind;
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::load::{Load, Shape};
 use tabraft_browser_tests::operations::{Operations, history};
+use tabraft_browser_tests::prelude::*;
+use tabraft_browser_tests::processes;
 use tabraft_browser_tests::room::{Room, with_room};
 use tabraft_browser_tests::runner::number_from;
-use tabraft_browser_tests::tab::Tab;
-use tabraft_browser_tests::wait::{SOON, eventually};
-use tabraft_browser_tests::{ensure_kept, processes};
 
 use crate::room::lock;
 
@@ -105,11 +97,7 @@ impl Class {
         let teacher = &class.devices[0].tab;
         teacher.until("the('device-E')").await?;
         teacher.press("room-spread").await?;
-        teacher
-            .shows("room-told", "five voters", |it| {
-                it.contains("A, B, C, D, E")
-            })
-            .await?;
+        teacher.says("room-told", "A, B, C, D, E").await?;
         for n in 0..DEVICES {
             let status = class.devices[n].tab.status().await?;
             let own = status.nodes.iter().find(|it| it.here);
@@ -140,9 +128,7 @@ impl Class {
         let node = self.devices[victim].node;
         let Device { url, tab, .. } = &mut self.devices[victim];
         let missed = async {
-            witness
-                .sees("the node's end", |it| Ok(it.node(node)?.state == "stopped"))
-                .await?;
+            witness.sees_state(node, "stopped").await?;
             witness.put("meanwhile", "1").await
         };
         match fault {
@@ -201,7 +187,7 @@ impl Class {
         }
         teacher.agreement(DEVICES).await?;
         let all = "return Object.fromEntries(await tabraft.scan('load', { limit: 100_000, timeoutMs: 30_000 }))";
-        let stored = teacher.run(all, json!(null)).await?;
+        let stored = teacher.execute(all).await?;
         let acked: Vec<_> = self
             .loads
             .iter()

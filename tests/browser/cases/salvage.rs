@@ -1,12 +1,6 @@
 //! Entries that a dead leader had stored, but that no follower had received.
 
-use anyhow::{Result, ensure};
-use serde::Deserialize;
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::load::{self, Load, Shape};
-use tabraft_browser_tests::tab::Tab;
-use tabraft_browser_tests::wait::{SOON, eventually};
+use tabraft_browser_tests::prelude::*;
 
 /// This is slow enough that no election timeout passes while a leader is cut off.
 const TICK_MS: u64 = 200;
@@ -56,7 +50,7 @@ async fn cut_off_and_crash(case: &Case, query: &str) -> Result<Tab> {
         tab.put(key, "1").await?;
     }
     tab.agreement(3).await?;
-    let others: Vec<u64> = (1..=3).filter(|id| *id != leader).collect();
+    let others = others(leader, 3);
     let body = r#"
         const { leader, others } = args;
         await tabraft.partition([[leader], others]);
@@ -102,7 +96,6 @@ async fn all_started(tab: &Tab, expected: Option<&str>) -> Result<()> {
             tab.call("start", json!([node.id])).await?;
         }
     }
-    tab.healthy(3).await?;
     tab.agreement(3).await?;
     for id in 1..=3 {
         for key in ["e4", "e5"] {
@@ -126,10 +119,9 @@ async fn all_started(tab: &Tab, expected: Option<&str>) -> Result<()> {
 /// The leader dies when its commit index is far ahead of its followers'. No acknowledged write is lost, and
 /// no follower's applied index ever goes back.
 pub async fn commit_lag(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    let client = case.open("main", "&nodes=3&host=none").await?;
+    let (tab, client) = case.open_with_client().await?;
     let leader = client.healthy(3).await?;
-    let followers: Vec<u64> = (1..=3).filter(|id| *id != leader).collect();
+    let followers = others(leader, 3);
     for to in &followers {
         let slow = json!([leader, to, { "delayMs": 200 }]);
         client.call("link", slow).await?;
@@ -179,7 +171,7 @@ pub async fn commit_lag(case: &Case) -> Result<()> {
 
     let stop = "harness.watch.running = false; await harness.watch.over;\
                 return [harness.watch.looks, harness.watch.back]";
-    let (looks, back): (u64, Vec<Value>) = client.eval(stop, Value::Null).await?;
+    let (looks, back): (u64, Vec<Value>) = client.query(stop).await?;
     ensure!(back.is_empty(), "an applied index went back: {back:?}");
     ensure!(looks > 20, "the status was only read {looks} times");
     println!("  {}: it died {lag} entries ahead", case.name);

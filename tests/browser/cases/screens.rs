@@ -2,11 +2,7 @@
 
 use std::sync::atomic::Ordering;
 
-use anyhow::{Result, ensure};
-use serde_json::Value;
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::screen::Screen;
-use tabraft_browser_tests::tab::Tab;
+use tabraft_browser_tests::prelude::*;
 
 /// A phone in both directions, a tablet, a laptop, and that laptop's page at 200 %.
 const SCREENS: [(u32, u32); 5] = [(390, 664), (844, 390), (1024, 768), (1280, 800), (640, 400)];
@@ -26,7 +22,7 @@ pub async fn experiment_on_all_screens(case: &Case) -> Result<()> {
     case.browser.restart().await?;
     let tab = case.open("main", "&nodes=3&host=auto").await?;
     let look = "return parseFloat(getComputedStyle(document.documentElement).fontSize)";
-    let size: f64 = tab.eval(look, Value::Null).await?;
+    let size: f64 = tab.query(look).await?;
     // Everything grows with the smallest text.
     ensure!(size > f64::from(LEAST_TEXT), "1 rem has {size} px");
     first_experiment(&tab, Screen::new(1280, 800, false)).await
@@ -37,39 +33,34 @@ async fn first_experiment(tab: &Tab, screen: Screen) -> Result<()> {
     let width = tab.on_screen(screen).await?;
     ensure!(width <= screen.width, "at {screen}: {width} wide");
     tab.press("guide-me").await?;
-    guide_says(tab, "No key written in this step yet").await?;
+    tab.says("guide-now", "No key written in this step yet")
+        .await?;
     tab.press("put").await?;
     explained(tab).await?;
-    guide_says(tab, "leads, and runs").await?;
+    tab.says("guide-now", "leads, and runs").await?;
     let leader = tab.status().await?.leader;
     tab.press(&format!("crash-{leader}")).await?;
     explained(tab).await?;
     explained(tab).await?;
-    guide_says(tab, "does not run").await?;
+    tab.says("guide-now", "does not run").await?;
     tab.press(&format!("start-{leader}")).await?;
     explained(tab).await?;
     let said = "Everything happened as Raft promises.";
-    tab.shows("experiment-told", said, |it| it == said).await?;
+    tab.says_exactly("experiment-told", said).await?;
     tab.picture(&format!("experiment-{screen}")).await?;
     tab.press("guide-back").await
 }
 
-async fn guide_says(tab: &Tab, words: &str) -> Result<()> {
-    tab.shows("guide-now", words, |it| it.contains(words))
-        .await?;
-    Ok(())
-}
-
 /// Waits until the guide explains what happened, and goes on.
 async fn explained(tab: &Tab) -> Result<()> {
-    guide_says(tab, "Why? ").await?;
+    tab.says("guide-now", "Why? ").await?;
     // On a phone, the guide is as high as its text.
     tab.until("innerWidth > 719 || the('guide-now').parentElement.scrollHeight <= the('guide-now').parentElement.clientHeight + 1").await?;
     // A replay that begins now scrolls to the map, and the click may miss.
     let listen = "harness.pressed = false;
         addEventListener('click', (it) => (harness.pressed ||= !!it.target.closest('[data-testid=next-it]')), true)";
-    tab.run(listen, Value::Null).await?;
-    while tab.run("return harness.pressed", Value::Null).await? == false {
+    tab.execute(listen).await?;
+    while tab.execute("return harness.pressed").await? == false {
         tab.press("next-it").await?;
     }
     Ok(())

@@ -1,49 +1,34 @@
 //! Choosing the sides of a partition on the page.
 
-use anyhow::{Result, ensure};
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::screen::Screen;
-use tabraft_browser_tests::tab::Tab;
-use tabraft_browser_tests::wait::{SOON, eventually};
-use thirtyfour::Key;
+use tabraft_browser_tests::prelude::*;
 
 /// Partitions the cluster with the page alone. At first, the form has the leader in a minority. The user
 /// chooses sides in the form, or by clicking and dragging on the map, and both show the same. After the cut,
 /// the majority elects another leader. After healing, all nodes follow one leader. If there is already a
 /// partition, the form begins with its sides.
 pub async fn sides_by_choosing(case: &Case) -> Result<()> {
-    let tab = case
-        .open("main", "&nodes=3&host=auto&revive=manual")
-        .await?;
+    let tab = case.open_healthy(3, "&revive=manual").await?;
     let old = tab.healthy(3).await?;
-    let (near, far) = match old {
-        1 => (2, 3),
-        2 => (1, 3),
-        _ => (1, 2),
-    };
+    let others = others(old, 3);
+    let (near, far) = (others[0], others[1]);
     let leads = format!("Node {old} leads");
-    tab.shows("sentence", &leads, |it| it.contains(&leads))
-        .await?;
+    tab.says("sentence", &leads).await?;
     tab.press("partition").await?;
     are_on(&tab, [(old, 1), (near, 2), (far, 2)]).await?;
     let outlook = "Side 2 has 2 of 3 votes";
-    tab.shows("partition-outlook", outlook, |it| it.starts_with(outlook))
-        .await?;
+    tab.says_first("partition-outlook", outlook).await?;
 
     // In the form: first all nodes on one side, which is refused, then three sides without a majority.
     tab.press(&format!("side-{old}-2")).await?;
     are_on(&tab, [(old, 2), (near, 2), (far, 2)]).await?;
     tab.press("partition-cut").await?;
     let refusal = "All nodes are on one side. Put at least one on another. BAD_ARGUMENT";
-    tab.shows("map-told", refusal, |it| it == refusal).await?;
+    tab.says_exactly("map-told", refusal).await?;
     tab.press(&format!("side-{old}-3")).await?;
     tab.press(&format!("side-{near}-1")).await?;
     are_on(&tab, [(old, 3), (near, 1), (far, 2)]).await?;
-    tab.shows("partition-outlook", "no majority", |it| {
-        it.starts_with("No side has a majority of 3 votes")
-    })
-    .await?;
+    tab.says_first("partition-outlook", "No side has a majority of 3 votes")
+        .await?;
 
     // On the map: two clicks, and then drags from one node to another.
     tab.press(&format!("map-side-{old}")).await?;
@@ -65,18 +50,16 @@ pub async fn sides_by_choosing(case: &Case) -> Result<()> {
 
     // With the keyboard: an arrow key selects the next side.
     tab.focus(&format!("side-{old}-1")).await?;
-    tab.type_keys(&Key::Right.value().to_string()).await?;
+    tab.press_key(Key::Right).await?;
     are_on(&tab, [(old, 2), (near, 2), (far, 2)]).await?;
-    tab.type_keys(&Key::Left.value().to_string()).await?;
+    tab.press_key(Key::Left).await?;
     are_on(&tab, [(old, 1), (near, 2), (far, 2)]).await?;
 
     tab.press("partition-cut").await?;
     let said = format!("Network split: node {old} | nodes {near}, {far}.");
-    tab.shows("map-told", &said, |it| it == said).await?;
-    tab.shows("links-count", "the cut links", |it| {
-        it == "4 of 6 directions impaired"
-    })
-    .await?;
+    tab.says_exactly("map-told", &said).await?;
+    tab.says_exactly("links-count", "4 of 6 directions impaired")
+        .await?;
     let (new, _) = tab.leader_other_than(&[old]).await?;
     ensure!(tab.put("k", "1").await?["index"].as_u64() > Some(0));
 
@@ -97,12 +80,11 @@ pub async fn sides_by_choosing(case: &Case) -> Result<()> {
         let width = tab.on_screen(screen).await?;
         ensure!(width <= screen.width, "at {screen}: {width} wide");
         let show = "document.querySelector('.map').scrollIntoView()";
-        tab.run(show, Value::Null).await?;
+        tab.execute(show).await?;
         tab.picture(&format!("sides-{screen}")).await?;
     }
     tab.on_own_screen().await?;
     tab.press("heal").await?;
-    tab.healthy(3).await?;
     tab.agreement(3).await?;
     Ok(())
 }

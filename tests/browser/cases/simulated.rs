@@ -1,13 +1,6 @@
 //! A simulated cluster behind the same page and the same calls.
 
-use std::time::Duration;
-
-use anyhow::{Context, Result, ensure};
-use serde::Deserialize;
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::tab::{Tab, code_of};
-use tabraft_browser_tests::wait::{SOON, all_along, eventually};
+use tabraft_browser_tests::prelude::*;
 
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -48,7 +41,7 @@ pub async fn simulated_cluster(case: &Case) -> Result<()> {
     let tab = case.open("main", "&engine=sim&nodes=5&seed=7").await?;
     let old = tab.healthy(5).await?;
     tab.put("k", "1").await?;
-    ensure!(tab.get("k").await?.as_deref() == Some("1"));
+    tab.ensure_value("k", "1").await?;
 
     tab.press("play").await?;
     let stopped = time(&tab, json!({})).await?.ms;
@@ -68,12 +61,12 @@ pub async fn simulated_cluster(case: &Case) -> Result<()> {
     .await?;
     tab.press("play").await?;
     write.outcome(SOON).await?;
-    ensure!(tab.get("k").await?.as_deref() == Some("2"));
+    tab.ensure_value("k", "2").await?;
 
     tab.allow_replays().await?;
     tab.press(&format!("crash-{old}")).await?;
     tab.leader_other_than(&[old]).await?;
-    ensure!(tab.get("k").await?.as_deref() == Some("2"));
+    tab.ensure_value("k", "2").await?;
     // The page replays the election by itself. Whoever takes a step then takes it in the present.
     tab.shows("replay", "the election", |it| !it.is_empty())
         .await?;
@@ -88,22 +81,18 @@ pub async fn simulated_cluster(case: &Case) -> Result<()> {
     tab.press("play").await?;
 
     tab.press(&format!("start-{old}")).await?;
-    tab.healthy(5).await?;
     tab.agreement(5).await?;
     let new = tab.add_node(None, false).await?;
     ensure!(new == 6, "the new node is {new}");
     tab.healthy(6).await?;
 
-    let refused = code_of(tab.call("openTab", json!([1])).await)?;
-    ensure!(refused == "UNSUPPORTED", "{refused}");
+    tab.refuses("openTab", json!([1]), "UNSUPPORTED").await?;
     let none = "return indexedDB.databases().then((all) => all.length)";
-    let stored: u64 = tab.eval(none, Value::Null).await?;
+    let stored: u64 = tab.query(none).await?;
     ensure!(stored == 0, "{stored} databases were created");
 
     // Without running nodes there is no next event, and the page still answers.
-    for id in 1..=new {
-        tab.call("crash", json!([id])).await?;
-    }
+    tab.call_each("crash", 1..=new).await?;
     tab.press("step").await?;
     stepped(&tab, |it| it == "Nothing happens any more.").await?;
     Ok(())
@@ -154,7 +143,7 @@ pub async fn back_in_time(case: &Case) -> Result<()> {
     ensure!(tab.get_stale("k", new).await?.as_deref() == Some("new"));
     ensure!(self::digest(&tab, new).await? == digest);
 
-    let link: String = tab.eval("return tabraft.shareLink()", Value::Null).await?;
+    let link: String = tab.query("return tabraft.shareLink()").await?;
     let other = case.open_at(&link).await?;
     other
         .sees("the same leader", |it| Ok(it.leader == new))
@@ -167,15 +156,8 @@ pub async fn back_in_time(case: &Case) -> Result<()> {
     let cut = &link[..link.len() - 20];
     let damaged = case.open_at(cut).await?;
     damaged.healthy(3).await?;
-    damaged
-        .shows("notices", "why the link doesn't work", |it| {
-            it.contains("can't be opened")
-        })
-        .await?;
-    ensure!(
-        damaged.get("k").await?.is_none(),
-        "part of the run was opened"
-    );
+    damaged.says("notices", "can't be opened").await?;
+    damaged.ensure_absent("k").await?;
     Ok(())
 }
 
@@ -198,9 +180,7 @@ pub async fn scenarios_cut_links(case: &Case) -> Result<()> {
 pub async fn simulated_in_a_frame(case: &Case) -> Result<()> {
     let query = "&engine=sim&nodes=1";
     let tab = case.open("main", query).await?;
-    let driver = tab.browser.driver_at(&tab.window).await?;
-    driver.goto(case.server.blank()).await?;
-    drop(driver);
+    tab.navigate(&case.server.blank()).await?;
     let frame =
         "document.body.innerHTML = '<input autofocus><iframe width=900 height=520></iframe>';
         document.querySelector('input').focus();
@@ -209,7 +189,7 @@ pub async fn simulated_in_a_frame(case: &Case) -> Result<()> {
     let look = "const shown = frames[0].document.querySelector('[data-testid=sentence]');
         return [shown?.innerText ?? '', document.activeElement.tagName]";
     eventually("a leader in the frame", SOON, async || {
-        let (shown, focused): (String, String) = tab.eval(look, Value::Null).await?;
+        let (shown, focused): (String, String) = tab.query(look).await?;
         ensure!(shown.contains("leads"), "it shows {shown:?}");
         ensure!(focused == "INPUT", "{focused} has the focus");
         Ok(())
@@ -222,13 +202,13 @@ pub async fn links_to_runs(case: &Case) -> Result<()> {
     let tab = case.open("main", "&engine=sim&speed=5&seed=7").await?;
     let old = tab.healthy(3).await?;
     let puts = "for (let n = 0; n < 100; n++) await tabraft.put(`key ${n % 20}`, `value ${n}`)";
-    tab.run(puts, Value::Null).await?;
+    tab.execute(puts).await?;
     tab.call("crash", json!([old])).await?;
     let (new, _) = tab.leader_other_than(&[old]).await?;
     // Simulated time goes in whole milliseconds. The rest is only what has passed since then.
     let then = time(&tab, json!({ "plays": false })).await?.ms.floor();
     let share = "return tabraft.shareLink({ experiment: 'leader-crash' })";
-    let link: String = tab.eval(share, Value::Null).await?;
+    let link: String = tab.query(share).await?;
     println!("  links_to_runs: {} characters for 100 writes", link.len());
     ensure!(link.len() < 4_000, "the link has {} characters", link.len());
     ensure!(
@@ -283,19 +263,17 @@ pub async fn slow_motion(case: &Case) -> Result<()> {
     let added = tab.add_node(None, false).await?;
     tab.agreement(4).await?;
     let before = tab.status().await?;
-    let link = "return document.querySelector('[data-testid=slow-motion]').href";
-    let link: String = tab.eval(link, Value::Null).await?;
+    let link: String = tab.property("slow-motion", "href").await?;
 
     let copy = case.open_at(&link).await?;
     let slow = time(&copy, json!({})).await?;
     ensure!(slow.plays && slow.ms < 1_000.0, "{slow:?}");
     time(&copy, json!({ "speed": 1 })).await?;
-    copy.healthy(4).await?;
     copy.agreement(4).await?;
     let there = copy.status().await?;
     ensure!(there.node(added)?.term > before.node(added)?.term);
     ensure!(there.node(added)?.digest == before.node(added)?.digest);
-    ensure!(copy.get("k").await?.as_deref() == Some("19"));
+    copy.ensure_value("k", "19").await?;
     copy.until("the('share').closest('.item').textContent.includes('even deleted values')")
         .await?;
     copy.put("k", "elsewhere").await?;
@@ -306,14 +284,13 @@ pub async fn slow_motion(case: &Case) -> Result<()> {
     time(&copy, json!({ "to": 1 })).await?;
     time(&copy, json!({ "plays": true })).await?;
     copy.healthy(4).await?;
-    ensure!(copy.get("k").await?.as_deref() == Some("19"));
+    copy.ensure_value("k", "19").await?;
 
-    ensure!(tab.get("k").await?.as_deref() == Some("19"));
+    tab.ensure_value("k", "19").await?;
     let after = tab.status().await?;
     ensure!(
         (after.leader, after.term) == (before.leader, before.term),
-        "{}",
-        after.in_short()
+        "{after}"
     );
     let none = case.open("none", "&engine=sim&copy=none").await;
     let refused = code_of(none.map(|_| ()))?;
@@ -329,12 +306,8 @@ pub async fn single_events(case: &Case) -> Result<()> {
     tab.agreement(3).await?;
     time(&tab, json!({ "plays": false })).await?;
     tab.call("crash", json!([old])).await?;
-    let [one, other] = [1, 2, 3]
-        .into_iter()
-        .filter(|id| *id != old)
-        .collect::<Vec<_>>()[..]
-    else {
-        anyhow::bail!("node {old} leads");
+    let [one, other] = others(old, 3)[..] else {
+        bail!("node {old} leads");
     };
     // A heartbeat that is still on its way would end the election.
     for message in time(&tab, json!({})).await?.coming {
@@ -344,8 +317,7 @@ pub async fn single_events(case: &Case) -> Result<()> {
     }
     time(&tab, json!({ "expire": one })).await?;
     let expired = format!("Now: Node {one}: its election timer expires");
-    tab.shows("happened", "the expired timer", |it| it.contains(&expired))
-        .await?;
+    tab.says("happened", &expired).await?;
     let mut lost = 0;
     eventually("the other node to lead", SOON, async || {
         let now = time(&tab, json!({})).await?;
@@ -363,7 +335,7 @@ pub async fn single_events(case: &Case) -> Result<()> {
             }
         }
         let status = tab.status().await?;
-        ensure!(status.leader == other, "{}", status.in_short());
+        ensure!(status.leader == other, "{status}");
         Ok(())
     })
     .await?;
@@ -383,16 +355,11 @@ pub async fn single_events(case: &Case) -> Result<()> {
     })
     .await?;
     tab.press("play").await?;
-    tab.shows("broken", "the broken promise", |it| {
-        it.contains("A node votes at most once in each term")
-    })
-    .await?;
+    tab.says("broken", "A node votes at most once in each term")
+        .await?;
     let now = time(&tab, json!({})).await?;
     ensure!(!now.plays && !now.violation.is_empty(), "{now:?}");
-    tab.shows("sentence", "the failed check", |it| {
-        it.contains("A safety check has failed")
-    })
-    .await?;
+    tab.says("sentence", "A safety check has failed").await?;
     Ok(())
 }
 
@@ -410,10 +377,7 @@ async fn same_verdicts(case: &Case, are_slow: bool, at_least: usize) -> Result<(
     // WebKit slows down the workers of a tab that isn't in front. So there is only one.
     let tab = case.open("list", "&engine=sim&nodes=1").await?;
     let links: Vec<(String, String)> = tab
-        .eval(
-            "return tabraftExperiments.list().map(({ id, link }) => [id, link])",
-            Value::Null,
-        )
+        .query("return tabraftExperiments.list().map(({ id, link }) => [id, link])")
         .await?;
     let mut taken = 0;
     let wanted = |link: &str| link.contains("engine=sim") && link.contains("speed=") == are_slow;

@@ -1,14 +1,9 @@
 //! Slow and hanging disks, members that are removed at a bad moment, and long pauses. A cluster that can have
 //! a leader gets one.
 
-use std::time::Duration;
-
-use anyhow::{Result, ensure};
-use serde_json::json;
-use tabraft_browser_tests::case::Case;
 use tabraft_browser_tests::entry;
+use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::runner::{CHROMIUM, Entry};
-use tabraft_browser_tests::wait::all_along;
 
 use super::slow_disks;
 
@@ -47,7 +42,7 @@ pub async fn slow_and_hung_disks(case: &Case) -> Result<()> {
     }
     tab.call("put", json!(["c", "1", patient])).await?;
     tab.leader_other_than(&[leader]).await?;
-    ensure!(tab.get("b").await?.as_deref() == Some("1"));
+    tab.ensure_value("b", "1").await?;
     Ok(())
 }
 
@@ -59,7 +54,7 @@ pub async fn one_of_two_removed(case: &Case) -> Result<()> {
     tab.put("before", "1").await?;
     tab.call("transferLeader", json!([2])).await?;
     tab.call("disk", json!([2, { "delayMs": 700 }])).await?;
-    tab.run("void tabraft.removeNode(1).catch(() => {})", json!(null))
+    tab.execute("void tabraft.removeNode(1).catch(() => {})")
         .await?;
     tab.sees("node 1 to end", |status| {
         Ok(status.node(1)?.state != "running")
@@ -67,14 +62,11 @@ pub async fn one_of_two_removed(case: &Case) -> Result<()> {
     .await?;
     tab.call("crash", json!([2])).await?;
     // With two nodes, the page may already have revived the dead one.
-    tab.run(
-        "return tabraft.start(2).catch((error) => { if (error.code !== 'ALREADY_RUNNING') throw error; })",
-        json!(null),
-    )
+    tab.execute("return tabraft.start(2).catch((error) => { if (error.code !== 'ALREADY_RUNNING') throw error; })")
     .await?;
     tab.call("put", json!(["after", "1", { "timeoutMs": 15_000 }]))
         .await?;
-    ensure!(tab.get("before").await?.as_deref() == Some("1"));
+    tab.ensure_value("before", "1").await?;
     Ok(())
 }
 
@@ -85,9 +77,7 @@ pub async fn stopped_after_a_long_pause(case: &Case) -> Result<()> {
     let tab = case.open("main", "&nodes=3&reopen_ticks=60").await?;
     tab.healthy(3).await?;
     let paused = tab.status().await?.followers();
-    for id in &paused {
-        tab.call("pause", json!([id])).await?;
-    }
+    tab.call_each("pause", paused.clone()).await?;
     tokio::time::sleep(Duration::from_millis(3_500)).await;
     let epoch = tab.status().await?.node(paused[0])?.epoch;
     tab.call("resume", json!([paused[0]])).await?;

@@ -1,16 +1,8 @@
 //! Snapshots: they are taken, sent to followers, and limit the size of the log.
 
-use std::time::Duration;
-
-use anyhow::{Result, ensure};
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::load::{self, Load, Shape};
+use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::runner::number_from;
-use tabraft_browser_tests::status::Status;
 use tabraft_browser_tests::storage;
-use tabraft_browser_tests::tab::Tab;
-use tabraft_browser_tests::wait::{SOON, all_along, eventually};
 
 /// A follower misses more entries than the leader's log still contains, so it gets the leader's snapshot.
 /// This also works after it has crashed while storing one.
@@ -75,9 +67,7 @@ async fn miss_writes(tab: &Tab, load: &str, follower: u64) -> Result<()> {
         writes: 2_000,
         ..Shape::default()
     };
-    let load = Load::start(tab, load, shape).await?;
-    load.reaches(2_000).await?;
-    load.stop_without_failures().await?;
+    Load::complete(tab, load, shape).await?;
     let first = tab.status().await?;
     let first = first.node(first.leader)?.first_index;
     ensure!(
@@ -230,31 +220,23 @@ pub async fn configure_live(case: &Case) -> Result<()> {
         writes: 100,
         ..Shape::default()
     };
-    let load = Load::start(&client, "before", hundred).await?;
-    load.reaches(100).await?;
-    load.stop_without_failures().await?;
+    Load::complete(&client, "before", hundred).await?;
     let status = client.status().await?;
     let none = status.nodes.iter().all(|it| it.snapshot_index <= 1);
-    ensure!(
-        none,
-        "snapshots were taken too early: {}",
-        status.in_short()
-    );
+    ensure!(none, "snapshots were taken too early: {status}");
 
     let change = json!([{ "snapshotEntries": 20, "catchupEntries": 5 }]);
     client.call("configure", change).await?;
     let look = "const s = await tabraft.settings(); return [s.snapshotEntries, s.catchupEntries]";
     for tab in [&one, &two, &client] {
         eventually("the new settings", SOON, async || {
-            let seen = tab.run(look, Value::Null).await?;
+            let seen = tab.execute(look).await?;
             ensure!(seen == json!([20, 5]), "{seen}");
             Ok(())
         })
         .await?;
     }
-    let load = Load::start(&client, "after", hundred).await?;
-    load.reaches(100).await?;
-    load.stop_without_failures().await?;
+    Load::complete(&client, "after", hundred).await?;
     client
         .sees("snapshots on each node", |status| {
             let late = |it: u64| it + 40 > status.nodes[0].applied;

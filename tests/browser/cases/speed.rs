@@ -1,12 +1,7 @@
 //! `tabraft.bench` measures what it claims to measure.
 
-use anyhow::{Result, ensure};
-use serde::Deserialize;
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
+use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::storage;
-use tabraft_browser_tests::tab::code_of;
-use tabraft_browser_tests::wait::{SOON, eventually};
 
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -39,17 +34,13 @@ struct Plain {
 /// The page measures on request, describes the result in words, and draws bars for tabraft and for IndexedDB
 /// alone.
 pub async fn measured_from_the_page(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.healthy(3).await?;
+    let tab = case.open_healthy(3, "").await?;
     let before = tab.agreement(3).await?.applied;
     let choose = "const it = document.querySelector('[data-testid=speed-in-flight]'); it.value = '1';\
                   it.dispatchEvent(new Event('change', { bubbles: true }))";
-    tab.run(choose, Value::Null).await?;
+    tab.execute(choose).await?;
     tab.press("measure").await?;
-    let said = tab.shows("speed-told", "the figures", |it| {
-        it.contains("a second, 1 at once.")
-    });
-    let said = said.await?;
+    let said = tab.says("speed-told", "a second, 1 at once.").await?;
     ensure!(said.contains("times IndexedDB alone"), "{said}");
     let rows = tab.text("speed-bars").await?;
     ensure!(
@@ -64,8 +55,7 @@ pub async fn measured_from_the_page(case: &Case) -> Result<()> {
 /// The log contains as many writes as the benchmark reports, reads add no entries, and the databases that it
 /// opened to measure the floor are deleted afterwards.
 pub async fn bench(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.healthy(3).await?;
+    let tab = case.open_healthy(3, "").await?;
     let before = tab.agreement(3).await?.applied;
     let options = json!([{ "ops": 300, "inFlight": 16, "valueBytes": 100 }]);
     let told: Figures = serde_json::from_value(tab.call("bench", options).await?)?;
@@ -93,7 +83,7 @@ pub async fn bench(case: &Case) -> Result<()> {
     let look =
         "return document.querySelector('[data-testid=speed-bars]')?.textContent ?? 'nothing'";
     eventually("the bars", SOON, async || {
-        let drawn: String = tab.eval(look, Value::Null).await?;
+        let drawn: String = tab.query(look).await?;
         let both = drawn.contains("tabraft, writes") && drawn.contains("minimum for one write");
         ensure!(both, "{drawn}");
         Ok(())
@@ -117,8 +107,7 @@ pub async fn bench(case: &Case) -> Result<()> {
         json!([{ "op": "scan" }]),
         json!([{ "inflight": 1 }]),
     ] {
-        let code = code_of(tab.call("bench", wrong.clone()).await)?;
-        ensure!(code == "BAD_ARGUMENT", "{wrong}: {code}");
+        tab.refuses("bench", wrong, "BAD_ARGUMENT").await?;
     }
     Ok(())
 }

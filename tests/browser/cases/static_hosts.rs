@@ -1,18 +1,11 @@
 //! The page on ordinary static servers, in frames, after the Back button and in prerendered tabs.
 
-use std::time::Duration;
-
-use anyhow::{Context, Result, ensure};
 use axum::http::{HeaderName, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use serde_json::{Value, json};
-use tabraft_browser_tests::browser::Kind;
-use tabraft_browser_tests::case::Case;
 use tabraft_browser_tests::entry;
+use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::runner::{ALL, BOTH, CHROMIUM, Entry};
 use tabraft_browser_tests::server::{MOUNT, file};
-use tabraft_browser_tests::tab::{Tab, error_of};
-use tabraft_browser_tests::wait::{SOON, eventually};
 
 use super::static_hosts;
 
@@ -28,18 +21,10 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, static_hosts::links_changed_by_others),
 ];
 
-/// Opens a URL without waiting for tabraft.
-async fn go(tab: &Tab, url: &str) -> Result<()> {
-    let driver = tab.browser.driver_at(&tab.window).await?;
-    Ok(driver.goto(url).await?)
-}
-
 /// Waits until the page's text contains `words`.
 async fn says(tab: &Tab, words: &str) -> Result<()> {
     eventually(words, SOON, async || {
-        let text: String = tab
-            .eval("return document.body.innerText", Value::Null)
-            .await?;
+        let text: String = tab.query("return document.body.innerText").await?;
         ensure!(text.contains(words), "it says {text:?}");
         Ok(())
     })
@@ -48,7 +33,7 @@ async fn says(tab: &Tab, words: &str) -> Result<()> {
 
 /// Opens a build and waits until the browser has stored it.
 async fn keep(case: &Case, tab: &Tab, build: &Build) -> Result<()> {
-    go(tab, &case.url("main", "&nodes=1")).await?;
+    tab.navigate(&case.url("main", "&nodes=1")).await?;
     tab.ready().await?;
     eventually("the build to be stored", SOON, async || {
         ensure!(
@@ -57,7 +42,7 @@ async fn keep(case: &Case, tab: &Tab, build: &Build) -> Result<()> {
         );
         let controlled = "return Boolean(navigator.serviceWorker.controller)";
         ensure!(
-            tab.eval::<bool>(controlled, Value::Null).await?,
+            tab.query::<bool>(controlled).await?,
             "its service worker doesn't control the page"
         );
         Ok(())
@@ -68,7 +53,7 @@ async fn keep(case: &Case, tab: &Tab, build: &Build) -> Result<()> {
 /// The builds that the browser has stored.
 async fn kept(tab: &Tab) -> Result<Vec<String>> {
     let look = "return (await caches.keys()).map((it) => it.split(' ').pop())";
-    tab.eval(look, Value::Null).await
+    tab.query(look).await
 }
 
 fn page(title: &str) -> Response {
@@ -91,25 +76,25 @@ pub async fn another_project_at_the_address(case: &Case) -> Result<()> {
     // A login page is served at every path. The stored files must survive it.
     case.server.behave(|_, _| Some(page("Sign in")));
     for _ in 0..2 {
-        go(&tab, &url).await?;
+        tab.navigate(&url).await?;
         says(&tab, "Sign in").await?;
     }
     case.server.switch_off().await?;
-    go(&tab, &url).await?;
+    tab.navigate(&url).await?;
     tab.ready().await.context("without the server")?;
-    ensure!(tab.get("before").await?.as_deref() == Some("1"));
+    tab.ensure_value("before", "1").await?;
 
     // A server that accepts connections but never answers is treated like one that is off.
     case.server.switch_on().await?;
     case.server.behave(|_, _| None);
-    go(&tab, &url).await?;
+    tab.navigate(&url).await?;
     tab.ready().await.context("with a server that hangs")?;
     // Restart the server to close the connections that hang.
     case.server.switch_off().await?;
     case.server.switch_on().await?;
     case.server
         .behave(|_, _| Some((StatusCode::BAD_GATEWAY, "no upstream").into_response()));
-    go(&tab, &url).await?;
+    tab.navigate(&url).await?;
     tab.ready()
         .await
         .context("with a proxy before a server that is off")?;
@@ -123,7 +108,7 @@ pub async fn another_project_at_the_address(case: &Case) -> Result<()> {
     let read_late = "const answer = await fetch('floor.js');
         await new Promise((over) => setTimeout(over, 2000));
         return (await answer.text()).length";
-    ensure!(tab.eval::<usize>(read_late, Value::Null).await? == LARGE);
+    ensure!(tab.query::<usize>(read_late).await? == LARGE);
 
     // Another project has its own page and files. Some of them have the same names as tabraft's.
     case.server.behave(|path, _| {
@@ -134,13 +119,13 @@ pub async fn another_project_at_the_address(case: &Case) -> Result<()> {
             _ => StatusCode::NOT_FOUND.into_response(),
         })
     });
-    go(&tab, &case.server.page("below/")).await?;
+    tab.navigate(&case.server.page("below/")).await?;
     says(&tab, "A project below").await?;
     for _ in 0..2 {
-        go(&tab, &url).await?;
+        tab.navigate(&url).await?;
         says(&tab, "Another project").await?;
         eventually("the other project's script", SOON, async || {
-            let title: String = tab.eval("return document.title", Value::Null).await?;
+            let title: String = tab.query("return document.title").await?;
             ensure!(title == "its own script", "{title:?}");
             Ok(())
         })
@@ -148,7 +133,7 @@ pub async fn another_project_at_the_address(case: &Case) -> Result<()> {
     }
     eventually("tabraft's leftovers to be removed", SOON, async || {
         let look = "return (await navigator.serviceWorker.getRegistrations()).length";
-        let workers: usize = tab.eval(look, Value::Null).await?;
+        let workers: usize = tab.query(look).await?;
         ensure!(
             workers == 0 && kept(&tab).await?.is_empty(),
             "tabraft's files or {workers} service workers are left"
@@ -160,11 +145,11 @@ pub async fn another_project_at_the_address(case: &Case) -> Result<()> {
     // If tabraft is served there again, its data is still there.
     case.server.behave_well();
     keep(case, &tab, &build).await?;
-    ensure!(tab.get("before").await?.as_deref() == Some("1"));
+    tab.ensure_value("before", "1").await?;
     // Now the server has nothing at this address.
     case.server
         .behave(|_, _| Some((StatusCode::NOT_FOUND, "no such page").into_response()));
-    go(&tab, &url).await?;
+    tab.navigate(&url).await?;
     says(&tab, "no such page").await?;
     case.forget_errors().await
 }
@@ -237,7 +222,7 @@ pub async fn causes_of_no_start(case: &Case) -> Result<()> {
     case.keep(&tab);
     for (part, words, serve) in FAULTS {
         serve_with(case, part, *serve);
-        go(&tab, &case.url("main", "")).await?;
+        tab.navigate(&case.url("main", "")).await?;
         says(&tab, words)
             .await
             .with_context(|| format!("with a changed {part}"))?;
@@ -245,7 +230,7 @@ pub async fn causes_of_no_start(case: &Case) -> Result<()> {
     // Firefox's driver allows pages that are opened as files to load scripts, so the page would start.
     if case.kind() == Kind::Chromium {
         let index = build.folder.join("index.html");
-        go(&tab, &format!("file://{}", index.display())).await?;
+        tab.navigate(&format!("file://{}", index.display())).await?;
         says(&tab, "from a file").await?;
     }
 
@@ -256,11 +241,11 @@ pub async fn causes_of_no_start(case: &Case) -> Result<()> {
     serve_with(case, "experiments/log.js", |_, _| {
         StatusCode::NOT_FOUND.into_response()
     });
-    go(&tab, &case.url("main", "&host=none")).await?;
+    tab.navigate(&case.url("main", "&host=none")).await?;
     says(&tab, "The experiments could not be loaded").await?;
     tab.ready().await?;
     serve_with(case, "worker.js", |_, _| page("Not found"));
-    go(&tab, &case.url("main", "&host=none")).await?;
+    tab.navigate(&case.url("main", "&host=none")).await?;
     tab.ready().await?;
     let error = error_of(tab.call("start", json!([1])).await)?;
     ensure!(error.message.contains("in place of worker.js"), "{error}");
@@ -327,7 +312,7 @@ pub async fn hosts_that_change_files(case: &Case) -> Result<()> {
     tab.healthy(1).await?;
     keep(case, &tab, &build).await?;
     for url in [url.replace("/?", "?"), url.replace("/?", "/index.html?")] {
-        go(&tab, &url).await?;
+        tab.navigate(&url).await?;
         tab.ready().await.with_context(|| format!("at {url}"))?;
         tab.healthy(1).await?;
     }
@@ -336,7 +321,7 @@ pub async fn hosts_that_change_files(case: &Case) -> Result<()> {
         "the page complains about its host"
     );
     case.server.switch_off().await?;
-    go(&tab, &url).await?;
+    tab.navigate(&url).await?;
     tab.ready().await.context("without the server")?;
     tab.healthy(1).await?;
 
@@ -344,7 +329,7 @@ pub async fn hosts_that_change_files(case: &Case) -> Result<()> {
     case.server.switch_on().await?;
     let clear = "for (const it of await caches.keys()) await caches.delete(it);\
                  for (const it of await navigator.serviceWorker.getRegistrations()) await it.unregister();";
-    tab.run(clear, Value::Null).await?;
+    tab.execute(clear).await?;
     serve_with(case, "", |path, bytes| {
         let added: &[u8] = match path {
             _ if path.ends_with("/worker.js") => b"\n// minified",
@@ -354,7 +339,7 @@ pub async fn hosts_that_change_files(case: &Case) -> Result<()> {
         };
         file(path, [&bytes, added].concat())
     });
-    go(&tab, &url).await?;
+    tab.navigate(&url).await?;
     tab.healthy(1).await?;
     // It names the first file, not the one that arrives first, so that it stays dismissed.
     let says_why = |text: &str| text.contains("open without its server") && text.contains("app-");
@@ -362,7 +347,7 @@ pub async fn hosts_that_change_files(case: &Case) -> Result<()> {
         .await?;
     // Each further tab tries to store the files again, and all tabs hear why that fails.
     let listen = "navigator.serviceWorker.onmessage = () => { window.hasHeard = true; }";
-    tab.run(listen, Value::Null).await?;
+    tab.execute(listen).await?;
     let second = case.open_at(&url).await?;
     second.shows("hosting", "the same", says_why).await?;
     tab.until("window.hasHeard").await?;
@@ -383,10 +368,7 @@ pub async fn left_and_shown_again(case: &Case) -> Result<()> {
     tab.run(leave, json!(other)).await?;
     eventually("the other page", SOON, async || {
         let look = "return window.isOld !== true && location.search.includes('view=none')";
-        ensure!(
-            tab.eval::<bool>(look, Value::Null).await?,
-            "it is still the old one"
-        );
+        ensure!(tab.query::<bool>(look).await?, "it is still the old one");
         Ok(())
     })
     .await?;
@@ -399,17 +381,14 @@ pub async fn left_and_shown_again(case: &Case) -> Result<()> {
     tab.browser.driver_at(&tab.window).await?.back().await?;
     eventually("the first page", SOON, async || {
         let look = "return window.isOld !== true && !location.search.includes('view=none')";
-        ensure!(
-            tab.eval::<bool>(look, Value::Null).await?,
-            "it isn't there yet"
-        );
+        ensure!(tab.query::<bool>(look).await?, "it isn't there yet");
         Ok(())
     })
     .await?;
     tab.ready().await?;
     tab.healthy(3).await?;
     ensure!(tab.hosts(1).await? && tab.hosts(2).await? && tab.hosts(3).await?);
-    ensure!(tab.get("between").await?.as_deref() == Some("2"));
+    tab.ensure_value("between", "2").await?;
     tab.put("after", "3").await?;
     tab.agreement(3).await?;
     Ok(())
@@ -421,7 +400,8 @@ pub async fn in_a_frame(case: &Case) -> Result<()> {
     let tab = Tab::open_blank(&case.browser).await?;
     case.keep(&tab);
     // This is the same server, but browsers treat `localhost` as another site.
-    go(&tab, &case.server.blank().replace("127.0.0.1", "localhost")).await?;
+    tab.navigate(&case.server.blank().replace("127.0.0.1", "localhost"))
+        .await?;
     let frame = "const frame = document.createElement('iframe');\
                  if (args.sandbox) frame.sandbox = args.sandbox;\
                  frame.src = args.url;\
@@ -469,7 +449,7 @@ async fn in_frame(tab: &Tab, what: &str, body: &str) -> Result<()> {
 pub async fn prerendered(case: &Case) -> Result<()> {
     let tab = Tab::open_blank(&case.browser).await?;
     case.keep(&tab);
-    go(&tab, &case.server.blank()).await?;
+    tab.navigate(&case.server.blank()).await?;
     let url = case.url("main", "&nodes=1");
     let ahead = "const rules = document.createElement('script');\
                  rules.type = 'speculationrules';\
@@ -488,7 +468,7 @@ pub async fn prerendered(case: &Case) -> Result<()> {
     // If the page hosted anything, it would begin at once, so a short wait is enough.
     tokio::time::sleep(Duration::from_millis(500)).await;
     let look = "return [(await indexedDB.databases()).length, (await navigator.locks.query()).held.length]";
-    let effects: (usize, usize) = tab.eval(look, Value::Null).await?;
+    let effects: (usize, usize) = tab.query(look).await?;
     ensure!(effects == (0, 0), "databases and locks: {effects:?}");
     // The driver loses a tab that switches to a prerendered page. So the visit uses another tab.
     let visit = case.open("main", "&nodes=1").await?;

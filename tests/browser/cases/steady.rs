@@ -1,11 +1,7 @@
 //! What must hold whenever a person reads or clicks: nothing scrolls, nothing covers what the guide refers to, and
 //! buttons stay where they are.
 
-use anyhow::Result;
-use serde_json::Value;
-use tabraft_browser_tests::kind::Kind;
-use tabraft_browser_tests::screen::Screen;
-use tabraft_browser_tests::tab::Tab;
+use tabraft_browser_tests::prelude::*;
 
 const LOOK: &str = "
     const name = (it) => it.dataset.testid ?? it.id;
@@ -40,7 +36,7 @@ pub async fn problems(tab: &Tab, name: &str) -> Result<Vec<String>> {
     }
     tab.on_screen(Screen::new(1280, 800, false)).await?;
     tab.picture(&format!("experiment-{name}")).await?;
-    let found: Vec<String> = tab.eval(LOOK, Value::Null).await?;
+    let found: Vec<String> = tab.query(LOOK).await?;
     let found = found.into_iter().map(|it| format!("{name}: {it}"));
     Ok(found.collect())
 }

@@ -2,15 +2,10 @@
 
 use std::fs;
 
-use anyhow::{Context, Result, ensure};
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
 use tabraft_browser_tests::entry;
+use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::runner::{BOTH, CHROMIUM, Entry};
 use tabraft_browser_tests::server::file;
-use tabraft_browser_tests::status::Status;
-use tabraft_browser_tests::tab::{Tab, error_of};
-use tabraft_browser_tests::wait::{SOON, eventually};
 
 use crate::storage;
 
@@ -36,12 +31,10 @@ pub async fn full_disks(case: &Case) -> Result<()> {
     tab.sees("all nodes to fail", |it| all_failed(it, "STORAGE_FULL"))
         .await?;
     for page in [&tab, &client] {
-        page.shows("sentence", "that the data is intact", |it| {
-            it.contains("0 of 3") && it.contains("Their data is intact")
-        })
-        .await?;
+        page.says_all("sentence", &["0 of 3", "Their data is intact"])
+            .await?;
         let shown = "return document.querySelector('.nodes').innerText";
-        let hint: String = page.eval(shown, Value::Null).await?;
+        let hint: String = page.query(shown).await?;
         ensure!(
             !hint.contains("restore"),
             "the page suggests to restore a backup: {hint}"
@@ -50,7 +43,7 @@ pub async fn full_disks(case: &Case) -> Result<()> {
     client.press("help").await?;
     client.healthy(3).await?;
     ensure!(client.hosts(1).await?, "node 1 was started in another tab");
-    ensure!(client.get("before").await?.as_deref() == Some("1"));
+    client.ensure_value("before", "1").await?;
 
     client
         .call("configure", json!([{ "revive": "auto" }]))
@@ -64,7 +57,7 @@ pub async fn full_disks(case: &Case) -> Result<()> {
     client.healthy(3).await?;
     let now = self::epochs(&client.status().await?);
     ensure!(now.iter().zip(&epochs).all(|(now, it)| now > it), "{now:?}");
-    ensure!(tab.get("during").await?.as_deref() == Some("2"));
+    tab.ensure_value("during", "2").await?;
     // A script may have been about to start a node that was revived in the meantime. So its first call
     // succeeds, and only the next one fails.
     for page in [&tab, &client] {
@@ -79,15 +72,10 @@ pub async fn full_disks(case: &Case) -> Result<()> {
         .call("disk", json!([victim, { "full": true }]))
         .await?;
     client.put("after", "3").await?;
-    client
-        .sees("it to fail", |it| Ok(it.node(victim)?.state == "failed"))
-        .await?;
+    client.sees_state(victim, "failed").await?;
     client.press(&format!("stop-{victim}")).await?;
     for page in [&tab, &client] {
-        page.sees("it to be stopped", |it| {
-            Ok(it.node(victim)?.state == "stopped")
-        })
-        .await?;
+        page.sees_state(victim, "stopped").await?;
     }
     Ok(())
 }
@@ -95,7 +83,7 @@ pub async fn full_disks(case: &Case) -> Result<()> {
 async fn fill_all(tab: &Tab) -> Result<()> {
     let fill = "await Promise.all([1, 2, 3].map((it) => tabraft.disk(it, { full: true })));
                 return tabraft.put('full', '1', { timeoutMs: 500 }).catch((it) => it.code)";
-    tab.run(fill, Value::Null).await?;
+    tab.execute(fill).await?;
     Ok(())
 }
 
@@ -123,7 +111,7 @@ async fn closed_databases(case: &Case) -> Result<()> {
           request.onupgradeneeded = () => request.transaction.abort();
           request.onerror = done;
         })))";
-    one.run(close, Value::Null).await?;
+    one.execute(close).await?;
     one.hears_of("had failed, and was started again").await?;
     let status = one
         .sees("all nodes to be restarted", |it| {
@@ -135,26 +123,19 @@ async fn closed_databases(case: &Case) -> Result<()> {
         status.node(1)?.here && !status.node(2)?.here,
         "nodes moved to another tab"
     );
-    ensure!(one.get("kept").await?.as_deref() == Some("1"));
+    one.ensure_value("kept", "1").await?;
     Ok(())
 }
 
 /// The user clears the site's data while the page is open. The page says that the data is gone, and doesn't
 /// start nodes that have forgotten their votes.
 async fn cleared_site(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.healthy(3).await?;
+    let tab = case.open_healthy(3, "").await?;
     tab.put("gone", "1").await?;
-    {
-        let driver = tab.browser.driver_at(&tab.window).await?;
-        let page = case.server.page("");
-        let origin = page.split('/').take(3).collect::<Vec<_>>();
-        let clear = json!({ "origin": origin.join("/"), "storageTypes": "all" });
-        driver
-            .cdp()
-            .send_raw("Storage.clearDataForOrigin", clear)
-            .await?;
-    }
+    let page = case.server.page("");
+    let origin = page.split('/').take(3).collect::<Vec<_>>();
+    let clear = json!({ "origin": origin.join("/"), "storageTypes": "all" });
+    tab.cdp("Storage.clearDataForOrigin", clear).await?;
     let status = tab
         .sees("all nodes to notice the loss", |it| {
             all_failed(it, "FORGOTTEN")
@@ -185,8 +166,7 @@ async fn cleared_site(case: &Case) -> Result<()> {
 
 /// A newer version of tabraft has changed the database. The page says so, and doesn't blame a private window.
 async fn newer_database(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=1&host=auto").await?;
-    tab.healthy(1).await?;
+    let tab = case.open_healthy(1, "").await?;
     let name = tab.status().await?.cluster;
     let raise = "return new Promise((done, fail) => {
           const request = indexedDB.open(args, 2);
@@ -198,17 +178,10 @@ async fn newer_database(case: &Case) -> Result<()> {
     let later = Tab::open_blank(&case.browser).await?;
     case.keep(&later);
     let url = case.url("main-later", "&nodes=1&host=auto");
-    later
-        .browser
-        .driver_at(&later.window)
-        .await?
-        .goto(url)
-        .await?;
-    let notice = later
-        .shows("notices", "the cause", |it| it.contains("newer version"))
-        .await?;
+    later.navigate(&url).await?;
+    let notice = later.says("notices", "newer version").await?;
     ensure!(!notice.contains("private"), "{notice}");
-    let refused = error_of(later.run("await tabraft.ready", Value::Null).await)?;
+    let refused = error_of(later.execute("await tabraft.ready").await)?;
     ensure!(refused.code == "UNREADABLE_CLUSTER", "{refused}");
     Ok(())
 }
@@ -252,19 +225,15 @@ async fn written_at_first(case: &Case) -> Result<bool> {
           request.addEventListener('success', () => self.deleted.push(name));
           return request;
         };";
-    {
-        let driver = tab.browser.driver_at(&tab.window).await?;
-        let script = json!({ "source": count });
-        driver
-            .cdp()
-            .send_raw("Page.addScriptToEvaluateOnNewDocument", script)
-            .await?;
-        driver.goto(case.url("main", "&nodes=3&host=auto")).await?;
-    }
+    let script = json!({ "source": count });
+    tab.cdp("Page.addScriptToEvaluateOnNewDocument", script)
+        .await?;
+    tab.navigate(&case.url("main", "&nodes=3&host=auto"))
+        .await?;
     tab.ready().await?;
     let written = eventually("the check of the log to end", SOON, async || {
         let look = "return self.deleted.includes('tabraft-rotation') ? self.written : null";
-        let written: Option<u64> = tab.eval(look, Value::Null).await?;
+        let written: Option<u64> = tab.query(look).await?;
         written.context("it is still running")
     })
     .await?;
@@ -274,27 +243,20 @@ async fn written_at_first(case: &Case) -> Result<bool> {
 
 /// The page asks the browser to keep the data after the user's first write, but not before.
 async fn data_is_kept(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=1&host=auto").await?;
-    tab.healthy(1).await?;
-    tab.shows("kept", "that the data may be deleted", |it| {
-        it.contains("may delete")
-    })
-    .await?;
+    let tab = case.open_healthy(1, "").await?;
+    tab.says("kept", "may delete").await?;
     let listen = "harness.asked = 0;
         navigator.storage.persist = async () => { harness.asked++; return true; };
         navigator.storage.persisted = async () => harness.asked > 0;
         return localStorage.getItem('tabraft.asked-to-keep')";
-    let asked = tab.run(listen, Value::Null).await?;
+    let asked = tab.execute(listen).await?;
     ensure!(asked.is_null(), "the page asked when it was opened");
     tab.put("experiment/x", "1").await?;
-    ensure!(tab.run("return harness.asked", Value::Null).await? == json!(0));
+    ensure!(tab.execute("return harness.asked").await? == json!(0));
     tab.put("mine", "1").await?;
     tab.put("mine", "2").await?;
-    tab.shows("kept", "that the data is kept", |it| {
-        it.contains("until you delete it")
-    })
-    .await?;
-    ensure!(tab.run("return harness.asked", Value::Null).await? == json!(1));
+    tab.says("kept", "until you delete it").await?;
+    ensure!(tab.execute("return harness.asked").await? == json!(1));
     Ok(())
 }
 
@@ -312,9 +274,7 @@ pub async fn dead_connection(case: &Case) -> Result<()> {
         Some(file(path, [before, &found?].concat()))
     });
     let tab = case.open("main", "&nodes=1").await?;
-    tab.shows("notices", "what helps", |it| {
-        it.contains("Reload the page to start node 1")
-    })
-    .await?;
+    tab.says("notices", "Reload the page to start node 1")
+        .await?;
     case.forget_errors().await
 }

@@ -1,15 +1,11 @@
 //! Constant writes for any length of time: `SUSTAIN_SECONDS=60`.
 
 use std::collections::BTreeMap;
-use std::time::{Duration, Instant};
 
-use anyhow::{Context, Result, ensure};
-use tabraft_browser_tests::browser::Kind;
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::load::{Load, Shape, Tally, heap_bytes};
+use tabraft_browser_tests::load::{Tally, heap_bytes};
+use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::processes;
 use tabraft_browser_tests::runner::number_from;
-use tabraft_browser_tests::tab::Tab;
 
 const MIB: u64 = 1 << 20;
 /// How much a tab's process may grow between the first third and the end. If it leaked what the 64 writers

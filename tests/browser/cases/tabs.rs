@@ -1,28 +1,17 @@
 //! Which tab hosts which replica: reloads, two tabs that want the same replica, and replicas that move.
 
-use std::collections::HashSet;
 use std::process::Command;
-use std::time::Duration;
 
-use anyhow::{Context, Result, ensure};
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::load::{self, Load, Shape};
-use tabraft_browser_tests::tab::{Tab, error_of};
-use tabraft_browser_tests::wait::{SOON, all_along, eventually};
+use tabraft_browser_tests::prelude::*;
 
 /// After a reload, the data is still there, and writes work.
 pub async fn reload(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.healthy(3).await?;
+    let tab = case.open_healthy(3, "").await?;
     tab.put("before", "1").await?;
     for n in 0..3 {
         tab.reload().await?;
         tab.healthy(3).await?;
-        ensure!(
-            tab.get("before").await?.as_deref() == Some("1"),
-            "the key was lost by reload {n}"
-        );
+        tab.ensure_value("before", "1").await?;
         tab.put(&format!("after {n}"), "1").await?;
         eventually("the old key in the page's table", SOON, async || {
             ensure!(
@@ -34,10 +23,7 @@ pub async fn reload(case: &Case) -> Result<()> {
         .await?;
     }
     for n in 0..3 {
-        ensure!(
-            tab.get(&format!("after {n}")).await?.as_deref() == Some("1"),
-            "the key of reload {n} was lost"
-        );
+        tab.ensure_value(&format!("after {n}"), "1").await?;
     }
     tab.agreement(3).await?;
     // They must be the same replicas as before, not new ones.
@@ -98,11 +84,10 @@ pub async fn next_tab_goes_on(case: &Case) -> Result<()> {
     host.put("k", "1").await?;
     let next = case.open("main", "").await?;
     host.close().await?;
-    next.shows("help", "one button for all", |it| it == "Start all nodes")
-        .await?;
+    next.says_exactly("help", "Start all nodes").await?;
     next.press("help").await?;
     next.healthy(3).await?;
-    ensure!(next.get("k").await?.as_deref() == Some("1"));
+    next.ensure_value("k", "1").await?;
     Ok(())
 }
 
@@ -110,7 +95,7 @@ pub async fn next_tab_goes_on(case: &Case) -> Result<()> {
 /// waiting for, and takes over when the first one closes. They never both run it.
 pub async fn two_hosts(case: &Case) -> Result<()> {
     let base = case.open("main", "&nodes=3&host=1,3").await?;
-    let before: HashSet<_> = case.browser.windows().await?.into_iter().collect();
+    let before = case.browser.windows().await?;
     // Open both in the same turn of the event loop, so that neither has much of a head start.
     let url = case.url("main", "&nodes=3&host=2");
     let twice = "for (let n = 0; n < 2; n++) window.open(args, '_blank', 'noopener')";
@@ -178,14 +163,9 @@ pub async fn two_hosts(case: &Case) -> Result<()> {
     let problem = status.node(2)?.problem.clone();
     ensure!(
         !problem.is_empty(),
-        "node 2 doesn't say what it is waiting for: {}",
-        status.in_short()
+        "node 2 doesn't say what it is waiting for: {status}"
     );
-    waiter
-        .shows("problem-2", "what it is waiting for", |it| {
-            it.contains(&problem)
-        })
-        .await?;
+    waiter.says("problem-2", &problem).await?;
     ensure!(
         holder.status().await?.node(2)?.problem.is_empty(),
         "the host says that it is waiting"
@@ -198,23 +178,15 @@ pub async fn two_hosts(case: &Case) -> Result<()> {
     eventually("the other tab to run it", SOON, async || {
         let status = waiter.status().await?;
         let node = status.node(2)?;
-        ensure!(
-            node.here && node.state == "running",
-            "{}",
-            status.in_short()
-        );
+        ensure!(node.here && node.state == "running", "{status}");
         ensure!(node.epoch > epoch, "epoch {} after {epoch}", node.epoch);
         ensure!(node.problem.is_empty(), "it still says {:?}", node.problem);
         Ok(())
     })
     .await?;
-    waiter.healthy(3).await?;
     waiter.agreement(3).await?;
     for key in ["from the waiter", "from the holder"] {
-        ensure!(
-            waiter.get(key).await?.as_deref() == Some("1"),
-            "the key {key:?} was lost"
-        );
+        waiter.ensure_value(key, "1").await?;
     }
     Ok(())
 }
@@ -232,26 +204,10 @@ pub async fn hand_over(case: &Case) -> Result<()> {
     let second = case
         .open("main", &format!("&nodes=3&host={leader}"))
         .await?;
-    eventually("the second tab to run it", SOON, async || {
-        ensure!(
-            second.hosts(leader).await?,
-            "{}",
-            second.status().await?.in_short()
-        );
-        ensure!(
-            !first.hosts(leader).await?,
-            "{}",
-            first.status().await?.in_short()
-        );
-        let status = first.status().await?;
-        ensure!(
-            status.is_running(leader),
-            "the first tab thinks that it isn't running: {}",
-            status.in_short()
-        );
-        Ok(())
-    })
-    .await?;
+    moves(leader, &first, &second).await?;
+    first
+        .sees("it to run", |status| Ok(status.is_running(leader)))
+        .await?;
     first.healthy(3).await?;
     load.goes_on(&case.server, 50).await?;
     let tally = load.stop_without_failures().await?;
@@ -260,8 +216,7 @@ pub async fn hand_over(case: &Case) -> Result<()> {
     let status = second.status().await?;
     ensure!(
         status.node(leader)?.epoch > epoch,
-        "it wasn't opened again: {}",
-        status.in_short()
+        "it wasn't opened again: {status}"
     );
     let others: Vec<bool> = (1..=3)
         .filter(|id| *id != leader)
@@ -271,10 +226,7 @@ pub async fn hand_over(case: &Case) -> Result<()> {
         others == [false, false],
         "the second tab hosts more than it was opened for"
     );
-    ensure!(
-        second.get("before").await?.as_deref() == Some("1"),
-        "the key was lost"
-    );
+    second.ensure_value("before", "1").await?;
     let count = load::verify(&case.server, &second, "load").await?;
     println!(
         "  {}: {count} writes, the longest took {:.0} ms",
@@ -285,51 +237,30 @@ pub async fn hand_over(case: &Case) -> Result<()> {
     let other = (1..=3)
         .find(|id| *id != leader)
         .context("there is no other node")?;
-    let before: HashSet<_> = case.browser.windows().await?.into_iter().collect();
+    let before = case.browser.windows().await?;
     // Browsers only let a page open a tab when the user clicks.
     first.press(&format!("open-tab-{other}")).await?;
-    let third = eventually("the tab to open", SOON, async || {
-        let windows = case.browser.windows().await?;
-        let new = windows
-            .into_iter()
-            .find(|it| !before.contains(it))
-            .context("there is no new tab")?;
-        Ok(Tab {
-            browser: case.browser.clone(),
-            window: new,
-        })
-    })
-    .await?;
-    case.keep(&third);
-    third.ready().await?;
-    eventually("the third tab to run its replica", SOON, async || {
-        ensure!(
-            third.hosts(other).await?,
-            "{}",
-            third.status().await?.in_short()
-        );
-        ensure!(
-            !first.hosts(other).await?,
-            "{}",
-            first.status().await?.in_short()
-        );
-        Ok(())
-    })
-    .await?;
-    let opener = third
-        .run("return window.opener === null", Value::Null)
-        .await?;
+    let third = case.opened_tab(&before).await?;
+    moves(other, &first, &third).await?;
+    let opener = third.execute("return window.opener === null").await?;
     ensure!(
         opener == json!(true),
         "the new tab has an opener, so the tabs share a process"
     );
-    third.healthy(3).await?;
     third.agreement(3).await?;
-    ensure!(
-        third.get("before").await?.as_deref() == Some("1"),
-        "the key was lost"
-    );
+    third.ensure_value("before", "1").await?;
     Ok(())
+}
+
+/// Waits until a node has moved from one tab to another.
+pub async fn moves(node: u64, from: &Tab, to: &Tab) -> Result<()> {
+    eventually(&format!("node {node} to move"), SOON, async || {
+        let (new, old) = (to.status().await?, from.status().await?);
+        ensure!(new.node(node)?.here, "it hasn't arrived: {new}");
+        ensure!(!old.node(node)?.here, "it hasn't left: {old}");
+        Ok(())
+    })
+    .await
 }
 
 /// How many callers hold a Web Lock of this origin, and how many wait for it.
@@ -352,7 +283,7 @@ pub async fn tab_opens_at_once(case: &Case) -> Result<()> {
     tab.healthy(1).await?;
     let never = "navigator.locks.query = navigator.locks.request = () => new Promise(() => {});
         window.open = (url) => { window.opened = url; }";
-    tab.run(never, serde_json::Value::Null).await?;
+    tab.execute(never).await?;
     tab.press("open-tab-1").await?;
     tab.until("window.opened?.includes('host=1')").await
 }

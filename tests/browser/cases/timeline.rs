@@ -2,13 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use anyhow::{Result, bail, ensure};
-use serde_json::{Value, json};
-use tabraft_browser_tests::browser::Kind;
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::tab::Tab;
-use tabraft_browser_tests::wait::{SOON, eventually};
-use thirtyfour::Key;
+use tabraft_browser_tests::prelude::*;
 
 /// What the timeline shows for a node: the terms in which it led, and the kinds of its marks. This opens the
 /// timeline first, because it is only drawn while it is visible.
@@ -23,8 +17,7 @@ async fn row(tab: &Tab, node: u64) -> Result<(Vec<u64>, Vec<String>)> {
 
 /// The slider's text for screen readers.
 async fn value(tab: &Tab) -> Result<String> {
-    let look = "return document.querySelector('[data-testid=timeline-slider]').ariaValueText";
-    tab.eval(look, Value::Null).await
+    tab.property("timeline-slider", "ariaValueText").await
 }
 
 /// Presses a key on the slider.
@@ -51,9 +44,7 @@ async fn views(tab: &Tab, node: u64) -> Result<[String; 3]> {
 /// moment and say that it is in the past, but actions affect the present. *Live* returns to the present.
 pub async fn look_back(case: &Case) -> Result<()> {
     // With long ticks, a busy machine causes no other election.
-    let tab = case
-        .open("main", "&nodes=3&host=auto&revive=manual&tick_ms=200")
-        .await?;
+    let tab = case.open_healthy(3, "&revive=manual&tick_ms=200").await?;
     let old = tab.healthy(3).await?;
     let term = tab.status().await?.term;
     for n in 0..20 {
@@ -76,10 +67,8 @@ pub async fn look_back(case: &Case) -> Result<()> {
     })
     .await?;
     ensure!(value(&tab).await? == "Live");
-    tab.shows("sentence", "the leader", |it| {
-        it.contains(&format!("Node {old} leads in term {term}"))
-    })
-    .await?;
+    tab.says("sentence", &format!("Node {old} leads in term {term}"))
+        .await?;
 
     tab.allow_replays().await?;
     tab.press(&format!("crash-{old}")).await?;
@@ -116,7 +105,7 @@ pub async fn look_back(case: &Case) -> Result<()> {
     .await?;
     let drawn =
         "return document.querySelector('[data-testid=timeline-writes] path').getAttribute('d')";
-    let chart: String = tab.eval(drawn, Value::Null).await?;
+    let chart: String = tab.query(drawn).await?;
     ensure!(!chart.is_empty(), "no writes are drawn");
     ensure!(
         !tab.is_enabled("live").await?,
@@ -126,18 +115,12 @@ pub async fn look_back(case: &Case) -> Result<()> {
     // Go to the new leader, to the crash, and then to just before it.
     key(&tab, Key::PageDown).await?;
     key(&tab, Key::PageDown).await?;
-    eventually("the last mark to be shown", SOON, async || {
-        let value = value(&tab).await?;
-        ensure!(value != "Live", "{value}");
-        Ok(())
-    })
-    .await?;
+    tab.until("the('timeline-slider').ariaValueText !== 'Live'")
+        .await?;
     key(&tab, Key::Left).await?;
     key(&tab, Key::Left).await?;
     let then = format!("Node {old} leads in term {term}");
-    let sentence = tab
-        .shows("sentence", &then, |it| it.contains(&then))
-        .await?;
+    let sentence = tab.says("sentence", &then).await?;
     ensure!(sentence.contains("as of "), "{sentence}");
     let said = value(&tab).await?;
     ensure!(said.contains(" ago. ") && said.contains(&then), "{said}");
@@ -170,9 +153,7 @@ pub async fn look_back(case: &Case) -> Result<()> {
     tab.press("live").await?;
     let now = tab.healthy(3).await?;
     let words = format!("Node {now} leads in term");
-    let sentence = tab
-        .shows("sentence", &words, |it| it.contains(&words))
-        .await?;
+    let sentence = tab.says("sentence", &words).await?;
     ensure!(
         !sentence.contains("as of ") && !sentence.contains(&then),
         "{sentence}"
@@ -191,18 +172,13 @@ pub async fn look_back(case: &Case) -> Result<()> {
                  slider.dispatchEvent(new PointerEvent('pointerup', at))";
     tab.press("zoom-2min").await?;
     tab.run(click, json!(term)).await?;
-    tab.shows("sentence", &then, |it| it.contains(&then))
-        .await?;
+    tab.says("sentence", &then).await?;
     key(&tab, Key::Escape).await?;
-    tab.shows("sentence", &words, |it| it.contains(&words))
-        .await?;
+    tab.says("sentence", &words).await?;
 
     if tab.browser.kind == Kind::Chromium {
         tab.touch(&[("timeline-slider", 0.9)]).await?;
-        tab.shows("past-moment", "the moment under the finger", |it| {
-            it.starts_with("Showing ")
-        })
-        .await?;
+        tab.says_first("past-moment", "Showing ").await?;
         tab.press("live").await?;
     }
 
@@ -231,7 +207,7 @@ async fn keys(tab: &Tab) -> Result<(BTreeMap<String, String>, String)> {
                 const pair = (row) => [row.dataset.key, row.querySelector('td').textContent];\
                 return [Object.fromEntries(rows.map(pair)),\
                         document.querySelector('[data-testid=keys-told]').textContent]";
-    tab.eval(look, Value::Null).await
+    tab.query(look).await
 }
 
 async fn keys_become(tab: &Tab, wanted: &[(&str, &str)]) -> Result<()> {
@@ -251,9 +227,9 @@ fn pairs(all: &[(&str, &str)]) -> BTreeMap<String, String> {
 /// Waits for a moment, so that the timeline has a moment to go back to.
 async fn time_passes(tab: &Tab) -> Result<()> {
     let now = "return performance.now()";
-    let began: f64 = tab.eval(now, Value::Null).await?;
+    let began: f64 = tab.query(now).await?;
     eventually("a second and a half to pass", SOON, async || {
-        let passed: f64 = tab.eval::<f64>(now, Value::Null).await? - began;
+        let passed: f64 = tab.query::<f64>(now).await? - began;
         ensure!(passed > 1_500.0, "{passed} ms");
         Ok(())
     })
@@ -264,8 +240,7 @@ async fn time_passes(tab: &Tab) -> Result<()> {
 /// showed then, and says when that was read. Later writes only appear in the present. A saved run contains
 /// the keys, too.
 pub async fn look_back_at_keys(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.healthy(3).await?;
+    let tab = case.open_healthy(3, "").await?;
     let stages = [
         vec![("a", "1"), ("b", "1")],
         vec![("a", "2"), ("b", "1"), ("c", "<i>3</i>")],
@@ -285,11 +260,9 @@ pub async fn look_back_at_keys(case: &Case) -> Result<()> {
 
     tab.press("zoom-30s").await?;
     key(&tab, Key::Home).await?;
-    tab.shows("keys-told", "that nothing was read", |it| {
-        it == "No keys had been read by then."
-    })
-    .await?;
-    let file = tab.eval::<String>(SAVE, Value::Null).await?;
+    tab.says_exactly("keys-told", "No keys had been read by then.")
+        .await?;
+    let file = tab.query::<String>(SAVE).await?;
     tab.put("d", "later").await?;
     let seen = scrub_through(&tab).await?;
     let wanted: Vec<_> = stages.iter().map(|it| pairs(it)).collect();
@@ -308,14 +281,14 @@ pub async fn look_back_at_keys(case: &Case) -> Result<()> {
     ensure!(seen.iter().any(|it| held(&it)), "{seen:?}");
     let idle = "return document.querySelector('[data-testid=keys-from]').disabled";
     ensure!(
-        !tab.eval::<bool>(idle, Value::Null).await?,
+        !tab.query::<bool>(idle).await?,
         "the choice of a node is disabled in the present"
     );
 
     // In the past, the prefix filters what was read at that time.
     key(&tab, Key::Home).await?;
     ensure!(
-        tab.eval::<bool>(idle, Value::Null).await?,
+        tab.query::<bool>(idle).await?,
         "the choice of a node is enabled in the past"
     );
     tab.fill("prefix", "b").await?;
@@ -325,7 +298,7 @@ pub async fn look_back_at_keys(case: &Case) -> Result<()> {
     let other = |(rows, _): &(BTreeMap<String, String>, String)| rows.keys().any(|key| key != "b");
     ensure!(!seen.iter().any(other), "{seen:?}");
     tab.focus("prefix").await?;
-    tab.type_keys(&String::from(Key::Backspace.value())).await?;
+    tab.press_key(Key::Backspace).await?;
     keys_become(&tab, &[("b", "1"), ("c", "<i>3</i>"), ("d", "later")]).await?;
 
     tab.run(OPEN, json!(file)).await?;

@@ -1,14 +1,9 @@
 //! A cluster of two nodes. A single survivor is no majority. So its tab revives the dead node from its
 //! database, which both tabs can open.
 
-use std::time::Duration;
+use tabraft_browser_tests::prelude::*;
 
-use anyhow::{Context, Result, ensure};
-use serde_json::{Value, json};
-use tabraft_browser_tests::case::Case;
-use tabraft_browser_tests::load::{self, Load, Shape};
-use tabraft_browser_tests::tab::Tab;
-use tabraft_browser_tests::wait::{SOON, all_along, eventually};
+use crate::tabs::moves;
 
 /// Two tabs with one replica each, and one without a replica.
 struct Pair {
@@ -66,39 +61,23 @@ pub async fn two_one_dies(case: &Case) -> Result<()> {
         }
         victim.kill_renderer().await?;
 
-        let revived = eventually("it to run in the survivor's tab", SOON, async || {
-            let status = pair.of(survivor).status().await?;
-            let node = status.node(dies)?.clone();
-            ensure!(
-                node.here && node.state == "running",
-                "{}",
-                status.in_short()
-            );
-            Ok(node)
-        })
-        .await?;
-        ensure!(revived.epoch > epoch, "it wasn't opened again");
+        let survivors_tab = pair.of(survivor);
+        let status = survivors_tab
+            .sees("it to run in the survivor's tab", |status| {
+                Ok(status.node(dies)?.here && status.is_running(dies))
+            })
+            .await?;
+        ensure!(status.node(dies)?.epoch > epoch, "it wasn't opened again");
         load.goes_on(&case.server, 100).await?;
 
         victim.close().await?;
         let again = case.open_host("main", "&nodes=2", dies).await?;
-        eventually("the replica's own tab to host it", SOON, async || {
-            ensure!(again.hosts(dies).await?, "its own tab doesn't host it yet");
-            ensure!(
-                !pair.of(survivor).hosts(dies).await?,
-                "the other tab still hosts it"
-            );
-            Ok(())
-        })
-        .await?;
+        moves(dies, survivors_tab, &again).await?;
         pair.tabs[dies as usize - 1] = again;
         pair.client.healthy(2).await?;
     }
     load.goes_on(&case.server, 50).await?;
-    load.stop_without_failures().await?;
-    pair.client.agreement(2).await?;
-    load::verify(&case.server, &pair.client, "load").await?;
-    Ok(())
+    load.stop_and_verify(&case.server, &pair.client, 2).await
 }
 
 /// Both tabs die. A new tab revives both replicas from their databases, and no acknowledged write is missing.
@@ -119,18 +98,14 @@ pub async fn two_both_die(case: &Case) -> Result<()> {
         tab.close().await?;
     }
 
-    let tab = case.open("main", "&nodes=2&host=auto").await?;
-    tab.healthy(2).await?;
+    let tab = case.open_healthy(2, "").await?;
     let status = tab.status().await?;
     for node in &status.nodes {
         let epoch = before.node(node.id)?.epoch;
-        ensure!(node.here && node.epoch > epoch, "{}", status.in_short());
+        ensure!(node.here && node.epoch > epoch, "{status}");
     }
     load.goes_on(&case.server, 50).await?;
-    load.stop_without_failures().await?;
-    tab.agreement(2).await?;
-    load::verify(&case.server, &tab, "load").await?;
-    Ok(())
+    load.stop_and_verify(&case.server, &tab, 2).await
 }
 
 /// A replica without data joins in another tab. It reads the newest snapshot directly from the leader's
@@ -146,9 +121,7 @@ pub async fn newcomer_without_storage(case: &Case) -> Result<()> {
         writes: 1_000,
         ..Shape::default()
     };
-    let load = Load::start(&tab, "before", shape).await?;
-    load.reaches(1_000).await?;
-    load.stop_without_failures().await?;
+    Load::complete(&tab, "before", shape).await?;
     let first = tab.status().await?;
     let first = first.node(first.leader)?.first_index;
     ensure!(first > 500, "the log still begins at {first}");
@@ -167,7 +140,7 @@ pub async fn newcomer_without_storage(case: &Case) -> Result<()> {
             return link;
         });
     "#;
-    other.run(listen, Value::Null).await?;
+    other.execute(listen).await?;
     let new = other.add_node(None, false).await?;
     other
         .hears_of(&format!("Node {new} installed the leader's snapshot"))
@@ -180,7 +153,7 @@ pub async fn newcomer_without_storage(case: &Case) -> Result<()> {
         "the tab that added it doesn't host it"
     );
     let heard = "for (const link of harness.links) link.close(); return harness.largest";
-    let largest: u64 = other.eval(heard, Value::Null).await?;
+    let largest: u64 = other.query(heard).await?;
     // The snapshot has a thousand values of 64 bytes.
     ensure!(0 < largest && largest < 64_000, "{largest} bytes at once");
     load.goes_on(&case.server, 50).await?;
@@ -218,10 +191,7 @@ pub async fn two_of_three_die(case: &Case) -> Result<()> {
         );
     }
     load.goes_on(&case.server, 50).await?;
-    load.stop_without_failures().await?;
-    client.agreement(3).await?;
-    load::verify(&case.server, &client, "load").await?;
-    Ok(())
+    load.stop_and_verify(&case.server, &client, 3).await
 }
 
 /// A replica that was stopped on purpose stays stopped. One that crashed is revived.
@@ -234,7 +204,7 @@ pub async fn stopped_is_not_revived(case: &Case) -> Result<()> {
     all_along("it stays stopped", Duration::from_secs(3), async || {
         let status = client.status().await?;
         let node = status.node(follower)?;
-        ensure!(node.state == "stopped", "{}", status.in_short());
+        ensure!(node.state == "stopped", "{status}");
         Ok(())
     })
     .await?;

@@ -4,7 +4,6 @@ use std::path::PathBuf;
 
 use anyhow::{Context, Result};
 use serde::Deserialize;
-use serde_json::Value;
 
 use crate::runner::Missing;
 use crate::tab::Tab;
@@ -66,6 +65,6 @@ impl Tab {
                         id, impact, help,\
                         places: nodes.map((it) => `${it.target.join(' ')}: ${it.failureSummary}`),\
                     }))";
-        self.eval(look, Value::Null).await
+        self.query(look).await
     }
 }

@@ -4,13 +4,15 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use anyhow::Result;
+use anyhow::{Context, Result};
 use tempfile::TempDir;
+use thirtyfour::WindowHandle;
 
 use crate::browser::{Browser, Kind, Purpose};
 use crate::ensure_kept;
 use crate::server::{MOUNT, Server};
 use crate::tab::Tab;
+use crate::wait::{SOON, eventually};
 
 /// The workspace's root folder.
 pub fn workspace() -> PathBuf {
@@ -105,6 +107,37 @@ impl Case {
         let tab = Tab::open_blank(&self.browser).await?;
         self.keep(&tab);
         tab.go_to(url).await?;
+        Ok(tab)
+    }
+
+    /// Opens a tab that hosts all nodes of the cluster `main`, and waits for a leader.
+    pub async fn open_healthy(&self, nodes: usize, query: &str) -> Result<Tab> {
+        let query = format!("&nodes={nodes}&host=auto{query}");
+        let tab = self.open("main", &query).await?;
+        tab.healthy(nodes).await?;
+        Ok(tab)
+    }
+
+    /// Opens a tab that hosts three nodes and one that hosts none, and waits for a leader.
+    pub async fn open_with_client(&self) -> Result<(Tab, Tab)> {
+        let host = self.open("main", "&nodes=3&host=auto").await?;
+        let client = self.open("main", "&nodes=3&host=none").await?;
+        client.healthy(3).await?;
+        Ok((host, client))
+    }
+
+    /// Waits until a page has opened a tab that isn't among `before`, and until that is ready.
+    pub async fn opened_tab(&self, before: &[WindowHandle]) -> Result<Tab> {
+        let window = eventually("the tab to open", SOON, async || {
+            let mut windows = self.browser.windows().await?.into_iter();
+            let new = windows.find(|window| !before.contains(window));
+            new.context("there is no new tab")
+        })
+        .await?;
+        let browser = self.browser.clone();
+        let tab = Tab { browser, window };
+        self.keep(&tab);
+        tab.ready().await?;
         Ok(tab)
     }
 
@@ -225,7 +258,7 @@ impl Case {
         for (n, tab) in tabs.iter().enumerate() {
             let look = "return { url: location.href, status: await tabraft.status(), \
                         events: await tabraft.events({}) }";
-            let state = tab.run(look, serde_json::Value::Null);
+            let state = tab.execute(look);
             let text = match tokio::time::timeout(EVIDENCE, state).await {
                 Ok(Ok(state)) => {
                     if events.is_empty() {

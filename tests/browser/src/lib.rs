@@ -1,5 +1,6 @@
 //! The framework for the browser tests. A test in `cases/` drives real browsers with these modules:
 //!
+//! - [`prelude`]: what most tests import
 //! - [`server`]: serves the release build under a sub-path. Browsers send it what must survive when they are
 //!   killed: acknowledged writes and console output
 //! - [`port`]: gives each server a port of its own
@@ -36,6 +37,7 @@ pub mod load;
 pub mod operations;
 pub mod page;
 pub mod port;
+pub mod prelude;
 pub mod processes;
 pub mod room;
 pub mod runner;

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 use serde::Deserialize;
-use serde_json::{Value, json};
+use serde_json::json;
 
 use crate::ensure_kept;
 use crate::server::Server;
@@ -80,6 +80,13 @@ impl Load {
             tab: tab.clone(),
             name: name.to_owned(),
         })
+    }
+
+    /// Makes all of the shape's `writes`. None may fail.
+    pub async fn complete(tab: &Tab, name: &str, shape: Shape) -> Result<()> {
+        let load = Self::start(tab, name, shape).await?;
+        load.reaches(shape.writes).await?;
+        load.stop_without_failures().await.map(drop)
     }
 
     pub fn name(&self) -> &str {
@@ -159,6 +166,13 @@ impl Load {
         Ok(tally)
     }
 
+    /// Stops without failures. Then `nodes` replicas must agree, and `reader` must find all writes.
+    pub async fn stop_and_verify(&self, server: &Server, reader: &Tab, nodes: usize) -> Result<()> {
+        self.stop_without_failures().await?;
+        reader.agreement(nodes).await?;
+        verify(server, reader, &self.name).await.map(drop)
+    }
+
     pub async fn stop(&self) -> Result<Tally> {
         let stop = "harness.loads[args].running = false; await harness.loads[args].over";
         let stopping = self.tab.begin(stop, json!(self.name)).await?;
@@ -225,7 +239,7 @@ pub async fn verify(server: &Server, reader: &Tab, name: &str) -> Result<usize> 
         missing.len(),
         &missing[..missing.len().min(10)],
         found.len(),
-        reader.status().await?.in_short()
+        reader.status().await?
     );
     for (key, value) in &found {
         let n = number(key).with_context(|| format!("the load didn't write the key {key:?}"))?;
@@ -239,9 +253,6 @@ pub async fn verify(server: &Server, reader: &Tab, name: &str) -> Result<usize> 
 
 /// The size of a tab's JavaScript heap in bytes. Only Chromium reports it; other browsers give 0.
 pub async fn heap_bytes(tab: &Tab) -> Result<u64> {
-    tab.eval(
-        "return performance.memory?.usedJSHeapSize ?? 0",
-        Value::Null,
-    )
-    .await
+    tab.query("return performance.memory?.usedJSHeapSize ?? 0")
+        .await
 }

@@ -5,6 +5,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
+use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use thirtyfour::components::SelectElement;
 use thirtyfour::prelude::*;
@@ -73,6 +74,19 @@ impl Tab {
     pub async fn has(&self, name: &str) -> Result<bool> {
         let look = "return document.querySelector(args) !== null";
         self.eval(look, json!(selector(name))).await
+    }
+
+    /// A property of an element, such as its `value`. The element needn't be visible.
+    pub async fn property<T: DeserializeOwned>(&self, name: &str, property: &str) -> Result<T> {
+        let look = "return document.querySelector(args[0])[args[1]]";
+        let found = self.eval(look, json!([selector(name), property])).await;
+        found.with_context(|| format!("reading `{name}` on the page"))
+    }
+
+    /// Clicks a button, even if it is disabled or hidden.
+    pub async fn force_click(&self, name: &str) -> Result<()> {
+        let click = "document.querySelector(args).click()";
+        self.run(click, json!(selector(name))).await.map(drop)
     }
 
     /// Whether a button can be pressed now.
@@ -224,6 +238,10 @@ impl Tab {
         Ok(chain.send_keys(keys).perform().await?)
     }
 
+    pub async fn press_key(&self, key: Key) -> Result<()> {
+        self.type_keys(&key.value().to_string()).await
+    }
+
     /// Presses a key while another one is held down.
     pub async fn type_holding(&self, held: Key, key: &str) -> Result<()> {
         let driver = self.in_front().await?;
@@ -243,14 +261,12 @@ impl Tab {
     /// Presses Put, and waits until the page shows a successful write.
     pub async fn press_put(&self) -> Result<()> {
         self.press("put").await?;
-        let shown = self.shows("result", "a write", |it| it.contains("Written at index"));
-        shown.await.map(drop)
+        self.says("result", "Written at index").await.map(drop)
     }
 
     /// Lets the page replay the first write and election by itself, as it does for visitors.
     pub async fn allow_replays(&self) -> Result<()> {
-        let allow = self.run("harness.replays = true", Value::Null);
-        allow.await.map(drop)
+        self.execute("harness.replays = true").await.map(drop)
     }
 
     /// Waits until a JavaScript expression is true. In it, `the(id)` is the element with this test id.
@@ -259,10 +275,44 @@ impl Tab {
             "const the = (id) => document.querySelector(`[data-testid='${{id}}']`); return !!({expression})"
         );
         eventually(expression, SOON, async || {
-            ensure!(self.eval::<bool>(&look, Value::Null).await?, "it is false");
+            ensure!(self.query::<bool>(&look).await?, "it is false");
             Ok(())
         })
         .await
+    }
+
+    /// Waits until an element has the focus.
+    pub async fn until_focused(&self, name: &str) -> Result<()> {
+        let is_focused = format!("document.activeElement.dataset.testid === '{name}'");
+        self.until(&is_focused).await
+    }
+
+    /// Waits until an element's text contains `words`, and returns the text.
+    pub async fn says(&self, name: &str, words: &str) -> Result<String> {
+        self.shows(name, words, |text| text.contains(words)).await
+    }
+
+    /// Waits until an element's text contains all of these at the same time.
+    pub async fn says_all(&self, name: &str, parts: &[&str]) -> Result<String> {
+        let has_all = |text: &str| parts.iter().all(|part| text.contains(part));
+        self.shows(name, &format!("{parts:?}"), has_all).await
+    }
+
+    /// Waits until an element's text begins with `words`.
+    pub async fn says_first(&self, name: &str, words: &str) -> Result<String> {
+        self.shows(name, words, |text| text.starts_with(words))
+            .await
+    }
+
+    /// Waits until `words` are an element's whole text.
+    pub async fn says_exactly(&self, name: &str, words: &str) -> Result<String> {
+        self.shows(name, words, |text| text == words).await
+    }
+
+    /// Waits until the badge names this state of the cluster.
+    pub async fn shows_badge(&self, state: &str) -> Result<String> {
+        let is_state = |text: &str| text.eq_ignore_ascii_case(state);
+        self.shows("badge", state, is_state).await
     }
 
     /// Waits until an element's text meets the condition.

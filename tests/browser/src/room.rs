@@ -134,6 +134,13 @@ impl Room<'_> {
         self.url().replace(HOST, "127.0.0.1")
     }
 
+    /// Opens the teacher's page in the test's own browser, and waits for a leader.
+    pub async fn teacher(&self) -> Result<Tab> {
+        let tab = self.case.open_at(&self.teachers_url()).await?;
+        tab.healthy(3).await?;
+        Ok(tab)
+    }
+
     /// Starts another browser and opens an address in it.
     pub async fn device(&mut self, kind: Kind, url: &str) -> Result<Tab> {
         let folder = self

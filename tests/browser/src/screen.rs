@@ -49,7 +49,7 @@ impl Tab {
         // Wait for two frames, so that the page has its new layout.
         let painted = "await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));\
                        return document.documentElement.scrollWidth";
-        self.eval(painted, Value::Null).await
+        self.query(painted).await
     }
 
     /// With `PICTURES=1`, saves a screenshot in `target/screenshots/` to look at. Tests don't look at it, and it
@@ -64,19 +64,16 @@ impl Tab {
 
     /// Makes the screen a touch screen.
     pub async fn with_fingers(&self) -> Result<()> {
-        let driver = self.browser.driver_at(&self.window).await?;
-        let (cdp, on) = (driver.cdp(), json!({ "enabled": true }));
-        cdp.send_raw("Emulation.setTouchEmulationEnabled", on)
-            .await?;
+        let on = json!({ "enabled": true });
+        self.cdp("Emulation.setTouchEmulationEnabled", on).await?;
         Ok(())
     }
 
     /// Shows the page as it is printed on A4.
     pub async fn on_paper(&self) -> Result<()> {
         self.on_screen(Screen::new(718, 1047, false)).await?;
-        let driver = self.browser.driver_at(&self.window).await?;
-        let (cdp, print) = (driver.cdp(), json!({ "media": "print" }));
-        cdp.send_raw("Emulation.setEmulatedMedia", print).await?;
+        let print = json!({ "media": "print" });
+        self.cdp("Emulation.setEmulatedMedia", print).await?;
         Ok(())
     }
 
@@ -86,15 +83,13 @@ impl Tab {
     }
 
     async fn emulate(&self, metrics: Option<Value>, features: Value) -> Result<()> {
-        let driver = self.browser.driver_at(&self.window).await?;
-        let cdp = driver.cdp();
         let (command, metrics) = match metrics {
             Some(metrics) => ("Emulation.setDeviceMetricsOverride", metrics),
             None => ("Emulation.clearDeviceMetricsOverride", json!({})),
         };
-        cdp.send_raw(command, metrics).await?;
+        self.cdp(command, metrics).await?;
         let media = json!({ "features": features });
-        cdp.send_raw("Emulation.setEmulatedMedia", media).await?;
+        self.cdp("Emulation.setEmulatedMedia", media).await?;
         Ok(())
     }
 }

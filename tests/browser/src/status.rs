@@ -1,5 +1,7 @@
 //! The parts of `tabraft.status()` that the tests use, and invariants for it.
 
+use std::fmt;
+
 use anyhow::{Context, Result, ensure};
 use serde::Deserialize;
 
@@ -63,7 +65,7 @@ pub struct Agreement {
 impl Status {
     pub fn node(&self, id: u64) -> Result<&NodeStatus> {
         let found = self.nodes.iter().find(|node| node.id == id);
-        found.with_context(|| format!("there is no node {id} in {}", self.in_short()))
+        found.with_context(|| format!("there is no node {id} in {self}"))
     }
 
     /// What the leader knows about a member.
@@ -100,11 +102,10 @@ impl Status {
                 let told = !one.digest.is_empty() && !other.digest.is_empty();
                 ensure_kept!(
                     !comparable || !told || one.digest == other.digest,
-                    "nodes {} and {} have both applied index {} but have different contents: {}",
+                    "nodes {} and {} have both applied index {} but have different contents: {self}",
                     one.id,
                     other.id,
-                    one.applied,
-                    self.in_short()
+                    one.applied
                 );
             }
         }
@@ -116,24 +117,21 @@ impl Status {
         self.ensure_no_divergence()?;
         ensure!(
             self.running().count() == count,
-            "there aren't {count} running replicas: {}",
-            self.in_short()
+            "there aren't {count} running replicas: {self}"
         );
-        ensure!(self.leader != 0, "there is no leader: {}", self.in_short());
+        ensure!(self.leader != 0, "there is no leader: {self}");
         let leader = self.node(self.leader)?;
         ensure!(
             leader.role == "leader",
-            "node {} doesn't lead: {}",
-            leader.id,
-            self.in_short()
+            "node {} doesn't lead: {self}",
+            leader.id
         );
         for node in self.running() {
             let follows = node.leader == self.leader && node.term == leader.term;
             ensure!(
                 follows,
-                "node {} doesn't follow the leader: {}",
-                node.id,
-                self.in_short()
+                "node {} doesn't follow the leader: {self}",
+                node.id
             );
         }
         Ok(self.leader)
@@ -146,9 +144,8 @@ impl Status {
         for node in self.running() {
             ensure!(
                 node.applied == leader.last_index && node.digest == leader.digest,
-                "node {} doesn't match the leader: {}",
-                node.id,
-                self.in_short()
+                "node {} doesn't match the leader: {self}",
+                node.id
             );
         }
         Ok(Agreement {
@@ -156,9 +153,11 @@ impl Status {
             digest: leader.digest.clone(),
         })
     }
+}
 
-    /// One line for error messages.
-    pub fn in_short(&self) -> String {
+/// One line for error messages.
+impl fmt::Display for Status {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         let nodes: Vec<String> = self
             .nodes
             .iter()
@@ -172,11 +171,12 @@ impl Status {
                 )
             })
             .collect();
-        format!(
-            "leader {} term {} [{}]",
-            self.leader,
-            self.term,
-            nodes.join("; ")
-        )
+        let nodes = nodes.join("; ");
+        write!(out, "leader {} term {} [{nodes}]", self.leader, self.term)
     }
+}
+
+/// The ids from 1 to `nodes`, except `id`.
+pub fn others(id: u64, nodes: u64) -> Vec<u64> {
+    (1..=nodes).filter(|other| *other != id).collect()
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use anyhow::{Context, Result};
-use serde_json::{Value, json};
+use serde_json::json;
 
 use crate::browser::Browser;
 use crate::tab::Tab;
@@ -17,7 +17,7 @@ pub type Rows = BTreeMap<String, Vec<(String, String)>>;
 pub async fn databases(tab: &Tab) -> Result<Vec<String>> {
     let look = "return (await indexedDB.databases()).map((it) => it.name)
           .filter((it) => it !== 'tabraft-rotation').sort()";
-    tab.eval(look, Value::Null).await
+    tab.query(look).await
 }
 
 /// Everything that a replica has stored.

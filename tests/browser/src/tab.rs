@@ -12,7 +12,7 @@ use thirtyfour::WindowHandle;
 
 use crate::browser::{Browser, Kind};
 use crate::processes;
-use crate::status::{Agreement, Status};
+use crate::status::{Agreement, Status, others};
 use crate::wait::{SOON, eventually};
 
 /// How long a page may take on a busy machine to load, compile and resolve `tabraft.ready`.
@@ -143,14 +143,22 @@ impl Tab {
 
     /// Opens another URL of the page in this tab.
     pub async fn go_to(&self, url: &str) -> Result<()> {
-        self.browser
-            .driver_at(&self.window)
-            .await?
-            .goto(url)
-            .await?;
+        self.navigate(url).await?;
         // In a browser that an earlier test has used, the page may not get the keyboard by itself.
         drop(self.in_front().await?);
         self.ready().await.with_context(|| format!("opening {url}"))
+    }
+
+    /// Opens any URL, and doesn't wait for tabraft.
+    pub async fn navigate(&self, url: &str) -> Result<()> {
+        let driver = self.browser.driver_at(&self.window).await?;
+        Ok(driver.goto(url).await?)
+    }
+
+    /// Sends a command of Chromium's DevTools protocol.
+    pub async fn cdp(&self, command: &str, parameters: Value) -> Result<Value> {
+        let driver = self.browser.driver_at(&self.window).await?;
+        Ok(driver.cdp().send_raw(command, parameters).await?)
     }
 
     pub async fn open_blank(browser: &Arc<Browser>) -> Result<Self> {
@@ -169,13 +177,13 @@ impl Tab {
                         }\
                         return !!window.tabraft?.ready";
             ensure!(
-                self.run(look, Value::Null).await? == json!(true),
+                self.execute(look).await? == json!(true),
                 "there is no window.tabraft"
             );
             Ok(())
         })
         .await?;
-        let ready = self.run(READY, Value::Null).await;
+        let ready = self.execute(READY).await;
         ready.context("tabraft.ready").map(drop)
     }
 
@@ -192,6 +200,16 @@ impl Tab {
     pub async fn eval<T: DeserializeOwned>(&self, body: &str, args: Value) -> Result<T> {
         let value = self.run(body, args).await?;
         serde_json::from_value(value.clone()).with_context(|| format!("{body} returned {value}"))
+    }
+
+    /// [`Self::run`] without arguments.
+    pub async fn execute(&self, body: &str) -> Result<Value> {
+        self.run(body, Value::Null).await
+    }
+
+    /// [`Self::eval`] without arguments.
+    pub async fn query<T: DeserializeOwned>(&self, body: &str) -> Result<T> {
+        self.eval(body, Value::Null).await
     }
 
     /// Starts `body` without waiting for it.
@@ -216,6 +234,36 @@ impl Tab {
         self.run(&body, args).await
     }
 
+    /// Calls `tabraft[function](id)` for one node after the other.
+    pub async fn call_each(
+        &self,
+        function: &str,
+        ids: impl IntoIterator<Item = u64>,
+    ) -> Result<()> {
+        for id in ids {
+            self.call(function, json!([id])).await?;
+        }
+        Ok(())
+    }
+
+    /// Checks that a call is rejected with this code.
+    pub async fn refuses(&self, function: &str, args: Value, code: &str) -> Result<()> {
+        let call = format!("{function} with {args}");
+        let error = error_of(self.call(function, args).await).context(call.clone())?;
+        ensure!(error.code == code, "{call}: {error}, not {code}");
+        Ok(())
+    }
+
+    /// Cuts a node off from the others in a cluster of `nodes`.
+    pub async fn isolate(&self, id: u64, nodes: u64) -> Result<()> {
+        let sides = json!([[id], others(id, nodes)]);
+        self.call("partition", json!([sides])).await.map(drop)
+    }
+
+    pub async fn settings(&self) -> Result<Value> {
+        self.call("settings", json!([])).await
+    }
+
     pub async fn put(&self, key: &str, value: &str) -> Result<Value> {
         self.call("put", json!([key, value, patient()])).await
     }
@@ -225,6 +273,21 @@ impl Tab {
         Ok(serde_json::from_value(
             self.call("get", json!([key, patient()])).await?,
         )?)
+    }
+
+    /// Checks that a linearizable read finds this value.
+    pub async fn ensure_value(&self, key: &str, value: &str) -> Result<()> {
+        let found = self.get(key).await?;
+        let is_right = found.as_deref() == Some(value);
+        ensure!(is_right, "{key:?} is {found:?}, not {value:?}");
+        Ok(())
+    }
+
+    /// Checks that a linearizable read finds no value.
+    pub async fn ensure_absent(&self, key: &str) -> Result<()> {
+        let found = self.get(key).await?;
+        ensure!(found.is_none(), "{key:?} shouldn't exist, but is {found:?}");
+        Ok(())
     }
 
     /// Reads `node`'s own value, which may be old.
@@ -245,7 +308,7 @@ impl Tab {
     /// The texts of all events that this tab knows.
     pub async fn events(&self) -> Result<Vec<String>> {
         let look = "return (await tabraft.events({})).map((it) => it.text)";
-        self.eval(look, Value::Null).await
+        self.query(look).await
     }
 
     /// Waits for an event whose text contains `words`, and returns its text.
@@ -262,7 +325,7 @@ impl Tab {
     }
 
     pub async fn status(&self) -> Result<Status> {
-        self.eval("return tabraft.status()", Value::Null).await
+        self.query("return tabraft.status()").await
     }
 
     /// Waits until `count` replicas run with one leader. Returns the leader's id.
@@ -273,7 +336,7 @@ impl Tab {
         .await
     }
 
-    /// Waits until `count` replicas run with the same contents.
+    /// Waits until `count` replicas run with one leader and the same contents.
     pub async fn agreement(&self, count: usize) -> Result<Agreement> {
         eventually("equal replicas", SOON, async || {
             self.status().await?.ensure_agreement(count)
@@ -288,7 +351,7 @@ impl Tab {
             status.ensure_no_divergence()?;
             let leader = status.node(status.leader)?;
             let leads = leader.role == "leader" && leader.state == "running";
-            ensure!(leads && !not.contains(&leader.id), "{}", status.in_short());
+            ensure!(leads && !not.contains(&leader.id), "{status}");
             Ok((leader.id, leader.term))
         })
         .await
@@ -303,10 +366,17 @@ impl Tab {
         eventually(what, SOON, async || {
             let status = self.status().await?;
             status.ensure_no_divergence()?;
-            ensure!(required(&status)?, "{}", status.in_short());
+            ensure!(required(&status)?, "{status}");
             Ok(status)
         })
         .await
+    }
+
+    /// Waits until a node is in this state, and returns the status.
+    pub async fn sees_state(&self, id: u64, state: &str) -> Result<Status> {
+        let what = format!("node {id} to be {state}");
+        self.sees(&what, |status| Ok(status.node(id)?.state == state))
+            .await
     }
 
     /// Whether this tab hosts `node`.
@@ -328,17 +398,9 @@ impl Tab {
         // When a tab is closed, Firefox may stop its scripts anywhere and still run others. So ignore what
         // they report from now on.
         if self.browser.kind == Kind::Firefox && self.answers().await {
-            self.run("harness.closing = true", Value::Null).await?;
+            self.execute("harness.closing = true").await?;
         }
         self.browser.close(&self.window).await
-    }
-
-    /// Closes the tab unless it is the last one, because then the browser would exit.
-    pub async fn close_unless_last(&self) -> Result<()> {
-        if self.browser.windows().await?.len() > 1 {
-            self.close().await?;
-        }
-        Ok(())
     }
 
     /// Kills the process that renders this tab and hosts its workers with SIGKILL. Returns the process id.
@@ -358,7 +420,7 @@ impl Tab {
     /// Whether the tab's page still runs scripts.
     pub async fn answers(&self) -> bool {
         let look = "return typeof harness === 'object'";
-        let answer = tokio::time::timeout(Duration::from_secs(5), self.run(look, Value::Null));
+        let answer = tokio::time::timeout(Duration::from_secs(5), self.execute(look));
         matches!(answer.await, Ok(Ok(Value::Bool(true))))
     }
 

@@ -71,6 +71,13 @@ fn disks_are_blamed_only_if_the_leader_keeps_reporting() {
 }
 
 #[test]
+fn a_call_without_room_is_busy_and_was_not_sent() {
+    let error = cluster(3).explain(0.0, Error::WindowFull, None, 1_000.0);
+    assert_eq!(error.code, Code::Busy);
+    assert!(error.message.contains("Nothing was sent."));
+}
+
+#[test]
 fn a_status_from_before_a_failure_does_not_undo_it() {
     let mut cluster = cluster(3);
     cluster.on_ended(1, Some(ApiError::new(Code::StorageFull, "")));
