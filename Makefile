@@ -138,6 +138,7 @@ lint-page:
 lint-native: setup-rust
 	@cargo fmt --all --check
 	@cargo clippy --workspace $(addprefix --exclude ,$(WEB)) --all-targets -- -D warnings
+	@cargo clippy --workspace $(addprefix --exclude ,$(WEB)) --test browser --test install -- -D warnings
 	@cargo clippy -p protobuf-build --all-features -- -D warnings
 	@RUSTDOCFLAGS="-D warnings" cargo doc --no-deps -p tabraft
 

@@ -111,11 +111,14 @@ pub async fn never_joined(case: &Case) -> Result<()> {
     slow(&tab, 60_000.0).await?;
     let add = "return tabraft.addNode({ learner: true, timeoutMs: 1000 })
         .catch((error) => { harness.named = error.node; throw error; })";
-    let error = error_of(tab.execute(add).await)?;
-    ensure!(
-        error.message.contains("addNode(4, {learner: true})"),
-        "{error}"
-    );
+    // The second call continues the first.
+    for _ in 0..2 {
+        let error = error_of(tab.execute(add).await)?;
+        ensure!(
+            error.message.contains("addNode(4, {learner: true})"),
+            "{error}"
+        );
+    }
     tab.until("harness.named === 4").await?;
     tab.call_each("crash", 1..=3).await?;
     tab.call_each("start", 1..=3).await?;

@@ -72,7 +72,7 @@ fn disks_are_blamed_only_if_the_leader_keeps_reporting() {
 
 #[test]
 fn a_call_without_room_is_busy_and_was_not_sent() {
-    let error = cluster(3).explain(0.0, Error::WindowFull, None, 1_000.0);
+    let error = cluster(3).explain(0.0, Error::SendWindowFull, None, 1_000.0);
     assert_eq!(error.code, Code::Busy);
     assert!(error.message.contains("Nothing was sent."));
 }
