@@ -47,6 +47,7 @@ impl Client {
 
     /// The nodes have dropped the session of a write. If it was sent only once, it wasn't applied,
     /// and is queued for a new session. It gets a new id there, so late replies don't reach it.
+    #[inline(never)]
     fn on_session_expired(&mut self, id: u64) {
         let Some(request) = self.remove(id) else {
             return;
@@ -104,6 +105,7 @@ impl Client {
         }
     }
 
+    #[inline(never)]
     fn why_not_sent(&self, call: &Call) -> Error {
         let kind = call.operation.kind();
         let is_write = kind == RequestKind::Write;

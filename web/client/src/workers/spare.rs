@@ -37,6 +37,7 @@ impl Workers {
     }
 
     /// Gives the spare worker new orders, and starts it if there is none.
+    #[inline(never)]
     pub fn keep_spare(&'static self, orders: Vec<Order>) {
         match &mut *self.spare.borrow_mut() {
             Some(spare) if spare.orders == orders => {}

@@ -139,7 +139,9 @@ impl Revival {
             Input::SpareTook(_) => outputs.push(Output::EndSpare),
             Input::LocksQueried => {
                 self.revive_overdue(tab, &mut outputs);
-                self.restart_due(tab, &mut outputs);
+                if !self.failures.is_empty() {
+                    self.restart_due(tab, &mut outputs);
+                }
             }
             Input::Failed(id, code) => outputs.extend(self.on_failed(tab, id, code)),
             Input::Started(id, result) => self.on_started(id, result, &mut outputs),
@@ -165,6 +167,7 @@ impl Revival {
         tab.worker(id).is_none() && !self.starting.contains_key(&id)
     }
 
+    #[inline(never)]
     fn revive(&mut self, tab: &Tab, id: u64) -> Option<Output> {
         let is_due = self.is_free(tab, id) && !tab.cluster.is_running(id) && tab.should_revive(id);
         is_due.then(|| {
@@ -185,6 +188,7 @@ impl Revival {
         }
     }
 
+    #[inline(never)]
     fn on_failed(&mut self, tab: &Tab, id: u64, code: Code) -> Option<Output> {
         let before = self.failures.remove(&id);
         let is_temporary = match code {
@@ -202,10 +206,8 @@ impl Revival {
         })
     }
 
+    #[inline(never)]
     fn restart_due(&mut self, tab: &Tab, outputs: &mut Vec<Output>) {
-        if self.failures.is_empty() {
-            return;
-        }
         let is_urgent = tab.cluster.check_quorum("").is_err();
         let failed = tab.cluster.startable(&[State::Failed]);
         for id in failed.iter().copied() {
@@ -223,6 +225,7 @@ impl Revival {
             .retain(|id, backoff| failed.contains(id) || !backoff.has_expired(tab.now_ms));
     }
 
+    #[inline(never)]
     fn on_started(&mut self, id: u64, result: Result<(), ApiError>, outputs: &mut Vec<Output>) {
         match (self.starting.remove(&id), result) {
             (Some(event), Ok(())) => outputs.extend([Output::Report(id, event), Output::ReadRecord(id)]),
@@ -295,6 +298,7 @@ impl Tab<'_> {
 
     /// The nodes that have run and should keep running. Pinned ones are left out, because the page
     /// must start them as such.
+    #[inline(never)]
     fn spare_nodes(&self) -> Vec<u64> {
         let known: BTreeSet<u64> = self.cluster.running().chain(self.cluster.dead()).collect();
         let is_open = |id| {
