@@ -124,8 +124,8 @@ pub enum Error {
     ClusterFull,
 }
 
-/// Only calls of the same kind wait for one another, because writes without a quorum
-/// must not hold up stale reads.
+/// Only calls of the same kind wait for one another, because writes without a quorum must not hold
+/// up stale reads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RequestKind {
     Write,

@@ -89,6 +89,7 @@ impl Reviver {
             }
             Output::EndSpare => workers.end_spare(),
             Output::AdoptSpare(id) => {
+                // This only fails before the page has joined, and then there is no spare.
                 _ = local
                     .assignment(id)
                     .map(|assignment| workers.adopt_spare(assignment));

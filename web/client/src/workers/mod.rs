@@ -220,6 +220,7 @@ impl Workers {
             (host.phase == Phase::Running).then(|| host.update())
         });
         if let Some(receiver) = sent.flatten().transpose()? {
+            // It only fails if the worker ends, which then needs no update.
             _ = receiver.await;
         }
         Ok(())
