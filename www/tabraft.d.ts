@@ -38,6 +38,8 @@ declare namespace Tabraft {
     resume(id: number): Promise<void>;
     /** ° Moves a node to a new tab. */
     openTab(id: number): Promise<void>;
+    /** ° Ends the tab that hosts a node. Resolves when the node no longer runs. */
+    closeTab(id: number): Promise<void>;
     /** ° Cuts all links between groups, such as `[[1], [2, 3]]`. A node in no group is cut off from all others. */
     partition(groups: number[][]): Promise<void>;
     /** ° Sets one direction of a link. What you leave out is 0; without `fault` the link works again. */
@@ -205,10 +207,12 @@ declare namespace Tabraft {
     of(id: string): Experiment | undefined;
     /** Adds an experiment, or replaces the one with the same id. */
     add(experiment: Experiment): void;
-    /** Ends the running experiment, runs this one and returns its outcome. */
+    /** Ends the running experiment, runs this one and returns its outcome. Rejects with `Moved` if another tab takes over. */
     run(id: string, byItself?: boolean, tell?: Tell, paced?: boolean): Promise<Finding[]>;
     /** What keeps an experiment from starting, or nothing. Waits up to `patienceMs` for it to go away. */
     obstacle(id: string, patienceMs?: number): Promise<Obstacle | undefined>;
+    /** The id of the portable experiment that this tab should continue now, with a paced `run`. */
+    waiting(): string | undefined;
     /** Takes the step that waits for a person. */
     help(): void;
     /** Ends a pause. */
@@ -225,20 +229,23 @@ declare namespace Tabraft {
   type Experiment = {
     id: string; title: string; about: string; nodes: number; orMore?: boolean; query?: string;
     settings?: Partial<LiveSettings>; destroys?: boolean; real?: boolean; salvages?: boolean; speed?: number;
-    steps: Step[]; outcome(lab: Lab): Awaitable<Finding[]>; after?(lab: Lab): unknown;
+    portable?: boolean; steps: Step[]; outcome(lab: Lab): Awaitable<Finding[]>; after?(lab: Lab): unknown;
   };
   type Step = {
-    ask?: string; act?(lab: Lab): unknown; page?: string; look?(lab: Lab): Awaitable<string>; before?(lab: Lab): unknown;
+    ask?: string; act?(lab: Lab, how: How): unknown; page?: string; look?(lab: Lab): Awaitable<string>; before?(lab: Lab): unknown;
     seen?(lab: Lab, status: Status): Awaitable<string | Nothing>; wait?(lab: Lab, status: Status): string | Nothing;
     broken?(lab: Lab, status: Status): Awaitable<string | Nothing>; title?: string; predict?: string; terms?: string[];
     why?: string | ((lab: Lab) => string); at?: string | ((lab: Lab, status: Status) => string);
+    button?: string; goesOn?: boolean;
   };
+  /** Whether no person takes part in a run, and whether it goes on in another tab if this one ends. */
+  type How = { byItself: boolean; canMove: boolean };
   type Finding = { theory: string; seen: string; holds: boolean };
   type Tell = (step: number, state: "now" | "done", sentence: string, more?: string) => void;
   type Obstacle = { words: string; help: string; node?: number; isFinal?: boolean };
   type Listed = {
-    id: string; title: string; about: string; link: string; basic: boolean; elsewhere: boolean;
-    steps: { taker: "person" | "page" | "nobody"; words: string; title: string; predict: string; terms: string[] }[];
+    id: string; title: string; about: string; link: string; basic: boolean; elsewhere: boolean; portable: boolean;
+    steps: { taker: "person" | "page" | "nobody"; words: string; title: string; predict: string; terms: string[]; button: string }[];
   };
   type Awaitable<T> = T | Promise<T>;
   type Nothing = undefined | null | false;

@@ -1,84 +1,248 @@
-// What a running experiment has changed ends with its tab.
+// What a running experiment has changed ends with its tab, unless the experiment goes on in another one.
 //
-// While an experiment runs, its tab holds a lock, and a record in `localStorage` says what to put back. The
-// cluster's other tabs wait for the lock. If it is free and the record is still there, the experiment's tab was
+// While an experiment runs, its tab holds a lock, and a note in `localStorage` says what to put back. The
+// cluster's other tabs wait for the lock. If it is free and the note is still there, the experiment's tab was
 // closed, reloaded or killed, so the first of them undoes the changes. A simulated cluster ends with its tab anyway.
+//
+// The note of a portable experiment also has its progress. A visible tab is offered such an experiment when it loads,
+// when it becomes visible, and when the lock becomes free. It takes it by stealing the lock and beginning a new turn.
+// An offer is for one turn only, so two visible tabs don't take it back and forth.
+
+/**
+ * @typedef {object} Progress How far a portable experiment is.
+ * @property {string} id
+ * @property {[string, string][]} done `seen` and `why` of the finished steps.
+ * @property {boolean} isPaused Whether the person has yet to go on from the last of them.
+ * @property {boolean} hasBegun Whether `before` of the next step has run.
+ * @property {object} data What the steps keep in the lab.
+ * @property {[number, number[]][]} leaders
+ */
+/** @typedef {{ title: string, settings?: Partial<Tabraft.LiveSettings>, progress?: Progress }} Content */
+/** @typedef {Content & { turn: number, atMs: number }} Note */
+/**
+ * @typedef {object} Turn One tab's part of a run.
+ * @property {Note} [taken] The note that it continues from.
+ * @property {(content?: Content) => void} note Replaces or deletes the note, unless the experiment has moved.
+ * @property {() => boolean} hasMoved
+ */
+
+/** A portable experiment that no tab has run for this long is undone. */
+const ABANDONED_MS = 10 * 60_000;
+/** How often its tab notes that it still runs. */
+const RENEW_MS = 20_000;
+
+/** @param {string} name */
+const parameter = (name) => new URLSearchParams(location.search).get(name);
 
 /** Whether this page's cluster is simulated. */
-export const isSimulated = () => new URLSearchParams(location.search).get("engine") === "sim";
+export const isSimulated = () => parameter("engine") === "sim";
 
 /** Whether this page can reach the tabs and the disks of all nodes. */
-export const hasTabs = () => !isSimulated() && !new URLSearchParams(location.search).get("room");
+export const hasTabs = () => !isSimulated() && !parameter("room");
 
-const clusterOf = async () => (await tabraft.status()).cluster;
-const keyOf = (cluster) => `tabraft.experiment/${cluster}`;
-const lockOf = (cluster) => `tabraft/experiment/${cluster}`;
+/** Whether portable experiments can move to and from this page. */
+export const canMove = () => hasTabs() && parameter("view") !== "none";
 
-const recordOf = (cluster) => {
+/** Another tab has taken the experiment over. */
+export class Moved extends Error {
+  name = "Moved";
+  message = "The experiment goes on in another tab.";
+}
+
+const PREFIX = "tabraft.experiment/";
+let cluster = "";
+const learnCluster = async () => (cluster ||= (await tabraft.status()).cluster);
+const lockName = () => `tabraft/experiment/${cluster}`;
+const announce = () => dispatchEvent(new Event("tabraftexperiments"));
+
+/** @returns {Note | undefined} */
+const read = () => {
   try {
-    return JSON.parse(localStorage.getItem(keyOf(cluster))) ?? undefined;
+    return JSON.parse(localStorage.getItem(PREFIX + cluster) ?? "null") ?? undefined;
   } catch {
     return undefined;
   }
 };
 
-/** Remembers the settings from before an experiment. Without storage, only an interrupted one suffers. */
-export const note = async (record) => {
-  if (isSimulated()) return;
-  const key = keyOf(await clusterOf());
+/** Without storage, only an interrupted experiment suffers. @param {Note} [note] */
+const write = (note) => {
   try {
-    record ? localStorage.setItem(key, JSON.stringify(record)) : localStorage.removeItem(key);
+    note ? localStorage.setItem(PREFIX + cluster, JSON.stringify(note)) : localStorage.removeItem(PREFIX + cluster);
   } catch (error) {
-    console.warn(`tabraft: the experiment's changes will stay if its tab is closed: ${error.message}`);
+    console.warn(`tabraft: the experiment's changes will stay if its tab is closed: ${error}`);
   }
 };
 
-/** Runs an experiment while no other tab runs one in the same cluster. */
-export const alone = async (run) => {
-  if (isSimulated()) return run();
-  const cluster = await clusterOf();
-  const wait = AbortSignal.timeout(2_000);
-  return navigator.locks.request(lockOf(cluster), { signal: wait }, run).catch((error) => {
-    if (error !== wait.reason) throw error;
-    const { title } = recordOf(cluster) ?? {};
-    throw new Error(`Another tab runs ${title ? `“${title}”` : "an experiment"} in this cluster. End it there first.`);
-  });
+/** The note of an experiment that can go on in another tab. */
+const portable = () => {
+  const note = read();
+  return note?.progress && Date.now() - note.atMs < ABANDONED_MS ? note : undefined;
 };
 
+/** Whether this page can take this experiment over. @param {string} id */
+export const canTake = (id) => canMove() && portable()?.progress?.id === id;
+
+/** How many experiments run in this tab, or wait until the one before has restored the cluster. */
+let underWay = 0;
+/** The turn that this tab may take over. @type {number | undefined} */
+let offered;
+/** What `waiting` returned at the last look. @type {string | undefined} */
+let announced;
+
+export const isBusy = () => underWay > 0;
+
+/** The id of the experiment that this tab should continue now. */
+export const waiting = () => {
+  const note = canMove() && !isBusy() && !document.hidden ? portable() : undefined;
+  return note?.turn === offered ? note?.progress?.id : undefined;
+};
+
+const announceWaiting = () => {
+  if (announced === waiting()) return;
+  announced = waiting();
+  announce();
+};
+
+const offer = () => {
+  offered = document.hidden ? undefined : portable()?.turn;
+  announceWaiting();
+};
+
+/** Counts a run until it has ended. @param {Promise<unknown>} run */
+export const busyWith = async (run) => {
+  underWay += 1;
+  offered = undefined;
+  // Not at once, because the caller of `run` may be a listener.
+  queueMicrotask(announceWaiting);
+  await run.catch(() => {});
+  underWay -= 1;
+  announceWaiting();
+};
+
+/** @type {string | undefined} */
 let undoing;
 
 /** The title of the interrupted experiment whose changes are being undone. */
 export const cutShort = () => undoing;
 
+/** Undoes the changes in the note, if there is one. The caller holds the lock. @param {() => Promise<void>} restore */
+const undo = async (restore) => {
+  const left = read();
+  if (!left) return;
+  if (left.progress) write({ ...left, progress: undefined });
+  undoing = left.title;
+  announce();
+  try {
+    if (left.settings) await tabraft.configure(left.settings);
+    await restore();
+    write();
+  } finally {
+    undoing = undefined;
+    announce();
+  }
+};
+
 /**
- * Undoes what an experiment has left behind when its tab ended, if there is such an experiment. `restore` makes all
- * links, disks and nodes work.
+ * Runs an experiment while no other tab runs one in the same cluster.
+ * @template T
+ * @param {(turn: Turn) => Promise<T>} run
+ * @param {object} how
+ * @param {string} [how.takes] The id of an experiment to take over, if it is under way.
+ * @param {() => void} how.stop Ends `run`, because another tab has taken over.
+ * @param {() => Promise<void>} how.restore As for `mend`.
+ * @returns {Promise<T>}
+ */
+export const alone = async (run, { takes, stop, restore }) => {
+  if (isSimulated()) return run({ note: () => {}, hasMoved: () => false });
+  await learnCluster();
+  const steal = takes !== undefined && canTake(takes);
+  let isOver = false;
+  let isHeld = false;
+  let renewing;
+  const hold = async () => {
+    isHeld = true;
+    const taken = steal ? portable() : undefined;
+    if (!taken && read()?.progress) await undo(restore);
+    const turn = Math.max(Date.now(), (read()?.turn ?? 0) + 1);
+    // A tab that was frozen may read the note before it hears that its lock is gone.
+    const hasMoved = () => isOver || (read()?.turn ?? 0) > turn;
+    /** @type {Content | undefined} */
+    let last;
+    /** @param {Content} [content] */
+    const note = (content) => {
+      last = content;
+      if (!hasMoved()) write(content && { ...content, turn, atMs: Date.now() });
+    };
+    if (taken) note(taken);
+    renewing = setInterval(() => last?.progress && note(last), RENEW_MS);
+    return run({ taken, note, hasMoved });
+  };
+  const wait = AbortSignal.timeout(2_000);
+  /** @type {Promise<T> | undefined} */
+  let outcome;
+  try {
+    // Since the callback never fails, the request does only if the lock isn't granted, or is stolen.
+    await navigator.locks.request(lockName(), steal ? { steal } : { signal: wait }, () => (outcome = hold()).catch(() => {}));
+  } catch (error) {
+    if (isHeld) {
+      stop();
+      throw new Moved();
+    }
+    if (error !== wait.reason) throw error;
+    const title = read()?.title;
+    throw new Error(`Another tab runs ${title ? `“${title}”` : "an experiment"} in this cluster. End it there first.`, { cause: error });
+  } finally {
+    isOver = true;
+    clearInterval(renewing);
+  }
+  return /** @type {Promise<T>} */ (outcome);
+};
+
+/**
+ * Undoes what an experiment has left behind when its tab ended, if there is such an experiment.
+ * @param {() => Promise<void>} restore Makes all links, disks and nodes work.
  */
 export const mend = async (restore) => {
   if (isSimulated()) return;
-  const cluster = await clusterOf();
-  if (!recordOf(cluster)) return;
-  await navigator.locks.request(lockOf(cluster), async () => {
-    const left = recordOf(cluster);
-    if (!left) return;
-    undoing = left.title;
-    dispatchEvent(new Event("tabraftexperiments"));
-    try {
-      if (left.settings) await tabraft.configure(left.settings);
-      await restore();
-      await note();
-    } finally {
-      undoing = undefined;
-      dispatchEvent(new Event("tabraftexperiments"));
-    }
-  });
+  await learnCluster();
+  if (read()) await navigator.locks.request(lockName(), () => undo(restore));
 };
 
-/** Has this tab undo what experiments leave behind, now and later. */
-export const watch = (undo) => {
-  const look = () => undo().catch((error) => console.warn(`tabraft: an experiment's changes could not be undone: ${error.message}`));
-  // Sent when another tab begins an experiment.
-  addEventListener("storage", ({ key, newValue }) => key?.startsWith(keyOf("")) && newValue && look());
-  const begin = () => tabraft.ready.then(look, () => {});
-  globalThis.tabraft ? begin() : addEventListener("tabraft", begin, { once: true });
+/**
+ * Has this tab undo or continue what experiments leave behind, now and later.
+ * @param {() => Promise<void>} restore As for `mend`.
+ */
+export const watch = (restore) => {
+  if (isSimulated()) return;
+  let isQueued = false;
+  /** @type {number | undefined} */
+  let later;
+  /** @param {Error} error */
+  const warn = (error) => console.warn(`tabraft: an experiment's changes could not be undone: ${error.message}`);
+  const whenFree = async () => {
+    isQueued = false;
+    const note = portable();
+    if (!note) return undo(restore).catch(warn);
+    offer();
+    clearTimeout(later);
+    later = setTimeout(look, note.atMs + ABANDONED_MS - Date.now());
+  };
+  const look = () => {
+    announceWaiting();
+    if (isQueued || !read()) return;
+    isQueued = true;
+    // A tab that takes the experiment over may steal the lock from this one.
+    navigator.locks.request(lockName(), whenFree).catch((error) => error.name === "AbortError" || warn(error));
+  };
+  const begin = async () => {
+    await tabraft.ready;
+    await learnCluster();
+    addEventListener("storage", ({ key }) => key === PREFIX + cluster && look());
+    document.addEventListener("visibilitychange", offer);
+    offer();
+    look();
+  };
+  // The page itself says why it isn't ready.
+  const tryToBegin = () => begin().catch(() => {});
+  globalThis.tabraft ? tryToBegin() : addEventListener("tabraft", tryToBegin, { once: true });
 };

@@ -1,20 +1,18 @@
 // Disks: full, damaged, and shared by two nodes.
 
-import { LEADERS_ROW, crashLeader, ending, put, putAfter, settings, settingsBack, start, stopFollower } from "./hands.js";
+import { crashLeader, ending, put, putAfter, settings, settingsBack, start, stopFollower } from "./hands.js";
 import { followersOf, leaderOf, ms, nodeOf, restore, restoreWithDisks } from "./lab.js";
 
 export const fullDisk = {
   id: "full-disk",
   title: "A disk is full",
-  about:
-    "A node may confirm an entry only after storing it. If its disk is full, it can't, so it gives up. The other nodes are " +
-    "still a majority.",
+  about: "A node may confirm an entry only after storing it. With a full disk it can't, so it gives up.",
   nodes: 3,
   orMore: true,
   steps: [
     {
       title: "Fill a disk",
-      ask: "In the Nodes table, press More in a follower's row, then Full disk.",
+      ask: "Click a follower, then press More and Full disk.",
       at: (_, status) => {
         const [follower] = followersOf(status);
         return follower ? `more-${follower.id} full-disk-${follower.id}` : "";
@@ -36,10 +34,10 @@ export const fullDisk = {
     {
       title: "Write a key",
       predict: "One node can't store anything. Can the cluster still commit a write?",
-      ask: "Under Write a key, press Put.",
+      ask: "Press Put.",
       at: "put",
       why: ({ victim }) =>
-        `Node ${victim.id} couldn't store the entry, so it couldn't confirm it. The other nodes did, and they are a majority.`,
+        `Node ${victim.id} couldn't store the entry. The others did, and they are a majority.`,
       terms: ["majority"],
       before: async (lab) => {
         lab.from = (await lab.leading()).applied;
@@ -57,8 +55,8 @@ export const fullDisk = {
     start(
       "victim",
       {
-        ask: "Press Start in the failed node's row, or wait until it restarts by itself.",
-        why: "Its disk has room again, and everything on it is intact. The leader sent it the entries that it had missed.",
+        ask: "Click the failed node, then press Start. Or wait until it restarts.",
+        why: "Its disk has room again. The leader sent what it had missed.",
       },
       (lab) => `Node ${lab.victim.id} runs and has caught up.`,
     ),
@@ -97,12 +95,10 @@ export const damagedLog = {
     {
       title: "Damage its log",
       predict: "Could the node just delete the damaged record?",
-      ask: "In its row, press More, then “Damage WAL, last”, and confirm. Then press Start.",
+      ask: "Click it, press More and “Damage log, last”, and confirm. Then press Start.",
       at: ({ victim: { id } }) => `more-${id} damage-wal-${id} confirm-damage-wal-${id} start-${id}`,
-      why:
-        "The record could hold a vote, or an entry that the node has confirmed. If the node forgot either, the cluster " +
-        "could lose an acknowledged write.",
-      terms: ["WAL"],
+      why: "The record could hold a vote, or an entry that the node has confirmed. Forgetting either could lose a write.",
+      terms: ["log"],
       act: async (lab) => {
         await tabraft.corrupt(lab.victim.id, { what: "wal", where: "last" });
         await lab.refusal(tabraft.start(lab.victim.id));
@@ -119,7 +115,7 @@ export const damagedLog = {
     },
     {
       title: "Replace the node",
-      ask: "In its row, under More, press Replace and confirm.",
+      ask: "Click it, press More and Replace, and confirm.",
       at: ({ victim: { id } }) => `replace-${id} confirm-replace-${id}`,
       why: "The new node has a new id, so it can't contradict votes of the old one. It copies the data from the others.",
       act: (lab) => tabraft.replace(lab.victim.id),
@@ -155,7 +151,7 @@ export const damagedLog = {
   after: restore,
 };
 
-const CRASH_LEADER = `In the Nodes table, press Crash in ${LEADERS_ROW}.`;
+const CRASH_LEADER = "Click the leader, then press Crash.";
 
 export const twoNodes = {
   id: "two-nodes",
@@ -170,8 +166,8 @@ export const twoNodes = {
       { revive: "manual" },
       {
         title: "Turn revival off",
-        ask: "In Tools, under Settings, set Revive to manual. Press Apply in all tabs, then Close.",
-        why: "In plain Raft, a crashed node stays down. Revival would restart it at once.",
+        ask: "In Tools, under Settings, set Revive to manual. Press Apply in all tabs.",
+        why: "Revival restarts a crashed node at once. In plain Raft, it stays down.",
       },
     ),
     crashLeader(
@@ -193,7 +189,7 @@ export const twoNodes = {
       { revive: "auto" },
       {
         title: "Turn revival on",
-        ask: "In Tools, under Settings, set Revive to auto. Press Apply in all tabs, then Close.",
+        ask: "In Tools, under Settings, set Revive to auto. Press Apply in all tabs.",
         why: "Both nodes store their data in this browser. So a tab can restart a crashed one from its database.",
       },
     ),

@@ -1,8 +1,6 @@
 // How a leader is elected, and what happens when it crashes, is cut off or sleeps.
 
-import {
-  LEADERS_ROW, buttons, crashLeader, ending, hasEnded, heal, list, noMajority, put, runs, start, votersOf,
-} from "./hands.js";
+import { buttons, crashLeader, ending, hasEnded, heal, list, noMajority, put, runs, start, votersOf } from "./hands.js";
 import { followersOf, isCutOff, leaderOf, membersOf, ms, nodeOf, restore, termAt } from "./lab.js";
 
 const CUT_OFF_MS = 700;
@@ -21,18 +19,16 @@ const startAll = (nodes) => Promise.all(nodes.map(({ id }) => tabraft.start(id))
 export const firstElection = {
   id: "first-election",
   title: "An election",
-  about:
-    "The nodes elect their leader. It needs the votes of a majority: more than half of all nodes. You stop all nodes " +
-    "and start them one by one, to see when they can elect one.",
+  about: "A leader needs the votes of a majority: more than half of all nodes. Stop all nodes, then start them one by one.",
   nodes: 3,
   orMore: true,
   settings: TIMEOUTS_ONLY,
   steps: [
     {
       title: "Stop all nodes",
-      ask: "In the Nodes table, press Stop in every row.",
+      ask: "Click each node, then press Stop.",
       at: (_, status) => buttons("stop", runningOf(status)),
-      why: "Only running nodes can elect a leader. The stopped ones still have their data on disk.",
+      why: "Only running nodes can elect a leader. Stopped ones keep their data on disk.",
       terms: ["majority", "precandidate"],
       act: async (lab) => {
         for (const { id } of runningOf(await lab.status())) await tabraft.stop(id);
@@ -47,11 +43,10 @@ export const firstElection = {
     {
       title: "Start one node",
       predict: "Can a single node become the leader?",
-      ask: "In the Nodes table, press Start in one row.",
+      ask: "Click one node, then press Start.",
       at: (_, status) => buttons(...(runningOf(status).length ? ["map-node", runningOf(status)] : ["start", idleOf(status)])),
       why: ({ needed }) =>
-        `A leader needs the votes of ${needed} nodes. Before a node starts a new term, it asks as a precandidate whether it ` +
-        "could win. This one got too few answers.",
+        `A leader needs ${needed} votes. As a precandidate, this node asked whether it could win, and got too few answers.`,
       terms: ["term", "precandidate"],
       act: async (lab) => {
         const status = await lab.status();
@@ -71,11 +66,11 @@ export const firstElection = {
     },
     {
       title: "Start a majority",
-      ask: "In the Nodes table, start more nodes, until a majority runs.",
+      ask: "Start more nodes, until a majority runs.",
       at: (_, status) => buttons(...(runningOf(status).length < status.quorum ? ["start", idleOf(status)] : ["map-node", runningOf(status)])),
       why: ({ leader: { id, term } }) =>
-        `Node ${id} became a candidate: it started term ${term}, voted for itself and got a majority of the votes. A node ` +
-        "refuses if it has already voted in this term, or if its own log is newer than the candidate's.",
+        `As a candidate, node ${id} started term ${term} and asked for votes. A node votes once per term, and never for a log ` +
+        "older than its own.",
       terms: ["candidate"],
       before: async (lab) => {
         const status = await lab.status();
@@ -101,7 +96,7 @@ export const firstElection = {
     {
       title: "Start the rest",
       predict: "Will there be another election?",
-      ask: "In the Nodes table, press Start for each stopped node.",
+      ask: "Click each stopped node, then press Start.",
       at: (_, status) => buttons("start", idleOf(status)),
       why: ({ leader, next }) =>
         next.term === leader.term
@@ -150,27 +145,21 @@ export const firstElection = {
 export const leaderCrash = {
   id: "leader-crash",
   title: "The leader crashes",
-  about:
-    "All writes go through the leader. This crashes it, and shows whether the others can continue and what happens to your data.",
+  about: "All writes go through the leader. Crash it, and see what happens to the others and to your data.",
   nodes: 3,
   orMore: true,
   settings: TIMEOUTS_ONLY,
   steps: [
     put("before", {
-      why:
-        "The leader added the write to its log and sent it to the others. Once more than half of the nodes had stored it, " +
-        "the leader committed it. Then each node applied it: it changed the key in its own data.",
+      why: "The leader sent the write to the others. Once a majority had stored it, it was committed, and each node applied it to its data.",
       terms: ["commit", "applied"],
     }),
     crashLeader(
       "old",
       {
         predict: "Can the other nodes still accept writes?",
-        ask: `In the Nodes table, press Crash in ${LEADERS_ROW}. The page then writes a key.`,
-        why:
-          "The others are still a majority, so they can elect a leader. One of them got no heartbeat within its election " +
-          "timeout. As a precandidate it asked whether it could win, and then as a candidate for votes. The write waited for " +
-          "the new leader.",
+        ask: "Click the leader, then press Crash. The page then writes a key.",
+        why: "A follower got no heartbeat within its election timeout, and started an election. The write waited for the new leader.",
         terms: ["heartbeat", "election timeout"],
       },
       async (lab) => {
@@ -183,8 +172,7 @@ export const leaderCrash = {
       title: "See who leads now",
       at: (_, { leader }) => `map-node-${leader}`,
       why: ({ next }) =>
-        `In the election, node ${next.id} started term ${next.term} and asked for votes. Each node votes once per term, and ` +
-        "the winner needs a majority. So only one node can win.",
+        `Node ${next.id} started term ${next.term} and got a majority of the votes. Each node votes once per term, so only one can win.`,
       terms: ["term", "majority"],
       look: async (lab) => {
         lab.next = await lab.until("no leader", (status) => {
@@ -199,7 +187,7 @@ export const leaderCrash = {
       "old",
       {
         predict: "Will the crashed node lead again?",
-        why: "A node that starts follows the leader, if there is one. It still had its log on disk, and the leader sent it the entries that it had missed.",
+        why: "It follows the leader that it finds. Its log was still on disk, and the leader sent what it had missed.",
         terms: ["log"],
       },
       (lab, _, { leader }) =>
@@ -247,14 +235,11 @@ export const staleLeader = {
     {
       title: "Cut off the leader",
       predict: "Can a leader that is cut off still commit a write?",
-      ask: "Under Cluster, click the leader (the node with the crown) and press Cut off. The page then writes a key to it.",
+      ask: "Click the leader, then press Cut off. The page then writes a key to it.",
       at: ({ old: { id } }) => `map-node-${id} cut-off-${id}`,
       why: ({ old, isLeft }) =>
-        (isLeft
-          ? `See Logs: node ${old.id} has stored the write, but not committed it. The page sends an unanswered write again, so ` +
-            "it may be there twice. "
-          : "") +
-        "A leader that no longer hears from a majority steps down. The others are a majority, so they can elect a new one.",
+        (isLeft ? `Node ${old.id} has stored the write, twice if the page sent it again, but can't commit it. ` : "") +
+        "A leader that hears from no majority steps down.",
       terms: ["majority", "precandidate"],
       before: async (lab) => {
         await lab.settled();
@@ -289,7 +274,7 @@ export const staleLeader = {
     put(
       "later",
       {
-        why: "The nodes that are still connected stored the new value. They are a majority, so the write is committed.",
+        why: "The connected nodes are a majority, so the write is committed.",
         terms: ["commit"],
       },
       { again: "part", broken: notAlone },
@@ -300,8 +285,7 @@ export const staleLeader = {
       page: "The page sends it two reads: a linearizable one and a stale one.",
       at: ({ old }) => `map-node-${old.id} log-${old.id}`,
       why: ({ old }) =>
-        `Node ${old.id} can't ask a majority whether its value is the latest. So it doesn't answer the linearizable read. A ` +
-        "stale read needs no other node, and may return old data.",
+        `A linearizable read must be up to date, so it needs a majority. A stale read asks only node ${old.id}, and may be old.`,
       terms: ["linearizable", "stale"],
       look: async (lab) => {
         const found = await notAlone(lab, await lab.status());
@@ -315,10 +299,10 @@ export const staleLeader = {
     },
     heal(
       {
-        predict: "The old leader has stored a write that it couldn't commit. Will it keep that write?",
+        predict: "Will the old leader keep the write that it couldn't commit?",
         why: ({ isLeft }) =>
-          "The old leader heard of the later term, so it follows the new leader and copies its log." +
-          (isLeft ? " That replaced its uncommitted entries. They were never acknowledged, so no acknowledged write is lost." : ""),
+          "It heard of the later term, and copied the new leader's log." +
+          (isLeft ? " That replaced its uncommitted entries, which were never acknowledged." : ""),
         terms: ["term"],
       },
       (lab, status) => {
@@ -365,7 +349,7 @@ export const pausedLeader = {
     {
       title: "Pause the leader",
       predict: "Will the other nodes wait for it?",
-      ask: `In the Nodes table, press Pause in ${LEADERS_ROW}.`,
+      ask: "Click the leader, then press Pause.",
       at: ({ old: { id } }) => `pause-${id}`,
       why: "A leader that sleeps sends no heartbeats. The others can't tell that from a crash, so they elect a new leader.",
       terms: ["heartbeat"],
@@ -394,11 +378,9 @@ export const pausedLeader = {
     {
       title: "Wake the old leader",
       predict: "Will the old leader return the old value?",
-      ask: "In the Nodes table, press Resume in the sleeping node's row. The page then asks it for the key.",
+      ask: "Click the sleeping node, then press Resume. The page then asks it for the key.",
       at: ({ old: { id } }) => `resume-${id}`,
-      why:
-        "A leader answers a linearizable read only after a majority has confirmed that it still leads. The others are in " +
-        "a later term, so they didn't.",
+      why: "Before a linearizable read, a majority must confirm that the leader still leads. The others were in a later term, and didn't.",
       terms: ["linearizable"],
       // Asked at the same moment, before it can have heard from the others.
       act: async (lab) => {

@@ -42,11 +42,9 @@ export const figure8 = {
       { salvage: false, succession: false, revive: "manual" },
       {
         title: "Rely on timeouts",
-        ask: "In Tools, under Settings, turn Salvage and Succession off and set Revive to manual. Press Apply in all tabs, then Close.",
-        why:
-          "With succession, an election begins as soon as the leader crashes. With salvage, the others read the entries on " +
-          "its disk. In the paper, only election timeouts start elections, and crashed nodes stay down.",
-        terms: ["election timeout"],
+        ask: "In Tools, under Settings, turn Salvage and Succession off and set Revive to manual. Press Apply in all tabs.",
+        why: "The paper has no such shortcuts. Salvage reads a crashed leader's disk, succession elects the next one at once, and revival restarts it.",
+        terms: ["salvage", "succession", "election timeout"],
       },
       async ({ now: { tickMs } }) => {
         if (!isSimulated() && tickMs < TICK_MS_MIN) {
@@ -58,9 +56,7 @@ export const figure8 = {
       title: "(a) Write to a minority",
       page: "The page cuts off the leader with one follower, and writes a key there.",
       at: "logs",
-      why:
-        "Two of five nodes aren't a majority, so the leader can't commit the entry. The page sends an unanswered write " +
-        "again, so the log may have it twice.",
+      why: "Two of five nodes are no majority, so the entry isn't committed. The log may have it twice, if the page sent it again.",
       terms: ["majority"],
       look: async (lab) => {
         const { tickMs } = lab.now;
@@ -82,7 +78,7 @@ export const figure8 = {
     {
       title: "(b) Elect a rival",
       page: "The other three nodes elect a leader. The page crashes it before its first entry reaches another node.",
-      at: ({ others }) => buttons("map-node", others.map((id) => ({ id }))),
+      at: ({ others, index }) => `${buttons("map-node", others.map((id) => ({ id })))} entry-${index}`,
       why: ({ index, term, rivalTerm }) =>
         `There are now two different entries ${index}: one from term ${term}, and one from term ${rivalTerm}. Neither is committed.`,
       terms: ["log"],
@@ -109,7 +105,7 @@ export const figure8 = {
       title: "(c) Reach a majority",
       predict: "Three of five nodes will have the entry from (a). Is it committed then?",
       page: "The page connects the first two nodes with a third. Their leader sends it the entry from (a), but nothing newer.",
-      at: ({ voters }) => `log-${voters[0]}`,
+      at: ({ voters, index }) => `log-${voters[0]} entry-${index}`,
       why: ({ term, backTerm }) =>
         `The entry is from term ${term}, but the leader is in term ${backTerm}. A leader counts copies only of entries from ` +
         "its own term. Step (d) shows why.",
@@ -140,7 +136,7 @@ export const figure8 = {
     {
       title: "(d) Replace the entry",
       page: "The page crashes this leader and cuts off its first follower. Then it restarts the leader from (b).",
-      at: ({ rival, third }) => `log-${rival} log-${third}`,
+      at: ({ rival, third, index }) => `log-${rival} log-${third} entry-${index}`,
       why: ({ last, third }) =>
         `Node ${last.id} could win because its log ended in a later term. If the leader in (c) had committed the entry, a ` +
         `committed entry would now be gone from node ${third}.`,
@@ -159,8 +155,8 @@ export const figure8 = {
     },
     {
       title: "Connect all nodes",
-      ask: "Under Cluster, press Heal. In the Nodes table, press Start for the crashed node.",
-      at: (_, { nodes }) => `heal ${buttons("start", nodes.filter(({ state }) => state !== "running"))}`,
+      ask: "Press Heal on the map. Click the crashed node, then press Start.",
+      at: ({ index }, { nodes }) => `heal entry-${index} ${buttons("start", nodes.filter(({ state }) => state !== "running"))}`,
       why: ({ index }) =>
         `The leader committed an entry of its own term, and with it all entries before. So entry ${index} can't be replaced any more.`,
       act: (lab) => restore(lab),

@@ -1,10 +1,9 @@
+// @ts-nocheck -- it has no types, but a script with types imports it.
 // Steps that several experiments share. People take them with the page's own controls.
 //
 // `texts` are a step's own fields: `title`, `why` and so on, as lab.js describes them. They replace the usual ones.
 
 import { caughtUp, followersOf, leaderOf, membersOf, nodeOf } from "./lab.js";
-
-export const LEADERS_ROW = "the leader's row (the one with the crown)";
 
 /** How many of the newest entries are searched for a put. */
 const LOOKED_AT = 8;
@@ -30,7 +29,7 @@ export const votersOf = ({ nodes }, { id, term }) =>
 export const ending = (code) =>
   ({ acknowledged: "succeeded", TIMEOUT: "got no answer", NO_LEADER: "found no leader" })[code] ?? `failed with ${code}`;
 
-/** The test ids of a button in the rows of these nodes. */
+/** The test ids of a button of each of these nodes. */
 export const buttons = (name, nodes) => nodes.map(({ id }) => `${name}-${id}`).join(" ");
 
 /** The index and key of the newest put among the leader's entries after `from`; nothing if there is none. */
@@ -50,9 +49,9 @@ export const putAfter = async (status, from) => {
  */
 export const put = (name, texts, { again, broken } = {}) => ({
   title: again ? "Change the value" : "Write a key",
-  ask: again ? "Under Write a key, change the value and press Put." : "Under Write a key, press Put.",
+  ask: again ? "Change the value, then press Put." : "Press Put.",
   at: again ? "value put" : "put",
-  why: "A majority of the nodes has stored the leader's new entry. So it is committed: it can't be lost any more.",
+  why: "A majority has stored the entry. So it is committed: it can't be lost any more.",
   ...texts,
   broken,
   before: async (lab) => {
@@ -122,8 +121,8 @@ export const shortLog = settings(
   { snapshotEntries: ENTRIES, catchupEntries: 50 },
   {
     title: "Shorten the log",
-    ask: `In Tools, under Settings, set Snapshot entries to ${ENTRIES} and Catch-up entries to 50. Press Apply in all tabs, then Close.`,
-    why: "Usually, a node saves a snapshot of its data after 10,000 entries. That would take too long here.",
+    ask: `In Tools, under Settings, set Snapshot entries to ${ENTRIES} and Catch-up entries to 50. Press Apply in all tabs.`,
+    why: "Usually, a node saves a snapshot of its data every 10,000 entries. That takes too long here.",
   },
 );
 
@@ -140,7 +139,7 @@ const MANY = 5 * ENTRIES;
 /** A step that writes until `follows` returns a sentence about the effect. `missing` says what hasn't happened yet. */
 export const writeMany = (prefix, missing, texts, follows, broken) => ({
   title: `Write ${MANY.toLocaleString("en")} entries`,
-  ask: "In the Load tab, press Start. Press Stop when the guide says so.",
+  ask: "In Tools, under Load, press Start.",
   at: ({ enough }) => (enough ? "load-stop" : "load-start"),
   ...texts,
   broken,
@@ -158,7 +157,7 @@ export const writeMany = (prefix, missing, texts, follows, broken) => ({
     return !(await tabraft.loadFigures())?.running && came;
   },
   wait: ({ enough, written = 0 }) => {
-    if (enough) return "That is enough. In the Load tab, press Stop.";
+    if (enough) return "That is enough. Under Load, press Stop.";
     const soFar = `${written.toLocaleString("en")} of ${MANY.toLocaleString("en")} entries`;
     return written < MANY ? `${soFar}.` : `${soFar}, but ${missing}.`;
   },
@@ -167,7 +166,7 @@ export const writeMany = (prefix, missing, texts, follows, broken) => ({
 /** A step that stops a follower, `lab[name]`. */
 export const stopFollower = (name, texts) => ({
   title: "Stop a follower",
-  ask: "In the Nodes table, press Stop in a row without the crown.",
+  ask: "Click a follower, then press Stop.",
   at: (_, status) => buttons("stop", followersOf(status)),
   ...texts,
   act: async (lab) => {
@@ -184,7 +183,7 @@ export const stopFollower = (name, texts) => ({
 /** A step that starts node `lab[name]`. `told` returns a sentence once the node has the leader's state. */
 export const start = (name, texts, told) => ({
   title: "Start the node",
-  ask: "In the Nodes table, press Start in the crashed node's row.",
+  ask: "Click the crashed node, then press Start.",
   at: (lab, status) => {
     const { id, state } = nodeOf(status, lab[name].id);
     return state === "running" ? `map-node-${id}` : `start-${id}`;
@@ -244,7 +243,7 @@ export const crashLeader = (name, texts, seen, broken) => ({
 /** A step that heals all links. `seen` returns a sentence once the nodes agree again. */
 export const heal = (texts, seen) => ({
   title: "Heal the network",
-  ask: "Under Cluster, press Heal.",
+  ask: "Press Heal on the map.",
   at: "heal",
   ...texts,
   act: () => tabraft.heal(),

@@ -38,7 +38,7 @@ const stored = async (cluster, id, claim) => {
 
 const WRITES = 20;
 
-const FAILED = "In the Nodes table, press Start in the failed node's row.";
+const FAILED = "Click the failed node, then press Start.";
 
 /** Makes some writes, which a host that can still write would store. */
 const goOn = async () => {
@@ -109,7 +109,7 @@ export const sameId = {
         return `No. Node ${lab.id} has failed: “${lab.lockLost}”`;
       },
     },
-    start("host", { ask: FAILED, why: "Each new host raises the epoch before it does anything else.", terms: ["epoch"] }, (lab, node) => {
+    start("host", { ask: FAILED, why: "Each new host first raises the epoch, a counter in the node's database.", terms: ["epoch"] }, (lab, node) => {
       lab.next = node.epoch;
       return `Node ${lab.id} runs again. Its epoch was ${lab.epoch} and is now ${node.epoch}.`;
     }),

@@ -9,13 +9,14 @@ import { damagedLog, fullDisk, twoNodes } from "./disks.js";
 import { firstElection, leaderCrash, pausedLeader, staleLeader } from "./elections.js";
 import { figure8 } from "./figure8.js";
 import { sameId } from "./hosts.js";
-import { alone, cutShort, hasTabs, mend, watch } from "./changes.js";
+import { alone, busyWith, canMove, canTake, cutShort, hasTabs, isBusy, mend, waiting, watch } from "./changes.js";
 import { Guidance, Lab, OWN, isSimulated, obstacle, restoreWithDisks, run } from "./lab.js";
 import { lostQuorum, members } from "./members.js";
 import { splitVote } from "./split.js";
+import { closeTab } from "./tabs.js";
 
 /** Where a newcomer begins, in this order: each uses terms that the ones before have explained. */
-const basics = [aWrite, leaderCrash, firstElection, staleLeader, members];
+const basics = [closeTab, aWrite, leaderCrash, firstElection, staleLeader, members];
 
 const more = [
   splitVote,
@@ -47,8 +48,8 @@ const taker = ({ act, page }) => (act ? "person" : page ? "page" : "nobody");
 
 /** The fields of an experiment and of its steps. A misspelt one of the first list would change what happens. */
 const FIELDS = {
-  experiment: [["id", "title", "about", "nodes", "orMore", "query", "destroys", "real", "speed", "steps", "outcome", "after", "settings"], ["salvages"]],
-  step: [["ask", "act", "seen", "page", "look", "broken"], ["wait", "before", "title", "predict", "why", "terms", "at"]],
+  experiment: [["id", "title", "about", "nodes", "orMore", "query", "destroys", "real", "speed", "steps", "outcome", "after", "settings"], ["salvages", "portable"]],
+  step: [["ask", "act", "seen", "page", "look", "broken"], ["wait", "before", "title", "predict", "why", "terms", "at", "button", "goesOn"]],
 };
 
 /** How many letters must be added, removed or changed to turn one word into the other. */
@@ -78,13 +79,13 @@ const heed = (what, given) => {
 
 let running;
 let ended = Promise.resolve();
-/** How many experiments run, or wait until the one before has restored the cluster. */
-let underWay = 0;
+
+const restore = () => restoreWithDisks(new Lab(new AbortController().signal));
 
 globalThis.tabraftExperiments = {
   /** All experiments, as the page lists them. */
   list: () =>
-    library.map(({ id, title, about, nodes, query = "", destroys = false, real = false, speed, steps }) => ({
+    library.map(({ id, title, about, nodes, query = "", destroys = false, real = false, portable = false, speed, steps }) => ({
       id,
       title,
       about,
@@ -94,12 +95,14 @@ globalThis.tabraftExperiments = {
       basic: !more.some((it) => it.id === id),
       elsewhere:
         isMisplaced({ real, speed }) || (destroys && !(new URLSearchParams(location.search).get("cluster") ?? "").startsWith(OWN)),
+      portable,
       steps: steps.map((step) => ({
         taker: taker(step),
         words: step.ask ?? step.page ?? "",
         title: step.title ?? "",
         predict: step.predict ?? "",
         terms: step.terms ?? [],
+        button: step.button ?? "",
       })),
     })),
 
@@ -123,16 +126,17 @@ globalThis.tabraftExperiments = {
     dispatchEvent(new Event("tabraftexperiments"));
   },
 
-  /** Runs an experiment, after stopping the one before. See `run` in lab.js. */
+  /** Runs an experiment, after stopping the one before, or continues a portable one from another tab. See `run` in lab.js. */
   run: async (id, byItself = true, tell = () => {}, paced = false) => {
     const experiment = tabraftExperiments.of(id);
     if (!experiment) throw new Error(`There is no experiment ${id}. Choose one of these: ${library.map((it) => it.id).join(", ")}.`);
     running?.stop();
     const mine = (running = new Guidance());
-    const outcome = ended.then(() => alone(() => run(experiment, byItself, tell, mine, paced)));
-    underWay += 1;
+    const how = { byItself, paced, canMove: Boolean(experiment.portable && paced && !byItself && canMove()) };
+    const tab = { takes: how.canMove ? id : undefined, stop: () => mine.stop(), restore };
+    const outcome = ended.then(() => alone((turn) => run(experiment, how, tell, mine, turn), tab));
     // The next one waits until this one has restored the cluster.
-    ended = outcome.catch(() => {}).then(() => { underWay -= 1; });
+    ended = busyWith(outcome);
     return outcome;
   },
 
@@ -141,7 +145,7 @@ globalThis.tabraftExperiments = {
    * to go away by itself. What a running experiment has changed doesn't count, because it is restored first.
    */
   obstacle: async (id, patienceMs) => {
-    if (underWay) return undefined;
+    if (isBusy() || canTake(id)) return undefined;
     const experiment = tabraftExperiments.of(id);
     // It would run here, too, but too fast to follow.
     if (experiment.speed !== undefined && !isSimulated()) {
@@ -149,6 +153,9 @@ globalThis.tabraftExperiments = {
     }
     return obstacle(experiment, patienceMs);
   },
+
+  /** The id of the portable experiment that this tab should continue now. The event `tabraftexperiments` tells of changes. */
+  waiting,
 
   /** Takes the current step for a person. */
   help: () => running?.help(),
@@ -160,13 +167,10 @@ globalThis.tabraftExperiments = {
   cutShort,
 
   /** Undoes such changes now. The page does it by itself, too. */
-  mend: () => {
-    const lab = new Lab(new AbortController().signal);
-    return mend(() => restoreWithDisks(lab));
-  },
+  mend: () => mend(restore),
 
   /** Stops the running experiment, which then restores the cluster. */
   stop: () => running?.stop(),
 };
-watch(() => tabraftExperiments.mend());
+watch(restore);
 dispatchEvent(new Event("tabraftexperiments"));

@@ -1,3 +1,4 @@
+// @ts-nocheck -- it has no types, but a script with types imports it.
 // What experiments are made of, and what runs them.
 //
 // An experiment is an object:
@@ -11,13 +12,16 @@
 //   real         true if it needs real tabs or their storage, which simulated clusters and rooms don't have
 //   salvages     true if nodes must read each other's disks, which they can't in a room
 //   speed        if it is about single messages: its own cluster is simulated, and time passes this fast there
+//   portable     true if a paced run goes on in whichever tab of the cluster is in front. Steps may then keep only
+//                JSON in `lab`, and `before` runs in one of the tabs only
 //   steps        in order, each of one of these kinds:
-//                  { ask, act(lab), seen(lab, status), wait(lab, status) }
+//                  { ask, act(lab, how), seen(lab, status), wait(lab, status) }
 //                                       a person acts: `ask` says what to do and where, and `act` does it
 //                                       for them. `seen` returns a sentence once it has happened. Until
 //                                       then, `wait` (optional) returns one about what is missing.
 //                                       `broken(lab, status)` (optional) returns one if the result of an
-//                                       earlier step is gone, which ends the experiment
+//                                       earlier step is gone, which ends the experiment. `how.byItself` says that no
+//                                       person takes part, and `how.canMove` that the run outlives its tab
 //                  { page, look(lab) }  the page acts, because a person couldn't: `page` says what it does
 //                                       and why; `look` does it and returns a sentence
 //                  { look(lab) }        the page only looks, and returns a sentence
@@ -27,13 +31,16 @@
 //                  predict   a question to think about before the step. What the step returns should begin with the
 //                            answer: "Yes." or "No."
 //                  why       explains what happened: a sentence or two, or a function of `lab` that returns them
+//                  button    a label, if the person takes the step with the guide's main button: "Open a tab". Each
+//                            press calls `act` at once, as browsers demand for opening a tab
+//                  goesOn    true if the next step follows without a pause
 //                  terms     words of Raft that matter here, as in the page's list of terms: ["term", "majority"]
 //                  at        what the step refers to, to highlight it: test ids, separated by spaces ("put", or
 //                            "node-2 crash-2"), or a function of `lab` and `status` that returns them
 //   outcome(lab) rows of { theory, seen, holds }: what should be true, what happened, and whether they agree
 //   after(lab)   restores what the experiment changed, however it ended
 
-import { hasTabs, isSimulated, note } from "./changes.js";
+import { Moved, hasTabs, isSimulated } from "./changes.js";
 
 export { isSimulated };
 
@@ -66,6 +73,8 @@ export class Guidance {
   #ending = new AbortController();
   #asked = false;
   #goOn = () => {};
+  /** If set, `help` calls it at once. */
+  onHelp;
 
   get signal() {
     return this.#ending.signal;
@@ -78,6 +87,7 @@ export class Guidance {
   /** Has the page take the current step. */
   help() {
     this.#asked = true;
+    this.onHelp?.();
   }
 
   /** Ends the current pause. */
@@ -112,16 +122,16 @@ export class Lab {
   /** The settings from before the experiment changed them. */
   settings;
   #signal;
-  #title;
+  #keep;
 
-  constructor(signal, title) {
+  constructor(signal, keep = () => {}) {
     this.#signal = signal;
-    this.#title = title;
+    this.#keep = keep;
   }
 
   /** Remembers what must be put back if this tab ends. */
-  keep() {
-    return note({ title: this.#title, settings: this.settings });
+  async keep() {
+    this.#keep();
   }
 
   /** From now on, nothing stops it, so that it can restore the cluster. */
@@ -313,19 +323,19 @@ const inTheWay = async ({ nodes: wanted, orMore = false, destroys = false, real 
   }
   const learner = members.find(({ role }) => role === "learner");
   if (learner) {
-    return { words: `Node ${learner.id} has no vote. Press More in its row, then Promote. Or open a new cluster.`, help: "move" };
+    return { words: `Node ${learner.id} has no vote. Click it, then press More and Promote.`, help: "move" };
   }
   const idle = members.find(({ state }) => state !== "running");
   if (idle) {
     const { id, state, problemCode } = idle;
     if (state === "failed" && LOST.includes(problemCode)) {
-      return { words: `Node ${id} has lost its data. Press More in its row, then Replace. Or open a new cluster.`, help: "move", isFinal: true };
+      return { words: `Node ${id} has lost its data. Click it, then press More and Replace.`, help: "move", isFinal: true };
     }
     if (state === "paused") return { words: `Node ${id} is paused. Resume it first.`, help: "resume", node: id };
     return { words: `Node ${id} ${state === "failed" ? "has failed" : "isn't running"}. Start it first.`, help: "start", node: id };
   }
   if ((await tabraft.links()).length > 0) return { words: "Some links don't work. Heal them first.", help: "heal" };
-  if ((await tabraft.loadFigures())?.running) return { words: "The load generator is running. Stop it first.", help: "unload" };
+  if ((await tabraft.loadFigures())?.running) return { words: "The load is running. Stop it first.", help: "unload" };
 };
 
 /**
@@ -345,14 +355,19 @@ export const obstacle = async (experiment, patienceMs = READY_MS, lab = new Lab(
 const valueOf = (field, ...args) => (typeof field === "function" ? field(...args) : field) ?? "";
 
 /** Takes a step, or waits until a person has taken it or asked the page to. */
-const take = async (lab, step, byItself, guidance, tell) => {
-  if (byItself) await step.act(lab);
+const take = async (lab, step, how, guidance, tell) => {
+  if (how.byItself) await step.act(lab, how);
   let told;
   let pointed;
+  let acting;
+  const act = () => (acting ??= (async () => step.act(lab, how))());
+  // The next look reports a failure.
+  if (step.button && !how.byItself) guidance.onHelp = () => act().catch(() => {});
   const look = async (status) => {
-    if (!byItself && guidance.wasAsked()) {
-      tell("now", "The page takes this step.");
-      await step.act(lab);
+    if (!how.byItself && guidance.wasAsked()) {
+      if (!step.button) tell("now", "The page takes this step.");
+      await act();
+      acting = undefined;
       // Nor does asking again while the page acts.
       guidance.wasAsked();
       return;
@@ -361,22 +376,20 @@ const take = async (lab, step, byItself, guidance, tell) => {
     if (broken) throw new Error(broken);
     const seen = await step.seen(lab, status);
     if (seen) return seen;
+    if (how.canMove) await lab.keep();
     const missing = step.wait?.(lab, status) || "Not done yet.";
     const at = valueOf(step.at, lab, status);
     if (missing !== told || at !== pointed) tell("now", (told = missing), (pointed = at));
   };
-  return lab.until("the step had no effect", look, byItself ? PATIENCE_MS : Infinity);
+  try {
+    return await lab.until("the step had no effect", look, how.byItself ? PATIENCE_MS : Infinity);
+  } finally {
+    guidance.onHelp = undefined;
+  }
 };
 
-/**
- * Runs an experiment, and returns the rows of its outcome. With `byItself` it takes all steps. Otherwise it waits for
- * a person to take each, or to ask for help by `guidance`. `tell` is called with a step's number, "now" or "done", a
- * sentence about what is missing or what happened, and `at` or `why` of the step. With `paced`, the person also decides
- * when the page acts and when the next step begins.
- */
-export const run = async (experiment, byItself, tell, guidance, paced = false) => {
-  const lab = new Lab(guidance.signal, experiment.title);
-  tell(0, "now", "Waiting until all nodes run and have the same data.");
+/** Waits until an experiment can start, and notes the settings that it will change. */
+const prepare = async (experiment, lab) => {
   const found = await obstacle(experiment, READY_MS, lab);
   if (found) throw new Error(found.words);
   await lab.settled();
@@ -385,28 +398,88 @@ export const run = async (experiment, byItself, tell, guidance, paced = false) =
     lab.settings = Object.fromEntries(Object.keys(experiment.settings).map((name) => [name, now[name]]));
   }
   await lab.keep();
+};
+
+/** A lab that keeps its note in `turn`, with the progress that `progressOf` returns. It has what an earlier turn left. */
+const labOf = ({ id, title }, signal, turn, progressOf) => {
+  let kept;
+  const lab = new Lab(signal, () => {
+    const { settings, leaders, ...data } = lab;
+    const progress = progressOf() && { ...progressOf(), id, data, leaders: [...leaders].map(([term, ids]) => [term, [...ids]]) };
+    // Each change of the note wakes the other tabs.
+    const text = JSON.stringify({ title, settings, progress });
+    if (text !== kept) turn.note(JSON.parse((kept = text)));
+  });
+  if (!turn.taken) return lab;
+  const { settings, progress } = turn.taken;
+  return Object.assign(lab, progress.data, { settings, leaders: new Map(progress.leaders.map(([term, ids]) => [term, new Set(ids)])) });
+};
+
+/**
+ * Runs an experiment, and returns the rows of its outcome. With `byItself` it takes all steps. Otherwise it waits for
+ * a person to take each, or to ask for help by `guidance`. `report` is called with a step's number, "now" or "done", a
+ * sentence about what is missing or what happened, and `at` or `why` of the step. With `paced`, the person also decides
+ * when the page acts and when the next step begins. With `canMove`, other tabs may take it over: see changes.js, which
+ * also describes `turn`.
+ */
+export const run = async (experiment, { byItself, paced, canMove }, report, guidance, turn) => {
+  const { done = [], isPaused = false, hasBegun = false } = turn.taken?.progress ?? {};
+  const progress = { done, isPaused, hasBegun };
+  let isOffered = Boolean(turn.taken);
+  const lab = labOf(experiment, guidance.signal, turn, () => (isOffered ? progress : undefined));
+  const advance = (changes) => {
+    Object.assign(progress, changes);
+    return lab.keep();
+  };
+  const stay = () => {
+    if (turn.hasMoved()) throw new Moved();
+  };
+  const tell = (...what) => {
+    stay();
+    report(...what);
+  };
+  const pauseIfDue = async () => {
+    if (!progress.isPaused) return;
+    await guidance.pause();
+    await advance({ isPaused: false });
+  };
+  if (!turn.taken) {
+    tell(0, "now", "Waiting until all nodes run and have the same data.");
+    await prepare(experiment, lab);
+  }
   try {
-    if (experiment.settings) await tabraft.configure(experiment.settings);
-    for (const [n, step] of experiment.steps.entries()) {
+    if (experiment.settings && !turn.taken) await tabraft.configure(experiment.settings);
+    isOffered = canMove;
+    done.forEach(([seen, why], n) => tell(n, "done", seen, why));
+    await pauseIfDue();
+    for (const [n, step] of [...experiment.steps.entries()].slice(done.length)) {
       tell(n, "now", "", step.look ? valueOf(step.at, lab, await lab.status()) : "");
-      await step.before?.(lab);
+      if (!progress.hasBegun) await step.before?.(lab);
+      await advance({ hasBegun: true });
       if (paced && step.page) {
         await guidance.pause();
         tell(n, "now", "The page is doing it.", "");
       }
       const seen = step.look
         ? await step.look(lab)
-        : await take(lab, step, byItself, guidance, (state, words, at) => tell(n, state, words, at));
+        : await take(lab, step, { byItself, canMove }, guidance, (state, words, at) => tell(n, state, words, at));
       // Asking for help again, after the step was taken, doesn't count for the next one.
       guidance.wasAsked();
-      tell(n, "done", seen, valueOf(step.why, lab));
-      if (paced) await guidance.pause();
+      const why = valueOf(step.why, lab);
+      done.push([seen, why]);
+      await advance({ hasBegun: false, isPaused: paced && !step.goesOn });
+      tell(n, "done", seen, why);
+      await pauseIfDue();
     }
     return await experiment.outcome(lab);
   } finally {
+    // However it ended here, the tab that has taken over restores the cluster.
+    stay();
+    isOffered = false;
+    await lab.keep();
     lab.goOn();
     if (lab.settings) await tabraft.configure(lab.settings);
     await experiment.after?.(lab);
-    await note();
+    turn.note();
   }
 };

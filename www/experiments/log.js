@@ -12,20 +12,16 @@ const since = (lab, ...atMs) => {
 export const aWrite = {
   id: "a-write",
   title: "A write is replicated",
-  about:
-    "A cluster keeps your data on several nodes. You write a key and see how many nodes must store it before the write " +
-    "counts.",
+  about: "Write a key, and see how many nodes must store it before it counts.",
   nodes: 3,
   orMore: true,
   steps: [
     {
       title: "Write a key",
-      ask: "Under Write a key, press Put.",
+      ask: "Press Put.",
       at: "put",
-      why:
-        "One node is the leader. It adds each write to its log as a new entry, and sends it to the other nodes. Not all " +
-        "entries are writes: a new leader begins with an empty one, and another opens a session for each tab that writes.",
-      terms: ["log"],
+      why: "The leader adds each write to its log, and sends it to the others. Earlier entries begin a term, or a session: a tab's series of writes.",
+      terms: ["log", "session"],
       before: async (lab) => {
         lab.leader = await lab.leader();
         lab.from = lab.leader.applied;
@@ -40,11 +36,9 @@ export const aWrite = {
     {
       title: "See it committed",
       predict: "Must all nodes store the write before it counts?",
-      page: "The page looks up when the leader committed your write, and how many nodes had stored it by then.",
-      at: "logs",
-      why:
-        "Even if the leader crashes, another node has the entry, and no node without it can become the leader. So it is " +
-        "committed: it can't be lost any more. Then each node applies it: only now does its key change.",
+      page: "The page counts the nodes that had stored your write when it was committed.",
+      at: ({ index }) => `diagram entry-${index}`,
+      why: "No node without the entry can become the leader now, so it can't be lost. Each node then applies it: its key changes.",
       terms: ["majority", "applied"],
       look: async (lab) => {
         lab.steps = await lab.until("steps are missing", async (status) => {
@@ -98,7 +92,7 @@ export const compaction = {
       "experiment/fold",
       "the key's entry is still in a log",
       {
-        why: "Each node saved a snapshot of all its keys. It deleted the entries before that, except for some that slow followers may need.",
+        why: "Each node saved a snapshot of its keys, and deleted older entries. It keeps a few for slow followers.",
         terms: ["snapshot"],
       },
       (lab, status, leader) => {
@@ -111,7 +105,7 @@ export const compaction = {
     ),
     {
       title: "Crash a node",
-      ask: "In the Nodes table, press Crash in any row.",
+      ask: "Click any node, then press Crash.",
       at: (_, status) => buttons("crash", membersOf(status)),
       why: "A crash loses whatever was only in memory. The node must rebuild its data from its disk.",
       before: async (lab) => {
@@ -193,7 +187,7 @@ export const farBehind = {
     start(
       "away",
       {
-        ask: "In the Nodes table, press Start in the stopped node's row.",
+        ask: "Click the stopped node, then press Start.",
         why: "The leader sent it a snapshot, which replaced its old data, and then the entries after that.",
         terms: ["snapshot"],
       },
@@ -238,7 +232,7 @@ export const salvage = {
   steps: [
     {
       title: "Write e1, e2 and e3",
-      ask: "Under Write a key, put the keys e1, e2 and e3 with any values.",
+      ask: "Under Data, put the keys e1, e2 and e3 with any values.",
       at: "key put",
       why: "The leader committed these entries, because a majority has stored them.",
       terms: ["majority"],
@@ -284,12 +278,13 @@ export const salvage = {
     },
     {
       title: "Crash the leader",
-      ask: "In the Nodes table, press Crash for the node that has e4 and e5. The page then heals the links.",
+      ask: "Click the node that has e4 and e5, then press Crash. The page then heals the links.",
       at: ({ old, crashed }) => (crashed ? `map-node-${old.id}` : `crash-${old.id}`),
       why: ({ salvages }) =>
         salvages
-          ? "First, another node read the end of the crashed leader's log from its disk. To Raft, that is a message that arrives late."
-          : "Salvage is off, so the new leader doesn't know about e4 and e5.",
+          ? "Another node first read the crashed leader's log from its disk. This is called salvage. To Raft, it is a late message."
+          : "Salvage, which reads a crashed leader's disk, is off. So the new leader lacks e4 and e5.",
+      terms: ["salvage"],
       act: (lab) => tabraft.crash(lab.old.id),
       seen: async (lab, status) => {
         const { id } = lab.old;
@@ -334,7 +329,7 @@ export const salvage = {
       {
         theory: lab.salvages
           ? "The new leader commits what the crashed leader had stored."
-          : "Without salvage, entries that no majority has may be lost.",
+          : "Entries that no majority has may be lost.",
         seen: both ? "Both keys are there." : "At least one of them is lost.",
         holds: !lab.salvages || both,
       },

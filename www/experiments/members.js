@@ -1,6 +1,6 @@
 // Members: how nodes join and leave, and what happens when a majority is lost.
 
-import { LEADERS_ROW, buttons, ending, list, put } from "./hands.js";
+import { buttons, ending, list, put } from "./hands.js";
 import { followersOf, leaderOf, nodeOf, restore } from "./lab.js";
 
 const keys = (count) => (count === 1 ? "1 key" : `${count.toLocaleString("en")} keys`);
@@ -8,19 +8,15 @@ const keys = (count) => (count === 1 ? "1 key" : `${count.toLocaleString("en")} 
 export const members = {
   id: "members",
   title: "A node joins, a node leaves",
-  about:
-    "You can add and remove nodes while the cluster runs. Here a new node joins, and then the leader leaves. Writes " +
-    "continue all the time.",
+  about: "A new node joins, and then the leader leaves. Writes go on all the time.",
   nodes: 3,
   orMore: true,
   steps: [
     {
       title: "Add a node",
-      ask: "Under the Nodes table, press Add node.",
+      ask: "On the map, press “+ Add a node”.",
       at: "add-node",
-      why:
-        "The new node first copied the data as a learner. Without a vote, it can't delay writes. Once it had caught up, it " +
-        "became a voter.",
+      why: "It first copied the data as a learner, which has no vote and can't delay writes. Then it became a voter.",
       terms: ["learner"],
       before: async (lab) => {
         lab.voters = (await lab.leader()).voters;
@@ -46,7 +42,7 @@ export const members = {
     }),
     {
       title: "Compare the data",
-      at: ({ joined }) => `log-${joined}`,
+      at: ({ joined, first }) => `log-${joined} entry-${first.index}`,
       why: "It first got a snapshot with all older data, and then the entries after that.",
       terms: ["snapshot"],
       look: async (lab) => {
@@ -61,11 +57,9 @@ export const members = {
     {
       title: "Remove the leader",
       predict: "Can the cluster go on without its leader?",
-      ask: `In the Nodes table, press More in ${LEADERS_ROW}, then Remove, and confirm.`,
+      ask: "Click the leader, press More and Remove, and confirm.",
       at: ({ old: { id } }) => `more-${id} remove-${id} confirm-remove-${id}`,
-      why:
-        "The leader handed over to another node first. The change of members is an entry in the log, so it is replicated " +
-        "and committed like a write.",
+      why: "The leader handed over first. A change of members is an entry in the log, committed like a write.",
       terms: ["log"],
       before: async (lab) => {
         lab.old = await lab.leader();
@@ -149,7 +143,7 @@ export const lostQuorum = {
     },
     {
       title: "Write a new key",
-      ask: "Under Write a key, enter a key that doesn't exist yet and press Put.",
+      ask: "Under Data, enter a new key, then press Put.",
       at: "key put",
       why: "The cluster acknowledged this write, but the file is older and lacks it.",
       act: () => tabraft.put(`experiment/later-${Date.now()}`, "1"),
@@ -162,7 +156,7 @@ export const lostQuorum = {
     },
     {
       title: "Wipe two nodes",
-      ask: "In the Nodes table, stop both followers. Then press More and Wipe in their rows, and confirm.",
+      ask: "Click each follower and press Stop. Then press More and Wipe, and confirm.",
       at: ({ lost, wiped = [] }, status) =>
         lost
           .filter((id) => !wiped.includes(id))
@@ -191,11 +185,9 @@ export const lostQuorum = {
     {
       title: "Start them again",
       predict: "Will the cluster accept writes again?",
-      ask: "In the Nodes table, press Start in both rows. The page then tries to write.",
+      ask: "Click each wiped node, then press Start. The page then tries to write.",
       at: ({ lost }) => buttons("start", lost.map((id) => ({ id }))),
-      why:
-        "A node that has forgotten its vote could vote twice in one term, and two leaders could be elected. And one node of " +
-        "three isn't a majority.",
+      why: "A node that forgot its vote could vote twice in a term, and elect two leaders. One node of three is no majority.",
       terms: ["majority"],
       act: (lab) => Promise.all(lab.lost.map((id) => lab.refusal(tabraft.start(id)))),
       seen: async (lab, status) => {

@@ -29,10 +29,8 @@ export const splitVote = {
       predict: "Each of two candidates votes for itself. Will one of them win?",
       page: "The page makes both followers start an election at once, and blocks their messages to the leader.",
       at: (_, status) => buttons("map-node", followersOf(status)),
-      why:
-        "Each node has one vote per term, and the third node didn't hear of the election. So this term passes without a " +
-        "leader: a failed election uses it up.",
-      terms: ["vote", "candidate"],
+      why: "Each node has one vote per term, and the third heard nothing. So this term has no leader: a split vote.",
+      terms: ["split vote", "vote", "candidate"],
       look: async (lab) => {
         const { tickMs } = await tabraft.settings();
         const status = await lab.settled();
@@ -70,7 +68,7 @@ export const splitVote = {
     },
     {
       title: "Separate all nodes",
-      ask: "Under Cluster, click a node and press Cut off. Do the same with a second node.",
+      ask: "Click a node, then press Cut off. Do the same with a second one.",
       at: (_, status) => `${buttons("map-node", membersOf(status))} ${buttons("cut-off", membersOf(status))}`,
       why: "A leader that can't reach a majority steps down. No other node can win an election either.",
       terms: ["majority", "precandidate"],
@@ -90,7 +88,7 @@ export const splitVote = {
     {
       title: "Watch them wait",
       at: (_, status) => buttons("map-node", membersOf(status)),
-      why: "Before a node starts a new term, it asks the others whether it could win. Alone it gets no answer, so it doesn't start one.",
+      why: "A node first asks whether it could win. Alone it gets no answer, so it starts no new term.",
       terms: ["precandidate"],
       look: async (lab) => {
         await lab.sleep(APART_MS);
