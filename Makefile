@@ -154,6 +154,10 @@ sim: setup-rust ## Simulate clusters with faults until you press Enter (SEEDS=10
 sim-mutants: setup-rust ## Plant one bug at a time and check that the simulated clusters find it
 	@cargo test --quiet --test mutants
 
+.PHONY: animation
+animation: build ## Make the animation of the README from the real page
+	@$(BROWSER_TESTS) -- chromium/animation
+
 .PHONY: nemesis
 nemesis: build ## Crash nodes and cut links in a browser for an hour, then check linearizability (NEMESIS_SECONDS, NEMESIS_SEED)
 	@NEMESIS_SECONDS=$${NEMESIS_SECONDS:-3600} CASE_SECONDS=$$(( $${NEMESIS_SECONDS:-3600} + 900 )) \

@@ -48,7 +48,7 @@ impl Kind {
             Kind::Snapshot => 1,
             Kind::Envelope => 3,
             Kind::Backup => 1,
-            Kind::Run => 4,
+            Kind::Run => 5,
             Kind::Simulation => 2,
         }
     }

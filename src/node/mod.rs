@@ -374,6 +374,11 @@ impl Node {
         self.raw.raft.term
     }
 
+    /// The candidate that got its vote in this term, or 0.
+    pub fn vote(&self) -> NodeId {
+        self.raw.raft.vote
+    }
+
     /// Index of the newest entry known to be committed.
     pub fn commit(&self) -> u64 {
         self.raw.raft.raft_log.committed

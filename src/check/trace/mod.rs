@@ -32,7 +32,7 @@ use std::collections::BTreeSet;
 
 pub use self::finding::{Finding, Promise, Rule, Violation};
 pub use self::log::{Entry, Log};
-pub use self::node::{Fate, Message, Node, Role, Told, Vote};
+pub use self::node::{Call, CallKind, Fate, Message, Node, Role, Told, Vote};
 pub use self::read::Recording;
 pub use self::replay::Replay;
 pub use self::stream::Trace;

@@ -67,6 +67,27 @@ pub enum Fate {
     Lost,
 }
 
+/// What a call between two nodes asks, and how it was answered.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Call {
+    pub kind: CallKind,
+    pub term: u64,
+    /// The first and the last entry that it carries, as the program counts.
+    pub entries: Option<(i64, i64)>,
+    /// For a line about the reply, whether that agrees.
+    pub agrees: Option<bool>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum CallKind {
+    PreVote,
+    Vote,
+    Append,
+    Snapshot,
+}
+
 /// "Node 1".
 pub(super) fn named(name: &str) -> String {
     match name

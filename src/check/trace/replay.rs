@@ -5,7 +5,7 @@ use std::vec::IntoIter;
 
 use super::messages::nodes::{Nodes, Step};
 use super::messages::runs::Run;
-use super::node::{Node, Told};
+use super::node::{Call, Node, Told};
 use super::read::Recording;
 use super::state::cluster::Cluster;
 use super::state::runs::{self, Runs};
@@ -23,6 +23,7 @@ pub struct Replay<'a> {
     /// How many runs have begun.
     pub run: usize,
     unchanged: u64,
+    call: Option<Call>,
 }
 
 impl Recording {
@@ -39,6 +40,7 @@ impl Recording {
             steps: Vec::new().into_iter().peekable(),
             run: 0,
             unchanged: 0,
+            call: None,
         }
     }
 }
@@ -57,6 +59,11 @@ impl Replay<'_> {
         self.unchanged
     }
 
+    /// The call that the latest line is about.
+    pub fn call(&self) -> Option<Call> {
+        self.call
+    }
+
     fn next_report(&mut self) -> Option<Told> {
         let step = self.reports.next()?;
         let report = step.report;
@@ -65,13 +72,15 @@ impl Replay<'_> {
             self.run += 1;
         }
         let change = self.cluster.adopt(self.recording.author(report), &step)?;
-        self.unchanged = change.same;
+        (self.unchanged, self.call) = (change.same, None);
         Some(change.told(report))
     }
 
     fn next_step(&mut self) -> Option<Told> {
         let inferred = self.inferred.as_mut()?;
-        let told = inferred.take(self.steps.next()?);
+        let step = self.steps.next()?;
+        self.call = Some(step.call());
+        let told = inferred.take(step);
         self.unchanged = if self.has_reports {
             u64::MAX - 1
         } else {

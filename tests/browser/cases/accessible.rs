@@ -98,7 +98,6 @@ async fn panels(tab: &Tab) -> Result<usize> {
     tab.says("links-count", "1 of 6").await?;
     looks += look(tab, "links").await?;
     tab.press("heal").await?;
-
     tab.press("link-1-2").await?;
     looks += look(tab, "a link on the map").await?;
     tab.press("map-menu-close").await?;
@@ -118,7 +117,7 @@ async fn panels(tab: &Tab) -> Result<usize> {
     looks += look(tab, "settings").await?;
     tab.press_put().await?;
     tab.press("steps-open").await?;
-    tab.says("entry-steps", "proposed by").await?;
+    tab.says("diagram-list", "After ").await?;
     looks += look(tab, "steps of a write").await?;
     tab.press_at("log-cursor", 0.02).await?;
     tab.says_first("entry", "Entry ").await?;

@@ -2,9 +2,6 @@
 
 use tabraft_browser_tests::prelude::*;
 
-/// The number of rows in the table of steps.
-const STEPS: usize = 6;
-
 #[derive(Debug, Deserialize)]
 struct EntryAt {
     node: u64,
@@ -15,7 +12,7 @@ struct EntryAt {
 }
 
 /// Clicking an entry or pressing Enter shows its contents and its steps on each node. This works for every
-/// kind of entry, for one that nodes disagree about, and for one that a node no longer remembers. Before
+/// kind of entry, for one that nodes disagree about, and for one of a crashed node. Before
 /// that, and while the past is shown, the page asks no node.
 pub async fn entry_of_the_log(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "&revive=manual").await?;
@@ -33,17 +30,24 @@ pub async fn entry_of_the_log(case: &Case) -> Result<()> {
         told.contains(&format!("Term {}", written["term"])),
         "{told}"
     );
-    // The leader went through every step. Followers don't send the entry on and don't answer the client, so
-    // they lack these two steps.
-    let table = steps(&tab).await?;
-    ensure!(table.len() == STEPS, "{table:?}");
-    for (n, row) in table.iter().enumerate() {
-        for (id, cell) in (1..).zip(&row[1..]) {
-            let known = cell.parse::<f64>().is_ok();
-            let due = id == leader || !matches!(n, 2 | 5);
-            ensure!(known == due, "step {n} of node {id}: {table:?}");
-        }
-    }
+    // The diagram shows only its steps, each with its time.
+    let stored =
+        |id| format!("Node {id} has written its disk, which has the entries up to {index}. After ");
+    let steps = tab
+        .says_all(
+            "diagram-list",
+            &[
+                &stored(1),
+                &stored(2),
+                &stored(3),
+                &format!("Node {leader} sends “done”"),
+            ],
+        )
+        .await?;
+    ensure!(
+        steps.starts_with(&format!("Node {leader} gets “put greeting”")),
+        "{steps}"
+    );
     tab.press("entry-close").await?;
     ensure!(!open(&tab).await?, "it is still open");
 
@@ -150,7 +154,7 @@ async fn disagreed(tab: &Tab) -> Result<()> {
     Ok(())
 }
 
-/// A restarted node has the entry, but doesn't know when it went through the steps.
+/// A node that has crashed doesn't answer, but the page still knows its steps.
 async fn forgotten(tab: &Tab, index: u64) -> Result<()> {
     let victim = tab.status().await?.followers()[0];
     tab.press(&format!("crash-{victim}")).await?;
@@ -158,27 +162,16 @@ async fn forgotten(tab: &Tab, index: u64) -> Result<()> {
     click(tab, index).await?;
     let words = format!("Node {victim} did not answer");
     tab.says("entry-told", &words).await?;
+    tab.says(
+        "diagram-list",
+        &format!("Node {victim} adds entry {index} to its log."),
+    )
+    .await?;
     tab.press(&format!("start-{victim}")).await?;
-    tab.healthy(4).await?;
-    click(tab, index).await?;
-    eventually("the forgotten steps", SOON, async || {
-        let table = steps(tab).await?;
-        let cells: Vec<&String> = table.iter().map(|row| &row[victim as usize]).collect();
-        ensure!(
-            cells.iter().filter(|it| *it == &"earlier").count() >= 3,
-            "{table:?}"
-        );
-        let known = table[3].iter().filter(|it| it.parse::<f64>().is_ok());
-        ensure!(known.count() >= 2, "{table:?}");
-        // The current leader didn't send this entry. The first leader did, long ago.
-        let sent = table[2].iter().filter(|it| it.parse::<f64>().is_ok());
-        ensure!(sent.count() <= 1, "{table:?}");
-        Ok(())
-    })
-    .await
+    tab.healthy(4).await.map(drop)
 }
 
-/// While the past is shown, the page asks no node and says so. It asks when the present is shown again.
+/// While the past is shown, the page asks no node. It asks when the present is shown again.
 async fn of_the_past(tab: &Tab) -> Result<()> {
     tab.focus("timeline-slider").await?;
     for key in [Key::PageDown, Key::PageDown] {
@@ -187,13 +180,9 @@ async fn of_the_past(tab: &Tab) -> Result<()> {
     tab.until("the('live').ariaDisabled !== 'true'").await?;
     tab.focus("log-cursor").await?;
     tab.press_key(Key::Enter).await?;
-    let words = "only of the live cluster";
-    tab.says("entry", words).await?;
-    ensure!(!tab.has("entry-steps").await?, "a node was asked");
+    tab.says("entry-is", "in its log").await?;
     tab.press("live").await?;
-    tab.until("the('entry-steps')").await?;
-    ensure!(steps(tab).await?.len() == STEPS);
-    Ok(())
+    tab.says("entry-is", "in memory").await.map(drop)
 }
 
 /// Clicks an entry until the page shows it. The first click may miss, because text that appears above the
@@ -204,9 +193,15 @@ async fn click(tab: &Tab, index: u64) -> Result<()> {
         let look = "const range = document.querySelector('[data-testid=logs-range]').textContent;
             return range.replaceAll(',', '').split(' to ').map(Number)";
         let [first, last]: [f64; 2] = tab.query(look).await?;
+        // Bring it into view.
+        if !(first..=last).contains(&(index as f64)) {
+            tab.fill("logs-index", &index.to_string()).await?;
+            tab.press_key(Key::Enter).await?;
+            bail!("it isn't in view");
+        }
         let part = (index as f64 - first + 0.5) / (last - first + 1.0);
         tab.press_at("log-cursor", part).await?;
-        let look = "return document.querySelector('[data-testid=entry] h3').textContent";
+        let look = "return document.querySelector('[data-testid=entry] h2').textContent";
         let shown: String = tab.query(look).await?;
         ensure!(shown == title, "it shows {shown:?}");
         Ok(())
@@ -223,13 +218,6 @@ async fn is(tab: &Tab, index: u64, words: &str) -> Result<String> {
 
 async fn open(tab: &Tab) -> Result<bool> {
     let look = "return document.querySelector('[data-testid=entry]').checkVisibility()";
-    tab.query(look).await
-}
-
-/// The cells of the table of steps, by row.
-async fn steps(tab: &Tab) -> Result<Vec<Vec<String>>> {
-    let look = "const rows = document.querySelectorAll('[data-testid=entry-steps] tbody tr');
-        return [...rows].map((row) => [...row.cells].map((it) => it.innerText))";
     tab.query(look).await
 }
 

@@ -140,7 +140,7 @@ pub async fn etcd_client(case: &Case) -> Result<()> {
 
 /// Uses the page like a user.
 async fn on_the_page(tab: &Tab, trio: &Trio) -> Result<()> {
-    tab.says_exactly("badge", "HEALTHY").await?;
+    tab.shows_badge("healthy").await?;
     tab.shows("sentence", "its members", |it| {
         it.ends_with("All 3 members answer.")
     })
@@ -201,13 +201,13 @@ pub async fn etcd_member_killed(case: &Case) -> Result<()> {
     let operations = Operations::start(&tab, "load", 3).await?;
     goes_on(&operations, 100).await?;
     trio.kill(first).await?;
-    tab.says_exactly("badge", "DEGRADED").await?;
+    tab.shows_badge("degraded").await?;
     let node = format!("node-{}/problem", first + 1);
     tab.says(&node, "does not answer").await?;
     goes_on(&operations, 100).await?;
     trio.run(first)?;
     let second = trio.healthy().await?;
-    tab.says_exactly("badge", "HEALTHY").await?;
+    tab.shows_badge("healthy").await?;
     trio.kill(second).await?;
     goes_on(&operations, 100).await?;
     trio.run(second)?;

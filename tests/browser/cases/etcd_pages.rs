@@ -28,7 +28,7 @@ pub async fn etcd_pages(case: &Case) -> Result<()> {
     look(&tab, "etcd").await?;
     whole(&tab, "etcd").await?;
     trio.kill(leader).await?;
-    tab.says_exactly("badge", "DEGRADED").await?;
+    tab.shows_badge("degraded").await?;
     look(&tab, "etcd without a member").await?;
     whole(&tab, "etcd-degraded").await?;
     tab.press("load-stop").await?;

@@ -12,6 +12,7 @@ struct Listed {
     id: String,
     link: String,
     steps: Vec<Value>,
+    portable: bool,
 }
 
 /// A row of the table on the page: the theory, what was observed, and whether they agree.
@@ -32,7 +33,8 @@ async fn half(case: &Case, which: usize) -> Result<()> {
     let all = library(&list).await?;
     ensure!(all.len() >= 16, "only {} experiments", all.len());
     let mut problems = Vec::new();
-    for it in all.iter().skip(which).step_by(2) {
+    // One that moves to other tabs has its own test.
+    for it in all.iter().filter(|it| !it.portable).skip(which).step_by(2) {
         let tab = case.open_at(&case.server.page(&it.link)).await?;
         let rows = step_by_step(&tab, it, &mut problems).await;
         let rows = rows.with_context(|| it.id.clone())?;
@@ -59,7 +61,7 @@ async fn step_by_step(tab: &Tab, it: &Listed, problems: &mut Vec<String>) -> Res
         let (waits, text) = eventually("the guide to wait for a person", WHOLE, async || {
             let look = "const button = (id) => document.querySelector(`[data-testid=${id}]`);
                 const free = (id) => button(id) && button(id).ariaDisabled !== 'true';
-                const text = document.querySelector('.guide .page').innerText;
+                const text = document.querySelector('.lesson .page').innerText;
                 return [['let-me', 'next-experiment', 'next-it', 'help-it'].find(free) ?? '', text]";
             let (waits, text): (String, String) = tab.query(look).await?;
             let is_same = text == before || waits == "help-it" && waits == pressed;
@@ -93,9 +95,6 @@ async fn step_by_step(tab: &Tab, it: &Listed, problems: &mut Vec<String>) -> Res
 pub async fn choose(tab: &Tab, id: &str) -> Result<()> {
     if tab.has("stop-it").await? {
         tab.press("stop-it").await?;
-    }
-    if tab.has("guide").await? && !tab.has(&format!("experiment-{id}")).await? {
-        tab.press("guide-back").await?;
     }
     tab.press(&format!("experiment-{id}")).await
 }

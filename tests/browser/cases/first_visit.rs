@@ -7,7 +7,7 @@ use tabraft_browser_tests::prelude::*;
 pub async fn first_visit(case: &Case) -> Result<()> {
     let began = Instant::now();
     let tab = case.open("main", "").await?;
-    tab.allow_replays().await?;
+
     tab.press_put().await?;
     let first = began.elapsed();
     // The fields contain an example. Typing replaces it.
@@ -50,8 +50,7 @@ pub async fn first_visit(case: &Case) -> Result<()> {
         tab.press("guide-back").await?;
     }
     tab.on_own_screen().await?;
-    tab.press("guide-me").await?;
-    tab.press("stop-it").await?;
+    tab.press("experiment-leader-crash").await?;
     tab.press("do-it").await?;
     tab.says_exactly("experiment-told", "Everything happened as Raft promises.")
         .await?;

@@ -58,9 +58,12 @@ pub async fn run_of_another_raft(case: &Case) -> Result<()> {
     .await?;
     tab.says("past-moment", "0.400 s").await?;
     // The map shows the message that this line is about.
-    let sent = "return [...document.querySelectorAll('.votes b')].map((it) => it.textContent)";
+    let sent = "return [...document.querySelectorAll('[data-testid=map-messages] b')].map((it) => it.textContent)";
     let sent: Vec<String> = tab.query(sent).await?;
-    ensure!(sent == ["AppendEntries"], "{sent:?}");
+    ensure!(
+        sent.len() == 1 && sent[0].contains("AppendEntries"),
+        "{sent:?}"
+    );
     tab.press("close-run").await?;
     tab.healthy(1).await?;
 
@@ -126,9 +129,18 @@ pub async fn messages_of_another_raft(case: &Case) -> Result<()> {
     .await?;
     tab.says("trace-verdict", "--- FAIL: TestFigure8 (line 15)")
         .await?;
-    tab.until("[...document.querySelectorAll('.logs .command')].map((it) => it.textContent).join() === '1: x,1: x,2: y'")
+    tab.until("[...document.querySelectorAll('.logs .command')].map((it) => it.textContent).join() === 'x,x,y'")
         .await?;
-    tab.press("tab-events").await?;
+    // The diagram shows how the entry was committed, and who leads without it.
+    tab.says_all(
+        "diagram",
+        &[
+            "commits 1 of term 1",
+            "leads term 4",
+            "replaced by 1 of term 2",
+        ],
+    )
+    .await?;
     tab.until("document.querySelector('.events').textContent.includes('sends “accepted” to node n0; appends entry 1')")
         .await?;
 

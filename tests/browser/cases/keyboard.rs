@@ -33,7 +33,15 @@ pub async fn experiment_by_keys(case: &Case) -> Result<()> {
     tab.press_key(Key::Escape).await?;
     tab.type_keys("x").await?;
     tab.until_focused("guide-me").await?;
+    // The list of experiments begins with the focus.
+    tab.focus("experiments").await?;
     tab.press_key(Key::Enter).await?;
+    tab.until_focused("experiment-close-tab").await?;
+    tab.focus("experiment-leader-crash").await?;
+    for next in ["let-me", "next-it"] {
+        tab.press_key(Key::Enter).await?;
+        tab.until_focused(next).await?;
+    }
     // The third step only looks.
     for acts in [true, true, false, true] {
         if acts {
@@ -111,8 +119,8 @@ async fn main_path(hands: &Hands<'_>) -> Result<()> {
     hands.picture("keyboard-link").await?;
     hands.tab_to("heal").await?;
     hands.press(Key::Enter).await?;
-    tab.until("the('heal').ariaDisabled === 'true'").await?;
-    hands.at("heal").await?;
+    tab.until("the('heal').hidden").await?;
+    hands.at("map-title").await?;
     tab.healthy(3).await?;
 
     one_way(hands).await?;
@@ -122,6 +130,7 @@ async fn main_path(hands: &Hands<'_>) -> Result<()> {
     for (key, name) in [
         ("w", "key"),
         ("l", "log-cursor"),
+        ("d", "diagram-cursor"),
         ("e", "events"),
         ("s", "settings-snapshot-entries"),
     ] {

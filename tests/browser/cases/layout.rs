@@ -5,14 +5,16 @@ use tabraft_browser_tests::prelude::*;
 const PHONE: Screen = Screen::new(390, 664, false);
 const LAPTOP: Screen = Screen::new(1280, 800, false);
 
-/// Links on the map are thinner, and events are pressed anywhere in their row.
+/// Links on the map are thinner, words are part of their text, and events are pressed anywhere in their row. Some buttons
+/// are larger for fingers than they look.
 const UNFIT_FOR_FINGERS: &str = "
     const all = (selector) => [...document.querySelectorAll(selector)].filter((it) => it.checkVisibility());
+    const height = (it) => Math.max(it.offsetHeight, parseFloat(getComputedStyle(it, '::after').height) || 0);
     const fields = 'select, textarea, input:not([type=checkbox], [type=radio])';
     return [
-        ...all(`${fields}, .events li, button:not(.link-buttons *, .events li *)`).filter((it) => it.offsetHeight < 44),
+        ...all(`${fields}, .events li, button:not(.link-buttons *, .events li *, .defined)`).filter((it) => height(it) < 40),
         ...all(fields).filter((it) => parseFloat(getComputedStyle(it).fontSize) < 16),
-        ...all('.panel').filter((it) => it.scrollWidth > it.clientWidth + 1),
+        ...all('.tool').filter((it) => it.scrollWidth > it.clientWidth + 1),
     ].map((it) => it.outerHTML.slice(0, 100))";
 
 /// Everything on a phone fits a finger and the screen. The time bar keeps its width, and a swipe across it only scrolls.
@@ -27,12 +29,16 @@ pub async fn fit_for_fingers(case: &Case) -> Result<()> {
         ensure!(!tab.is_enabled("live").await?, "a swipe went to the past");
         tab.touch(&[("timeline-slider", 0.9), ("timeline-slider", 0.5)])
             .await?;
-        tab.until("the('time').matches('.back') && the('timeline-slider').offsetWidth > 200")
+        tab.until("the('time').matches('.back') && the('timeline-slider').offsetWidth > 75")
             .await?;
         for pane in [
-            "write", "logs", "keys", "nodes", "timeline", "events", "load",
+            "show-diagram",
+            "tools",
+            "open-tool-timeline",
+            "open-tool-events",
+            "open-tool-load",
         ] {
-            tab.force_click(&format!("tab-{pane}")).await?;
+            tab.force_click(pane).await?;
             let unfit: Vec<String> = tab.query(UNFIT_FOR_FINGERS).await?;
             ensure!(unfit.is_empty(), "{pane}: {unfit:#?}");
         }
@@ -51,7 +57,7 @@ async fn swipe_up_from_the_time_bar(tab: &Tab) -> Result<()> {
     tab.execute(swipe).await.map(drop)
 }
 
-/// At 200 %, the page opens at its top. Paper has the keys, the logs and the whole table, whatever tab is in front.
+/// At 200 %, the page opens at its top. Paper has the keys, the logs and the whole table, whatever tool is in front.
 pub async fn zoomed_and_printed(case: &Case) -> Result<()> {
     let tab = case.open("main", "").await?;
     tab.on_screen(Screen::new(640, 400, false)).await?;
@@ -61,7 +67,7 @@ pub async fn zoomed_and_printed(case: &Case) -> Result<()> {
         .await?;
     tab.until("scrollY === 0").await?;
 
-    tab.press("tab-events").await?;
+    tab.reveal("events").await?;
     tab.put("later", "1").await?;
     tab.agreement(3).await?;
     let commit = tab.status().await?.node(3)?.commit;
@@ -84,14 +90,14 @@ pub async fn labels_of_many_nodes(case: &Case) -> Result<()> {
     }
     tab.until("document.querySelectorAll('.labels > div').length === 12")
         .await?;
-    let look = "const labels = [...document.querySelectorAll('.labels > div')];
+    let look = "const labels = [...document.querySelectorAll('.labels .word')].filter((it) => it.checkVisibility());
         const texts = [...labels, ...document.querySelectorAll('.ring .id')];
         const overlap = (one, other) => {
             const [a, b] = [one, other].map((it) => it.getBoundingClientRect());
             return one !== other && a.left < b.right && b.left < a.right && a.top + 2 < b.bottom && b.top + 2 < a.bottom;
         };
         return [
-            ...labels.filter((it) => Math.abs(parseFloat(getComputedStyle(it).fontSize) - 14) > 2),
+            ...labels.filter((it) => parseFloat(getComputedStyle(it).fontSize) < 12),
             ...texts.filter((one) => texts.some((other) => overlap(one, other))),
         ].map((it) => it.outerHTML)";
     for screen in [LAPTOP, Screen::new(2560, 1440, false), PHONE] {

@@ -39,6 +39,7 @@ pub async fn logs_scroll(case: &Case) -> Result<()> {
     marks(&tab).await?;
 
     let room = seen(&tab).await?.room();
+    tab.says("logs-indices", &grouped(last)).await?;
     let around_100 = 100 - room / 2;
     by_keys(&tab, last).await?;
     by_index(&tab, last).await?;
@@ -149,7 +150,7 @@ async fn by_wheel(tab: &Tab) -> Result<()> {
     ] {
         // Slightly more than ten entries.
         let wheel = format!(
-            "const by = 10.2 / {room} * document.querySelector('.logs .rows').clientWidth;\
+            "const by = 10.2 / {room} * document.querySelector('[data-testid=log-cursor]').clientWidth;\
              const turn = {turn};\
              const event = new WheelEvent('wheel', {{ ...turn, bubbles: true, cancelable: true }});\
              return !document.querySelector('[data-testid=log-cursor]').dispatchEvent(event)"

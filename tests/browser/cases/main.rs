@@ -13,7 +13,9 @@ mod basics;
 mod builds;
 mod by_hand;
 mod calls;
+mod close_tab;
 mod deaths;
+mod diagram;
 mod differences;
 mod disks;
 mod entry;
@@ -92,6 +94,7 @@ const MAIN: &[Entry] = &[
     entry!(CHROMIUM, backups::export_restore),
     entry!(CHROMIUM of ALL, guided::experiment_by_hand),
     entry!(CHROMIUM of ALL, simulated::simulated_cluster),
+    entry!(CHROMIUM of BOTH, close_tab::close_the_leaders_tab),
     entry!(CHROMIUM, one_time::panels_agree),
     entry!(CHROMIUM of BOTH, foreign_runs::run_of_another_raft),
     entry!(CHROMIUM of ALL, foreign_runs::messages_of_another_raft),
@@ -161,6 +164,10 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, logs::logs_scroll),
     entry!(CHROMIUM, by_hand::from_the_page),
     entry!(CHROMIUM, map::messages_on_the_map),
+    entry!(CHROMIUM, one_time::panels_agree_on_a_split_vote),
+    entry!(CHROMIUM of ALL, diagram::diagram_of_a_live_cluster),
+    entry!(CHROMIUM of ALL, diagram::diagram_of_a_simulation),
+    entry!(NONE of CHROMIUM, close_tab::animation),
     entry!(CHROMIUM, one_time::replay_only_if_wanted),
     entry!(CHROMIUM, map::replay_of_an_election),
     entry!(CHROMIUM of BOTH, map::votes_and_tabs_on_the_map),

@@ -3,49 +3,49 @@
 use std::collections::BTreeSet;
 
 use tabraft_browser_tests::prelude::*;
-use tabraft_browser_tests::status::NodeStatus;
 
-/// Records the classes of all dots that appear.
+/// Records the labels of all messages that appear. Those of heartbeats are empty.
 const WATCH: &str = "
-    const sky = document.querySelector('.dots');
-    harness.dots = [];
-    new MutationObserver((changes) => {
-        for (const { addedNodes } of changes)
-            for (const { className } of addedNodes) harness.dots.push(className);
+    const sky = document.querySelector('.flights.sampled');
+    harness.labels = [];
+    new MutationObserver(() => {
+        for (const { className, textContent } of sky.children) harness.labels.push(`${textContent} ${className}`.trim());
     }).observe(sky, { childList: true });";
 
-/// The dots are messages: heartbeats at any time, entries after a write, and votes in an election. On a cut
-/// link they disappear halfway. Each dot is removed at its end.
+/// The map shows the entries of a write with their labels, and which are lost. Heartbeats appear only on request. A partition is
+/// one gap.
 pub async fn messages_on_the_map(case: &Case) -> Result<()> {
     let tab = case.open("main", "&nodes=3&host=auto").await?;
     let leader = tab.healthy(3).await?;
+    tab.until("document.querySelector('.flights.sampled')")
+        .await?;
     tab.execute(WATCH).await?;
-    // The votes of the first election may still be on their way to the map.
-    for _ in 0..2 {
-        comes(&tab, "heartbeat").await?;
-        tab.execute("harness.dots.length = 0").await?;
-    }
-    comes(&tab, "heartbeat").await?;
-    eventually("dots of a write", SOON, async || {
+    eventually("the messages of a write", SOON, async || {
         tab.put("a", "1").await?;
-        ensure!(dots(&tab).await?.contains("append"), "none yet");
+        ensure!(
+            labels(&tab).await?.iter().any(|it| it.contains("entry ")),
+            "none yet"
+        );
         Ok(())
     })
     .await?;
     ensure!(
-        !dots(&tab).await?.contains("vote"),
-        "votes without an election"
+        !labels(&tab).await?.contains(""),
+        "heartbeats that nobody asked for"
     );
+    tab.press("heartbeats").await?;
+    tab.until("harness.labels.includes('')").await?;
+
     tab.isolate(leader, 3).await?;
-    comes(&tab, "heartbeat lost").await?;
-    comes(&tab, "vote").await?;
+    tab.until("harness.labels.includes('lost')").await?;
+    tab.until("document.querySelectorAll('.link.apart').length === 2 && document.querySelectorAll('.ring .split, .ring .how').length === 1").await?;
     tab.call("heal", json!([])).await?;
     tab.healthy(3).await?;
-    // Each dot is removed again.
-    tab.until("harness.dot = document.querySelector('.dots').lastElementChild")
-        .await?;
-    tab.until("!harness.dot.isConnected").await?;
-    Ok(())
+
+    // Each message is removed again.
+    tab.press("heartbeats").await?;
+    tab.until("!document.querySelector('.flights.sampled b')")
+        .await
 }
 
 /// The replay of an election ends when it would contradict the status line: here, because the new leader crashes, too.
@@ -60,8 +60,10 @@ pub async fn replay_of_an_election(case: &Case) -> Result<()> {
         .await?;
     // This scene stays.
     tab.press("mark-after").await?;
-    tab.until("document.querySelector('.map .dots').hidden")
-        .await?;
+    tab.until(&format!(
+        "the('map-vote-{second}').textContent === 'voted for {second}'"
+    ))
+    .await?;
     tab.call("crash", json!([second])).await?;
     tab.shows("replay", "no replay", str::is_empty).await?;
     tab.says_exactly(&format!("map-role-{second}"), "crashed")
@@ -69,20 +71,11 @@ pub async fn replay_of_an_election(case: &Case) -> Result<()> {
     Ok(())
 }
 
-async fn dots(tab: &Tab) -> Result<BTreeSet<String>> {
-    tab.query("return harness.dots").await
+async fn labels(tab: &Tab) -> Result<BTreeSet<String>> {
+    tab.query("return harness.labels").await
 }
 
-async fn comes(tab: &Tab, class: &str) -> Result<()> {
-    eventually(&format!("a dot: {class}"), SOON, async || {
-        let seen = dots(tab).await?;
-        ensure!(seen.contains(class), "only {seen:?}");
-        Ok(())
-    })
-    .await
-}
-
-/// Each node shows its term, and whom it voted for in it. Each tab has its own name, which is the same on the
+/// Each node shows its term. Each tab has its own name, which is the same on the
 /// map, on the cards, in the status and in the tab's title. A node that moves to another tab shows the new
 /// tab's name. A tab keeps its name when it is reloaded.
 pub async fn votes_and_tabs_on_the_map(case: &Case) -> Result<()> {
@@ -104,7 +97,7 @@ pub async fn votes_and_tabs_on_the_map(case: &Case) -> Result<()> {
         ensure!(title.starts_with(&format!("{own} · ")), "{title}");
     }
 
-    // Hold another election. The next leader must have most of the votes.
+    // Hold another election.
     let [one, two, three] = &tabs;
     let leader = three.healthy(3).await?;
     let next = if leader == 3 { 2 } else { 3 };
@@ -119,8 +112,8 @@ pub async fn votes_and_tabs_on_the_map(case: &Case) -> Result<()> {
     one.call("stop", json!([2])).await?;
     for tab in [one, three] {
         shows(tab, "map-role-2", "stopped").await?;
-        shows(tab, "map-tab-2", "").await?;
-        shows(tab, "node-2/where", "nowhere").await?;
+
+        shows(tab, "node-2/where", "no tab").await?;
     }
     one.call("start", json!([2])).await?;
     one.healthy(3).await?;
@@ -150,7 +143,11 @@ async fn is_hosted(tab: &Tab, id: u64, host: &str, own: &str) -> Result<()> {
     } else {
         format!("tab {host}")
     };
-    shows(tab, &format!("map-tab-{id}"), &words).await?;
+    let frame = format!("Tab {host}{}×", if host == own { " (this)" } else { "" });
+    tab.until(&format!(
+        "[...document.querySelectorAll('.frame')].some((it) => it.textContent === '{frame}')"
+    ))
+    .await?;
     shows(tab, &format!("node-{id}/where"), &words).await?;
     let told = tab.status().await?.node(id)?.tab.clone();
     ensure!(
@@ -160,33 +157,19 @@ async fn is_hosted(tab: &Tab, id: u64, host: &str, own: &str) -> Result<()> {
     Ok(())
 }
 
-/// Waits until the map shows the terms and votes of the status, and most nodes have voted for the leader.
+/// Waits until the map shows the terms of the status, and no votes, because the election is over.
 async fn votes(tab: &Tab) -> Result<()> {
-    eventually("the votes on the map", SOON, async || {
-        let status = tab.status().await?;
-        let leader = status.node(status.leader)?;
-        let voted = |it: &&NodeStatus| (it.vote, it.term) == (leader.id, leader.term);
-        let count = status.nodes.iter().filter(voted).count();
-        ensure!(count >= 2, "{count} votes: {status}");
-        for node in &status.nodes {
-            let vote = match node.vote {
-                0 => "hasn't voted".to_owned(),
-                vote => format!("voted for {vote}"),
-            };
-            let wanted = format!("term {}, {vote}", node.term);
-            let text = async |part: &str| {
-                let name = format!("map-{part}-{}", node.id);
-                tab.property::<String>(&name, "textContent").await
-            };
-            let shown = format!("{}, {}", text("term").await?, text("vote").await?);
-            ensure!(
-                shown == wanted,
-                "the map shows {shown:?} instead of {wanted:?}"
-            );
-        }
-        Ok(())
-    })
-    .await
+    let status = tab.status().await?;
+    for id in 1..=3 {
+        shows(
+            tab,
+            &format!("map-term-{id}"),
+            &format!("term {}", status.term),
+        )
+        .await?;
+        shows(tab, &format!("map-vote-{id}"), "").await?;
+    }
+    Ok(())
 }
 
 /// Waits until an element has exactly this text, even if it isn't visible.

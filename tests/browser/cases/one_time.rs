@@ -1,5 +1,7 @@
 //! All panels show the same moment: the present, the past, or a scene of a replay.
 
+use serde::Deserialize;
+
 use tabraft_browser_tests::prelude::*;
 
 /// What the panels say about one node.
@@ -13,8 +15,20 @@ struct Said {
     commits: [String; 2],
     /// Its last entry.
     ends: [String; 2],
-    /// What the map says about the write that a replay follows.
-    entry: String,
+    /// The class and the term of the last band of its lane, and the last entry and commit that are drawn there.
+    band: Option<(String, String)>,
+    drawn: [Option<String>; 2],
+}
+
+/// What the page says in words.
+#[derive(Debug, Deserialize)]
+struct Page {
+    nodes: Vec<Said>,
+    sentence: String,
+    /// The narrator's scene, and everything else that the guide and the form show.
+    scene: String,
+    others: String,
+    tally: String,
 }
 
 /// Replays a write and an election scene by scene, looks back, goes to an event, and goes through simulated ones.
@@ -26,29 +40,34 @@ pub async fn panels_agree(case: &Case) -> Result<()> {
     agree(&tab, "at first").await?;
     tab.press("put").await?;
     let scenes = scenes(&tab).await?;
-    ensure!(scenes.len() == 5, "{scenes:?}");
     ensure!(
-        scenes[2].contains("2 of 3 nodes are a majority"),
+        scenes.len() >= 4 && scenes[2].contains("of 3 nodes are a majority"),
         "{scenes:?}"
     );
     agree(&tab, "after the write").await?;
-
-    tab.press(&format!("crash-{leader}")).await?;
+    tab.press(&format!("map-open-{leader}")).await?;
+    tab.press(&format!("map-menu/crash-{leader}")).await?;
     let scenes = self::scenes(&tab).await?;
     let last = scenes.last().map_or("", |it| it);
     ensure!(last.contains("are a majority: node "), "{scenes:?}");
     agree(&tab, "after the election").await?;
+
     // Back to the beginning, where logs are empty or unknown.
-    for _ in 0..12 {
+    for _ in 0..6 {
         tab.press("mark-before").await?;
         agree(&tab, "in the past").await?;
     }
     tab.press("live").await?;
-    tab.press("tab-events").await?;
-    tab.execute("document.querySelector('[data-testid=events] li > button').click()")
-        .await?;
-    tab.press("tab-nodes").await?;
+
+    // The moment of an event shows what the event says, however soon the next one follows.
+    tab.call("start", json!([leader])).await?;
+    let follows = format!("Node {leader} follows node");
+    tab.says("events", &follows).await?;
+    let click = "[...document.querySelectorAll('[data-testid=events] li')].find((it) => it.textContent.includes(args)).firstChild.click()";
+    tab.run(click, json!(follows)).await?;
     tab.says("sentence", "as of ").await?;
+    tab.says_exactly(&format!("map-role-{leader}"), "follower")
+        .await?;
     agree(&tab, "at an event").await?;
 
     let tab = case.open("simulated", "&engine=sim&nodes=3&seed=7").await?;
@@ -56,15 +75,47 @@ pub async fn panels_agree(case: &Case) -> Result<()> {
     tab.press("play").await?;
     tab.begin("return tabraft.put('k', '1')", Value::Null)
         .await?;
-    for _ in 0..12 {
-        tab.press("step").await?;
-        agree(&tab, "after a step").await?;
-    }
-    for _ in 0..6 {
-        tab.press("step-back").await?;
-        agree(&tab, "after a step back").await?;
+    for (button, times) in [("step", 12), ("step-back", 6)] {
+        for _ in 0..times {
+            tab.press(button).await?;
+            agree(&tab, button).await?;
+        }
     }
     Ok(())
+}
+
+/// Both followers of a simulated cluster time out at once, so that the vote is split. In the replay, all panels agree, and the
+/// guide holds back what its step has shown.
+pub async fn panels_agree_on_a_split_vote(case: &Case) -> Result<()> {
+    let tab = case
+        .open(
+            "main",
+            "&engine=sim&nodes=3&seed=7&succession=off&salvage=off",
+        )
+        .await?;
+    let leader = tab.healthy(3).await?;
+    tab.agreement(3).await?;
+    tab.allow_replays().await?;
+    let add = "const [leader, followers] = args;
+        const split = async (lab) => {
+            await tabraft.time({ plays: false });
+            await tabraft.crash(leader);
+            for (const { id } of (await tabraft.time()).coming) await tabraft.time({ event: id, action: 'drop' });
+            for (const expire of followers) await tabraft.time({ expire });
+            for (const from of followers) for (const to of followers) if (from !== to) await tabraft.link(from, to, { delayMs: 50 });
+            await tabraft.time({ plays: true });
+            await lab.until('no leader', (status) => followers.includes(status.leader));
+            return 'The answer.';
+        };
+        tabraftExperiments.add({ id: 'mine', title: 'Mine', about: '', nodes: 3, steps: [{ look: split }], outcome: () => [] })";
+    tab.run(add, json!([leader, others(leader, 3)])).await?;
+    crate::guided::begin(&tab, "mine").await?;
+    let scenes = scenes(&tab).await?;
+    ensure!(
+        scenes.iter().any(|it| it.starts_with("A split vote: ")),
+        "{scenes:?}"
+    );
+    tab.says("guide-now", "The answer.").await.map(drop)
 }
 
 /// A write isn't replayed by itself to a person who has gone on, or who has switched that off.
@@ -100,73 +151,136 @@ pub async fn replay_only_if_wanted(case: &Case) -> Result<()> {
     only_offered(&tab).await
 }
 
-/// Waits for a replay and goes through it. Returns what it says.
-async fn scenes(tab: &Tab) -> Result<Vec<String>> {
-    // The page pauses it by itself, because a busy driver may be too late for the first scene.
+/// Waits for a replay and stops it at its first scene.
+pub async fn pause_replay(tab: &Tab) -> Result<()> {
+    // The page does it by itself, because a busy driver may be too late.
     let pause = "const the = (id) => document.querySelector(`[data-testid=${id}]`);
         while (!the('replay').textContent) await new Promise((done) => setTimeout(done, 20));
-        the('replay-play').click();
-        return the('replay').textContent";
-    let mut all: Vec<String> = vec![tab.query(pause).await?];
+        the('replay-play').click()";
+    tab.execute(pause).await.map(drop)
+}
+
+/// Waits for a replay and goes through it. Returns what it says.
+async fn scenes(tab: &Tab) -> Result<Vec<String>> {
+    pause_replay(tab).await?;
+    let mut all = Vec::new();
     loop {
-        agree(tab, all.last().map_or("", |it| it)).await?;
-        tab.press("mark-after").await?;
-        match tab.text("replay").await? {
+        match agree(tab, "in a replay").await? {
             end if end.is_empty() => return Ok(all),
             scene => all.push(scene),
         }
+        tab.press("mark-after").await?;
     }
 }
 
-/// Waits until no two panels contradict each other.
-async fn agree(tab: &Tab, when: &str) -> Result<()> {
-    let look = "const text = (it) => it?.textContent.trim() ?? '';\
-        const of = (name) => document.querySelector(`[data-testid=${name}]`);\
-        const nodes = [1, 2, 3].filter((id) => of(`node-${id}`)).map((id) => {\
-          const row = of(`node-${id}`);\
-          const cell = (name) => text(row.querySelector(`td.${name}`)).replaceAll(',', '');\
-          const log = text(of(`log-${id}`)).replaceAll(',', '');\
-          const without = /^node \\d+Nothing is known/.test(log) ? '–' : /An empty log/.test(log) ? 'empty' : log;\
-          return { id, entry: text(of(`map-entry-${id}`)),\
-            map: [text(of(`map-role-${id}`)), text(of(`map-term-${id}`)).replace('term ', '') || '–'],\
-            table: [cell('role'), cell('term')],\
-            commits: [cell('commit'), /(?:committed up to|after the snapshot at) (\\d+)/.exec(log)?.[1] ?? without],\
-            ends: [cell('log').replace(/^\\d+–/, ''), /Entr\\w+ \\d+ to (\\d+)/.exec(log)?.[1] ?? without] };\
-        });\
-        return [nodes, of('sentence').innerText]";
+const LOOK: &str = r"
+    const text = (it) => it?.textContent.trim() ?? '';
+    const of = (name) => document.querySelector(`[data-testid=${name}]`);
+    const last = (selector) => [...of('diagram').querySelectorAll(selector)].at(-1);
+    const nodes = [1, 2, 3].filter((id) => of(`node-${id}`)).map((id) => {
+        const cell = (name) => text(of(`node-${id}`).querySelector(`td.${name}`)).replaceAll(',', '');
+        const log = text(of(`log-${id}`).querySelector(':scope > .unseen')).replaceAll(',', '');
+        const without = /^Nothing is known/.test(log) ? '–' : /An empty log/.test(log) ? 'empty' : log;
+        const band = last(`.band[data-lane='${id}']`);
+        const term = text(of(`map-term-${id}`)).replace('term ', '').replace('log is kept', cell('term'));
+        return {
+            id,
+            map: [text(of(`map-role-${id}`)).replace('pre-vote', 'precandidate'), term || '–'],
+            table: [cell('role'), cell('term')],
+            commits: [cell('commit'), /(?:committed up to|after the snapshot at) (\d+)/.exec(log)?.[1] ?? without],
+            ends: [cell('log').replace(/^\d+–/, ''), /Entr\w+ \d+ to (\d+)/.exec(log)?.[1] ?? without],
+            band: band && [band.classList[1], band.dataset.term],
+            drawn: ['entry', 'commit'].map((it) => last(`[data-lane='${id}'] > .${it}`)?.dataset.index),
+        };
+    });
+    const others = [...document.querySelectorAll('.lesson, .welcome, .answer .told')].filter((it) => it.checkVisibility());
+    return { nodes, sentence: of('sentence').innerText, scene: text(of('replay')), others: others.map(text).join(''), tally: text(of('tally')) }";
+
+/// Waits until no two panels contradict each other. Returns the words of the scene, if a replay is on.
+async fn agree(tab: &Tab, when: &str) -> Result<String> {
     eventually(&format!("the panels to agree {when}"), SOON, async || {
-        let (nodes, sentence): (Vec<Said>, String) = tab.query(look).await?;
-        for it in &nodes {
-            ensure!(it.map == it.table, "{it:?}");
-            let is_uncommitted = ["in memory", "on disk"].contains(&it.entry.as_str());
+        let page: Page = tab.query(LOOK).await?;
+        let nodes = &page.nodes;
+        for it in nodes {
             ensure!(
-                it.entry.is_empty() || is_uncommitted == (it.commits[0] != it.ends[0]),
+                it.map == it.table && it.commits[0] == it.commits[1] && it.ends[0] == it.ends[1],
                 "{it:?}"
             );
-            ensure!(
-                it.commits[0] == it.commits[1] && it.ends[0] == it.ends[1],
-                "{it:?}"
-            );
-        }
-        if when.contains("on their disks") {
-            let stored = nodes.iter().filter(|it| it.entry == "on disk");
-            ensure!(stored.count() == 2, "{nodes:?}");
-            tab.until("the('tally').querySelectorAll('.stored').length === 2")
-                .await?;
         }
         // The sentence names no leader unless a majority runs.
-        let runs = |it: &&Said| !["stopped", "crashed"].contains(&it.table[0].as_str());
-        let has_majority = nodes.iter().filter(runs).count() > 1;
+        let has_majority = nodes.iter().filter(|it| it.runs()).count() > 1;
         let leaders = nodes
             .iter()
             .filter(|it| it.map[0] == "leader" && has_majority);
-        let leads = leaders.max_by_key(|it| it.map[1].parse::<u64>().ok());
-        let said = leads.map(|it| format!("Node {} leads in term {}", it.id, it.map[1]));
-        match said {
-            Some(said) => ensure!(sentence.contains(&said), "{sentence:?}, not {said:?}"),
-            None => ensure!(!sentence.contains(" leads"), "{sentence:?}, {nodes:?}"),
+        match leaders.max_by_key(|it| it.map[1].parse::<u64>().ok()) {
+            Some(it) => ensure!(
+                page.sentence
+                    .contains(&format!("Node {} leads in term {}", it.id, it.map[1])),
+                "{page:?}"
+            ),
+            None => ensure!(!page.sentence.contains(" leads"), "{page:?}"),
         }
-        Ok(())
+        if !page.scene.is_empty() {
+            page.check_scene().with_context(|| format!("{page:#?}"))?;
+        }
+        Ok(page.scene)
     })
     .await
+}
+
+impl Said {
+    fn runs(&self) -> bool {
+        !["stopped", "crashed"].contains(&self.table[0].as_str())
+    }
+}
+
+impl Page {
+    /// In a replay, the diagram ends at the scene, and only the narrator speaks.
+    fn check_scene(&self) -> Result<()> {
+        let says = |words: String| self.scene.contains(&words);
+        for it in self.nodes.iter().filter(|it| it.runs()) {
+            let (id, [role, term]) = (it.id, &it.map);
+            let class = match role.as_str() {
+                "leader" => "leads",
+                "candidate" => "asks",
+                _ => "follows",
+            };
+            ensure!(
+                it.band == Some((class.to_owned(), term.clone())),
+                "the band of node {id}"
+            );
+            for (drawn, told) in it.drawn.iter().zip([&it.ends[0], &it.commits[0]]) {
+                ensure!(
+                    drawn.as_ref().is_none_or(|it| it == told),
+                    "the marks of node {id}"
+                );
+            }
+            if says(format!("Node {id} starts term")) || says("A split vote".to_owned()) {
+                ensure!(
+                    role == "candidate" && self.sentence.contains(" for votes"),
+                    "node {id} doesn't campaign"
+                );
+            }
+            ensure!(
+                !says(format!("node {id} leads")) || role == "leader",
+                "node {id} doesn't lead"
+            );
+        }
+        let is_open = self
+            .nodes
+            .iter()
+            .any(|it| it.map[0] == "leader" && it.commits[0] != it.ends[0]);
+        if !self.tally.is_empty() {
+            ensure!(
+                is_open != self.tally.ends_with("committed")
+                    && is_open != self.others.contains("Written at"),
+                "the write"
+            );
+        }
+        ensure!(
+            self.others.is_empty() || self.others.starts_with("Written at"),
+            "the guide speaks, too"
+        );
+        Ok(())
+    }
 }

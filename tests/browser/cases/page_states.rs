@@ -13,12 +13,12 @@ pub async fn page_states(case: &Case) -> Result<()> {
     }
     tab.agreement(3).await?;
 
-    let healthy = leads(&tab, leader, "HEALTHY").await?;
+    let healthy = leads(&tab, leader, "healthy").await?;
     pictures(&tab, "healthy").await?;
 
     tab.press(&format!("crash-{leader}")).await?;
     let (next, _) = tab.leader_other_than(&[leader]).await?;
-    leads(&tab, next, "DEGRADED").await?;
+    leads(&tab, next, "degraded").await?;
     let crashed = format!("Node {leader} has crashed");
     let recovered = tab.says("sentence", &crashed).await?;
     let role = format!("node-{leader}/role");
@@ -37,11 +37,11 @@ pub async fn page_states(case: &Case) -> Result<()> {
     tab.press(&format!("start-{leader}")).await?;
     tab.press(&format!("start-{next}")).await?;
     let leader = tab.healthy(3).await?;
-    leads(&tab, leader, "HEALTHY").await?;
+    leads(&tab, leader, "healthy").await?;
 
     tab.isolate(leader, 3).await?;
     let (next, _) = tab.leader_other_than(&[leader]).await?;
-    let parted = leads(&tab, next, "DEGRADED").await?;
+    let parted = leads(&tab, next, "degraded").await?;
     ensure!(
         parted.contains("cut off") && parted.contains(&format!("node {leader} ")),
         "{parted}"
@@ -49,11 +49,11 @@ pub async fn page_states(case: &Case) -> Result<()> {
     pictures(&tab, "partition").await?;
     tab.press("heal").await?;
     let leader = tab.healthy(3).await?;
-    leads(&tab, leader, "HEALTHY").await?;
+    leads(&tab, leader, "healthy").await?;
 
     tab.press(&format!("pause-{leader}")).await?;
     let (next, _) = tab.leader_other_than(&[leader]).await?;
-    let paused = leads(&tab, next, "DEGRADED").await?;
+    let paused = leads(&tab, next, "degraded").await?;
     ensure!(
         paused.contains(&format!("Node {leader} is paused")),
         "{paused}"
@@ -95,7 +95,7 @@ pub async fn every_view(case: &Case) -> Result<()> {
 /// Opens each tab and each tool.
 async fn every_tab(tab: &Tab) -> Result<()> {
     let list = "return [...document.querySelectorAll(args)].map((it) => it.dataset.testid)";
-    let tabs = "[role=tab]:not(.narrow, [hidden]), .tools nav [aria-controls]";
+    let tabs = ".tools nav [aria-controls]";
     let names: Vec<String> = tab.eval(list, json!(tabs)).await?;
     ensure!(names.len() >= 12, "there are only {names:?}");
     for name in names {

@@ -115,12 +115,10 @@ pub async fn undisturbed_loading(case: &Case) -> Result<()> {
 /// Hidden views are in the second file. Whoever opens one before that is there gets it all the same.
 pub async fn views_before_the_rest(case: &Case) -> Result<()> {
     serve(&case.server, true);
-    for (button, view) in [("tab-events", "events"), ("tools", "keys")] {
-        let tab = case.open("main", "").await?;
-        ensure!(tab.has(view).await? != is_split()?, "{view}");
-        tab.press(button).await?;
-        tab.until(&format!("the('{view}')?.offsetWidth")).await?;
-    }
+    let tab = case.open("main", "").await?;
+    ensure!(tab.has("events").await? != is_split()?, "the tools");
+    tab.press("tools").await?;
+    tab.until("the('node-1')?.offsetWidth").await?;
     let tab = case.open("main", "").await?;
     tab.type_keys("?").await?;
     tab.until("the('keys-dialog')?.open").await

@@ -17,7 +17,7 @@ pub const CASES: &[Entry] = &[
 
 /// The texts that are the same in all tabs of a cluster, in lower case and without spaces.
 const SHOWN: &str = "
-    const parts = ['.sentence', '.badge', '.card h3', '[data-testid=role]', '[data-testid=keys] tbody',
+    const parts = ['.sentence', '.badge', '[data-testid=role]', '[data-testid=keys] tbody',
         '[data-testid=links-count]', '.ring .word', '.ring .term', '.cut-off .toggle', '.logs .name'];
     const said = (it) => it.textContent.toLowerCase().replaceAll(/\\s/g, '');
     return parts.map((part) => [part, ...[...document.querySelectorAll(part)].map(said)].join('|'))";
@@ -240,10 +240,10 @@ async fn forced_colours(tab: &Tab) -> Result<()> {
     tab.cdp("Emulation.setEmulatedMedia", media).await?;
     let look = "
         const pairs = [
-            ['.logs .track b', '.logs .track'],
-            ['.lane b.leads', '.lane'],
+            
+            ['.time .leads', '.time'],
             ['.zooms [aria-pressed=true]', '.zooms [aria-pressed=false]'],
-            ['[data-testid=put]', '[data-testid=get]'],
+            ['[data-testid=guide-me]', '[data-testid=put]'],
             ['.sample.match', '.logs'],
         ];
         const colour = (part) => getComputedStyle(document.querySelector(part)).backgroundColor;

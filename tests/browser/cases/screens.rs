@@ -9,7 +9,7 @@ const SCREENS: [(u32, u32); 5] = [(390, 664), (844, 390), (1024, 768), (1280, 80
 /// In pixels.
 const LEAST_TEXT: u32 = 22;
 
-/// On each screen, the user takes the steps of the first experiment, and nothing is wider than the screen. The same
+/// On each screen, the user takes the steps of an experiment, and nothing is wider than the screen. The same
 /// with the browser's setting for a minimum size of text.
 pub async fn experiment_on_all_screens(case: &Case) -> Result<()> {
     let tab = case.open("main", "&nodes=3&host=auto").await?;
@@ -32,7 +32,7 @@ async fn first_experiment(tab: &Tab, screen: Screen) -> Result<()> {
     tab.healthy(3).await?;
     let width = tab.on_screen(screen).await?;
     ensure!(width <= screen.width, "at {screen}: {width} wide");
-    tab.press("guide-me").await?;
+    crate::guided::begin(tab, "leader-crash").await?;
     tab.says("guide-now", "No key written in this step yet")
         .await?;
     tab.press("put").await?;
@@ -54,14 +54,6 @@ async fn first_experiment(tab: &Tab, screen: Screen) -> Result<()> {
 /// Waits until the guide explains what happened, and goes on.
 async fn explained(tab: &Tab) -> Result<()> {
     tab.says("guide-now", "Why? ").await?;
-    // On a phone, the guide is as high as its text.
-    tab.until("innerWidth > 719 || the('guide-now').parentElement.scrollHeight <= the('guide-now').parentElement.clientHeight + 1").await?;
-    // A replay that begins now scrolls to the map, and the click may miss.
-    let listen = "harness.pressed = false;
-        addEventListener('click', (it) => (harness.pressed ||= !!it.target.closest('[data-testid=next-it]')), true)";
-    tab.execute(listen).await?;
-    while tab.execute("return harness.pressed").await? == false {
-        tab.press("next-it").await?;
-    }
+    tab.press("next-it").await?;
     Ok(())
 }

@@ -13,7 +13,8 @@ pub async fn sides_by_choosing(case: &Case) -> Result<()> {
     let (near, far) = (others[0], others[1]);
     let leads = format!("Node {old} leads");
     tab.says("sentence", &leads).await?;
-    tab.press("partition").await?;
+    tab.press(&format!("map-open-{old}")).await?;
+    tab.press("menu-partition").await?;
     are_on(&tab, [(old, 1), (near, 2), (far, 2)]).await?;
     let outlook = "Side 2 has 2 of 3 votes";
     tab.says_first("partition-outlook", outlook).await?;
@@ -101,13 +102,13 @@ async fn is_on(tab: &Tab, id: u64, side: u64) -> Result<()> {
     let look = "const id = args;\
         const of = (name) => document.querySelector(`[data-testid=${name}]`);\
         const chosen = [1, 2, 3].filter((n) => of(`side-${id}-${n}`).checked);\
-        return { chosen, word: of(`map-role-${id}`).textContent, shape: of(`map-side-${id}`).className.baseVal }";
+        return { chosen, word: of(`map-term-${id}`).textContent, shape: of(`map-side-${id}`).className.baseVal }";
     eventually(&format!("node {id} on side {side}"), SOON, async || {
         let seen: Value = tab.eval(look, json!(id)).await?;
         let word = seen["word"].as_str().unwrap_or_default();
         ensure!(
             seen["chosen"] == json!([side])
-                && word.ends_with(&format!(", side {side}"))
+                && word == format!("side {side}")
                 && seen["shape"] == json!(format!("side side-{side}")),
             "{seen}"
         );

@@ -67,9 +67,10 @@ pub async fn simulated_cluster(case: &Case) -> Result<()> {
     tab.press(&format!("crash-{old}")).await?;
     tab.leader_other_than(&[old]).await?;
     tab.ensure_value("k", "2").await?;
-    // The page replays the election by itself. Whoever takes a step then takes it in the present.
+    // The page replays the election by itself. A step after that is taken in the present.
     tab.shows("replay", "the election", |it| !it.is_empty())
         .await?;
+    tab.press("replay-skip").await?;
     let now = time(&tab, json!({})).await?.ms;
     tab.press("step").await?;
     stepped(&tab, |it| !it.is_empty()).await?;
@@ -315,9 +316,10 @@ pub async fn single_events(case: &Case) -> Result<()> {
             time(&tab, json!({ "event": message.id, "action": "drop" })).await?;
         }
     }
-    time(&tab, json!({ "expire": one })).await?;
+    tab.press(&format!("map-open-{one}")).await?;
+    tab.press(&format!("expire-{one}")).await?;
     let expired = format!("Now: Node {one}: its election timer expires");
-    tab.says("happened", &expired).await?;
+    tab.says("stepped", &expired).await?;
     let mut lost = 0;
     eventually("the other node to lead", SOON, async || {
         let now = time(&tab, json!({})).await?;
@@ -341,7 +343,6 @@ pub async fn single_events(case: &Case) -> Result<()> {
     .await?;
     ensure!(lost > 0, "node {one} never asked for a vote");
 
-    tab.reveal("happened").await?;
     tab.bring_axe().await?;
     let serious: Vec<_> = tab.violations().await?;
     let serious: Vec<_> = serious.iter().filter(|it| it.is_serious()).collect();

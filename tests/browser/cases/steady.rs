@@ -5,21 +5,21 @@ use tabraft_browser_tests::prelude::*;
 
 const LOOK: &str = "
     const name = (it) => it.dataset.testid ?? it.id;
-    const problems = [document.documentElement, document.querySelector('.guide .page')]
+    const problems = [document.documentElement, document.querySelector('.lesson .page')]
         .filter((it) => it.scrollHeight > it.clientHeight + 1)
         .map((it) => `${it.className || it.localName} scrolls: ${it.scrollHeight} > ${it.clientHeight}`);
     for (const it of document.querySelectorAll('[data-pointed]')) {
         const { x, y, width, height } = it.getBoundingClientRect();
         const top = document.elementFromPoint(x + width / 2, y + height / 2);
         // Within a panel, transparent buttons may lie over what they belong to.
-        const panel = it.closest('section, header, .tools');
+        const panel = it.closest('section, header, .tools, .guide');
         if (!panel.contains(top)) problems.push(`${name(it)} is covered by ${top?.outerHTML.slice(0, 80)}`);
     }
     const places = (window.places ??= new WeakMap());
     const nodes = document.querySelectorAll('.ring .node').length;
     for (const it of document.querySelectorAll('button, input, select')) {
-        // Each problem comes with its own button.
-        if (!it.checkVisibility() || it.closest('.problems')) continue;
+        // These come and go with problems, messages, words and the start of an experiment.
+        if (!it.checkVisibility() || it.closest('.problems, .in-flight, .coming, .defined, .guide .acts, .guide .head')) continue;
         const { x, y } = it.getBoundingClientRect();
         // The ring is drawn anew if a node joins or leaves.
         if (!places.has(it) || (it.closest('.ring') && places.get(it)[2] !== nodes)) places.set(it, [x, y, nodes]);

@@ -4,14 +4,9 @@ use std::collections::BTreeMap;
 
 use tabraft_browser_tests::prelude::*;
 
-/// What the timeline shows for a node: the terms in which it led, and the kinds of its marks. This opens the
-/// timeline first, because it is only drawn while it is visible.
-async fn row(tab: &Tab, node: u64) -> Result<(Vec<u64>, Vec<String>)> {
-    let look = "document.querySelector('[data-testid=tab-timeline][aria-selected=false]')?.click();\
-                const row = document.querySelector(`[data-testid=timeline-${args}]`);\
-                row?.scrollIntoView({ block: 'center' });\
-                const of = (what, key) => [...(row?.querySelectorAll(what) ?? [])].map((it) => it.dataset[key]);\
-                return [of('[data-phase=leads]', 'term').map(Number), of('[data-kind]', 'kind')]";
+/// The terms in which a node led, according to the bar for time.
+async fn terms(tab: &Tab, node: u64) -> Result<Vec<u64>> {
+    let look = "return [...document.querySelectorAll(`.time .leads[title^='Node ${args} ']`)].map((it) => Number(it.title.split(' ').at(-1)))";
     tab.eval(look, json!(node)).await
 }
 
@@ -28,10 +23,9 @@ async fn key(tab: &Tab, key: Key) -> Result<()> {
     Ok(())
 }
 
-/// What the map, the log and the table show for a node. The table is only drawn while it is visible.
+/// What the map, the log and the table show for a node.
 async fn views(tab: &Tab, node: u64) -> Result<[String; 3]> {
-    let look = "document.querySelector('[data-testid=tab-nodes][aria-selected=false]')?.click();\
-                const text = (what) => document.querySelector(what)?.textContent ?? 'nothing';\
+    let look = "const text = (what) => document.querySelector(what)?.textContent ?? 'nothing';\
                 const role = document.querySelector(`[data-testid=map-role-${args}]`);\
                 return [role?.parentElement.textContent ?? 'nothing',\
                         text(`[data-testid=log-${args}] > .unseen`),\
@@ -53,13 +47,13 @@ pub async fn look_back(case: &Case) -> Result<()> {
     tab.agreement(3).await?;
     tab.press("zoom-30s").await?;
     eventually("the band of the leader", SOON, async || {
-        let (terms, _) = row(&tab, old).await?;
+        let terms = terms(&tab, old).await?;
         ensure!(
             terms == [term],
             "it shows terms {terms:?}, but the node led in term {term}"
         );
         // It must have led for some seconds, so that there is a moment to go back to.
-        let look = "const band = `[data-testid=timeline-${args}] [data-phase=leads]`;\
+        let look = "const band = `.time .leads[title^='Node ${args} ']`;\
                     return parseFloat(document.querySelector(band).style.width)";
         let percent: f64 = tab.eval(look, json!(old)).await?;
         ensure!(percent > 10.0, "{percent} % of 30 s");
@@ -79,27 +73,13 @@ pub async fn look_back(case: &Case) -> Result<()> {
     let (new, next) = tab.leader_other_than(&[old]).await?;
     tab.put("k", "after").await?;
     eventually("the crash and the next leader", SOON, async || {
-        let (terms, marks) = row(&tab, old).await?;
+        let led = [terms(&tab, old).await?, terms(&tab, new).await?];
         ensure!(
-            terms == [term] && marks.contains(&"crashed".to_owned()),
-            "{terms:?} {marks:?}"
+            led == [[term], [next]],
+            "{led:?}, but they led in terms {term} and {next}"
         );
-        let (terms, _) = row(&tab, new).await?;
-        ensure!(
-            terms == [next],
-            "it shows terms {terms:?}, but the node led in term {next}"
-        );
-        let look =
-            "return document.querySelector(`[data-testid=timeline-${args}] .unseen`).textContent";
-        let words: String = tab.eval(look, json!(old)).await?;
-        ensure!(
-            words.contains(&format!("leader of term {term} from")),
-            "{words}"
-        );
-        ensure!(
-            words.contains(&format!("Node {old} was crashed.")),
-            "{words}"
-        );
+        tab.until("document.querySelector('.time .ended.crashed')")
+            .await?;
         Ok(())
     })
     .await?;

@@ -25,6 +25,7 @@
 //! - [`trace`]: records what a browser's threads do
 //! - [`wait`]: waits for conditions, with a timeout
 
+pub mod animation;
 pub mod axe;
 pub mod browser;
 pub mod build;

@@ -25,16 +25,16 @@ fn selector(name: &str) -> String {
 const REVEAL: &str = "\
     const wanted = document.querySelector(arguments[0]);\
     const tools = document.querySelector('.tools:not([hidden])');\
-    const covered = tools && wanted && !wanted.closest('.tools, .bar, .guide, .time, dialog');\
+    const covered = tools && wanted && wanted.closest(innerWidth > 719 ? '.logs, .diagram' : '.logs, .diagram, .column');\
     if (covered) {\
       tools.querySelector('[data-testid=tools-close]').click();\
     }\
     const closed = [];\
-    for (let it = wanted?.parentElement; it; it = it.parentElement) {\
+    for (let it = wanted; it; it = it.parentElement) {\
       if (it.id && getComputedStyle(it).display === 'none') closed.unshift(it);\
     }\
     for (const { id } of closed) {\
-      document.querySelector(`[aria-controls='${id}']:not([aria-selected=true], [aria-expanded=true])`)?.click();\
+      document.querySelector(`[aria-controls~='${id}']:not([aria-selected=true], [aria-expanded=true])`)?.click();\
     }\
     return covered || closed.length > 0 ? null : wanted;";
 

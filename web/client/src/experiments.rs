@@ -33,6 +33,9 @@ extern "C" {
     #[wasm_bindgen(js_namespace = tabraftExperiments, js_name = stop, catch)]
     fn stop_it() -> Result<(), JsValue>;
 
+    #[wasm_bindgen(js_namespace = tabraftExperiments, js_name = waiting, catch)]
+    fn waiting_it() -> Result<Option<String>, JsValue>;
+
     #[wasm_bindgen(js_namespace = tabraftExperiments, js_name = cutShort, catch)]
     fn cut_short_it() -> Result<Option<String>, JsValue>;
 }
@@ -49,6 +52,8 @@ pub struct Experiment {
     pub basic: bool,
     /// Whether it needs a separate cluster and this isn't one.
     pub elsewhere: bool,
+    /// Whether it opens tabs, and goes on in the one that is in front.
+    pub portable: bool,
     pub steps: Vec<Step>,
 }
 
@@ -62,6 +67,8 @@ pub struct Step {
     pub title: String,
     /// A question to think about before the step. May be empty.
     pub predict: String,
+    /// The label of a button that takes the step. May be empty.
+    pub button: String,
     /// The terms that matter in this step.
     pub terms: Vec<String>,
 }
@@ -171,6 +178,11 @@ pub fn cut_short() -> Option<String> {
     cut_short_it().ok().flatten()
 }
 
+/// The experiment that another tab has begun, and that this one should continue.
+pub fn waiting() -> Option<String> {
+    waiting_it().ok().flatten()
+}
+
 fn failed(error: &JsValue) -> ApiError {
     // A user's script may throw anything.
     let message = match error.dyn_ref::<js_sys::Error>() {
@@ -178,9 +190,12 @@ fn failed(error: &JsValue) -> ApiError {
         None => error.as_string().unwrap_or_else(|| format!("{error:?}")),
     };
     let name = error.dyn_ref::<js_sys::Error>().map(js_sys::Error::name);
-    let code = match name.is_some_and(|name| name == "Stopped") {
-        true => Code::Stopped,
-        false => Code::Experiment,
-    };
-    ApiError::new(code, message)
+    match name.and_then(|name| name.as_string()).as_deref() {
+        Some("Stopped") => ApiError::new(
+            Code::Stopped,
+            "Ended. The experiment's changes were undone.",
+        ),
+        Some("Moved") => ApiError::new(Code::Stopped, message),
+        _ => ApiError::new(Code::Experiment, message),
+    }
 }

@@ -19,10 +19,13 @@ use model::{Traffic, names};
 
 const TICK_MS: u32 = 25;
 
+/// Who waits for a call, and when it was made on the cluster's clock.
+type Caller = (oneshot::Sender<Result<Answer, Error>>, f64);
+
 pub struct Requests {
     cluster: &'static str,
     client: RefCell<Client>,
-    callers: RefCell<BTreeMap<u64, oneshot::Sender<Result<Answer, Error>>>>,
+    callers: RefCell<BTreeMap<u64, Caller>>,
     last_call: Cell<u64>,
     inbox: OnceCell<Channel>,
     /// The nodes' inboxes. They are closed while idle, because each gets what other tabs send, too.
@@ -67,7 +70,7 @@ impl Requests {
         self.last_call.update(|id| id + 1);
         let (id, deadline_ms) = (self.last_call.get(), cluster_ms() + timeout_ms);
         let (sender, receiver) = oneshot::channel();
-        self.callers.borrow_mut().insert(id, sender);
+        self.callers.borrow_mut().insert(id, (sender, cluster_ms()));
         self.handle(Input::Call(Call {
             id,
             operation,
@@ -88,7 +91,7 @@ impl Requests {
                     warn_if_failed("send requests", self.send(to, &envelope))
                 }
                 Output::Done { call, result } => {
-                    if let Some(caller) = self.callers.borrow_mut().remove(&call) {
+                    if let Some((caller, _)) = self.callers.borrow_mut().remove(&call) {
                         // The caller may have given up.
                         _ = caller.send(result);
                     }
@@ -120,6 +123,15 @@ impl Requests {
             }
         };
         channel.send_bytes(&envelope.encode())
+    }
+
+    /// Whether calls wait, and all of them had been made at this time.
+    pub fn were_all_made_by(&self, at_ms: f64) -> bool {
+        let callers = self.callers.borrow();
+        !callers.is_empty()
+            && callers
+                .values()
+                .all(|(_, made_ms)| made_ms.floor() <= at_ms)
     }
 
     pub fn traffic(&self) -> Traffic {

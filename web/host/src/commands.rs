@@ -63,6 +63,9 @@ impl Replica {
             NodeCommand::NewestKeys => {
                 CommandResult::Keys(entry::newest_keys(&self.0.node.borrow()))
             }
+            NodeCommand::Commands(first, last) => {
+                CommandResult::Commands(entry::commands(&self.0.node.borrow(), first, last))
+            }
             NodeCommand::Entry(index) => {
                 let (node, steps) = (self.0.node.borrow(), self.0.steps.borrow());
                 CommandResult::Entry(Box::new(entry::told(&node, &steps, index)))

@@ -1,19 +1,17 @@
 //! Sends a node's messages, and applies link faults to them.
 
 use std::cell::RefCell;
+use std::collections::HashMap;
 use std::collections::hash_map::Entry;
-use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::rc::{Rc, Weak};
 
 use gloo_timers::callback::Timeout;
-use tabraft::node::Election;
-use tabraft::wire::{Address, Body, ClientId, Envelope, NodeId};
+use tabraft::wire::{Address, ClientId, Envelope, NodeId};
 use wasm_bindgen::JsValue;
 
 use super::links::{Group, Links};
 use browser::channel::Channel;
 use browser::clock;
-use model::activity::{Activity, ElectionAct, ElectionStep, Flight, election_act, kinds_of};
 use model::host::budget::Budget;
 use model::names;
 use model::{FaultyLink, LinkFault};
@@ -25,9 +23,6 @@ const CLIENTS_MAX: usize = 64;
 const CLIENT_IDLE_MS: f64 = 2_000.0;
 /// The most envelopes that may be delayed at once. Further ones are lost, as on a saturated link.
 const DELAYED_MAX: usize = 10_000;
-/// The most steps of elections between two reports. Older ones are dropped.
-const STEPS_MAX: usize = 64;
-
 /// The outgoing links of one node. Faults affect only links between nodes, never those to clients.
 pub struct Net {
     cluster: String,
@@ -39,9 +34,6 @@ pub struct Net {
     /// The last envelope. Other nodes may get the same.
     group: RefCell<Option<Group>>,
     delayed: Rc<RefCell<Budget>>,
-    /// What was sent since the last [`Net::take_activity`]. Equal messages are listed once.
-    flights: RefCell<BTreeSet<Flight>>,
-    steps: RefCell<VecDeque<ElectionStep>>,
 }
 
 impl Net {
@@ -54,55 +46,7 @@ impl Net {
             links,
             group: RefCell::default(),
             delayed: Rc::new(RefCell::new(Budget::new(DELAYED_MAX))),
-            flights: RefCell::default(),
-            steps: RefCell::default(),
         }
-    }
-
-    /// Returns what this node has done since the last call. `election` is the state of its election, and
-    /// `data_bytes` the size of its data.
-    pub fn take_activity(&self, election: Election, data_bytes: u64) -> Activity {
-        Activity {
-            sent: self.flights.take().into_iter().collect(),
-            election,
-            steps: self.steps.take().into(),
-            data_bytes: Some(data_bytes),
-        }
-    }
-
-    /// Remembers a step of an election for the next report.
-    pub fn note_step(&self, term: u64, what: ElectionAct) {
-        let mut steps = self.steps.borrow_mut();
-        if steps.len() == STEPS_MAX {
-            steps.pop_front();
-        }
-        steps.push_back(ElectionStep {
-            at_ms: clock::unix_ms(),
-            node: self.node,
-            term,
-            what,
-        });
-    }
-
-    fn note(&self, to: NodeId, body: &Body, lost: bool) {
-        let messages = match body {
-            Body::Raft(messages) => &messages[..],
-            _ => &[],
-        };
-        for message in messages {
-            if let Some(what) = election_act(message, lost) {
-                self.note_step(message.term, what);
-            }
-        }
-        let from = self.node;
-        let mut flights = self.flights.borrow_mut();
-        flights.extend(kinds_of(body).map(|(kind, reply)| Flight {
-            from,
-            to,
-            kind,
-            reply,
-            lost,
-        }));
     }
 
     /// Keeps the faults of this node's outgoing links.
@@ -111,21 +55,27 @@ impl Net {
         *self.faults.borrow_mut() = mine.map(|link| (link.to, link.fault)).collect();
     }
 
-    /// Sends an envelope, unless a link fault drops it. Call [`Net::flush`] after the last one of a turn.
+    /// Whether a link fault drops the next envelope for this address.
+    pub fn loses(&self, to: Address) -> bool {
+        let Address::Node(id) = to else { return false };
+        self.faults
+            .borrow()
+            .get(&id)
+            .is_some_and(|fault| happens(fault.loss_pct))
+    }
+
+    /// Sends an envelope. Call [`Net::flush`] after the last one of a turn.
     pub fn send(&self, to: Address, envelope: Envelope) {
         let id = match to {
             Address::Node(id) => id,
             Address::Client(id) => return warn(self.reply(id, &envelope.encode())),
         };
         let fault = self.faults.borrow().get(&id).copied();
-        let lost = fault.is_some_and(|fault| happens(fault.loss_pct));
-        self.note(id, &envelope.body, lost);
+
         let Some(fault) = fault else {
             return self.gather(id, envelope);
         };
-        if lost {
-            return;
-        }
+
         let bytes = envelope.encode();
         if happens(fault.duplicate_pct) {
             self.send_late(id, bytes.clone(), &fault);

@@ -1,8 +1,8 @@
 //! Publishes a node's status and events.
 //!
 //! Every tab learns at once what changes the node's role, membership or state, and its status once a second. Pages
-//! that follow the node closely, because somebody looks at them, also get its status about ten times a second. They
-//! ask for it again and again, so the node notices when they are gone.
+//! that follow the node closely, because somebody looks at them, also get it when it changes, at most about ten times a
+//! second. They ask for it again and again, so the node notices when they are gone.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -13,12 +13,13 @@ use wasm_bindgen::JsValue;
 
 use browser::channel::Channel;
 use browser::clock;
-use model::State;
 use model::activity::Activity;
 use model::event::Occurrence;
 use model::names::{self, TabId};
-use model::protocol::{Assignment, TAB_PROTOCOL, TabEnvelope, TabMessage};
+use model::point::Point;
+use model::protocol::{Assignment, TAB_PROTOCOL, TabEnvelope, TabMessage, WANTS_HEARTBEATS};
 use model::report::{occurrence_of, status_of};
+use model::{NodeStatus, State};
 
 /// Minimum time between two statuses for pages that follow the node, in milliseconds.
 const FOLLOWED_EVERY_MS: f64 = 90.0;
@@ -26,6 +27,9 @@ const FOLLOWED_EVERY_MS: f64 = 90.0;
 const EVERY_MS: f64 = 1_000.0;
 /// The longest time that a page can ask for at once, in milliseconds.
 const FOLLOWED_MAX_MS: f64 = 10_000.0;
+
+/// An event is dated this much after its input, so that its moment includes the points of that input.
+const TURN_MS: f64 = 0.05;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Audience {
@@ -42,6 +46,8 @@ struct Wanted {
     now: Cell<bool>,
     /// Until when pages follow this node, in milliseconds.
     until_ms: Cell<f64>,
+    /// Until when they want to see its heartbeats.
+    heartbeats_ms: Cell<f64>,
 }
 
 /// A node's connection to the channels that all tabs share.
@@ -57,6 +63,8 @@ pub struct Publisher {
     /// When a status was last sent to anyone, and to all tabs.
     sent_ms: f64,
     sent_to_all_ms: f64,
+    /// What was sent then.
+    sent: Option<(NodeStatus, Activity)>,
 }
 
 impl Publisher {
@@ -67,6 +75,9 @@ impl Publisher {
         let wanted = Rc::new(Wanted::default());
         let asked = wanted.clone();
         let questions = Channel::receiver(&names::followers_channel(cluster), move |message| {
+            if message.as_string().as_deref() == Some(WANTS_HEARTBEATS) {
+                return asked.heartbeats_ms.set(asked.until_ms.get());
+            }
             let for_ms = message.as_f64().unwrap_or(0.0).min(FOLLOWED_MAX_MS);
             let until_ms = clock::ticking_ms() + for_ms;
             // A page that has just begun to follow knows nothing yet.
@@ -86,6 +97,7 @@ impl Publisher {
             epoch,
             sent_ms: f64::MIN,
             sent_to_all_ms: f64::MIN,
+            sent: None,
         })
     }
 
@@ -118,21 +130,40 @@ impl Publisher {
             status.problem_code = Some(model::Code::StorageStuck);
         }
         status.problem = problem;
-        self.send(audience, TabMessage::Status(Box::new(status), activity));
+        let news = Some((status.clone(), activity));
+        if audience == Audience::All || news != self.sent {
+            self.sent = news;
+            self.send(audience, TabMessage::Status(Box::new(status), activity));
+        }
     }
 
-    /// Tells all tabs what the node reports.
-    pub fn report(&self, event: &Event) {
+    pub fn wants_heartbeats(&self) -> bool {
+        clock::ticking_ms() < self.wanted.heartbeats_ms.get()
+    }
+
+    /// Hidden tabs get points, too, so that they can show later what has happened.
+    pub fn publish_points(&self, points: Vec<Point>) {
+        if !points.is_empty() {
+            self.send(Audience::All, TabMessage::Points(points));
+        }
+    }
+
+    /// Tells all tabs what the node reports about the input that it got at `turn_ms`.
+    pub fn report(&self, event: &Event, turn_ms: f64) {
         let (what, term) = occurrence_of(event);
-        self.tell(what, term);
+        self.tell_at(what, term, turn_ms + TURN_MS);
     }
 
     /// Tells all tabs what happened to the node.
     pub fn tell(&self, what: Occurrence, term: u64) {
+        self.tell_at(what, term, clock::wall_ms());
+    }
+
+    fn tell_at(&self, what: Occurrence, term: u64, at_ms: f64) {
         let message = TabMessage::Event {
             node: self.node,
             term,
-            at_ms: clock::wall_ms(),
+            at_ms,
             what,
         };
         self.send(Audience::All, message);

@@ -9,7 +9,7 @@ use gloo_timers::callback::Interval;
 use tabraft::frame::FrameError;
 use tabraft::node::{Event, Input, Node, Output};
 use tabraft::wal::WriteBatch;
-use tabraft::wire::Envelope;
+use tabraft::wire::{Address, Envelope};
 use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::spawn_local;
 
@@ -24,14 +24,15 @@ use browser::clock;
 use browser::lock::Held;
 use browser::next_turn::Turn;
 use model::State;
-use model::activity::ElectionAct;
+use model::activity::Activity;
 use model::change::Live;
 use model::event::Occurrence;
 use model::host::backlog::Backlog;
+use model::host::recorder::Recorder;
 use model::host::snapshot_interval::stretched;
 use model::host::steps::Steps;
+use model::point::{Point, What};
 use model::protocol::{Assignment, FromWorker};
-use model::report::role_of;
 use model::{ApiError, Code};
 use storage::disk::{self, Disk};
 
@@ -51,6 +52,7 @@ pub(super) struct Host {
     pub(super) net: Net,
     publisher: RefCell<Publisher>,
     pub(super) steps: RefCell<Steps>,
+    recorder: RefCell<Recorder>,
     pub(super) succession: RefCell<Succession>,
     /// When the current input arrived, in Unix milliseconds. This is before any message that it caused.
     turn_ms: Cell<f64>,
@@ -106,6 +108,7 @@ impl Replica {
             net,
             publisher: RefCell::new(publisher),
             steps: RefCell::default(),
+            recorder: RefCell::default(),
             succession: RefCell::default(),
             turn_ms: Cell::new(clock::unix_ms()),
             reacted_ms: Cell::new(clock::ticking_ms()),
@@ -179,6 +182,7 @@ impl Replica {
                 self.input(Input::Snapshot);
             }
         }
+        self.publish_points();
         self.publish_if_due();
     }
 
@@ -202,12 +206,27 @@ impl Replica {
         if !self.wake() {
             return;
         }
-        self.0.turn_ms.set(clock::unix_ms());
+        let now_ms = clock::unix_ms();
+        self.0.turn_ms.set(now_ms);
+        if let Input::Receive(Envelope { from, body, .. }) = &input {
+            let to = Address::Node(self.0.node.borrow().id());
+            self.0
+                .recorder
+                .borrow_mut()
+                .add_messages(now_ms, What::Received, *from, to, body);
+        }
+        let has_stored = matches!(input, Input::Persisted(_));
         self.0.node.borrow_mut().handle(input);
-        self.act();
+        self.act_after(has_stored);
     }
     pub(super) fn pause(&self) {
         self.0.backlog.borrow_mut().get_or_insert_default();
+        self.0.recorder.borrow_mut().look(
+            clock::unix_ms(),
+            &self.0.node.borrow(),
+            State::Paused,
+            false,
+        );
         self.publish_now();
     }
 
@@ -224,14 +243,29 @@ impl Replica {
 
     /// Carries out the node's outputs.
     pub(super) fn act(&self) {
+        self.act_after(false);
+    }
+
+    /// `has_stored` says that the input was the end of a disk write.
+    fn act_after(&self, has_stored: bool) {
+        let turn_ms = self.0.turn_ms.get();
+        let mut recorder = self.0.recorder.borrow_mut();
         let mut told = false;
         let mut removed = None;
         let mut again = false;
         let mut node = self.0.node.borrow_mut();
+        recorder.look(turn_ms, &node, self.state(), has_stored);
         while let Some(output) = node.poll() {
             match output {
                 Output::Persist(batch) => self.persist(batch),
-                Output::Send { to, body } => self.0.net.send(to, node.envelope(body)),
+                Output::Send { to, body } => {
+                    let is_lost = self.0.net.loses(to);
+                    let fate = if is_lost { What::Lost } else { What::Sent };
+                    recorder.add_messages(turn_ms, fate, Address::Node(node.id()), to, &body);
+                    if !is_lost {
+                        self.0.net.send(to, node.envelope(body));
+                    }
+                }
                 Output::Fetch { from, index } => self.fetch(from, index),
                 Output::Again => again = true,
                 Output::Event(event) => {
@@ -241,21 +275,16 @@ impl Replica {
                             let limits = stretched(self.0.live.get().limits, node.report().keys);
                             node.handle(Input::Configure(limits));
                         }
-                        Event::Changed { role, term, .. } => {
-                            let became = ElectionAct::Became(role_of(role));
-                            self.0.net.note_step(term, became);
-                        }
                         _ => {}
                     }
-                    self.0.publisher.borrow().report(&event);
+                    self.0.publisher.borrow().report(&event, turn_ms);
                     told = true;
                 }
             }
         }
         self.0.net.flush();
         let (leads, marks) = (node.is_leader(), node.marks());
-        drop(node);
-        let turn_ms = self.0.turn_ms.get();
+        drop((node, recorder));
         self.0.steps.borrow_mut().note(turn_ms, leads, marks);
         self.end_succession();
         self.answer_snapshots();
@@ -335,6 +364,7 @@ impl Replica {
 
     /// Releases the inbox, timer and locks. Returns `false` if this was done before.
     pub(super) fn end(&self) -> bool {
+        self.publish_points();
         // Drop them in a later turn, because one of their callbacks may be running now.
         let life = self.0.life.borrow_mut().take();
         let lived = life.is_some();
@@ -363,14 +393,28 @@ impl Replica {
     }
 
     fn publish_now(&self) {
+        self.publish_points();
         self.publish(Audience::All);
+    }
+
+    /// Tells all tabs that another node has just ended.
+    pub(super) fn tell_ended(&self, id: u64) {
+        self.0
+            .publisher
+            .borrow()
+            .publish_points(vec![Point::ended(clock::unix_ms(), id)]);
+    }
+
+    pub(super) fn publish_points(&self) {
+        let (publisher, mut recorder) = (self.0.publisher.borrow(), self.0.recorder.borrow_mut());
+        recorder.with_heartbeats = publisher.wants_heartbeats();
+        publisher.publish_points(recorder.take());
     }
 
     fn publish(&self, audience: Audience) {
         let (report, activity) = {
             let node = self.0.node.borrow();
-            let activity = self.0.net.take_activity(node.election(), node.data_bytes());
-            (node.report(), activity)
+            (node.report(), Activity::new(&node))
         };
         let mut publisher = self.0.publisher.borrow_mut();
         publisher.publish(audience, &report, self.state(), self.problem(), activity);

@@ -105,6 +105,7 @@ impl Replica {
         }
         self.0.succession.borrow_mut().ended = Some((leader, term));
         let live = self.0.live.get();
+        self.tell_ended(leader);
         self.tell(Occurrence::LeaderEnded {
             leader,
             succeeds: live.succession,

@@ -97,6 +97,8 @@ pub enum Occurrence {
         sentence: String,
     },
     Problem(String),
+    /// The tab with this name has ended. The node ran there last.
+    TabClosed(String),
 }
 
 /// An event. Events are in the order in which this tab received them.
@@ -190,6 +192,7 @@ impl Occurrence {
             Self::Configured(_) => "configured",
             Self::Endpoint { .. } => "endpoint",
             Self::Problem(_) => "problem",
+            Self::TabClosed(_) => "tab-closed",
         }
     }
 
@@ -266,6 +269,7 @@ impl Occurrence {
                     "Node {node} could not salvage anything from node {leader}'s log: {reason}."
                 )
             }
+            Self::TabClosed(tab) => format!("Tab {tab} was closed. Node {node} ran there."),
             Self::Crashed => format!("Node {node} was crashed."),
             Self::Failed { problem } => format!("Node {node} failed. {problem}"),
             Self::Restarted => format!("Node {node} had failed, and was started again."),

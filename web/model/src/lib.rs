@@ -22,6 +22,7 @@
 //! - [`event`]: what has happened; [`activity`]: what a node does from moment to moment
 //! - [`calls`]: reads and writes; [`error`] and [`code`]: why they and other calls fail
 //! - [`faults`]: faults of links and disks; [`speed`]: speed tests; [`files`]: restored backups
+//! - [`point`] and [`message`]: what the diagram of messages draws
 //! - [`reset`]: deleting everything
 //! - [`settings`]: URL parameters; [`change`]: the settings that can change while the cluster runs
 //! - [`update`]: what views are told when something changes
@@ -49,7 +50,9 @@ pub mod host;
 pub mod load;
 pub mod membership;
 pub mod merged;
+pub mod message;
 pub mod names;
+pub mod point;
 pub mod protocol;
 pub mod report;
 pub mod reset;

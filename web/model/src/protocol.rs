@@ -9,17 +9,19 @@ use serde::{Deserialize, Serialize};
 use crate::ApiError;
 use crate::activity::Activity;
 use crate::change::Live;
+use crate::entry::Command;
 use crate::entry::EntryAt;
 use crate::event::Occurrence;
 use crate::faults::{DiskFault, FaultyLink};
 use crate::merged::{Configured, Links};
 use crate::names::TabId;
+use crate::point::Point;
 use crate::settings::Durability;
 use crate::status::NodeStatus;
 
 /// The version of the messages between page and worker: raise it when one of them changes. Both
 /// must come from the same build, but a cached worker can be older than its page.
-pub const BUILD: &str = concat!(env!("CARGO_PKG_VERSION"), "+10");
+pub const BUILD: &str = concat!(env!("CARGO_PKG_VERSION"), "+11");
 
 /// Everything that a worker needs to host a node.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -60,6 +62,8 @@ pub enum NodeCommand {
     Entry(u64),
     /// Return the keys that the last applied entries write, newest first.
     NewestKeys,
+    /// Return the commands of the entries from one index to another.
+    Commands(u64, u64),
 }
 
 /// The result of a [`NodeCommand`].
@@ -69,6 +73,7 @@ pub enum CommandResult {
     Index(u64),
     Entry(Box<EntryAt>),
     Keys(Vec<String>),
+    Commands(Vec<Command>),
 }
 
 /// The result of a call, from a worker or from another tab.
@@ -119,6 +124,9 @@ pub enum FromWorker {
     Failed(ApiError),
 }
 
+/// A page that follows the nodes sends this after each request, if they are to record heartbeats.
+pub const WANTS_HEARTBEATS: &str = "heartbeats";
+
 /// What is sent on the tabs' channel.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct TabEnvelope {
@@ -131,15 +139,16 @@ pub struct TabEnvelope {
 }
 
 /// The version of the messages between tabs.
-pub const TAB_PROTOCOL: u32 = 8;
+pub const TAB_PROTOCOL: u32 = 9;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum TabMessage {
     /// From a new tab. Workers answer with their status, and tabs with the faults they know.
     Hello,
-    /// From a worker: the status of its node, and what it has done since the last status. `from` is
-    /// the tab that hosts it.
+    /// From a worker: the status of its node. `from` is the tab that hosts it.
     Status(Box<NodeStatus>, Activity),
+    /// From a worker: what has happened since the last of these.
+    Points(Vec<Point>),
     /// From a worker: an event.
     Event {
         node: u64,
@@ -162,6 +171,8 @@ pub enum TabMessage {
     /// announced because a tab that would revive the node has no time to read the record.
     #[serde(rename = "Purpose")]
     Stopped { node: u64, stopped: bool },
+    /// Asks this tab to close.
+    Close { tab: TabId },
     /// All data of this node was deleted.
     Wiped { node: u64 },
     /// To the tab that hosts `node`, which must answer within `timeout_ms`.

@@ -5,8 +5,8 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use tabraft::sim::meddling::Meddling;
 
-use crate::activity::Flight;
 use crate::change::Live;
+use crate::message::Message;
 use crate::{FaultyLink, NodeStatus};
 
 /// The name of the channel for these messages.
@@ -84,6 +84,8 @@ pub enum ToSimulation {
     Save,
     /// Open a saved run.
     Load(Bytes),
+    /// Whether to record heartbeats.
+    Heartbeats(bool),
     /// Report all statuses, even if nothing has changed.
     Report,
     /// The current settings and faulty links.
@@ -130,8 +132,8 @@ pub struct Moment {
     /// How far the current run has gone, in virtual milliseconds. Larger than `ms` after going
     /// back.
     pub end_ms: f64,
-    /// Empty while time passes too fast to follow single events.
-    pub events: Events,
+    /// The next events, in order of time. Empty while time passes too fast to follow them.
+    pub coming: Vec<Coming>,
 }
 
 /// A bug that can be planted into a simulated cluster.
@@ -159,33 +161,20 @@ impl Moment {
     }
 }
 
-/// The events around the present, in order of time.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Events {
-    pub past: Vec<Happened>,
-    pub coming: Vec<Coming>,
-}
-
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Happened {
-    pub at_ms: f64,
-    pub what: String,
-    /// The same in the terms of the protocol, for those who know it. May be empty.
-    pub exactly: String,
-}
-
 /// An event that people can still change.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Coming {
     pub id: u64,
     pub at_ms: f64,
     pub what: String,
-    /// As in [`Happened`].
+    /// The same in the terms of the protocol, for those who know it. May be empty.
     pub exactly: String,
     /// Whether it is a message. Only messages can be lost or duplicated.
     pub is_message: bool,
-    /// For a message between nodes: when it was sent, and how the map shows it.
-    pub flight: Option<(f64, Flight)>,
+    /// Where it happens.
+    pub node: u64,
+    /// For a message: when it was sent, and how it is shown.
+    pub message: Option<(f64, Message)>,
 }
 
 /// What the page must adopt after a jump to another moment or run.

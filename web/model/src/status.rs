@@ -124,6 +124,14 @@ impl NodeStatus {
         }
     }
 
+    /// The term of an entry in its log, if it has that entry and the status tells.
+    pub fn term_at(&self, index: u64) -> Option<u64> {
+        let begun = self.terms.iter().rev().find(|(first, _)| *first <= index);
+        begun
+            .filter(|_| (self.first_index..=self.last_index).contains(&index))
+            .map(|(_, term)| *term)
+    }
+
     /// Whether its stored data can't be used any more, so that it can't come back under its id.
     /// After any other failure, the data is intact.
     pub fn has_lost_its_disk(&self) -> bool {

@@ -3,6 +3,7 @@
 use crate::Status;
 use crate::activity::Activity;
 use crate::event::Event;
+use crate::point::Point;
 use crate::speed::{Figures, Load};
 
 /// Tells views what has changed.
@@ -13,8 +14,9 @@ pub enum Update {
     /// A host has died. Views should wait a moment, because the successor needs the processor more.
     Died,
     Event(Event),
-    /// What a node has done since its last report.
+    /// A node's election timer.
     Activity(u64, Activity),
+    Points(Vec<Point>),
     /// The faulty links have changed.
     Faults,
     /// One successful call of this tab's clients, for the rates in the bar.

@@ -4,8 +4,12 @@ use super::events::{What, change};
 use super::recording::Act;
 use super::stage::{Stage, fault_of, origin_of};
 use model::change::Live;
+use model::message::{CLIENT, Message};
 use model::names;
+use model::point;
 use model::protocol::{TAB_PROTOCOL, TabEnvelope, TabMessage};
+use tabraft::sim::agenda::{EventId, Happening};
+use tabraft::sim::meddling::Meddling;
 use tabraft::wire::{Address, Ask, Body, Envelope, NodeId, Read, Reply, Request};
 
 impl Stage {
@@ -81,6 +85,11 @@ impl Stage {
         match act {
             Act::Send { to, envelope } => {
                 if let Ok(envelope) = Envelope::decode(&envelope) {
+                    for request in
+                        Message::list(envelope.from, Address::Node(to), &envelope.body, false)
+                    {
+                        self.add_point(CLIENT, point::What::Sent(request));
+                    }
                     self.world.send(envelope, Address::Node(to));
                 }
             }
@@ -96,19 +105,37 @@ impl Stage {
             }
             Act::Meddle(event, how) => {
                 let coming = self.world.agenda.coming().find(|(_, id, _)| *id == event);
-                let told = coming.map(|(_, _, it)| change(it, how));
                 // It may have happened just before.
-                if let (true, Some(what)) = (self.world.meddle(event, how), told) {
-                    self.remember(self.place(), what);
+                if let Some(it) = coming.map(|(_, _, it)| it.clone())
+                    && self.meddle(event, &it, how)
+                {
+                    self.remember_change(change(&it, how));
                 }
             }
             Act::ExpireTimer(id) => {
                 if self.world.expire_timer(id) {
                     let what = format!("Now: Node {id}: its election timer expires");
-                    self.remember(self.place(), What::Change(what, String::new()));
+                    self.remember_change(What::Change(what));
                 }
             }
         }
+        self.record(None);
+    }
+
+    /// Changes a coming event. Returns whether that is possible.
+    pub(super) fn meddle(&mut self, id: EventId, event: &Happening, how: Meddling) -> bool {
+        let is_done = self.world.meddle(id, how);
+        if is_done && matches!(how, Meddling::Drop) {
+            self.record_arrival(event, point::What::Lost);
+        }
+        is_done
+    }
+
+    fn remember_change(&mut self, what: What) {
+        if self.repetition.is_none() {
+            self.moment.step = what.words();
+        }
+        self.remember(self.place(), what);
     }
 
     pub(super) fn configure(&mut self, live: Live) {

@@ -7,7 +7,7 @@ use tabraft::sim::host::{Host, State as HostState};
 use tabraft::sim::meddling::Meddling;
 use tabraft::wire::NodeId;
 
-use super::events::flight;
+use super::events::sent_message;
 use super::recording::Act;
 use super::stage::Stage;
 use model::event::Occurrence;
@@ -40,12 +40,16 @@ impl Stage {
         // Looking changes nothing, so it isn't part of the run.
         if !matches!(
             action,
-            Action::Sync | Action::Do(NodeCommand::Entry(_) | NodeCommand::NewestKeys)
+            Action::Sync
+                | Action::Do(
+                    NodeCommand::Entry(_) | NodeCommand::NewestKeys | NodeCommand::Commands(..)
+                )
         ) {
             self.runs.add(self.place(), Act::Call(node, action));
         }
         self.changes += 1;
         self.carry_out(Some(call), node, action);
+        self.record(None);
     }
 
     /// `call` is who waits for the answer.
@@ -122,11 +126,11 @@ impl Stage {
         let is_slow = |to: NodeId| faulty.get(&(id, to)).is_some_and(|it| it.delay_ms > 0);
         let coming = self.world.agenda.coming();
         let lost = coming.filter_map(|(_, event, it)| {
-            let (_, flight) = flight(it)?;
-            (flight.from == id && is_slow(flight.to)).then_some(event)
+            let (_, message) = sent_message(it)?;
+            (message.from == id && is_slow(message.to)).then(|| (event, it.clone()))
         });
-        for event in lost.collect::<Vec<_>>() {
-            self.world.meddle(event, Meddling::Drop);
+        for (event, it) in lost.collect::<Vec<_>>() {
+            self.meddle(event, &it, Meddling::Drop);
         }
     }
 
@@ -145,17 +149,21 @@ impl Stage {
             NodeCommand::Snapshot => {}
             NodeCommand::Transfer(to) => self.world.input(id, Input::TransferLeader(Some(to))),
             NodeCommand::Disk(fault) => self.set_disk(id, fault),
-            NodeCommand::Entry(_) | NodeCommand::NewestKeys => {
+            NodeCommand::Entry(_) | NodeCommand::NewestKeys | NodeCommand::Commands(..) => {
                 let node = self.world.hosts.get(&id).and_then(Host::node);
                 let Some(node) = node else {
                     return Err(ApiError::not_running(id));
                 };
-                let NodeCommand::Entry(index) = command else {
-                    return Ok(CommandResult::Keys(entry::newest_keys(node)));
-                };
                 let steps = self.steps.entry(id).or_default();
-                let told = entry::told(node, steps, index);
-                return Ok(CommandResult::Entry(Box::new(told)));
+                return Ok(match command {
+                    NodeCommand::Entry(index) => {
+                        CommandResult::Entry(Box::new(entry::told(node, steps, index)))
+                    }
+                    NodeCommand::Commands(first, last) => {
+                        CommandResult::Commands(entry::commands(node, first, last))
+                    }
+                    _ => CommandResult::Keys(entry::newest_keys(node)),
+                });
             }
         }
         Ok(CommandResult::Nothing)

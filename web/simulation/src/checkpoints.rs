@@ -9,6 +9,7 @@ use tabraft::wire::NodeId;
 
 use super::calls::Postponed;
 use super::events::Seen;
+use super::points::Points;
 use super::recording::{Place, Recording};
 use super::stage::Stage;
 use super::travel::Repetition;
@@ -41,7 +42,7 @@ pub struct Scene {
 
 /// The cluster at a moment of the run, and what the page has to learn of the time before.
 pub struct Checkpoint {
-    ms: u64,
+    pub ms: u64,
     pub scene: Scene,
     pub past: Repetition,
 }
@@ -144,7 +145,10 @@ impl Stage {
             scene: self.first_scene(),
             past: Repetition::default(),
         });
-        let changes = self.changes;
+        let (changes, points) = (
+            self.changes,
+            std::mem::replace(&mut self.points, Points::off()),
+        );
         self.swap(&mut next.scene);
         self.repetition = Some(next.past);
         let events = u64::MAX;
@@ -152,7 +156,7 @@ impl Stage {
         let is_there = self.replay(Place { events, ms }, port::ticking_ms() + work_ms);
         next.past = self.repetition.take().unwrap_or_default();
         self.swap(&mut next.scene);
-        self.changes = changes;
+        (self.changes, self.points) = (changes, points);
         match is_there {
             true => self.checkpoints.all.push(next),
             false => self.checkpoints.next = Some(next),

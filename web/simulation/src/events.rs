@@ -1,4 +1,4 @@
-//! Lists what has just happened and what comes next, in words.
+//! Says what has just happened and lists what comes next, in words.
 
 use tabraft::sim::agenda::Happening;
 use tabraft::sim::meddling::Meddling;
@@ -7,21 +7,18 @@ use tabraft::wire::{
     Address, Answer, Ask, Body, Envelope, NodeId, RaftKind, RaftMessage, Reply, Request,
 };
 
+use super::points::arriving;
 use super::recording::Place;
 use super::stage::Stage;
-use model::activity::Flight;
-use model::activity::kinds_of;
-use model::simulated::{Coming, Events, Happened};
+use model::message::{CLIENT, Message};
+use model::simulated::Coming;
 
 /// The most future events to list.
 const COMING_MAX: usize = 40;
-/// The most past events to list.
-const PAST_MAX: usize = 30;
 
 /// Something that has happened, and the place in the run just before it.
 pub struct Seen {
     pub place: Place,
-    pub at_ms: u64,
     pub what: What,
 }
 
@@ -31,21 +28,17 @@ pub enum What {
     Timeout(NodeId),
     /// A scenario has caused or repaired a fault.
     Fault(String),
-    /// Somebody has changed a single event. Steps don't stop here.
-    Change(String, String),
+    /// Somebody has changed a single event.
+    Change(String),
 }
 
 impl What {
-    /// As [`words`].
-    fn words(&self) -> (String, String) {
+    pub fn words(&self) -> String {
         match self {
-            What::Event(it) => words(it),
-            What::Timeout(id) => {
-                let what = format!("Node {id}: its election timer expires");
-                (what, String::new())
-            }
-            What::Fault(it) => (format!("Fault: {it}"), String::new()),
-            What::Change(what, exactly) => (what.clone(), exactly.clone()),
+            What::Event(it) => words(it).0,
+            What::Timeout(id) => format!("Node {id}: its election timer expires"),
+            What::Fault(it) => format!("Fault: {it}"),
+            What::Change(what) => what.clone(),
         }
     }
 }
@@ -66,8 +59,7 @@ pub fn change(it: &Happening, how: Meddling) -> What {
         Meddling::Duplicate => "Twice",
         Meddling::Drop => "Lost",
     };
-    let (what, exactly) = words(it);
-    What::Change(format!("{how}: {what}"), exactly)
+    What::Change(format!("{how}: {}", words(it).0))
 }
 
 impl Stage {
@@ -79,28 +71,19 @@ impl Stage {
 
     pub(super) fn newest_event(&self) -> String {
         let newest = self.newest();
-        newest.map_or_else(String::new, |it| it.what.words().0)
+        newest.map_or_else(String::new, |it| it.what.words())
     }
 
-    /// Lists the events around the present, unless time passes too fast to follow them.
+    /// Lists the next events, unless time passes too fast to follow them.
     pub(super) fn list_events(&mut self) {
         let listed = self.moment.is_slow().then_some(self.changes);
         if std::mem::replace(&mut self.listed, listed) == listed {
             return;
         }
         if listed.is_none() {
-            self.moment.events = Events::default();
+            self.moment.coming.clear();
             return;
         }
-        let past = self.seen.iter().rev().take(PAST_MAX).rev().map(|it| {
-            let (what, exactly) = it.what.words();
-            let at_ms = it.at_ms as f64;
-            Happened {
-                at_ms,
-                what,
-                exactly,
-            }
-        });
         let coming = self.world.agenda.coming();
         let coming = coming.filter(|(_, _, it)| is_told(it) && !matches!(it, Happening::Tick(_)));
         let coming = coming.take(COMING_MAX).map(|(at_ms, id, it)| {
@@ -111,34 +94,35 @@ impl Stage {
                 what,
                 exactly,
                 is_message: matches!(it, Happening::Arrive { .. }),
-                flight: flight(it),
+                node: node_of(it),
+                message: sent_message(it),
             }
         });
-        self.moment.events = Events {
-            past: past.collect(),
-            coming: coming.collect(),
-        };
+        self.moment.coming = coming.collect();
     }
 }
 
-/// How the map shows a message between nodes, and when it was sent.
-pub fn flight(it: &Happening) -> Option<(f64, Flight)> {
-    let Happening::Arrive { to, bytes, sent_at } = it else {
+/// The first message of an envelope that is on its way, and when it was sent.
+pub fn sent_message(it: &Happening) -> Option<(f64, Message)> {
+    let Happening::Arrive { sent_at, .. } = it else {
         return None;
     };
-    let envelope = Envelope::decode(bytes).ok()?;
-    let (Address::Node(from), Address::Node(to)) = (envelope.from, *to) else {
-        return None;
-    };
-    let (kind, reply) = kinds_of(&envelope.body).next()?;
-    let flight = Flight {
-        from,
-        to,
-        kind,
-        reply,
-        lost: false,
-    };
-    Some((*sent_at as f64, flight))
+    Some((*sent_at as f64, arriving(it, true).into_iter().next()?))
+}
+
+fn node_of(it: &Happening) -> u64 {
+    match *it {
+        Happening::Arrive {
+            to: Address::Node(id),
+            ..
+        }
+        | Happening::Written { id, .. }
+        | Happening::Start(id)
+        | Happening::Revival(id)
+        | Happening::Death { of: id, .. }
+        | Happening::Fetched { to: id, .. } => id,
+        _ => CLIENT,
+    }
 }
 
 /// Describes an event in a sentence, and in the terms of the protocol if that says more.
@@ -234,7 +218,7 @@ fn raft_message(message: &RaftMessage) -> String {
 
 fn request(request: &Request) -> String {
     match &request.ask {
-        Ask::OpenSession => "“Open a session”".to_owned(),
+        Ask::OpenSession => "“I am a new client”".to_owned(),
         Ask::Write { op, .. } => format!("“Write {}”", op.key()),
         Ask::Get { key, .. } => format!("“Read {key}”"),
         Ask::Scan { .. } => "“Read the keys”".to_owned(),
@@ -272,7 +256,7 @@ mod tests {
             sent_at: 0,
         };
         assert_eq!(words(&garbage).0, "A damaged message arrives at Node 3");
-        assert_eq!(flight(&garbage), None);
+        assert_eq!(sent_message(&garbage), None);
     }
 
     #[test]
@@ -283,10 +267,10 @@ mod tests {
             stage.proceed(u64::MAX);
         }
         stage.list_events();
-        assert_eq!(stage.moment.events, Events::default());
+        assert!(stage.moment.coming.is_empty());
         stage.handle(ToSimulation::Step);
         stage.list_events();
-        assert!(!stage.moment.events.past.is_empty());
-        assert!(!stage.moment.events.coming.is_empty());
+
+        assert!(!stage.moment.coming.is_empty());
     }
 }

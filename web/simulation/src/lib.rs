@@ -11,7 +11,8 @@
 //! - [`checkpoints`]: earlier moments to begin at, so that going back is fast
 //! - [`bugs`]: bugs that people can plant
 //! - [`sharing`]: saves and opens runs
-//! - [`events`]: lists what has just happened and what comes next
+//! - [`events`]: says what has just happened and lists what comes next
+//! - [`points`]: records what the diagram of messages shows
 //! - [`reports`]: what the page learns of the nodes
 
 #![cfg(any(target_arch = "wasm32", test))]
@@ -22,6 +23,7 @@ mod bugs;
 mod calls;
 mod checkpoints;
 mod events;
+mod points;
 #[cfg(target_arch = "wasm32")]
 mod port;
 mod recording;

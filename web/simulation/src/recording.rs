@@ -190,6 +190,20 @@ impl Runs {
         }
     }
 
+    /// Begins a new run that ends just before the last change of a single event. Returns whether there is one.
+    pub fn undo_change(&mut self, now: Place) -> bool {
+        let run = &mut self.all[self.current];
+        let is_change =
+            |(_, act): &(Place, Act)| matches!(act, Act::Meddle(..) | Act::ExpireTimer(_));
+        let Some(change) = run.acts[..run.done].iter().rposition(is_change) else {
+            return false;
+        };
+        run.done = change;
+        self.fork(now);
+        self.make_room();
+        true
+    }
+
     fn fork(&mut self, now: Place) {
         let old = &self.all[self.current];
         self.newest += 1;

@@ -1,15 +1,13 @@
-//! What the page learns of the nodes: statuses, events, messages between them, and answers to its client.
+//! What the page learns of the nodes: statuses, events, and answers to its client.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use tabraft::sim::Sent;
 use tabraft::sim::host::{Host, State as HostState};
-use tabraft::wire::{Body, NodeId};
+use tabraft::wire::NodeId;
 
 use super::stage::Stage;
 use crate::port;
-use model::activity::{Activity, ElectionAct, ElectionStep, Flight};
-use model::activity::{election_act, kinds_of};
+use model::activity::Activity;
 use model::event::Occurrence;
 use model::names;
 use model::protocol::{TAB_PROTOCOL, TabEnvelope, TabMessage};
@@ -24,8 +22,8 @@ const STATUS_EVERY_MS: f64 = 90.0;
 
 #[derive(Default)]
 pub struct Reports {
-    statuses: BTreeMap<NodeId, NodeStatus>,
-    activities: BTreeMap<NodeId, (BTreeSet<Flight>, Vec<ElectionStep>)>,
+    statuses: BTreeMap<NodeId, (NodeStatus, Activity)>,
+
     moment: Moment,
     running: BTreeSet<NodeId>,
     reported_ms: f64,
@@ -41,30 +39,6 @@ impl Reports {
     /// Forgets what was reported, because the cluster is at another moment now.
     pub fn forget(&mut self) {
         *self = Self::default();
-    }
-
-    fn note(&mut self, sent: &Sent, unix_ms: f64) {
-        let (flights, steps) = self.activities.entry(sent.from).or_default();
-        let (from, to, lost) = (sent.from, sent.to, sent.is_lost);
-        flights.extend(kinds_of(&sent.body).map(|(kind, reply)| Flight {
-            from,
-            to,
-            kind,
-            reply,
-            lost,
-        }));
-        if let Body::Raft(messages) = &sent.body {
-            for message in messages {
-                if let Some(what) = election_act(message, lost) {
-                    steps.push(ElectionStep {
-                        at_ms: unix_ms + sent.at_ms as f64,
-                        node: from,
-                        term: message.term,
-                        what,
-                    });
-                }
-            }
-        }
     }
 }
 
@@ -105,6 +79,7 @@ impl Stage {
     /// Sends everything that is new since the last call.
     pub fn publish(&mut self) {
         self.answer_client();
+        self.publish_points();
         let has_events = self.publish_events();
         self.answer_snapshots();
         let now_ms = port::ticking_ms();
@@ -125,22 +100,9 @@ impl Stage {
     }
 
     fn publish_events(&mut self) -> bool {
-        let unix_ms = self.begin.unix_ms;
-        for sent in self.world.sent.replace(Vec::new()).unwrap_or_default() {
-            self.reports.note(&sent, unix_ms);
-        }
         let events = std::mem::take(&mut self.world.events);
         for (id, event) in &events {
             let (what, term) = occurrence_of(event);
-            if let Occurrence::Role { role, .. } = what {
-                let step = ElectionStep {
-                    at_ms: self.unix_ms(),
-                    node: *id,
-                    term,
-                    what: ElectionAct::Became(role),
-                };
-                self.reports.activities.entry(*id).or_default().1.push(step);
-            }
             self.event(*id, term, what);
         }
         !events.is_empty()
@@ -179,19 +141,11 @@ impl Stage {
             let (Some(node), Some(status)) = (host.node(), status(host)) else {
                 continue;
             };
-            let (sent, steps) = self.reports.activities.remove(&host.id).unwrap_or_default();
-            let is_known = self.reports.statuses.get(&host.id) == Some(&status);
-            if is_known && sent.is_empty() && steps.is_empty() {
-                continue;
+            let news = (status.clone(), Activity::new(node));
+            if self.reports.statuses.get(&host.id) != Some(&news) {
+                messages.push(TabMessage::Status(Box::new(status), news.1));
+                self.reports.statuses.insert(host.id, news);
             }
-            let activity = Activity {
-                sent: sent.into_iter().collect(),
-                election: node.election(),
-                steps,
-                data_bytes: Some(node.data_bytes()),
-            };
-            messages.push(TabMessage::Status(Box::new(status.clone()), activity));
-            self.reports.statuses.insert(host.id, status);
         }
         for message in messages {
             self.send(message);

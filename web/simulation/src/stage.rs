@@ -20,6 +20,7 @@ use super::bugs;
 use super::calls::Postponed;
 use super::checkpoints::{Checkpoints, Scene};
 use super::events::{Seen, What, is_told};
+use super::points::Points;
 use super::recording::{Act, Place, Runs};
 use super::reports::Reports;
 use super::travel::Repetition;
@@ -27,6 +28,8 @@ use crate::port;
 use model::FaultyLink;
 use model::change::Live;
 use model::host::steps::Steps;
+use model::message::CLIENT;
+use model::point;
 use model::settings::SPEEDS;
 use model::simulated::{
     Beginning, CopiedDisk, FromSimulation, IDENTITY, Moment, Start, ToSimulation,
@@ -41,7 +44,7 @@ const DELAY_MS: RangeInclusive<u64> = 2..=8;
 /// After this many events that change nothing, a step gives up.
 const QUIET_EVENTS_MAX: usize = 1_000;
 
-/// How many past events are remembered, to list them and to go back one by one.
+/// How many past events are remembered, to go back one by one.
 const SEEN_MAX: usize = 100;
 
 pub struct Stage {
@@ -68,6 +71,8 @@ pub struct Stage {
     /// Virtual time that has passed but wasn't simulated yet, in milliseconds.
     pub(super) due_ms: f64,
     pub(super) reports: Reports,
+    pub(super) points: Points,
+    pub(super) wants_heartbeats: bool,
     /// The page's client. There is only one.
     pub(super) client: Option<ClientId>,
     /// Set while a run is being repeated, which the page doesn't see.
@@ -99,10 +104,13 @@ impl Stage {
             moment,
             due_ms: 0.0,
             reports: Reports::default(),
+            points: Points::default(),
+            wants_heartbeats: false,
             client: None,
             repetition: None,
         };
         stage.set_up();
+        stage.record(None);
         stage
     }
 
@@ -180,6 +188,7 @@ impl Stage {
             }
             ToSimulation::Step => self.step(),
             ToSimulation::StepBack => self.step_back(),
+            ToSimulation::Heartbeats(wanted) => self.wants_heartbeats = wanted,
             ToSimulation::Report => self.reports.repeat(),
             ToSimulation::GoTo(ms) => self.go_to(ms),
             ToSimulation::Open(run) => self.open(run),
@@ -323,16 +332,17 @@ impl Stage {
         self.events += 1;
         self.changes += 1;
         if let Some(what) = announcement {
+            self.add_point(CLIENT, point::What::Note(format!("Fault: {what}.")));
             self.remember(place, What::Fault(what));
         }
+        self.record(None);
     }
 
     pub(super) fn remember(&mut self, place: Place, what: What) {
         if self.seen.len() == SEEN_MAX {
             self.seen.pop_front();
         }
-        let at_ms = self.world.agenda.now();
-        self.seen.push_back(Seen { place, at_ms, what });
+        self.seen.push_back(Seen { place, what });
     }
 
     /// Lets the next event happen.
@@ -345,6 +355,7 @@ impl Stage {
         self.world.step();
         self.events += 1;
         self.changes += 1;
+        self.record(told.as_ref());
         let is_news = before != (self.world.story.hash(), self.world.events.len());
         if let Some(what) = told.filter(|_| is_news || !is_tick) {
             let what = match what {
@@ -504,6 +515,32 @@ pub mod tests {
         assert_eq!(stage.world.story.hash(), end);
         assert_eq!(stage.world.agenda.now(), 5_000);
         assert_eq!(leader(&stage), Some(old));
+    }
+
+    #[test]
+    fn a_step_back_undoes_a_change_for_good() {
+        let [mut stage, mut untouched] = [stage(), stage()];
+        run(&mut stage, 2_000);
+        let message = loop {
+            stage.handle(ToSimulation::Step);
+            stage.list_events();
+            if let Some(message) = stage.moment.coming.iter().find(|it| it.is_message) {
+                break message.id;
+            }
+        };
+        let before = stage.place();
+        stage.handle(ToSimulation::Meddle(
+            message,
+            tabraft::sim::meddling::Meddling::Drop,
+        ));
+        stage.handle(ToSimulation::StepBack);
+        assert_eq!(stage.place(), before);
+        assert!(
+            stage.moment.step.starts_with("Undone: Lost: "),
+            "{}",
+            stage.moment.step
+        );
+        assert_eq!(run(&mut stage, 3_000), run(&mut untouched, 3_000));
     }
 
     #[test]

@@ -7,6 +7,8 @@ use tabraft::sim::loss::Loss;
 use tabraft::wire::NodeId;
 
 use super::checkpoints::Checkpoints;
+use super::events::{Seen, What};
+use super::points::Points;
 use super::recording::{Place, Runs};
 use super::reports::status;
 use super::stage::Stage;
@@ -58,10 +60,29 @@ fn keep<T>(all: &mut VecDeque<T>, one: T, max: usize) {
 }
 
 impl Stage {
-    /// Goes back to before the newest event that is still remembered.
+    /// Goes back to before the newest event that is still remembered. If somebody has changed an event since, it
+    /// undoes that instead, in a new run.
     pub(super) fn step_back(&mut self) {
+        if let Some(Seen {
+            what: What::Change(what),
+            ..
+        }) = self.seen.back()
+        {
+            let (place, undone) = (self.place(), format!("Undone: {what}"));
+            if self.runs.undo_change(place) {
+                self.jump(place, place.ms);
+                self.moment.step = undone;
+                return;
+            }
+        }
         match self.newest().map(|seen| seen.place) {
-            Some(place) => self.jump(place, place.ms),
+            Some(place) => {
+                self.jump(place, place.ms);
+                self.moment.step = self
+                    .seen
+                    .back()
+                    .map_or_else(String::new, |it| it.what.words());
+            }
             None => {
                 self.stop();
                 self.moment.step = "This is the beginning.".to_owned();
@@ -110,7 +131,7 @@ impl Stage {
             return;
         }
         let deadline_ms = port::ticking_ms() + SEARCH_MS;
-        self.repetition = Some(Repetition::default());
+        (self.repetition, self.points) = (Some(Repetition::default()), Points::off());
         while !self.is_over() && port::ticking_ms() < deadline_ms && self.proceed(u64::MAX) {
             self.world.events.clear();
         }
@@ -147,6 +168,7 @@ impl Stage {
     /// what the page has to learn.
     pub(super) fn repeat(&mut self, to: Place, known_ms: u64, deadline_ms: f64) -> Repetition {
         let checkpoint = self.checkpoint_before(to);
+        let begins_ms = checkpoint.as_ref().map(|it| it.ms);
         let (mut scene, past) = match checkpoint {
             Some(checkpoint) => (checkpoint.scene, checkpoint.past),
             None => (self.first_scene(), Repetition::default()),
@@ -154,6 +176,11 @@ impl Stage {
         self.swap(&mut scene);
         self.changes += 1;
         self.repetition = Some(past);
+        self.points = Points::since(known_ms, begins_ms.is_some_and(|ms| ms > known_ms));
+        match begins_ms {
+            Some(_) => self.record_from_here(),
+            None => self.record(None),
+        }
         self.replay(to, deadline_ms);
         let mut past = self.repetition.take().unwrap_or_default();
         past.forget_until(known_ms);
@@ -169,23 +196,17 @@ impl Stage {
             }
             self.note_past();
             if self.events.is_multiple_of(LOOK_EVERY) {
-                self.forget_sent();
+                self.world.mailbox.clear();
                 if port::ticking_ms() > deadline_ms {
                     return false;
                 }
             }
         }
-        self.forget_sent();
+        self.world.mailbox.clear();
         if to.ms < u64::MAX {
             self.world.agenda.advance_to(to.ms);
         }
         true
-    }
-
-    /// When a run is repeated, nobody waits for what is sent.
-    fn forget_sent(&mut self) {
-        self.world.mailbox.clear();
-        self.world.sent = Some(Vec::new());
     }
 
     /// Tells the page that the cluster is at another moment now.

@@ -5,10 +5,11 @@
 //! - [`live`]: the cluster as it is now, and its client.
 //! - [`replay`]: slow motion. The [`guide`] has a small state of its own.
 //!
-//! Each panel has a module. [`bar`] describes the cluster in a sentence. [`map`],
-//! [`write`](mod@write), [`logs`] and [`keys`] are always visible, next to the guide. [`nodes`],
-//! [`timeline`] and [`load`] share a place, with the tabs of [`panes`]. [`tools`] has everything
-//! else: [`settings`], [`files`], the [`room`], and so on. [`parts`] has what several panels use.
+//! Each panel has a module. [`bar`] describes the cluster in a sentence. [`map`], [`logs`] and
+//! [`diagram`] draw it, with more [`details`] on request. Beside them are the guide,
+//! [`write`](mod@write) and [`keys`], and below them the bar of [`timeline`]. [`tools`] has everything
+//! else: [`nodes`], [`load`], [`settings`], [`files`], the [`room`], and so on. [`parts`] has what
+//! several panels use.
 //! What needs no browser is in [`view_model`].
 //!
 //! `tests/core/imports.rs` checks that modules don't import each other in a circle, and that those
@@ -16,6 +17,8 @@
 
 mod bar;
 mod controls;
+mod details;
+mod diagram;
 mod files;
 mod guide;
 mod keys;
@@ -24,7 +27,6 @@ mod load;
 mod logs;
 mod map;
 mod nodes;
-mod panes;
 mod parts;
 mod preference;
 mod replay;
@@ -43,17 +45,18 @@ use self::bar::notices::Notices;
 use self::bar::shortcuts::{Shortcuts, ShortcutsDialog};
 use self::bar::{Bar, summary, title};
 use self::controls::Controls;
+use self::controls::selected::Selected;
+use self::details::DetailsButton;
+use self::diagram::Diagram;
 use self::files::open::open_dropped;
 use self::files::reset::ResetScreen;
+use self::guide::library::LibraryButton;
 use self::guide::{Guide, GuideState, pointer};
 use self::keys::recent::RecentKeys;
 use self::live::{Client, Live, Reports, updates};
-use self::load::Load;
 use self::logs::Logs;
 use self::logs::entry::Entry;
 use self::map::Map;
-use self::nodes::Nodes;
-use self::panes::{Pane, Panel, Panes, Tabs};
 use self::parts::action::Viewing;
 use self::parts::highlight::mark_node;
 use self::parts::{focus, program};
@@ -63,12 +66,10 @@ use self::shown::Shown;
 use self::shown::entry::EntrySelection;
 use self::shown::keys::KeySource;
 use self::shown::player::Player;
+use self::timeline::View;
 use self::timeline::bar::TimeBar;
-use self::timeline::events::Events;
 use self::timeline::run_bar::RunBar;
-use self::timeline::steps::Steps;
 use self::timeline::verdict::Findings;
-use self::timeline::{Timeline, View};
 use self::tools::Tools;
 use self::write::Write;
 use self::write::judge::Verdict;
@@ -107,7 +108,7 @@ fn mount(cluster: Cluster) {
 #[component]
 fn App(client: Client) -> impl IntoView {
     let (cluster, offers) = (client.cluster(), client.offers());
-    // Whether the tools cover the lab.
+    // Whether the tools are open.
     let tools = RwSignal::new(false);
     // Whether hidden views are drawn, too. Their code is in the part of the program that is loaded
     // later.
@@ -129,64 +130,64 @@ fn App(client: Client) -> impl IntoView {
     let tab_name = title::follow(client, live.status);
     let keys = KeySource::new(client, shown);
     focus::keep(live.status);
-    pointer::follow(guide.pointed, live.status, tools);
+    let selected = Selected::new();
+    pointer::follow(guide.pointed, live.status, tools, selected);
+    live::commands::follow(client, live);
     open_dropped(client);
     let linked = cluster.page.settings().open;
     if !linked.is_empty() {
         spawn_local(player.open_linked(linked));
     }
     let shortcuts = Shortcuts::new(shown, tools, draws_all);
-    let panes = Panes::new();
-    let selection = EntrySelection::new(client, shown, panes);
+    let selection = EntrySelection::new(client, shown);
     let time = View::new(player, live.busy);
     let replay = Replay::new(client, live, player, guide, tools);
+    let details = RwSignal::new(false);
+    // On a phone, the diagram and the logs share a place.
+    let has_diagram = RwSignal::new(false);
     Effect::new(move |_| {
-        if shown.foreign.get() {
-            panes.show(Pane::Events);
-        }
-    });
-    if offers.time && cluster.time.opens_a_run() {
-        panes.show(Pane::Steps);
-    }
-    if room.is_some() {
-        draws_all.set(true);
-    }
-    Effect::new(move |_| {
-        let is_first = matches!(panes.front(), Pane::Nodes | Pane::Write);
-        if !is_first || tools.get() || reports.reset.with(Option::is_some) {
+        if room.is_some() || tools.get() || reports.reset.with(Option::is_some) {
             draws_all.set(true);
         }
     });
     let all = move || draws_all.get();
     view! {
-        <Bar shown controls summary tab_name tools />
+        <Bar shown controls summary tab_name tools is_guided=guide.runs>
+            {offers.control.then(|| view! { <LibraryButton guide /> })}
+        </Bar>
         <Notices client notices=reports.notices />
         {room.map(|room| view! { <RoomBar shown room tools /> })}
         <RunBar player />
-        <main class="lab" class:machines=!offers.control class:foreign=shown.foreign data-front=move || panes.front().id()
+        <main class="lab" class:machines=!offers.control class:foreign=shown.foreign class:messages=has_diagram
             on:pointerover=move |event| {
                 if program::is_whole() {
                     mark_node(&event);
                 }
             }>
-            <Map shown controls replay />
-            <Write client shown controls typed=keys.typed replay show_steps=move |index| selection.ask(index) />
-            {offers.logs.then(|| view! { <Logs shown selection /> })}
-            <RecentKeys shown source=keys />
-            <section class="board" aria-label="More views">
-                <Tabs panes offers><Verdict verdict=reports.verdict /></Tabs>
-                <Panel panes pane=Pane::Nodes><Nodes shown controls /></Panel>
-                {offers.time.then(|| view! { <Panel panes pane=Pane::Steps><Steps client controls virtual_time panes /></Panel> })}
-                <Panel panes pane=Pane::Timeline><Show when=all><Timeline player time /></Show></Panel>
-                <Panel panes pane=Pane::Events><Show when=all><Events player client /></Show></Panel>
-                <Panel panes pane=Pane::Load><Show when=all><Load client /></Show></Panel>
-                <Panel panes pane=Pane::Entry><Show when=all><Entry shown selection /></Show></Panel>
-            </section>
-            <TimeBar player client virtual_time settings time summary panes replay />
-            <Show when=move || shown.foreign.get()><Findings player selection /></Show>
-            {offers.control.then(|| view! { <Guide guide client controls player virtual_time summary /> })}
+            <Map shown controls replay selected details />
+            {offers.logs.then(|| view! {
+                <Logs shown selection named=guide.entry details>
+                    <button class="quiet swap-view" type="button" data-testid="show-diagram" aria-controls="diagram"
+                        aria-expanded=move || has_diagram.get().to_string() on:click=move |_| has_diagram.update(|it| *it = !*it)>
+                        "Messages"
+                    </button>
+                    <DetailsButton details />
+                </Logs>
+            })}
+            <Diagram player client selection selected details />
+            <div class="column">
+                <Show when=move || shown.foreign.get()><Findings player selection /></Show>
+                {offers.control.then(|| view! { <Guide guide client controls player virtual_time summary /> })}
+                <div class="data-panel">
+                    <Write client shown controls typed=keys.typed replay show_steps=move |index| selection.ask(index) />
+                    <RecentKeys shown source=keys />
+                    <Verdict verdict=reports.verdict />
+                </div>
+                <Show when=move || all() || selection.index().is_some()><Entry shown selection /></Show>
+            </div>
+            <TimeBar player client virtual_time time summary replay />
             <Show when=all>
-                <Tools open=tools client shown controls keys shortcuts settings work=reports.work
+                <Tools open=tools client player time replay virtual_time controls keys shortcuts settings work=reports.work
                     measured=reports.measured history=live.history experiment=guide.experiment />
             </Show>
         </main>

@@ -8,7 +8,7 @@ pub struct Preference(&'static str);
 
 /// Shortcuts that are a single key.
 pub const SINGLE_KEYS: Preference = Preference("tabraft.single-keys");
-/// The first write and the first election are replayed without a request.
+/// Writes and elections are replayed without a request.
 pub const REPLAYS: Preference = Preference("tabraft.replays");
 
 impl Preference {

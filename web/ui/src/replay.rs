@@ -13,16 +13,16 @@ use crate::live::{Client, Live};
 use crate::parts::program::is_whole;
 use crate::preference::REPLAYS;
 use crate::shown::player::Player;
-use browser::clock;
-use model::{NodeStatus, Role, State};
-use view_model::replay::election::Known;
-use view_model::replay::{Scene, write};
+use gloo_timers::future::TimeoutFuture;
+use model::{NodeStatus, State, Status};
+use view_model::replay::{Scene, election, write};
+use view_model::text::figures::duration;
 
 /// Afterwards, wait for what the nodes and the browser report.
-const REPORTED: Duration = Duration::from_millis(600);
+const REPORTED_MS: u32 = 500;
 /// If the guide waits for an action, this may be what it waits for. It notices that within this
 /// time.
-const NOTICED: Duration = Duration::from_millis(800);
+const NOTICED_MS: u32 = 800;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum What {
@@ -43,13 +43,15 @@ pub struct Replay {
     live: Live,
     player: Player,
     guide: GuideState,
-    /// Whether the tools cover the map.
+    /// Whether the tools cover the logs and the diagram.
     tools: RwSignal<bool>,
     latest: RwSignal<Option<Tape>>,
     /// The one that is shown, and the place of the scene.
     shown: RwSignal<Option<(Tape, usize)>>,
     /// Whether the next scene comes by itself.
     runs: RwSignal<bool>,
+    /// How fast the scenes follow each other. 1 leaves time to read them.
+    pub speed: RwSignal<f64>,
     /// Number of timers that were set. Older ones are ignored.
     timer: StoredValue<u64>,
     /// What has been replayed without a request.
@@ -78,23 +80,21 @@ impl Replay {
             latest: RwSignal::new(None),
             shown: RwSignal::new(None),
             runs: RwSignal::new(false),
+            speed: RwSignal::new(1.0),
             timer: StoredValue::new(0),
             seen: StoredValue::new(Vec::new()),
             requests: StoredValue::new(0),
         };
-        Effect::new(move |before: Option<u64>| {
-            let now = live.elected.get();
-            // The first one formed the cluster while the page was opened.
-            let is_watched = before.is_some_and(|count| count > 0 && count < now);
-            if now > 0 {
+        Effect::new(move |_| {
+            if let Some(is_watched) = live.elected.get() {
                 replay.soon(move || {
-                    // The first write may be kept before the first election, but it happened later.
-                    if now > 1 || replay.latest.with_untracked(Option::is_none) {
-                        replay.keep(replay.election(), is_watched);
+                    // The first election formed the cluster. A write may be kept before it, but happened later.
+                    if is_watched || replay.latest.with_untracked(Option::is_none) {
+                        let scenes = election::scenes(&live.history.read_value());
+                        replay.keep(Tape::new(What::Election, scenes), is_watched);
                     }
                 });
             }
-            now
         });
         Effect::new(move |_| {
             if guide.asks.get() {
@@ -134,37 +134,20 @@ impl Replay {
     /// Calls `f` once the nodes have reported what has just happened, and the page's whole program
     /// is there.
     fn soon(self, f: impl FnOnce() + 'static) {
-        let guide_asks = self.guide.asks;
-        set_timeout(
-            move || {
-                if !is_whole() {
-                    return self.soon(f);
-                }
-                match guide_asks.get_untracked() {
-                    true => set_timeout(f, NOTICED),
-                    false => f(),
-                }
-            },
-            REPORTED,
-        );
-    }
-
-    fn election(self) -> Tape {
-        let live = self.live;
-        let (voters, cluster) = live.status.with_untracked(|status| {
-            let votes = |n: &&NodeStatus| n.member && n.role != Role::Learner;
-            (
-                status.nodes.iter().filter(votes).count(),
-                status.cluster.clone(),
-            )
+        // The guide holds back its answer until it is known whether there is a replay.
+        let (guide, holds) = (self.guide, u32::from(REPLAYS.is_on().unwrap_or(true)));
+        guide.replays_due.update(|count| *count += holds);
+        spawn_local(async move {
+            TimeoutFuture::new(REPORTED_MS).await;
+            while !is_whole() {
+                TimeoutFuture::new(REPORTED_MS).await;
+            }
+            if guide.asks.get_untracked() {
+                TimeoutFuture::new(NOTICED_MS).await;
+            }
+            f();
+            guide.replays_due.update(|count| *count -= holds);
         });
-        let known = Known {
-            history: &live.history.read_value(),
-            events: &live.events.read_untracked(),
-            voters,
-            cluster: &cluster,
-        };
-        Tape::new(What::Election, live.elections.read_value().last(known))
     }
 
     /// A person reads or writes a key, and wants to see the result. An earlier write isn't replayed
@@ -174,38 +157,19 @@ impl Replay {
         self.end();
     }
 
-    /// Follows a write that this page has just made, to the entry at this index. `began_ms` is when
-    /// it was made.
-    pub fn follow(self, index: u64, began_ms: f64) {
+    /// Follows a write that this page has just made, to the entry at this index.
+    pub fn follow(self, index: u64) {
         let live = self.live;
         if !self.client.offers().logs || live.busy.get_untracked() {
             return;
         }
         let requests = self.requests.get_value();
         self.soon(move || {
-            spawn_local(async move {
-                let Ok(control) = self.client.cluster().control() else {
-                    return;
-                };
-                // Without answers, there is nothing to show.
-                let told = control.nodes.entry(index).await.unwrap_or_default();
-                // What the page shows may be older than the write.
-                let Ok(now) = self.client.cluster().fresh_status().await else {
-                    return;
-                };
-                let before = live.history.with_value(|history| {
-                    let sample = history.at(began_ms)?;
-                    Some(sample.status(&now.cluster))
-                });
-                let known = write::Known {
-                    told: &told,
-                    before: before.as_ref().unwrap_or(&now),
-                    now: &now,
-                    now_ms: clock::cluster_ms(),
-                };
-                let tape = Tape::new(What::Write, write::scenes(index, known));
-                self.keep(tape, self.requests.get_value() == requests);
-            });
+            let scenes = write::scenes(&live.history.read_value(), index);
+            self.keep(
+                Tape::new(What::Write, scenes),
+                self.requests.get_value() == requests,
+            );
         });
     }
 
@@ -224,8 +188,8 @@ impl Replay {
         });
         let is_first = self.seen.with_value(|seen| !seen.contains(&what));
         let is_for_all = what == What::Election && self.client.cluster().room().is_some();
-        let is_expected = self.guide.experiment.with_untracked(Option::is_some)
-            || (is_first || is_for_all) && REPLAYS.is_on().unwrap_or(true);
+        let is_taught = self.guide.experiment.with_untracked(Option::is_some);
+        let is_expected = (is_first || is_for_all || is_taught) && REPLAYS.is_on().unwrap_or(true);
         let is_free = untrack(|| !self.player.shown.is_past())
             && !live.busy.get_untracked()
             && !self.guide.asks.get_untracked()
@@ -258,7 +222,7 @@ impl Replay {
         let Some(scene) = scene else {
             return self.end();
         };
-        let shown_ms = scene.read_ms();
+        let shown_ms = (scene.read_ms() as f64 / self.speed.get_untracked()) as u64;
         self.player.show_scene(scene);
         let mine = self.timer.try_update_value(|n| {
             *n += 1;
@@ -313,52 +277,60 @@ impl Replay {
         self.player.shown.scene().is_some()
     }
 
-    /// All scenes, if the page shows one of them.
-    pub fn scenes(self) -> Vec<Arc<Scene>> {
+    /// Whether the next scene comes by itself.
+    pub fn runs(self) -> bool {
+        self.runs.get()
+    }
+
+    /// All scenes with their statuses, if the page shows one of them.
+    pub fn scenes(self) -> Vec<(Arc<Scene>, Status)> {
         let shown = self
             .shown
             .get_untracked()
             .filter(|_| untrack(|| self.is_on()));
-        shown.map_or_else(Vec::new, |(tape, _)| tape.scenes)
+        let with_status = |scene: Arc<Scene>| {
+            Some((
+                scene.clone(),
+                self.live.history.read_value().status_at(scene.at_ms, "")?,
+            ))
+        };
+        shown
+            .into_iter()
+            .flat_map(|(tape, _)| tape.scenes)
+            .filter_map(with_status)
+            .collect()
     }
 
-    /// What the button does.
+    /// What a button that begins it says.
     pub fn verb(self) -> &'static str {
-        let latest = self
+        match self
             .latest
-            .with(|latest| latest.as_ref().map(|tape| tape.what));
-        match (self.is_on(), self.runs.get(), latest) {
-            (true, true, _) => "Pause",
-            (true, false, _) => "Continue",
-            (false, _, Some(What::Write)) => "Replay the write",
-            (false, _, _) => "Replay the election",
+            .with(|latest| latest.as_ref().map(|tape| tape.what))
+        {
+            Some(What::Write) => "Replay the write",
+            _ => "Replay the election",
         }
     }
 
-    /// Whether there is anything to show. An earlier moment has its own controls.
+    /// Whether there is anything to show.
     pub fn is_offered(self) -> bool {
-        self.is_on() || !self.player.shown.is_past() && self.latest.with(Option::is_some)
+        self.latest.with(Option::is_some)
     }
 
-    /// "Slow replay, 2 of 5". `None` if it isn't shown.
+    /// "Replay, 2 of 5, after 3.1 ms". `None` if it isn't shown.
     pub fn place(self) -> Option<String> {
-        if !self.is_on() {
-            return None;
-        }
-        let place = |(tape, at): &(Tape, usize)| {
-            format!("Slow replay, {} of {}", at + 1, tape.scenes.len())
-        };
-        self.shown.with(|shown| shown.as_ref().map(place))
-    }
-
-    pub fn words(self) -> String {
-        let Some(scene) = self.player.shown.scene() else {
-            return String::new();
-        };
-        match scene.after_ms < 0.5 {
-            true => scene.words.clone(),
-            false => format!("{} (after {:.0} ms)", scene.words, scene.after_ms),
-        }
+        let scene = self.player.shown.scene()?;
+        let (Tape { scenes, .. }, at) = self.shown.get()?;
+        // The scene of a cause may be long before the rest.
+        let began_ms = scenes.get(usize::from(scene.write.is_none()))?.at_ms;
+        let after = (scene.at_ms - began_ms >= 0.05)
+            .then(|| format!(", after {}", duration(scene.at_ms - began_ms)));
+        Some(format!(
+            "Replay, {} of {}{}",
+            at + 1,
+            scenes.len(),
+            after.unwrap_or_default()
+        ))
     }
 }
 

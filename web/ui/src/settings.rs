@@ -77,7 +77,7 @@ pub fn SettingsPanel(client: Client, settings: RwSignal<Settings>) -> impl IntoV
                 <label class="check">
                     <input type="checkbox" data-testid="settings-replays" checked=REPLAYS.is_on().unwrap_or(true)
                         on:change=switch_replays />
-                    <span>"Replay the first write and the first election slowly"</span>
+                    <span>"Replay slowly by itself: the first write, the first election, and those of experiments"</span>
                 </label>
                 <ByAddress settings />
         </section>

@@ -71,3 +71,30 @@ mod tests {
         assert_eq!((progress.step(), progress.done.len()), (1, 1));
     }
 }
+
+/// The index of the first entry that a text names: "entry 5", "Entry 1,200" or "entry-5".
+pub fn named_entry(text: &str) -> Option<u64> {
+    let index = |(at, word): (usize, &str)| {
+        let rest = text[at + word.len()..].strip_prefix([' ', '-'])?;
+        let digits = rest
+            .chars()
+            .take_while(|it| it.is_ascii_digit() || *it == ',');
+        digits
+            .filter(char::is_ascii_digit)
+            .collect::<String>()
+            .parse()
+            .ok()
+    };
+    text.match_indices("ntry").find_map(index)
+}
+
+#[test]
+fn the_first_named_entry_is_found() {
+    let found = [
+        "An entry is new. Entry 1,200, not entry 7.",
+        "log-2 entry-5",
+        "entries 5",
+    ]
+    .map(named_entry);
+    assert_eq!(found, [Some(1_200), Some(5), None]);
+}

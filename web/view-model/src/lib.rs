@@ -7,6 +7,7 @@
 //! - [`text`] has what all panels use to write and read words and numbers.
 //! - Each other module belongs to the panel of its name.
 
+pub mod diagram;
 pub mod guide;
 pub mod history;
 pub mod keys;

@@ -10,7 +10,7 @@ pub enum Target {
 }
 
 /// Each key, the words that follow "go to", and its target.
-pub const SHORTCUTS: [(&str, &str, Target); 12] = [
+pub const SHORTCUTS: [(&str, &str, Target); 13] = [
     (
         "W",
         "the form that writes and reads",
@@ -28,10 +28,19 @@ pub const SHORTCUTS: [(&str, &str, Target); 12] = [
     ),
     ("K", "all keys", Target::Tools(".keys input")),
     ("L", "the logs", Target::Lab("#log-cursor")),
-    ("T", "the timeline", Target::Lab("#timeline-slider")),
+    (
+        "D",
+        "the diagram of messages",
+        Target::Lab("#diagram-cursor"),
+    ),
+    ("T", "the bar for time", Target::Lab("#timeline-slider")),
     ("X", "the guide", Target::Lab(".guide .main")),
-    ("G", "the load generator", Target::Lab(".generator select")),
-    ("E", "the events", Target::Lab(".events .scroll")),
+    (
+        "G",
+        "the load generator",
+        Target::Tools(".generator select"),
+    ),
+    ("E", "the events", Target::Tools(".events .scroll")),
     ("O", "etcd", Target::Tools(".moving input")),
     ("S", "the settings", Target::Tools(".settings input")),
     ("A", "save and share", Target::Tools("#tool-files button")),

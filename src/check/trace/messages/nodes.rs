@@ -3,7 +3,7 @@
 use super::entries::Entries;
 use super::runs::{Rpc, Run};
 use crate::check::trace::log::Log;
-use crate::check::trace::node::{Fate, Message, Node, Role, Told, Vote};
+use crate::check::trace::node::{Call, CallKind, Fate, Message, Node, Role, Told, Vote};
 use crate::check::trace::read::calls::Moment;
 use crate::check::trace::read::rpc::{Kind, Position, Reply};
 
@@ -23,6 +23,31 @@ pub struct Step<'a> {
     pub moment: Moment,
     phase: Phase,
     rpc: Rpc<'a>,
+}
+
+impl Step<'_> {
+    pub fn call(&self) -> Call {
+        let request = &self.rpc.request;
+        let (kind, entries) = match &request.kind {
+            Kind::PreVote => (CallKind::PreVote, None),
+            Kind::Vote(_) => (CallKind::Vote, None),
+            Kind::Snapshot(_) => (CallKind::Snapshot, None),
+            Kind::Append(append) => {
+                let count = append.list.entries.len() as i64;
+                let entries = append
+                    .end()
+                    .map(|end| (end.index.saturating_sub(count - 1), end.index));
+                (CallKind::Append, entries.filter(|_| count > 0))
+            }
+        };
+        let reply = self.rpc.reply().filter(|_| self.phase != Phase::Sent);
+        Call {
+            kind,
+            term: request.term,
+            entries,
+            agrees: reply.map(|reply| reply.agrees),
+        }
+    }
 }
 
 /// The nodes of a run, step by step.

@@ -38,6 +38,9 @@ pub fn install(api: &Api) {
     api.add_for_nodes("openTab", |me, args| async move {
         done(me.nodes.open_tab(args.node(0, "id")?).await)
     });
+    api.add_for_nodes("closeTab", |me, args| async move {
+        done(me.nodes.close_tab(args.node(0, "id")?).await)
+    });
     api.add_for_nodes("partition", |me, args| async move {
         done(me.links.partition(args.groups(0)?).await)
     });

@@ -70,7 +70,7 @@ pub fn install(api: &Api) {
 }
 
 fn answer(now: &Moment) -> Result<JsValue, ApiError> {
-    let coming: Result<Array, ApiError> = now.events.coming.iter().map(event).collect();
+    let coming: Result<Array, ApiError> = now.coming.iter().map(event).collect();
     let runs: Array = now.runs.iter().map(|it| JsValue::from(it.number)).collect();
     object(&[
         ("ms", now.ms.into()),

@@ -10,7 +10,9 @@ use wasm_bindgen_futures::spawn_local;
 
 use super::peers::Peers;
 use crate::workers::{Phase, Workers};
+use browser::clock::unix_ms;
 use browser::lock::{self, Mode};
+use model::point::Point;
 use model::{Update, names, revival};
 
 /// Resolves when a host has died. Its result is an error, because the sender is simply dropped.
@@ -43,6 +45,10 @@ impl Deaths {
             peers.state.borrow_mut().on_ended(id, None);
         }
         peers.page.updates.publish(Update::Died);
+        peers
+            .page
+            .updates
+            .publish(Update::Points(vec![Point::ended(unix_ms(), id)]));
         peers.notify(revival::Input::Died(id));
         peers.on_state_changed();
     }

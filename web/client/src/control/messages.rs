@@ -22,10 +22,12 @@ impl Control {
             TabMessage::Status(status, activity) => {
                 let id = status.id;
                 peers.on_status(from, *status);
-                if let (Some(bytes), Some(connection)) = (activity.data_bytes, peers.connection())
+                if let Some(connection) = peers.connection()
                     && peers.state().leader() == Some(id)
                 {
-                    connection.requests.handle(Input::DataBytes(bytes));
+                    connection
+                        .requests
+                        .handle(Input::DataBytes(activity.data_bytes));
                 }
                 peers.page.updates.publish(Update::Activity(id, activity));
             }
@@ -46,6 +48,12 @@ impl Control {
             TabMessage::Wiped { node } => {
                 peers.state.borrow_mut().forget_node(node);
                 peers.retarget_and_publish();
+            }
+            TabMessage::Points(points) => peers.page.updates.publish(Update::Points(points)),
+            TabMessage::Close { tab } => {
+                if peers.connection().is_some_and(|it| it.tabs.tab == tab) {
+                    crate::page::window::close();
+                }
             }
             TabMessage::Links(links) => self.links.merge(links),
             TabMessage::Configured(changes) => self.settings.merge(changes),

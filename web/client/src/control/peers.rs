@@ -1,6 +1,6 @@
 //! The connection to the other tabs and to the nodes. It keeps this tab's [`ClusterState`] current.
 
-use std::cell::{OnceCell, Ref, RefCell};
+use std::cell::{Cell, OnceCell, Ref, RefCell};
 use std::collections::BTreeSet;
 
 use futures_util::future::join_all;
@@ -38,6 +38,7 @@ pub(crate) struct Peers {
     pub state: RefCell<ClusterState>,
     connection: OnceCell<Connection>,
     listener: OnceCell<Listener>,
+    pub wants_heartbeats: Cell<bool>,
 }
 
 /// What exists once the page has joined the cluster.
@@ -60,6 +61,7 @@ impl Peers {
             state: RefCell::default(),
             connection: OnceCell::new(),
             listener: OnceCell::new(),
+            wants_heartbeats: Cell::new(false),
         }
     }
 
@@ -180,7 +182,7 @@ impl Peers {
         if let Some(connection) = self.connection() {
             warn_if_failed(
                 "ask for the nodes' statuses",
-                connection.tabs.follow(&nodes),
+                connection.tabs.follow(&nodes, self.wants_heartbeats.get()),
             );
         }
     }
@@ -202,6 +204,22 @@ impl Peers {
         };
         self.state.borrow_mut().awaited = nodes(LockState::Pending);
         self.set_running(nodes(LockState::Held));
+        if self.page.offers.disks {
+            let is_open = |name: &str| {
+                locks
+                    .iter()
+                    .any(|(lock, _)| *lock == names::tab_lock(&self.page.name, name))
+            };
+            let closed = self.state.borrow_mut().take_closed_tabs(is_open);
+            for (node, tab) in closed {
+                self.page.events.add(Event::of(
+                    node,
+                    0,
+                    cluster_ms(),
+                    &Occurrence::TabClosed(tab),
+                ));
+            }
+        }
         self.notify(revival::Input::LocksQueried);
     }
 

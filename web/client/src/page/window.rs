@@ -18,3 +18,24 @@ pub fn reload() {
         web_sys::console::error_1(&error);
     }
 }
+
+/// Closes this tab. Browsers allow that only if it has shown no other page. Otherwise, this leaves the page, which ends
+/// its workers just the same.
+pub fn close() {
+    const LEFT: &str =
+        "tabraft has ended in this tab. Your browser doesn't let a page close it, but you can.";
+    let Some(window) = web_sys::window() else {
+        return;
+    };
+    let leave = || {
+        if window.close().is_ok() && window.closed()? {
+            return Ok(());
+        }
+        let text = web_sys::Blob::new_with_str_sequence(&js_sys::Array::of1(&LEFT.into()))?;
+        let text = text.slice_with_f64_and_f64_and_content_type(0.0, text.size(), "text/plain")?;
+        window
+            .location()
+            .replace(&web_sys::Url::create_object_url_with_blob(&text)?)
+    };
+    crate::error::warn_if_failed("close this tab", leave());
+}

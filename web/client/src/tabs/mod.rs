@@ -18,6 +18,7 @@ use crate::error::warn_if_failed;
 use browser::channel::Channel;
 use browser::clock::ticking_ms;
 use model::names::{self, TabId};
+use model::protocol::WANTS_HEARTBEATS;
 use model::protocol::{Action, Reply, TAB_PROTOCOL, TabEnvelope, TabMessage};
 use model::{ApiError, Code};
 
@@ -90,12 +91,12 @@ impl Tabs {
         })
     }
 
-    /// Makes these nodes send their statuses ten times a second, not only once. Call this
+    /// Makes these nodes send their statuses when they change, not only once a second. Call this
     /// regularly, because the nodes stop after a while.
     ///
     /// # Errors
     /// The browser's, if it has no channels.
-    pub fn follow(&self, nodes: &BTreeSet<u64>) -> Result<(), JsValue> {
+    pub fn follow(&self, nodes: &BTreeSet<u64>, with_heartbeats: bool) -> Result<(), JsValue> {
         let mut following = self.following.borrow_mut();
         following.retain(|id, _| nodes.contains(id));
         let mut is_due = ticking_ms() - self.asked_ms.get() >= ASK_EVERY_MS;
@@ -111,7 +112,11 @@ impl Tabs {
             return Ok(());
         }
         self.asked_ms.set(ticking_ms());
-        self.questions.send(&FOLLOW_MS.into())
+        self.questions.send(&FOLLOW_MS.into())?;
+        if with_heartbeats {
+            self.questions.send(&WANTS_HEARTBEATS.into())?;
+        }
+        Ok(())
     }
 
     pub fn send(&self, message: TabMessage) {

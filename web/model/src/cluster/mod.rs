@@ -53,6 +53,8 @@ struct Report {
     status: NodeStatus,
     tab: TabId,
     at_ms: f64,
+    /// Whether the end of that tab has been noticed.
+    is_tab_closed: bool,
 }
 
 /// Inputs. Times are those of a clock that never goes back.
@@ -74,7 +76,15 @@ impl ClusterState {
         {
             self.running.insert(id);
             self.asleep.remove(&id);
-            self.reports.insert(id, Report { status, tab, at_ms });
+            self.reports.insert(
+                id,
+                Report {
+                    status,
+                    tab,
+                    at_ms,
+                    is_tab_closed: false,
+                },
+            );
         }
     }
 
@@ -96,6 +106,27 @@ impl ClusterState {
     /// Sets which nodes have a host. Returns whether that has changed.
     pub fn set_running(&mut self, running: BTreeSet<u64>) -> bool {
         std::mem::replace(&mut self.running, running) != self.running
+    }
+
+    /// The members that don't run and whose last tab has ended, with that tab's name. Each is
+    /// returned once.
+    pub fn take_closed_tabs(&mut self, is_open: impl Fn(&str) -> bool) -> Vec<(u64, String)> {
+        let mut closed = Vec::new();
+        for id in self.members() {
+            let Some(last) = self.reports.get_mut(&id) else {
+                continue;
+            };
+            let name = crate::names::tab_name(&last.tab);
+            if !self.running.contains(&id)
+                && !name.is_empty()
+                && !last.is_tab_closed
+                && !is_open(name)
+            {
+                closed.push((id, name.to_owned()));
+                last.is_tab_closed = true;
+            }
+        }
+        closed
     }
 
     /// Notes that a node was stopped on purpose, or no longer is, before the record is read again.

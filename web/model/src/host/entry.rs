@@ -7,9 +7,15 @@ use tabraft::wire::MemberChange;
 
 use super::steps::Steps;
 use crate::EntryAt;
+use crate::entry::Command;
+use crate::message::shortened;
 
 /// The most characters of a key or value to show. A value can have a million.
 const TOLD_MAX: usize = 120;
+/// The same in the cell of a log, and the most cells that are asked for at once.
+const BRIEF_MAX: usize = 24;
+const COMMANDS_MAX: usize = 32;
+
 /// How many entries [`newest_keys`] reads at most, and after how many bytes it stops.
 const NEWEST_ENTRIES: usize = 128;
 const NEWEST_BYTES: u64 = 2 << 20;
@@ -43,6 +49,51 @@ pub fn newest_keys(node: &Node) -> Vec<String> {
         }
     }
     keys
+}
+
+/// The commands of some entries, as far as the log has them.
+pub fn commands(node: &Node, first: u64, last: u64) -> Vec<Command> {
+    let command = |index| match node.slot(index) {
+        Slot::Entry { term, content, .. } => Some((index, term, brief(&content, term))),
+        _ => None,
+    };
+    (first..=last)
+        .take(COMMANDS_MAX)
+        .filter_map(command)
+        .collect()
+}
+
+/// A command for a cell of the logs.
+fn brief(content: &Content, term: u64) -> String {
+    let text = |bytes: &[u8]| {
+        shortened(
+            &String::from_utf8_lossy(&bytes[..bytes.len().min(4 * BRIEF_MAX + 4)]),
+            BRIEF_MAX,
+        )
+    };
+    match content {
+        Content::Empty => format!("term {term} begins"),
+        Content::Open => "new client".to_owned(),
+        Content::Write {
+            op: Op::Delete { key },
+            ..
+        } => format!("delete {}", text(key.as_bytes())),
+        Content::Write {
+            op: Op::Put { key, value },
+            ..
+        } => format!("{} = {}", text(key.as_bytes()), text(value)),
+        Content::Write {
+            op: Op::Cas { key, value, .. },
+            ..
+        } => format!("swap {} = {}", text(key.as_bytes()), text(value)),
+        Content::Membership(changes) => match changes[..] {
+            [MemberChange::AddVoter(id)] => format!("voter {id}"),
+            [MemberChange::AddLearner(id)] => format!("learner {id}"),
+            [MemberChange::Remove(id)] => format!("{id} leaves"),
+            _ => "new members".to_owned(),
+        },
+        Content::Unknown => "unknown".to_owned(),
+    }
 }
 
 /// The key that an entry writes, if it writes one.

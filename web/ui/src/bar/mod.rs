@@ -33,11 +33,15 @@ pub fn Bar(
     tab_name: Memo<String>,
     /// Whether the tools are open.
     tools: RwSignal<bool>,
+    /// Whether an experiment runs. It says itself what to do.
+    is_guided: RwSignal<bool>,
+    /// Buttons before that of the tools.
+    children: Children,
 ) -> impl IntoView {
     let badge = Memo::new(move |_| summary.with(|s| s.badge));
     let text = Memo::new(move |_| summary.with(|s| s.text.clone()));
     // The button acts on the present, so it is hidden while the past is shown.
-    let help = Memo::new(move |_| match shown.is_past() {
+    let help = Memo::new(move |_| match shown.is_past() || is_guided.get() {
         true => None,
         false => summary.with(|s| s.help),
     });
@@ -68,7 +72,7 @@ pub fn Bar(
                     <svg viewBox="-8 -8 16 16" aria-hidden="true">
                         <path d=move || mark(badge.get())></path>
                     </svg>
-                    {move || badge.get().word().to_uppercase()}
+                    <span>{move || badge.get().word()}</span>
                 </span>
                 <p class="sentence" data-testid="sentence" tabindex="-1" node_ref=words>
                     // Sighted users see the badge; for screen readers its word begins the sentence.
@@ -79,7 +83,7 @@ pub fn Bar(
                 <Remedy controls help action words />
                 <ActionMessage action />
             </div>
-            <ToolsButton tools />
+            <nav aria-label="Page">{children()}<ToolsButton tools /></nav>
             <Announcement shown summary />
         </header>
     }
@@ -113,7 +117,7 @@ fn Remedy(
     };
     let label = move || help.get().map(Help::label).unwrap_or_default();
     view! {
-        <button class="primary" type="button" data-testid="help" node_ref=button on:click=act>
+        <button type="button" data-testid="help" node_ref=button on:click=act>
             {label}
         </button>
     }
@@ -123,7 +127,7 @@ fn Remedy(
 #[component]
 fn ToolsButton(tools: RwSignal<bool>) -> impl IntoView {
     view! {
-        <button class="disclose" type="button" id="tools-open" data-testid="tools"
+        <button class="quiet" type="button" id="tools-open" data-testid="tools"
             aria-expanded=move || tools.get().to_string() aria-controls=TOOLS
             on:click=move |_| tools.update(|open| *open = !*open)>
             "Tools"
@@ -156,7 +160,7 @@ fn Announcement(shown: Shown, summary: Memo<Summary>) -> impl IntoView {
 
 fn class(badge: Badge) -> &'static str {
     match badge {
-        Badge::Healthy => "good",
+        Badge::Healthy => "well",
         Badge::Degraded | Badge::Electing => "warn",
         Badge::NoQuorum | Badge::Broken => "bad",
         Badge::Starting | Badge::Recorded | Badge::Offline => "off",

@@ -26,7 +26,7 @@ const COMPOSING: u32 = 229;
 
 /// Moves the focus to a part of the page.
 fn focus_target(shown: Shown, tools: RwSignal<bool>, target: Target) {
-    if !matches!(target, Target::Tools(_)) {
+    if matches!(target, Target::Lab(_)) {
         tools.set(false);
     }
     let selector = match target {
@@ -62,7 +62,7 @@ fn next_card(shown: Shown) -> String {
 type Row = (&'static [&'static str], &'static str);
 
 /// All other keys of the page, by where they work.
-const OTHERS: [(&str, &[Row]); 4] = [
+const OTHERS: [(&str, &[Row]); 5] = [
     (
         "Everywhere",
         &[
@@ -95,12 +95,24 @@ const OTHERS: [(&str, &[Row]); 4] = [
                 "first entry; newest entry, and follow new ones",
             ),
             (&["+", "-"], "show fewer or more entries"),
-            (&["Enter"], "show the entry's content and steps"),
+            (&["Enter"], "show the entry's content and messages"),
             (&["Esc"], "close them"),
         ],
     ),
     (
-        "On the timeline",
+        "In the diagram",
+        &[
+            (&["←", "→"], "previous or next message or change"),
+            (
+                &["Page Up", "Page Down", "Home"],
+                "scroll forward, back, or to the beginning",
+            ),
+            (&["+", "-"], "zoom in or out"),
+            (&["End", "Esc"], "return to the present"),
+        ],
+    ),
+    (
+        "On the bar for time",
         &[
             (&["←", "→"], "go back or forward in time"),
             (&["Page Up", "Page Down"], "next or previous event"),

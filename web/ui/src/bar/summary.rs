@@ -4,6 +4,7 @@ use leptos::prelude::*;
 
 use crate::shown::Shown;
 use model::State;
+use view_model::history::marks::Ending;
 use view_model::summary::{self, Faults, Summary};
 
 /// `is_offline` says whether this device has lost its connection to a room.
@@ -25,10 +26,25 @@ pub fn describe(shown: Shown, is_offline: bool) -> Summary {
             .nodes
             .iter()
             .filter(|node| node.state == State::Stopped);
-        let crashed = stopped
-            .map(|node| node.id)
-            .filter(|id| shown.has_crashed(*id));
-        let crashed = &crashed.collect::<Vec<_>>();
-        shown.faults(|links| summary::sentence(status, &Faults { links, crashed }))
+        let ended = |how| {
+            stopped
+                .clone()
+                .map(|node| node.id)
+                .filter(move |id| shown.ending(*id) == how)
+        };
+        let crashed = &ended(Ending::Crashed).collect::<Vec<_>>();
+        let closed = &ended(Ending::TabClosed)
+            .map(|id| (id, shown.home(id).tab))
+            .collect::<Vec<_>>();
+        shown.faults(|links| {
+            summary::sentence(
+                status,
+                &Faults {
+                    links,
+                    crashed,
+                    closed,
+                },
+            )
+        })
     })
 }

@@ -5,35 +5,43 @@ use leptos::prelude::*;
 use super::Controls;
 use crate::parts::action::{ActionMessage, ActionStatus};
 
-/// The buttons that add nodes. Beside them are their results and those of the rows' buttons.
+fn add(controls: Controls, action: ActionStatus, learner: bool) {
+    let cluster = controls.client.cluster();
+    action.take(async move {
+        let id = cluster
+            .control()?
+            .members
+            .change(model::membership::Goal::Add { id: None, learner })
+            .await?;
+        Ok(format!(
+            "Node {id} has joined and is a {}.",
+            if learner { "learner" } else { "voter" }
+        ))
+    });
+}
+
+/// The button on the map.
+#[component]
+pub fn AddNode(controls: Controls, action: ActionStatus) -> impl IntoView {
+    view! {
+        <button class="quiet" type="button" data-testid="map-add-node" hidden=move || action.is_refused()
+            on:click=move |_| add(controls, action, false)>"+ Add a node"</button>
+    }
+}
+
+/// The buttons below the table. Beside them are their results and those of the rows' buttons.
 #[component]
 pub fn Adding(controls: Controls, of_rows: ActionStatus) -> impl IntoView {
     let action = ActionStatus::keeping();
-    let add = move |learner: bool| {
-        let cluster = controls.client.cluster();
-        action.take(async move {
-            let id = cluster
-                .control()?
-                .members
-                .change(model::membership::Goal::Add { id: None, learner })
-                .await?;
-            let what = if learner {
-                "is a learner"
-            } else {
-                "is a voter"
-            };
-            Ok(format!("Node {id} has joined and {what}."))
-        });
-    };
     view! {
         <div class="acts adding" role="group" aria-label="Add nodes">
             <button type="button" data-testid="add-node" aria-disabled=move || action.disabled()
-                on:click=move |_| add(false)
+                on:click=move |_| add(controls, action, false)
                 title="Starts a new node in this tab. It copies the log as a learner, then becomes a voter">
                 "Add node"
             </button>
             <button type="button" data-testid="add-learner" aria-disabled=move || action.disabled()
-                on:click=move |_| add(true)
+                on:click=move |_| add(controls, action, true)
                 title="Starts a node that gets the log but has no vote">
                 "Add learner"
             </button>

@@ -12,8 +12,9 @@ use super::selected::{Actions, Selected, Selection};
 use crate::parts::action::ActionStatus;
 use crate::parts::focus::focus;
 use crate::parts::input::has_modifier;
+use crate::parts::size::rem;
 use model::{ApiError, LinkFault};
-use view_model::map::ring::{Frame, Link};
+use view_model::map::ring::Link;
 use view_model::shortcuts::letter;
 use view_model::summary::Help;
 
@@ -23,7 +24,6 @@ use view_model::summary::Help;
 pub fn LinkButtons(
     controls: Controls,
     links: Vec<Link>,
-    frame: Frame,
     action: ActionStatus,
     selected: Selected,
 ) -> impl IntoView {
@@ -61,7 +61,7 @@ pub fn LinkButtons(
         );
     };
     let buttons = links.into_iter().enumerate().map(|(i, link)| {
-        view! { <LinkButton controls link frame action selected i current /> }
+        view! { <LinkButton controls link action selected i current /> }
     });
     view! {
         <div class="link-buttons" role="toolbar" aria-label="Links; arrow keys move between them"
@@ -75,7 +75,6 @@ pub fn LinkButtons(
 fn LinkButton(
     controls: Controls,
     link: Link,
-    frame: Frame,
     action: ActionStatus,
     selected: Selected,
     i: usize,
@@ -83,8 +82,7 @@ fn LinkButton(
 ) -> impl IntoView {
     let ways = controls.ways(link.pair());
     let words = move || ways.get().words(link.pair());
-    let (left, top) = frame.percent(link.at(0.5));
-    let width = frame.width_percent(link.length());
+    let middle = link.at(0.5);
     let turn = link.degrees();
     let act = move |event: MouseEvent| {
         current.set(i);
@@ -96,8 +94,8 @@ fn LinkButton(
     };
     view! {
         <button type="button" title=format!("Link {}–{}", link.a, link.b) aria-label=words
-            style:left=format!("{left:.2}%") style:top=format!("{top:.2}%")
-            style:width=format!("{width:.2}%") style=("--turn", format!("{turn:.1}deg"))
+            style:left=rem(middle.x) style:top=rem(middle.y)
+            style:width=rem(link.length()) style=("--turn", format!("{turn:.1}deg"))
             data-testid=format!("link-{}-{}", link.a, link.b)
             tabindex=move || if current.get() == i { "0" } else { "-1" }
             on:focus=move |_| current.set(i) on:click=act></button>
@@ -136,15 +134,9 @@ async fn set(controls: Controls, (a, b): (u64, u64), cut: bool) -> Result<String
 #[component]
 pub fn Heal(controls: Controls, action: ActionStatus) -> impl IntoView {
     let faulty = Memo::new(move |_| controls.live.faults.with(|f| !f.is_empty()));
-    let heal = move |_| {
-        if !faulty.get_untracked() {
-            return action.say("All links work.".to_owned());
-        }
-        controls.help(action, Help::Heal);
-    };
     view! {
-        <button type="button" data-testid="heal" on:click=heal title="Makes all links work again"
-            aria-disabled=move || (!faulty.get()).then_some("true")>
+        <button type="button" data-testid="heal" title="Makes all links work again" hidden=move || !faulty.get() || action.is_refused()
+            on:click=move |_| controls.help(action, Help::Heal)>
             "Heal"
         </button>
     }

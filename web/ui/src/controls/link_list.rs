@@ -11,7 +11,7 @@ use crate::parts::focus::focus;
 use model::{ApiError, LinkFault};
 use view_model::map::impairment::{ImpairmentKind, KINDS, MEASURES, Measure, deed, words};
 use view_model::map::link_filter::{LISTED_MAX, LinkFilter};
-use view_model::map::ring::{self, Link};
+use view_model::map::ring;
 use view_model::map::ways::Ways;
 
 /// The link in the list whose form is open, if any.
@@ -20,10 +20,7 @@ type Edited = RwSignal<Option<(u64, u64)>>;
 #[component]
 pub fn LinkList(controls: Controls, viewing: Memo<bool>) -> impl IntoView {
     let edited = Edited::new(None);
-    let pairs = Memo::new(move |_| {
-        let links = controls.live.members.with(|ids| ring::links(ids));
-        links.iter().map(Link::pair).collect::<Vec<_>>()
-    });
+    let pairs = Memo::new(move |_| controls.live.members.with(|ids| ring::pairs(ids)));
     let count = move || {
         let faulty = controls.live.faults.with(Vec::len);
         match faulty {

@@ -4,13 +4,15 @@
 //! stopped now. Only this folder can read that from [`Controls`]. Views just pass it on.
 //!
 //! - [`verb`] runs the actions on a node. [`verb_button`] and [`more`] have their buttons, and
-//!   [`question`] asks before destructive ones. [`add_nodes`] adds nodes.
+//!   [`question`] asks before destructive ones. [`add_nodes`] adds nodes, and [`close_tab`] ends
+//!   a tab.
 //! - [`link_buttons`] and [`link_list`] change single links; [`partition`] and [`cut_off`] separate
 //!   nodes. [`selected`] knows which of their menus is open.
 //! - [`read_target`] chooses the node to ask, and [`simulation`] changes the single events of a
 //!   simulated cluster.
 
 pub mod add_nodes;
+pub mod close_tab;
 pub mod cut_off;
 pub mod link_buttons;
 pub mod link_list;

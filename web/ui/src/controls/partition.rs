@@ -95,7 +95,7 @@ impl Choice {
 
     /// Opens the form with the current partition or, if there is none, with the leader in a
     /// minority.
-    fn toggle(self) {
+    pub fn toggle(self) {
         if untrack(|| self.selected.is(Selection::Split)) {
             return self.selected.leave();
         }
@@ -123,7 +123,7 @@ impl Choice {
 #[component]
 pub fn PartitionButton(choice: Choice) -> impl IntoView {
     view! {
-        <button class="disclose" type="button" data-testid="partition"
+        <button class="quiet" type="button" data-testid="partition" hidden=choice.viewing
             aria-expanded=move || choice.is_open().to_string() aria-controls="partition"
             on:click=move |_| choice.toggle()>
             "Split network"

@@ -17,8 +17,8 @@ use model::ApiError;
 pub enum Selection {
     Node(u64),
     Link(u64, u64),
-    /// A message of a simulated cluster, by its number.
-    Message(u64),
+    /// A coming event of a simulated cluster, by its number.
+    Event(u64),
     /// The form that splits the network.
     Split,
 }
@@ -29,16 +29,19 @@ impl Selection {
         match self {
             Self::Node(id) => format!("[data-testid=map-open-{id}]"),
             Self::Link(a, b) => format!("[data-testid=link-{a}-{b}]"),
-            Self::Message(id) => format!("[data-testid=message-{id}]"),
-            Self::Split => "[data-testid=partition]".to_owned(),
+            Self::Event(id) => format!("[data-testid=coming-{id}]"),
+            Self::Split => {
+                "#map-details:not([hidden]) [data-testid=partition], .node-buttons button"
+                    .to_owned()
+            }
         }
     }
 
     /// The selector of everything that belongs to it. Clicks there don't close it.
     fn surroundings(self) -> &'static str {
         match self {
-            Self::Node(_) | Self::Link(..) | Self::Message(_) => {
-                ".menu, .node-buttons, .link-buttons, .in-flight"
+            Self::Node(_) | Self::Link(..) | Self::Event(_) => {
+                ".menu, .node-buttons, .link-buttons, .in-flight, .coming"
             }
             // People choose the sides on the map.
             Self::Split => ".map",
@@ -61,7 +64,8 @@ impl Selected {
                 .and_then(|target| target.dyn_into::<Element>().ok());
             let belongs = |target: Element| {
                 let around = target.closest(it.surroundings());
-                matches!(around, Ok(Some(_)))
+                // What was clicked may have been replaced by now.
+                matches!(around, Ok(Some(_))) || !target.is_connected()
             };
             if !target.is_some_and(belongs) {
                 selected.leave();

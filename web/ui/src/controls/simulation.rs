@@ -14,8 +14,7 @@ pub fn EventActions(
     id: u64,
     is_message: bool,
     /// Called after each action.
-    #[prop(optional)]
-    then: Option<Callback<()>>,
+    then: Callback<()>,
 ) -> impl IntoView {
     let all = [
         ("Now", "now", "Lets it happen now", Meddling::Now),
@@ -37,38 +36,33 @@ pub fn EventActions(
     let buttons = all.into_iter().take(possible).map(|(label, hook, title, how)| {
         let act = move |_| {
             controls.client.direct( &ToSimulation::Meddle(id, how));
-            if let Some(then) = then {
-                then.run(());
-            }
+            then.run(());
         };
         view! { <button type="button" title=title data-testid=format!("{hook}-{id}") on:click=act>{label}</button> }
     });
     view! { <span class="acts">{buttons.collect_view()}</span> }
 }
 
-/// The election timers: when one expires, its node starts an election.
+/// Lets a node's election timer expire, if it has one. `then` is called afterwards.
 #[component]
-pub fn Timers(controls: Controls) -> impl IntoView {
-    let ids = Memo::new(move |_| {
-        let timers = controls.live.timers.with(|all| {
-            let running = all.iter().filter(|(_, timer)| timer.timeout > 0);
-            running.map(|(id, _)| *id).collect::<Vec<_>>()
-        });
-        let expires = |id: &u64| {
-            controls.live.status.with(|s| {
-                let node = s.nodes.iter().find(|node| node.id == *id);
-                *id != s.leader && node.is_some_and(|node| node.state == State::Running)
-            })
-        };
-        timers.into_iter().filter(expires).collect::<Vec<_>>()
-    });
+pub fn ExpireTimer(controls: Controls, id: u64, then: impl Fn() + 'static) -> impl IntoView {
+    let has_timer = move || {
+        controls.live.status.with(|status| {
+            id != status.leader
+                && status
+                    .nodes
+                    .iter()
+                    .any(|node| node.id == id && node.state == State::Running)
+        })
+    };
+    let expire = move |_| {
+        controls.client.direct(&ToSimulation::ExpireTimer(id));
+        then();
+    };
     view! {
-        <p class="timers" hidden=move || ids.with(Vec::is_empty)>
-            "Let an election timer expire: "
-            <For each=move || ids.get() key=|id| *id let:id>
-                <button type="button" data-testid=format!("expire-{id}")
-                    on:click=move |_| controls.client.direct( &ToSimulation::ExpireTimer(id))>{format!("Node {id}")}</button>
-            </For>
-        </p>
+        <div hidden=move || !has_timer()>
+            <button type="button" data-testid=format!("expire-{id}") on:click=expire>"Time out"</button>
+            <span>"Its election timer expires now"</span>
+        </div>
     }
 }

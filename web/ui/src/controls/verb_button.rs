@@ -114,10 +114,12 @@ pub fn Remedy(node: NodeControls) -> impl IntoView {
     }
 }
 
-/// The buttons in a node's menu on the map.
+/// The buttons in a node's menu on the map, each with what it does.
 #[component]
-pub fn MenuVerbs(node: NodeControls, actions: Actions) -> impl IntoView {
-    let verbs = common_verbs(node.allowed).into_iter();
+pub fn MenuVerbs(node: NodeControls, actions: Actions, has_tabs: bool) -> impl IntoView {
+    let verbs = common_verbs(node.allowed)
+        .into_iter()
+        .chain(has_tabs.then(|| Signal::stored(Verb::OpenTab)));
     verbs
         .map(|verb| view! { <VerbItem node verb actions /> })
         .collect_view()
@@ -140,12 +142,13 @@ fn VerbItem(node: NodeControls, verb: Signal<Verb>, actions: Actions) -> impl In
         });
     };
     view! {
-        <button type="button" on:click=act
-            data-testid=move || format!("{}-{id}", verb.get().hook())
-            title=move || verb.get().meaning()
-            aria-disabled=move || obstacle.get().map(|_| "true")>
-            {move || verb.get().label()}
-        </button>
+            <div>
+                <button type="button" on:click=act data-testid=move || format!("{}-{id}", verb.get().hook())
+                    aria-disabled=move || obstacle.get().map(|_| "true")>
+                    {move || verb.get().label()}
+                </button>
+                <span>{move || verb.get().meaning()}</span>
+            </div>
     }
 }
 
@@ -157,6 +160,7 @@ fn done(verb: Verb, id: u64) -> Option<String> {
         Verb::Start => "has started",
         Verb::Pause => "is paused",
         Verb::Resume => "continues",
+        Verb::OpenTab => "has moved to a new tab",
         _ => return None,
     };
     Some(format!("Node {id} {did}."))

@@ -6,6 +6,7 @@ use leptos::prelude::*;
 
 use super::GuideState;
 use super::obstacle::{Help, Obstacle};
+use super::terms::Terms;
 use super::trial::{Phase, Trial};
 use crate::controls::Controls;
 use crate::live::{Client, VirtualTime};
@@ -15,8 +16,8 @@ use crate::parts::visible_text::sentence;
 use crate::shown::player::Player;
 use crate::signal::set_if_changed;
 use client::experiments::{Experiment, Finding, Step, Taker};
-use view_model::guide::Progress;
-use view_model::text::glossary::meaning;
+use view_model::guide::{Progress, named_entry};
+use view_model::text::glossary::{meaning, split};
 
 /// With `begins`, the experiment starts at once.
 #[component]
@@ -59,15 +60,22 @@ pub fn Lesson(
         }
         again
     });
+    // A reminder to take a step ends with that step.
+    Effect::new(move |_| {
+        if matches!(phase.get(), Phase::Explains | Phase::Works) {
+            trial.action.clear();
+        }
+    });
     let runs = Memo::new(move |_| !matches!(phase.get(), Phase::Idle | Phase::Over));
     let leave = move |_| match runs.get_untracked() {
         true => trial.stop(),
-        false => guide.open(None),
+        false => guide.open(None, false),
     };
     Effect::new(move |_| {
         let asks = matches!(phase.get(), Phase::Asks | Phase::Announces);
         guide.asks.set(asks);
         guide.step.set(at());
+        set_if_changed(guide.runs, runs.get());
     });
     Effect::new(move |_| {
         let now = trial.progress.get().now;
@@ -76,44 +84,41 @@ pub fn Lesson(
     on_cleanup(move || {
         guide.asks.set(false);
         guide.pointed.set(String::new());
+        guide.entry.set(None);
+        guide.runs.set(false);
     });
+    // What a step has shown is told only after its replay.
+    let is_held = Memo::new(move |_| phase.get() == Phase::Explains && guide.replays_due.get() > 0);
     let about = it.about.clone();
     let steps = it.steps.iter().cloned().enumerate();
     let steps = steps.map(|(n, step)| view! { <StepLine n step trial /> });
     view! {
-        <div class="head">
-            <button type="button" data-testid=move || if runs.get() { "stop-it" } else { "guide-back" } on:click=leave>
-                {move || if runs.get() { "End" } else { "‹ All" }}
-                // There is no room for this on a phone.
-                <span class="long" hidden=move || !runs.get()>" experiment"</span>
-            </button>
-            <span class="label">
-                <button type="button" data-testid="step-before" hidden=move || !runs.get()
-                    aria-disabled=move || (trial.shown() == 0).then_some("true")
-                    title="Shows the step before, and the cluster as it was then" on:click=move |_| trial.back()>
-                    "‹"<span class="unseen">" Previous step"</span>
+        <div class="lesson" class:runs=runs>
+            <div class="head">
+                <h2 id="guide-title">{it.title.clone()}</h2>
+                <span class="label">{place}</span>
+                <button class="quiet" type="button" data-testid=move || if runs.get() { "stop-it" } else { "guide-back" } on:click=leave>
+                    {move || if runs.get() { "End" } else { "Close" }}
                 </button>
-                {place}
-            </span>
+            </div>
+            <div class="page" role="region" tabindex="0" aria-labelledby="guide-title" data-testid="lesson">
+                {move || match phase.get() {
+                    Phase::Idle => view! { <p>{about.clone()}</p> <ObstacleMessage trial /> }.into_any(),
+                    Phase::Over => view! { <Findings trial /> }.into_any(),
+                    _ => view! { <Now guide virtual_time trial is_held /> }.into_any(),
+                }}
+                <ActionMessage action=trial.action hook="experiment-told" />
+                <ol class="taken">{steps.collect_view()}</ol>
+                <p class="links" hidden=runs>
+                    // Opens a new tab, because leaving this one would end the nodes that it hosts.
+                    <a href=it.link.clone() target="_blank" rel="noopener" node_ref=own_cluster>
+                        "Open in a new cluster"
+                    </a>
+                    <CopyLink client experiment=guide.experiment action=trial.action hook="share-experiment" explains=true />
+                </p>
+            </div>
+            <Buttons guide controls trial next own_cluster is_held />
         </div>
-        <div class="page" data-testid="lesson">
-            <h2 id="guide-title">{it.title.clone()}</h2>
-            {move || match phase.get() {
-                Phase::Idle => view! { <p>{about.clone()}</p> <ObstacleMessage trial /> }.into_any(),
-                Phase::Over => view! { <Findings trial /> }.into_any(),
-                _ => view! { <Now virtual_time trial /> }.into_any(),
-            }}
-            <ActionMessage action=trial.action hook="experiment-told" />
-            <ol class="taken">{steps.collect_view()}</ol>
-            <p class="links" hidden=runs>
-                // Opens a new tab, because leaving this one would end the nodes that it hosts.
-                <a href=it.link.clone() target="_blank" rel="noopener" node_ref=own_cluster>
-                    "Open in a new cluster"
-                </a>
-                <CopyLink client experiment=guide.experiment action=trial.action hook="share-experiment" explains=true />
-            </p>
-        </div>
-        <Buttons guide controls trial next own_cluster />
     }
 }
 
@@ -128,7 +133,12 @@ fn ObstacleMessage(trial: Trial) -> impl IntoView {
 
 /// The current step, or the one that was just completed.
 #[component]
-fn Now(virtual_time: VirtualTime, trial: Trial) -> impl IntoView {
+fn Now(
+    guide: GuideState,
+    virtual_time: VirtualTime,
+    trial: Trial,
+    is_held: Memo<bool>,
+) -> impl IntoView {
     let at = Memo::new(move |_| trial.shown());
     let step = Memo::new(move |_| {
         let step = trial
@@ -136,7 +146,9 @@ fn Now(virtual_time: VirtualTime, trial: Trial) -> impl IntoView {
             .with_value(|it| it.steps.get(at.get()).cloned());
         step.map(StepTexts::new).unwrap_or_default()
     });
-    let is_done = move || trial.phase.get() == Phase::Explains || trial.again.get().is_some();
+    let is_done = move || {
+        trial.phase.get() == Phase::Explains && !is_held.get() || trial.again.get().is_some()
+    };
     // To act at an exact moment, the page itself goes from one event to the next.
     let is_stopped = Memo::new(move |_| {
         let works = trial.phase.get() == Phase::Works;
@@ -158,16 +170,32 @@ fn Now(virtual_time: VirtualTime, trial: Trial) -> impl IntoView {
             .cloned()
             .unwrap_or_default()
     });
-    let terms = move || {
-        let terms = step.get().terms.into_iter();
-        let found = terms.filter_map(|it| meaning(&it));
-        found
-            .map(|(word, meaning)| {
-                view! {
-                    <p><b>{word}</b>": " {meaning}</p>
-                }
-            })
-            .collect_view()
+    let terms = Terms::new();
+    Effect::new(move |_| {
+        let text = if is_done() {
+            told.with(|it| format!("{} {}", it.seen, it.why))
+        } else {
+            guide.pointed.get()
+        };
+        set_if_changed(guide.entry, named_entry(&text));
+        terms.close();
+    });
+    let why = move || terms.mark(&told.read().why, &step.read().terms);
+    // The step's other terms can be looked up, too.
+    let others = move || {
+        let (why, all) = (told.read().why.clone(), step.read().terms.clone());
+        let used = split(&why, &all);
+        let others: Vec<&str> = all
+            .iter()
+            .copied()
+            .filter(|term| used.iter().all(|(_, it)| *it != Some(*term)))
+            .collect();
+        (is_done() && !others.is_empty()).then(|| {
+            terms.mark(
+                &format!("See also: {}", others.join(", ").to_lowercase()),
+                &others,
+            )
+        })
     };
     view! {
         <div data-testid="guide-now" role="status">
@@ -176,14 +204,13 @@ fn Now(virtual_time: VirtualTime, trial: Trial) -> impl IntoView {
             <p class="predict" class:answered=is_done hidden=move || step.with(|it| it.predict.is_empty())>
                 {move || step.get().predict}
             </p>
-            <p class="do" hidden=is_done><b>{move || step.get().who}</b> {move || step.get().words}</p>
+            <p class="do" hidden=is_done>{move || step.get().words}</p>
             <p class="missing" hidden=is_done>{missing}</p>
             <p class="seen" hidden=move || !is_done()>{move || told.with(|it| sentence(&it.seen))}</p>
-            <p class="why" hidden=move || !is_done() || told.with(|it| it.why.is_empty())>
-                <b>"Why? "</b>{move || told.with(|it| it.why.clone())}
-            </p>
+            <p class="why" hidden=move || !is_done() || told.with(|it| it.why.is_empty())><b>"Why? "</b>{why}</p>
         </div>
-        <div class="terms">{terms}</div>
+        <p class="terms">{others}</p>
+        {terms.definition()}
     }
 }
 
@@ -192,29 +219,30 @@ fn Now(virtual_time: VirtualTime, trial: Trial) -> impl IntoView {
 struct StepTexts {
     title: String,
     predict: String,
-    who: &'static str,
     words: String,
-    terms: Vec<String>,
+    terms: Vec<&'static str>,
 }
 
 impl StepTexts {
     fn new(step: Step) -> Self {
-        let (who, words) = match step.taker {
-            Taker::Person => ("Do: ", step.words),
-            Taker::Page => ("", step.words),
-            Taker::Nobody => ("Watch: ", "the page reports what it sees.".to_owned()),
-        };
         Self {
             title: step.title,
             predict: step.predict,
-            who,
-            words,
-            terms: step.terms,
+            words: if step.taker == Taker::Nobody {
+                "Watch the cluster.".to_owned()
+            } else {
+                step.words
+            },
+            terms: step
+                .terms
+                .iter()
+                .filter_map(|it| Some(meaning(it)?.0))
+                .collect(),
         }
     }
 }
 
-/// The two buttons that lead through an experiment.
+/// The buttons that lead through an experiment.
 #[component]
 fn Buttons(
     guide: GuideState,
@@ -222,9 +250,24 @@ fn Buttons(
     trial: Trial,
     next: Option<Experiment>,
     own_cluster: NodeRef<html::A>,
+    is_held: Memo<bool>,
 ) -> impl IntoView {
     let (phase, obstacle) = (trial.phase, trial.obstacle);
     let next = StoredValue::new(next);
+    // The label of the button that takes the step that waits for a person, if it has one.
+    let own_button = Memo::new(move |_| {
+        let label = trial
+            .experiment
+            .read_value()
+            .steps
+            .get(trial.shown())?
+            .button
+            .clone();
+        (phase.get() == Phase::Asks && !label.is_empty()).then_some(label)
+    });
+    // Browsers open only one tab for each press.
+    let opens_tabs = trial.experiment.read_value().portable;
+    let runs = move || !matches!(phase.get(), Phase::Idle | Phase::Over);
     let may_not = move || trial.action.is_refused() || trial.is_checking.get();
     let is_free = move || obstacle.with(Option::is_none);
     // Always the same element, so that it keeps the focus and its place.
@@ -239,6 +282,7 @@ fn Buttons(
             return "Next".to_owned();
         }
         let words = match phase.get() {
+            Phase::Asks => return own_button.get().unwrap_or_else(|| "Next".to_owned()),
             Phase::Idle => match obstacle.get() {
                 Some(it) => return it.label(),
                 None => "Start",
@@ -253,8 +297,9 @@ fn Buttons(
     let is_off = move || match phase.get() {
         _ if trial.again.get().is_some() => false,
         Phase::Idle => may_not(),
-        Phase::Asks | Phase::Works => true,
-        _ => false,
+        Phase::Asks => own_button.with(Option::is_none),
+        Phase::Works => true,
+        _ => is_held.get(),
     };
     let act = move |_| match phase.get_untracked() {
         _ if trial.forth() => {}
@@ -267,8 +312,13 @@ fn Buttons(
             }
             Some(it) => it.remove(controls, trial.action),
         },
+        Phase::Explains if is_held.get_untracked() => {}
         Phase::Announces | Phase::Explains => trial.next(),
-        Phase::Over => guide.open(next.with_value(|it| it.as_ref().map(|it| it.id.clone()))),
+        Phase::Over => match next.get_value() {
+            Some(next) => guide.open(Some(next.id), false),
+            None => guide.lists.set(true),
+        },
+        Phase::Asks if own_button.with_untracked(Option::is_some) => trial.help(),
         Phase::Asks => trial
             .action
             .say("Do the step first, or press Do it for me.".to_owned()),
@@ -296,12 +346,17 @@ fn Buttons(
     let must_move = |it: &Option<Obstacle>| it.as_ref().is_some_and(|it| it.help == Help::Move);
     view! {
         <div class="acts">
+            <button type="button" data-testid="step-before" hidden=move || !runs()
+                aria-disabled=move || (trial.shown() == 0).then_some("true")
+                title="Shows the step before, and the cluster as it was then" on:click=move |_| trial.back()>
+                "Back"
+            </button>
             <button class="primary main" type="button" data-testid=hook on:click=act
                 aria-disabled=move || is_off().then_some("true")>
                 {label}
             </button>
             <button type="button" data-testid=other_hook on:click=other
-                hidden=move || phase.get() == Phase::Idle && obstacle.with(must_move)
+                hidden=move || phase.get() == Phase::Idle && obstacle.with(must_move) || opens_tabs && !runs()
                 aria-disabled=move || other_is_off().then_some("true")>
                 {other_label}
             </button>
@@ -309,14 +364,14 @@ fn Buttons(
     }
 }
 
-/// A line in the list of steps.
+/// A mark in the row of steps.
 #[component]
 fn StepLine(n: usize, step: Step, trial: Trial) -> impl IntoView {
     let state = move || {
         trial.progress.with(|p| match (p.done.len() > n, &p.now) {
-            (_, Some(now)) if now.step == n => ("now", "Now", "●"),
-            (true, _) => ("done", "Done", "✓"),
-            (false, _) => ("", "To do", "○"),
+            (_, Some(now)) if now.step == n => ("now", "Now"),
+            (true, _) => ("done", "Done"),
+            (false, _) => ("", "To do"),
         })
     };
     let title = match step.title.is_empty() {
@@ -326,8 +381,7 @@ fn StepLine(n: usize, step: Step, trial: Trial) -> impl IntoView {
     view! {
         <li class=move || state().0 data-testid=format!("step-{n}")>
             <span class="unseen">{move || state().1} " "</span>
-            <span aria-hidden="true">{move || state().2} " "</span>
-            {title}
+            <span class="unseen">{title}</span>
         </li>
     }
 }

@@ -1,41 +1,61 @@
-//! The guide beside the lab: a welcome with the list of experiments, or the open [`lesson`].
+//! The guide beside the lab: a welcome, the [`library`] of experiments, or the open [`lesson`]. The
+//! [`narrator`] takes its place during a replay.
 
 mod lesson;
+pub mod library;
+mod narrator;
 mod obstacle;
 pub mod pointer;
+mod terms;
 mod trial;
 
 use leptos::prelude::*;
 
 use self::lesson::Lesson;
+use self::library::Library;
+use self::narrator::Narrator;
 use crate::controls::Controls;
 use crate::live::{Client, VirtualTime};
 use crate::parts::focus::focus_first;
 use crate::shown::Shown;
 use crate::shown::player::Player;
+use crate::signal::set_if_changed;
 use client::experiments::{self, CHANGED, Experiment};
-use view_model::summary::Summary;
+use view_model::summary::{Badge, Summary};
 
-/// The experiment that the welcome's main button starts.
-const FIRST: &str = "leader-crash";
+/// The experiment that the welcome's button starts, and its label: with tabs, and without.
+const FIRST: [(&str, &str); 2] = [
+    ("close-tab", "Close the leader's tab"),
+    ("leader-crash", "Crash the leader"),
+];
 
 /// What the rest of the page knows of the guide.
 #[derive(Clone, Copy, Default)]
 pub struct GuideState {
     /// The open experiment.
     pub experiment: RwSignal<Option<String>>,
-    /// Its current step.
+    /// Whether it runs, and its current step.
+    pub runs: RwSignal<bool>,
     pub step: RwSignal<usize>,
     /// Whether that waits for an action. The map must show the present then.
     pub asks: RwSignal<bool>,
-    /// The test ids of what the step refers to.
+    /// The test ids of what the step refers to, and the entry that it names.
     pub pointed: RwSignal<String>,
+    pub entry: RwSignal<Option<u64>>,
+    /// How many replays may be about to begin.
+    pub replays_due: RwSignal<u32>,
+    /// Whether the list of experiments is shown.
+    lists: RwSignal<bool>,
+    /// Is set whenever an experiment is opened: whether it starts at once.
+    begins: RwSignal<bool>,
 }
 
 impl GuideState {
     /// Opens an experiment and focuses its main button.
-    fn open(self, id: Option<String>) {
+    fn open(self, id: Option<String>, begins: bool) {
         self.experiment.set(id);
+        self.begins.set(begins);
+        self.lists.set(false);
         // Wait until it is drawn.
         request_animation_frame(|| _ = focus_first(".guide .main"));
     }
@@ -50,39 +70,59 @@ pub fn Guide(
     virtual_time: VirtualTime,
     summary: Memo<Summary>,
 ) -> impl IntoView {
-    let library = RwSignal::new(experiments::list());
-    let changed = window_event_listener_untyped(CHANGED, move |_| library.set(experiments::list()));
+    let library = RwSignal::new(Vec::new());
+    let waited = StoredValue::new(None);
+    let look = move || {
+        set_if_changed(library, experiments::list());
+        // It waits until it runs, so it may be announced several times.
+        let waiting = experiments::waiting();
+        if waiting.is_some() && waiting != waited.get_value() {
+            guide.open(waiting.clone(), true);
+        }
+        waited.set_value(waiting);
+    };
+    look();
+    let changed = window_event_listener_untyped(CHANGED, move |_| look());
     on_cleanup(move || changed.remove());
     let wanted = client.cluster().page.settings().experiment;
-    let chosen = guide.experiment;
-    // Whether the experiment that is opened next starts at once.
-    let begins = StoredValue::new(false);
-    let opened = Memo::new(move |_| {
-        let id = chosen.get()?;
-        library.with(|all| all.iter().find(|it| it.id == id).cloned())
-    });
+    // Each listing has new links. That alone must not end a run.
+
+    let opened = Memo::new_with_compare(
+        move |_| {
+            let id = guide.experiment.get()?;
+            library.with(|all| all.iter().find(|it| it.id == id).cloned())
+        },
+        |old, new| {
+            let unlinked = |it: &Option<Experiment>| {
+                it.clone().map(|it| Experiment {
+                    link: String::new(),
+                    ..it
+                })
+            };
+            old.map(unlinked) != new.map(unlinked)
+        },
+    );
     let unknown = move || {
         let unknown = wanted
             .clone()
             .filter(|id| library.with(|all| !all.is_empty() && all.iter().all(|it| it.id != *id)));
-        unknown.map(|id| {
-            view! {
-                <p class="told bad">{format!("There is no experiment “{id}”.")}</p>
-            }
-        })
+        unknown
+            .map(|id| view! { <p class="told bad">{format!("There is no experiment “{id}”.")}</p> })
     };
+    let is_silent = Memo::new(move |_| player.shown.scene().is_some());
     view! {
-        <aside class="guide" id="experiments" aria-label="Guide" data-testid="guide">
+        <aside class="guide" id="experiments" aria-label="Guide" data-testid="guide" class:silent=is_silent>
             <CutShort />
             {unknown}
-            {move || match opened.get() {
-                Some(it) => {
+            <Narrator player />
+            {move || match (opened.get(), guide.begins.get()) {
+                (Some(it), begins) => {
                     let next = library.with_untracked(|all| after(all, &it.id));
-                    let begins = begins.try_update_value(std::mem::take).unwrap_or_default();
                     view! { <Lesson guide client controls player virtual_time it next begins /> }.into_any()
                 }
-                None => view! { <Welcome guide shown=player.shown summary library begins /> }.into_any(),
+                (None, _) => view! { <Welcome guide shown=player.shown summary /> }.into_any(),
             }}
+            <Library guide library />
         </aside>
     }
 }
@@ -94,72 +134,30 @@ fn after(all: &[Experiment], id: &str) -> Option<Experiment> {
 }
 
 #[component]
-fn Welcome(
-    guide: GuideState,
-    shown: Shown,
-    summary: Memo<Summary>,
-    library: RwSignal<Vec<Experiment>>,
-    begins: StoredValue<bool>,
-) -> impl IntoView {
-    let hint = move || {
-        // The main button already leads through that one.
-        let is_offered = summary.with(|s| s.guide == Some(FIRST));
-        match is_offered || shown.is_past() {
-            true => String::new(),
-            false => summary.with(|s| s.hint.clone()),
-        }
-    };
-    let start = move |_| {
-        begins.set_value(true);
-        guide.open(Some(FIRST.to_owned()));
-    };
-    let more = RwSignal::new(false);
-    let of = move |basic: bool| {
-        let all = library.get().into_iter();
-        all.filter(|it| it.basic == basic).collect::<Vec<_>>()
-    };
+fn Welcome(guide: GuideState, shown: Shown, summary: Memo<Summary>) -> impl IntoView {
+    let (first, label) = FIRST[usize::from(!shown.offers.disks)];
+    // In a healthy cluster, the button is the next thing to try.
+    let hint = Memo::new(move |_| {
+        summary.with(|it| {
+            let is_useful = !it.hint.is_empty()
+                && !shown.is_past()
+                && (it.badge != Badge::Healthy || !it.hint.starts_with("crash"));
+            is_useful.then(|| format!("Try this: {}", it.hint))
+        })
+    });
     view! {
-        <div class="page">
-            <h2>"A Raft cluster in your browser"</h2>
-            <p>
-                {shown.offers.words.nodes}
-                " The nodes elect a leader, which copies every write to the others. If it crashes, the others elect a new one, and no acknowledged \
-                 write is lost."
-            </p>
-            <h3>"Experiments"</h3>
-            <ul class="library">
-                <For each=move || of(true) key=|it| it.id.clone() let:it><Choice guide it /></For>
-            </ul>
-            <button class="disclose" type="button" data-testid="more-experiments" aria-controls="more-experiments"
-                aria-expanded=move || more.get().to_string()
-                on:click=move |_| more.update(|open| *open = !*open)>
-                "More experiments"
-            </button>
-            <ul class="library" id="more-experiments" hidden=move || !more.get()>
-                <For each=move || of(false) key=|it| it.id.clone() let:it><Choice guide it /></For>
-            </ul>
-            <p class="hint" data-testid="hint">
-                {move || (!hint().is_empty()).then_some("Or try this: ")} {hint}
-            </p>
+        <div class="welcome">
+            <div class="page">
+                <h2>"A Raft cluster in your browser"</h2>
+                <p>{shown.offers.words.nodes}" The leader copies every write to the others."</p>
+                <p class="hint" data-testid="hint">{hint}</p>
+            </div>
+            <div class="acts">
+                <button class="primary main" type="button" data-testid="guide-me" on:click=move |_| guide.open(Some(first.to_owned()), true)>
+                    {label}
+                </button>
+            </div>
         </div>
-        <div class="acts">
-            <button class="primary main" type="button" data-testid="guide-me" on:click=start>
-                "Start with a leader crash"
-            </button>
-        </div>
-    }
-}
-
-#[component]
-fn Choice(guide: GuideState, it: Experiment) -> impl IntoView {
-    let id = it.id.clone();
-    view! {
-        <li>
-            <button type="button" data-testid=format!("experiment-{}", it.id)
-                on:click=move |_| guide.open( Some(id.clone()))>
-                {it.title}
-            </button>
-        </li>
     }
 }
 

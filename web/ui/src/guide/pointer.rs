@@ -1,8 +1,9 @@
-//! Highlights what a step of an experiment refers to, and brings the pane that has it to the front.
+//! Highlights what a step of an experiment refers to, and brings it to the front.
 
 use leptos::prelude::*;
 use leptos::web_sys::Element;
 
+use crate::controls::selected::Selected;
 use crate::parts::focus::bring_into_view;
 use crate::parts::highlight::all;
 use crate::parts::reveal::reveal;
@@ -11,16 +12,24 @@ use model::Status;
 const POINTED: &str = "data-pointed";
 
 /// Follows the current step. The elements may come and go with the cluster.
-pub fn follow(pointed: RwSignal<String>, status: RwSignal<Status>, tools: RwSignal<bool>) {
+pub fn follow(
+    pointed: RwSignal<String>,
+    status: RwSignal<Status>,
+    tools: RwSignal<bool>,
+    selected: Selected,
+) {
     Effect::new(move |before: Option<String>| {
         let at = pointed.get();
         if !at.is_empty() {
             status.track();
             tools.track();
+            selected.get();
         }
         // Only once, so that a person can look at something else.
         let is_new = before.as_ref() != Some(&at);
-        point(&at, is_new);
+        let names = at.clone();
+        // A menu or a frame may be about to be drawn.
+        request_animation_frame(move || point(&names, is_new));
         at
     });
 }
@@ -28,27 +37,30 @@ pub fn follow(pointed: RwSignal<String>, status: RwSignal<Status>, tools: RwSign
 fn point(at: &str, is_new: bool) {
     let mut wanted = Vec::new();
     for name in at.split_whitespace() {
-        let Some(found) = find(&format!("[data-testid=\"{name}\"]")) else {
-            continue;
-        };
-        let in_closed_tools = found.closest(".tools[hidden]").ok().flatten().is_some();
-        if in_closed_tools {
-            wanted.extend(find("#tools-open"));
-        } else {
-            if is_new {
-                reveal(&found);
-                // What was hidden is drawn with the next frame.
-                let found = found.clone();
-                request_animation_frame(move || bring_into_view(&found));
-            }
-            wanted.push(found);
-        }
-        // The node that a button belongs to, on the map.
+        // The node that a button belongs to, on the map. Its menu has the button.
         let id = name
             .rsplit('-')
             .next()
-            .and_then(|it| it.parse::<u64>().ok());
-        wanted.extend(id.and_then(|id| find(&format!("[data-testid=map-open-{id}]"))));
+            .filter(|id| id.parse::<u64>().is_ok() && !name.starts_with("entry-"));
+        let node = id
+            .filter(|_| !name.starts_with("close-tab"))
+            .and_then(|id| find(&format!("[data-testid=map-open-{id}]")));
+        let Some(found) = find(&format!("[data-testid=\"{name}\"]")) else {
+            wanted.extend(node);
+            continue;
+        };
+        if found.closest(".tools[hidden]").ok().flatten().is_some() {
+            wanted.extend(node.or_else(|| find("#tools-open")));
+            continue;
+        }
+        if is_new {
+            reveal(&found);
+            // What was hidden is drawn with the next frame.
+            let found = found.clone();
+            request_animation_frame(move || bring_into_view(&found));
+        }
+        wanted.push(found);
+        wanted.extend(node);
     }
     for old in all(&format!("[{POINTED}]")) {
         if !wanted.contains(&old) {

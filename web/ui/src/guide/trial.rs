@@ -182,8 +182,7 @@ impl Trial {
                 Some(findings)
             }
             Err(error) if error.code == Code::Stopped => {
-                let said = "Ended. The experiment's changes were undone.";
-                self.action.say(said.to_owned());
+                self.action.say(error.message);
                 None
             }
             Err(error) => {

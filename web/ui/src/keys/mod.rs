@@ -168,3 +168,17 @@ fn Marks(row: Memo<Option<Marked>>) -> impl IntoView {
         </td>
     }
 }
+
+/// Says where the keys may be if there are none: each address of this machine has its own storage.
+#[component]
+pub fn OtherAddress(shown: Shown) -> impl IntoView {
+    let is_empty = move || {
+        !shown.is_past() && shown.status(|status| status.nodes.iter().all(|node| node.keys == 0))
+    };
+    let other = client::page::address::other_name().filter(|_| shown.offers.disks);
+    other.map(|it| view! {
+    <p class="hint" data-testid="other-address" hidden=move || !is_empty()>
+        {format!("Keys that you wrote at {it} are only there. Browsers keep the two addresses apart.")}
+    </p>
+})
+}

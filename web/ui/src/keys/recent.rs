@@ -1,12 +1,11 @@
-//! The keys that changed last, next to the logs. All keys are among the tools.
+//! The keys that changed last, below the form. All keys are among the tools.
 
 use leptos::prelude::*;
 
-use crate::parts::reveal::go_to;
+use crate::parts::reveal::open_tool;
 use crate::parts::visible_text;
 use crate::shown::Shown;
 use crate::shown::keys::KeySource;
-use client::page::address;
 use view_model::history::readings::ROWS_MAX;
 use view_model::text::{figures, invisible};
 
@@ -25,7 +24,7 @@ pub fn RecentKeys(shown: Shown, source: KeySource) -> impl IntoView {
         })
     });
     view! {
-        <section class="recent" id="pane-keys" aria-labelledby="recent-title">
+        <section class="recent" aria-labelledby="recent-title" class:empty=move || count.get() == 0 && newest.with(Vec::is_empty)>
             <div class="head">
                 <h2 id="recent-title">"Keys"</h2>
                 <span class="count">
@@ -38,15 +37,9 @@ pub fn RecentKeys(shown: Shown, source: KeySource) -> impl IntoView {
                         n => format!("{} in total, newest first", figures::grouped(n)),
                     }}
                 </span>
-                <button type="button" data-testid="all-keys"
-                    on:click=move |_| _ = go_to("[data-testid=prefix]")>"All keys"</button>
+                <button class="quiet" type="button" data-testid="all-keys"
+                    on:click=move |_| open_tool("[data-testid=prefix]".to_owned())>"All keys"</button>
             </div>
-            {(shown.offers.disks).then(|| view! {
-                <p class="hint" data-testid="other-address"
-                    hidden=move || count.get() != 0 || shown.is_past() || shown.ids.with(Vec::is_empty)>
-                    {address::other_name().map(|it| format!("Miss your keys? Try {it}"))}
-                </p>
-            })}
             <ul data-testid="recent-keys" tabindex="0" aria-labelledby="recent-title">
                 {move || newest.get().into_iter().take(LISTED).map(|row| view! {
                     <li translate="no"

@@ -2,6 +2,7 @@
 //!
 //! Views that draw the cluster get nothing from here. They get [`Shown`](crate::shown::Shown).
 
+pub mod commands;
 pub mod updates;
 
 use std::collections::{BTreeMap, VecDeque};
@@ -15,15 +16,15 @@ use browser::clock;
 use client::Cluster;
 use client::kinds::facts::NodeFacts;
 use client::state::offers::Offers;
-use model::activity::Flight;
+use model::message::Message;
 use model::reset::Stage;
 use model::settings::Settings;
 use model::simulated::{Moment, ToSimulation};
 use model::speed::{Figures, Load};
 use model::{Event, FaultyLink, NodeStatus, Status, Work};
+use view_model::history::marks::Ending;
 use view_model::history::pace::Pace;
 use view_model::history::{History, events};
-use view_model::replay::election::Elections;
 
 /// The page's client of the cluster. Cheap to copy.
 #[derive(Clone, Copy)]
@@ -76,8 +77,8 @@ pub struct Live {
     pub faults: RwSignal<Vec<FaultyLink>>,
     /// Newest first.
     pub events: RwSignal<VecDeque<Arc<Event>>>,
-    /// Messages between nodes during about the last quarter of a second.
-    pub flights: RwSignal<Vec<Flight>>,
+    /// Samples of the messages that nodes have just sent to each other, and whether each was lost.
+    pub just_sent: RwSignal<Vec<(Message, bool)>>,
     /// The election timer and votes of each node.
     pub timers: RwSignal<BTreeMap<u64, Election>>,
     pub virtual_time: VirtualTime,
@@ -86,9 +87,12 @@ pub struct Live {
     pub busy: RwSignal<bool>,
     /// What the signals above have shown so far.
     pub history: StoredValue<History>,
-    pub elections: StoredValue<Elections>,
-    /// How many elections were won since the page was opened.
-    pub elected: RwSignal<u64>,
+    /// Notifies when it has new points, marks or commands.
+    pub recorded: Trigger,
+    /// Is set after each election: whether this page had seen another leader before.
+    pub elected: RwSignal<Option<bool>>,
+    /// The first and the last entry whose commands the logs have room for.
+    pub entries_in_view: StoredValue<Option<(u64, u64)>>,
 }
 
 impl Live {
@@ -102,16 +106,18 @@ impl Live {
             facts: RwSignal::default(),
             faults: RwSignal::new(cluster.kind.faults()),
             events: RwSignal::default(),
-            flights: RwSignal::default(),
+            just_sent: RwSignal::default(),
             timers: RwSignal::default(),
             virtual_time: VirtualTime(RwSignal::new(cluster.time.moment())),
             pace: RwSignal::default(),
             busy: RwSignal::default(),
             history: StoredValue::default(),
-            elections: StoredValue::default(),
+            recorded: Trigger::new(),
+            entries_in_view: StoredValue::default(),
             elected: RwSignal::default(),
         };
         live.history.write_value().is_fine = cluster.page.offers.time;
+        live.history.write_value().infers_points = !cluster.page.offers.control;
         live.add_events(cluster.page.events.since(0));
         live
     }
@@ -126,8 +132,9 @@ impl Live {
     /// `new` is oldest first.
     fn add_events(self, new: Vec<Event>) {
         for event in &new {
-            self.history.write_value().marks.on_event(event);
+            self.history.write_value().on_event(event);
         }
+        self.recorded.notify();
         self.events.update(|list| events::add(list, new));
     }
 
@@ -136,7 +143,7 @@ impl Live {
         // The history is recorded with the events.
         self.events.track();
         self.history
-            .with_value(|history| history.marks.has_crashed(id, f64::INFINITY))
+            .with_value(|history| history.marks.ending(id, f64::INFINITY) == Ending::Crashed)
     }
 }
 

@@ -7,7 +7,8 @@
 //! cluster is busy. After a slow frame, the next one waits three times as long as that frame took,
 //! up to a limit, because the client on this thread comes first.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
 use std::mem::take;
 use std::rc::Rc;
 use std::time::Duration;
@@ -19,9 +20,10 @@ use super::{Live, Reports, sorted_ids};
 use crate::signal::set_if_changed;
 use browser::clock;
 use client::Cluster;
-use model::Status;
+use model::message::{Message, MessageKind};
+use model::point::{Point, What};
+use model::{Role, Status};
 use view_model::history::EVERY_MS;
-use view_model::replay::election::Elections;
 use view_model::schedule::Due;
 
 const PACE_EVERY: Duration = Duration::from_millis(500);
@@ -37,6 +39,9 @@ struct Updates {
     live: Live,
     reports: Reports,
     due: RefCell<Due>,
+    /// What has been sent since the last frame.
+    sent: RefCell<BTreeMap<(u64, u64), (Message, bool)>>,
+    has_seen_leader: Cell<bool>,
 }
 
 /// Keeps the signals up to date for the lifetime of the page. Calls `on_jump` when a simulated
@@ -47,6 +52,8 @@ pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl F
         live,
         reports,
         due: RefCell::default(),
+        sent: RefCell::default(),
+        has_seen_leader: Cell::new(false),
     });
     // Also records while nothing is drawn: in hidden tabs, and what was skipped because it came too
     // early.
@@ -61,8 +68,6 @@ pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl F
         .page
         .updates
         .subscribe(std::rc::Rc::new(move |update| match update {
-            // Nobody sees them.
-            model::Update::Activity(..) if document().hidden() => {}
             // Handle these at once: a hidden tab may not draw a frame for a long time.
             model::Update::Reset => reports.reset.set(updates.cluster.reset.stage()),
             model::Update::Moment => live.virtual_time.0.set(updates.cluster.time.moment()),
@@ -72,6 +77,9 @@ pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl F
                 on_jump();
             }
             _ => {
+                if let model::Update::Points(points) = update {
+                    updates.add_points(points);
+                }
                 let now = clock::ticking_ms();
                 let needs_frame = updates.due.borrow_mut().note(update, now);
                 if needs_frame {
@@ -95,6 +103,32 @@ impl Updates {
         set_if_changed(self.live.pace, pace);
     }
 
+    fn add_points(&self, points: &[Point]) {
+        for point in points {
+            if let What::Sent(it) | What::Lost(it) = &point.what
+                && it.kind != MessageKind::Client
+            {
+                let (mut sent, new) = (self.sent.borrow_mut(), || {
+                    (it.clone(), matches!(point.what, What::Lost(_)))
+                });
+                // The first one says most, unless it is a heartbeat.
+                let known = sent.entry((it.from, it.to)).or_insert_with(new);
+                if known.0.is_heartbeat() {
+                    *known = new();
+                }
+            }
+        }
+        self.live.history.write_value().add_points(points.to_vec());
+        if points
+            .iter()
+            .any(|point| point.became(Role::Leader).is_some())
+        {
+            self.live
+                .elected
+                .set(Some(self.has_seen_leader.replace(true)));
+        }
+    }
+
     /// Replaces everything after `keeps_ms` by these statuses.
     fn jump(&self, keeps_ms: f64, past: &[(f64, Status)]) {
         let live = self.live;
@@ -103,10 +137,10 @@ impl Updates {
         for (at_ms, status) in past {
             live.history.write_value().record(*at_ms, status, &[]);
         }
-        live.elections.set_value(Elections::default());
+
         live.events
             .update(|list| list.retain(|event| event.at_ms <= keeps_ms));
-        live.flights.set(Vec::new());
+        live.recorded.notify();
     }
 
     fn schedule(self: Rc<Self>) {
@@ -159,22 +193,21 @@ impl Updates {
         let now = clock::ticking_ms();
         let ids = sorted_ids(&live.status.read_untracked(), |_| true);
         let mut due = self.due.borrow_mut();
-        let (status, events, flights) = due.take_turn(now);
+        let (status, events) = due.take_turn(now);
         let (faults, notices) = (take(&mut due.faults), take(&mut due.notices));
         let (work, verdict) = (take(&mut due.work), take(&mut due.judged));
         // Forget nodes that are gone.
         due.elections.retain(|id, _| ids.contains(id));
-        let (timers, steps) = (due.elections.clone(), take(&mut due.steps));
+        let (timers, has_points) = (due.elections.clone(), status && take(&mut due.points));
         drop(due);
 
         set_if_changed(live.timers, timers);
-        if live.elections.write_value().add(&steps) {
-            live.elected.update(|count| *count += 1);
-        }
+
         if status {
             let next = cluster.kind.status();
             self.due.borrow_mut().effort.look(now, &next);
             let busy = self.due.borrow().effort.busy;
+            self.has_seen_leader.update(|has| has || next.leader != 0);
             set_if_changed(live.busy, busy);
             set_if_changed(live.status, next);
             set_if_changed(live.facts, cluster.kind.facts());
@@ -195,8 +228,16 @@ impl Updates {
         if verdict {
             self.set_verdict(cluster.data.verdict());
         }
-        if !flights.is_empty() {
-            live.flights.set(flights.into_iter().collect());
+        if has_points || status && live.history.read_value().infers_points {
+            live.recorded.notify();
+        }
+        if has_points {
+            let sent = self
+                .sent
+                .take()
+                .into_values()
+                .filter(|_| !live.busy.get_untracked());
+            live.just_sent.set(sent.collect());
         }
         if !events.is_empty() {
             live.add_events(events);

@@ -60,8 +60,8 @@ pub fn Choosers(
             </button>
             <select data-testid="logs-window" aria-label="Entries in view" on:change=choose
                 prop:value=move || if all.get() { "all" } else { "tail" }>
-                <option value="tail">"part"</option>
-                <option value="all">"all"</option>
+                <option value="tail">"zoomed in"</option>
+                <option value="all">"whole log"</option>
             </select>
         </div>
     }

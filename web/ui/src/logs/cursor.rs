@@ -5,9 +5,9 @@ use leptos::html;
 use leptos::prelude::*;
 use leptos::web_sys::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 
-use super::pinch::Pinch;
 use super::scroll::Scroll;
 use crate::parts::input::{capture_pointer, has_modifier};
+use crate::parts::pinch::Pinch;
 use crate::parts::swipe::own_swipes;
 use crate::shown::Shown;
 use crate::shown::entry::EntrySelection;

@@ -1,115 +1,113 @@
 //! The logs, one row per node, aligned by index. A cursor chooses an entry to look at.
 //!
 //! [`scroll`] moves the indices in view for the wheel, the [`overview`], the [`choosers`] and the
-//! [`cursor`]. Each [`row`] draws a log, and [`entry`] shows the chosen entry.
+//! [`cursor`]. Each [`row`] draws a log below the [`indices`], and [`entry`] shows the chosen entry.
+//! [`tally`] counts the copies of a write.
 
 mod choosers;
 mod cursor;
 pub mod entry;
+mod indices;
 mod overview;
-mod pinch;
 mod row;
 mod scroll;
+mod tally;
 
+use leptos::html;
 use leptos::prelude::*;
 use leptos::web_sys::WheelEvent;
-use leptos::{ev, html};
 
 use self::choosers::Choosers;
 use self::cursor::Cursor;
+use self::indices::Indices;
 use self::overview::Overview;
 use self::row::Row;
 use self::scroll::Scroll;
+use self::tally::Tally;
+use crate::details::LOGS_DETAILS;
 use crate::parts::action::{ActionMessage, ActionStatus};
+use crate::parts::size::{scale, size_of};
 use crate::parts::visibility::in_sight;
 use crate::shown::Shown;
 use crate::shown::entry::EntrySelection;
 use view_model::logs::window::Window;
 use view_model::text::figures::grouped;
 
+/// `named` is the entry that the guide speaks of. `children` are at the end of the title's row.
 #[component]
-pub fn Logs(shown: Shown, selection: EntrySelection) -> impl IntoView {
+pub fn Logs(
+    shown: Shown,
+    selection: EntrySelection,
+    named: RwSignal<Option<u64>>,
+    details: RwSignal<bool>,
+    children: Children,
+) -> impl IntoView {
     let panel = NodeRef::<html::Section>::new();
-    let rows = NodeRef::<html::Div>::new();
+    let track = NodeRef::<html::Div>::new();
     let follows = shown.follows(in_sight(panel));
-    let scroll = Scroll::new(shown, follows);
+    let size = size_of(track);
+    let scroll = Scroll::new(shown, follows, size);
     let window = scroll.window;
-    // The rows have their names on the left, in rem.
-    const NAMES: f64 = 1.75;
-    let has_commands = Memo::new(move |_| shown.has_commands());
-    let fit = move || {
-        let width = rows.get_untracked().map_or(0, |r| r.client_width());
-        let rem = rem();
-        scroll.fit(
-            f64::from(width) - NAMES * rem,
-            rem,
-            has_commands.get_untracked(),
-        );
-    };
-    Effect::new(move |_| {
-        rows.track();
-        has_commands.track();
-        request_animation_frame(fit);
+    let named = Memo::new(move |_| match shown.scene() {
+        Some(scene) => scene.write.map(|it| it.index),
+        None => named.get().filter(|_| !shown.viewing.get()),
     });
-    let resized = window_event_listener(ev::resize, move |_| fit());
-    on_cleanup(move || resized.remove());
+    Effect::new(move |before: Option<Option<u64>>| {
+        match (named.get(), before.flatten()) {
+            (Some(index), _) => scroll.reveal(index),
+            (None, Some(_)) => scroll.to_end(),
+            (None, None) => {}
+        }
+        named.get()
+    });
+    Effect::new(move |_| {
+        let Window { from, to } = window.get();
+        shown.want_commands(scroll.has_commands.get().then_some((from, to)));
+    });
+    let outline = move || {
+        let (left, width) = named
+            .get()
+            .and_then(|index| window.get().place(index, index))?;
+        Some(
+            view! { <i class="named" data-testid="named-entry" style:left=format!("{left:.3}%") style:width=format!("{width:.3}%")></i> },
+        )
+    };
     let action = ActionStatus::passing();
     let ends = move || {
         let Window { from, to } = window.get();
         format!("{} to {}", grouped(from), grouped(to))
     };
-    let wheel = move |event: WheelEvent| {
-        let width = rows.get_untracked().map_or(0, |r| r.client_width());
-        scroll.wheel(&event, f64::from(width));
-    };
+    let wheel = move |event: WheelEvent| scroll.wheel(&event, size.get_untracked().0 * scale());
     view! {
-        <section class="logs" id="pane-logs" aria-labelledby="logs-title" node_ref=panel>
+        <section class="logs" aria-labelledby="logs-title" node_ref=panel>
             <div class="head">
                 <h2 id="logs-title">"Logs"</h2>
-                <span class="count" title="Visible indices" data-testid="logs-range">{ends}</span>
-                <Choosers shown scroll selection action />
+                <Tally shown />
+                <ActionMessage action hook="logs-told" />
+                <div class="choosers" id=LOGS_DETAILS hidden=move || !details.get()>
+                    <p class="legend">
+                        <span title="The node has applied its log up to here"><i class="sample mark"></i>"applied"</span>
+                        <span title="The leader knows that the follower's log is on its disk up to here"><i class="sample match"></i>"match"</span>
+                        <span title="The next entry that the leader sends to the follower begins here"><i class="sample next"></i>"next"</span>
+                        <span title="Visible indices" data-testid="logs-range">{ends}</span>
+                    </p>
+                    <Choosers shown scroll selection action />
+                </div>
+                {children()}
             </div>
-            <div class="scroller" on:wheel=wheel>
-                <div class="rows" node_ref=rows>
+            <div class="scroller" class:detailed=details on:wheel=wheel>
+                <div class="columns" node_ref=track><Indices scroll size named /></div>
+                <div class="rows">
                     <ol data-testid="logs">
                         <For each=move || shown.ids.get() key=|id| *id let:id>
-                            <Row shown id window follows />
+                            <Row shown id scroll follows />
                         </For>
                     </ol>
+                    <div class="outline">{outline}</div>
                     <Cursor shown scroll selection />
                 </div>
                 <Overview scroll />
             </div>
-            <p class="legend">
-                <span class="pair" title="Each colour is a term. The number is the term, too">
-                    <span class="sample terms"></span>"term"
-                </span>
-                <span class="pair" title="Not known to be committed. All others are">
-                    <span class="sample uncommitted"></span>"uncommitted"
-                </span>
-                <span class="pair" title="The node has applied its log up to here">
-                    <span class="sample mark"></span>"applied"
-                </span>
-                <span class="pair" title="No longer in the log, but in the node's snapshot">
-                    <span class="sample folded"></span>"snapshot"
-                </span>
-                <span class="pair" title="The leader knows that the follower's log is on its disk up to here">
-                    <span class="sample match"></span>"match"
-                </span>
-                <span class="pair" title="The next entry that the leader sends to the follower begins here">
-                    <span class="sample next"></span>"next"
-                </span>
-            </p>
-            <ActionMessage action hook="logs-told" />
         </section>
     }
-}
-
-/// How many pixels 1 rem has. People can choose larger text.
-fn rem() -> f64 {
-    let root = document().document_element();
-    let style = root.and_then(|it| window().get_computed_style(&it).ok().flatten());
-    let size = style.and_then(|it| it.get_property_value("font-size").ok());
-    let size = size.and_then(|it| it.trim_end_matches("px").parse().ok());
-    size.unwrap_or(16.0)
 }

@@ -1,24 +1,22 @@
 //! A row: the parts of one node's log, how far it has applied, and what the leader knows about it.
 
-use std::sync::Arc;
-
 use leptos::prelude::*;
 
+use super::scroll::Scroll;
 use crate::shown::Shown;
 use model::{NodeStatus, Progress, State};
 use view_model::logs::segments::{LOOKS, Segment, SegmentKind, known_words, segments, words};
 use view_model::logs::window::Window;
 use view_model::nodes::progress;
-use view_model::run::trace::commands::brief;
 use view_model::text::figures::{grouped, short_id};
+use view_model::text::invisible;
 
 /// With at most this many entries in the window, each is drawn by itself.
 const CELLS_MAX: u64 = 64;
-/// With at most this many, there is room for their commands.
-const COMMANDS_MAX: u64 = 32;
 
 #[component]
-pub fn Row(shown: Shown, id: u64, window: Memo<Window>, follows: Memo<bool>) -> impl IntoView {
+pub fn Row(shown: Shown, id: u64, scroll: Scroll, follows: Memo<bool>) -> impl IntoView {
+    let window = scroll.window;
     let node = shown.node(id, follows);
     let known = Memo::new(move |before: Option<&Option<Progress>>| {
         if let (false, Some(before)) = (follows.get(), before) {
@@ -28,13 +26,16 @@ pub fn Row(shown: Shown, id: u64, window: Memo<Window>, follows: Memo<bool>) -> 
     });
     let parts = Memo::new(move |_| {
         let (window, node) = (window.get(), node.get());
-        if window.entries() > COMMANDS_MAX || !shown.has_commands() {
+        if window.entries() > CELLS_MAX {
             return segments(&node, window)
                 .into_iter()
                 .map(|it| (it, None))
                 .collect();
         }
-        with_commands(&node, window, |index| shown.command(id, index))
+        let has_commands = scroll.has_commands.get();
+        cells(&node, window, |index| {
+            has_commands.then(|| shown.command(&node, index)).flatten()
+        })
     });
     // A mark is on the line after an entry, or before it.
     let mark = move |class: &'static str, line: Option<u64>| {
@@ -45,15 +46,11 @@ pub fn Row(shown: Shown, id: u64, window: Memo<Window>, follows: Memo<bool>) -> 
     let applied = move || mark("applied", after(node.with(|n| n.applied)));
     let matched = move || mark("match", known.get().and_then(|p| after(p.matched)));
     let next = move || mark("next", known.get().map(|p| p.next));
-    let cells = move || match window.get().entries() {
-        many if many <= CELLS_MAX => "track cells",
-        _ => "track",
-    };
     let gone = move || node.with(|n| matches!(n.state, State::Stopped | State::Failed));
     view! {
         <li class:gone=gone data-node=id data-testid=format!("log-{id}")>
             <span class="name"><span class="unseen">"node "</span>{short_id(id)}</span>
-            <div class=cells aria-hidden="true">
+            <div class="track" aria-hidden="true" translate="no">
                 {move || parts.get().into_iter().map(draw).collect_view()}
                 {applied}
                 {matched}
@@ -68,13 +65,9 @@ pub fn Row(shown: Shown, id: u64, window: Memo<Window>, follows: Memo<bool>) -> 
 }
 
 /// A part of the row, and its command if it is one entry.
-type Part = (Segment, Option<Arc<str>>);
+type Part = (Segment, Option<String>);
 
-fn with_commands(
-    node: &NodeStatus,
-    window: Window,
-    command: impl Fn(u64) -> Option<Arc<str>>,
-) -> Vec<Part> {
+fn cells(node: &NodeStatus, window: Window, command: impl Fn(u64) -> Option<String>) -> Vec<Part> {
     let folded = segments(node, window)
         .into_iter()
         .filter(|it| matches!(it.kind, SegmentKind::Folded { .. }));
@@ -89,42 +82,28 @@ fn with_commands(
 
 fn draw((segment, command): Part) -> impl IntoView {
     let Segment {
-        left,
-        width,
-        entries,
-        kind,
+        left, width, kind, ..
     } = segment;
     // Set one by one, because the page's security policy forbids style attributes.
     let (left, width) = (format!("{left:.3}%"), format!("{width:.3}%"));
-    let entries = entries.to_string();
-    let (class, text, title) = match kind {
-        SegmentKind::Folded { snapshot } => (
-            "folded".to_owned(),
-            // Non-breaking, so that it is shown completely or not at all.
-            format!("snapshot\u{a0}{}", grouped(snapshot)),
-            format!("Compacted into the snapshot at {}", grouped(snapshot)),
-        ),
-        SegmentKind::Committed { term } => (
-            format!("term-{}", term % LOOKS),
-            term.to_string(),
-            format!("Term {term}, committed"),
-        ),
-        SegmentKind::Uncommitted { term } => (
-            format!("open term-{}", term % LOOKS),
-            term.to_string(),
-            format!("Term {term}, not known to be committed"),
-        ),
+    let (term, class, title) = match kind {
+        SegmentKind::Folded { snapshot } => {
+            let title = format!("Compacted into the snapshot at {}", grouped(snapshot));
+            return view! { <b class="folded" title=title style:left=left style:width=width><span>"snapshot"</span></b> }.into_any();
+        }
+        SegmentKind::Committed { term } => (term, "committed", "committed"),
+        SegmentKind::Uncommitted { term } => (term, "open", "not known to be committed"),
     };
-    let (class, text, title) = match command {
-        Some(it) => (
-            class + " command",
-            format!("{text}: {}", brief(&it)),
-            format!("{title}: {it}"),
-        ),
-        None => (class, text, title),
-    };
+    let title = format!(
+        "Term {term}, {title}{}",
+        command
+            .as_ref()
+            .map_or(String::new(), |it| format!(": {it}"))
+    );
     view! {
-        <b class=class title=title
-            style:left=left style:width=width style=("--entries", entries)>{text}</b>
-    }
+    <b class=format!("{class} term-{}", term % LOOKS) title=title style:left=left style:width=width>
+        {command.map(|it| view! { <span class="command">{invisible::plain(&it)}</span> })}
+        <i>{format!("t{term}")}</i>
+    </b>
+}.into_any()
 }

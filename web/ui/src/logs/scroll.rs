@@ -8,12 +8,12 @@ use crate::signal::set_if_changed;
 use view_model::logs::input::sideways;
 use view_model::logs::window::{Kept, View, Window};
 
-/// The width of an entry in pixels, where 1 rem has 16 px: its term must be readable.
-const ENTRY: f64 = 22.0;
-/// How many times as wide an entry is with its command.
-const WITH_COMMAND: f64 = 3.5;
-/// Without a layout yet, as many entries as on a small screen.
-const ENTRIES: u64 = 16;
+/// The width of an entry in pixels: with only its term, and with its command.
+const ENTRY: [f64; 2] = [36.0, 136.0];
+/// The fewest entries in view.
+const ENTRIES_MIN: u64 = 3;
+/// Narrower entries have no room for their commands.
+const COMMAND_MIN: f64 = 56.0;
 /// The height of a line in pixels, for wheels that count in lines.
 const LINE: f64 = 16.0;
 
@@ -23,8 +23,10 @@ pub struct Scroll {
     pub view: RwSignal<View>,
     pub kept: Memo<Kept>,
     pub window: Memo<Window>,
-    /// How many entries there is room for, with their terms.
-    room: RwSignal<u64>,
+    /// Whether the entries in view show their commands.
+    pub has_commands: Memo<bool>,
+    /// How many entries there is room for.
+    room: Memo<u64>,
     /// How many times as many are in view.
     zoom: RwSignal<f64>,
     /// The fraction of an entry that is left over from turning the wheel.
@@ -32,9 +34,12 @@ pub struct Scroll {
 }
 
 impl Scroll {
-    pub fn new(shown: Shown, follows: Memo<bool>) -> Self {
+    /// `size` is that of a row.
+    pub fn new(shown: Shown, follows: Memo<bool>, size: RwSignal<(f64, f64)>) -> Self {
         let view = RwSignal::new(View::default());
-        let room = RwSignal::new(ENTRIES);
+        let room = Memo::new(move |_| {
+            ((size.get().0 / ENTRY[usize::from(shown.has_commands())]) as u64).max(ENTRIES_MIN)
+        });
         let zoom = RwSignal::new(1.0);
         let kept = Memo::new(move |before: Option<&Kept>| match (follows.get(), before) {
             (false, Some(before)) => *before,
@@ -43,22 +48,17 @@ impl Scroll {
                 shown.status(|status| Kept::new(status, in_sight))
             }
         });
+        let window = Memo::new(move |_| view.get().window(kept.get()));
         Self {
             view,
             kept,
-            window: Memo::new(move |_| view.get().window(kept.get())),
+            window,
+            has_commands: Memo::new(move |_| {
+                shown.has_commands() && size.get().0 / window.get().entries() as f64 >= COMMAND_MIN
+            }),
             room,
             zoom,
             rest: StoredValue::new(0.0),
-        }
-    }
-
-    /// Shows as many entries as fit into rows of this width, in pixels. `rem` is how many pixels 1 rem has.
-    pub fn fit(self, width: f64, rem: f64, has_commands: bool) {
-        let entry = ENTRY * if has_commands { WITH_COMMAND } else { 1.0 };
-        let room = ((width / (entry * rem / 16.0)) as u64).max(1);
-        if width > 0.0 && room != self.room.get_untracked() {
-            self.room.set(room);
         }
     }
 

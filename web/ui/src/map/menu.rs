@@ -1,23 +1,21 @@
-//! What can be done with a node, a link or a message. It is beside the map, so that it covers nothing there.
+//! What can be done with a node, a link or a message. It stays within the map, so that it covers no log.
 
 use leptos::html;
 use leptos::prelude::*;
 
-use super::label::tab;
 use crate::controls::Controls;
 use crate::controls::cut_off::CutOffButton;
 use crate::controls::link_buttons::LinkMenu;
+use crate::controls::partition::Choice;
 use crate::controls::selected::{Actions, Selected, Selection};
-use crate::controls::simulation::EventActions;
+use crate::controls::simulation::{EventActions, ExpireTimer};
 use crate::controls::verb_button::MenuVerbs;
-use crate::nodes::role::NodeRole;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus::{focus, focus_first};
 use crate::parts::input::on_escape;
-use crate::parts::reveal::go_to;
+use crate::parts::reveal::open_tool;
 use crate::shown::Shown;
 use model::simulated::Coming;
-use view_model::nodes::look::Look;
 use view_model::text::node_names::name;
 
 /// The menu that is open, if any. It closes when an action has succeeded, and `below` says what was done.
@@ -26,6 +24,7 @@ pub fn Menu(
     shown: Shown,
     controls: Controls,
     selected: Selected,
+    choice: Choice,
     below: ActionStatus,
 ) -> impl IntoView {
     let is_member = move |id: u64| shown.members.with(|all| all.contains(&id));
@@ -34,7 +33,7 @@ pub fn Menu(
         let is_there = match it {
             Selection::Node(id) => is_member(id),
             Selection::Link(a, b) => is_member(a) && is_member(b),
-            Selection::Message(_) | Selection::Split => true,
+            Selection::Event(_) | Selection::Split => true,
         };
         if !is_there {
             return None;
@@ -46,19 +45,24 @@ pub fn Menu(
         };
         let (title, inside) = match it {
             Selection::Node(id) => {
-                let inside = view! { <NodeMenu shown controls id actions /> }.into_any();
+                let inside = view! { <NodeMenu shown controls id actions choice /> }.into_any();
                 (format!("Node {}", name(id)), inside)
             }
             Selection::Link(a, b) => {
                 let inside = view! { <LinkMenu controls pair=(a, b) actions /> };
                 (format!("Link {a}–{b}"), inside.into_any())
             }
-            Selection::Message(id) => {
+            Selection::Event(id) => {
                 let event = untrack(|| coming(shown, id))?;
-                let (_, flight) = event.flight?;
-                let title = format!("From node {} to node {}", flight.from, flight.to);
-                let inside = view! { <MessageMenu shown controls event selected /> }.into_any();
-                (title, inside)
+                let title = if event.is_message {
+                    "A coming message"
+                } else {
+                    "A coming event"
+                };
+                (
+                    title.to_owned(),
+                    view! { <EventMenu shown controls event selected /> }.into_any(),
+                )
             }
             Selection::Split => return None,
         };
@@ -91,20 +95,12 @@ fn Popover(title: String, selected: Selected, children: Children) -> impl IntoVi
 }
 
 fn coming(shown: Shown, id: u64) -> Option<Coming> {
-    shown.simulation(|moment| {
-        let mut coming = moment.events.coming.iter();
-        coming.find(|it| it.id == id).cloned()
-    })
+    shown.coming.read().iter().find(|it| it.id == id).cloned()
 }
 
-/// A message of a simulated cluster. The menu closes when it has arrived.
+/// A coming event of a simulated cluster. The menu closes when it has happened.
 #[component]
-fn MessageMenu(
-    shown: Shown,
-    controls: Controls,
-    event: Coming,
-    selected: Selected,
-) -> impl IntoView {
+fn EventMenu(shown: Shown, controls: Controls, event: Coming, selected: Selected) -> impl IntoView {
     let id = event.id;
     let is_there = Memo::new(move |_| coming(shown, id).is_some());
     Effect::new(move |_| {
@@ -114,43 +110,34 @@ fn MessageMenu(
     });
     let then = Callback::new(move |()| selected.close());
     view! {
-        <p>{event.what}</p>
-        <p class="hint">{event.exactly}</p>
-        <EventActions controls id is_message=true then />
+        <p>{event.what.clone()}</p>
+        <p class="hint">{event.exactly.clone()}</p>
+        <EventActions controls id is_message=event.is_message then />
     }
 }
 
 #[component]
-fn NodeMenu(shown: Shown, controls: Controls, id: u64, actions: Actions) -> impl IntoView {
-    let node = shown.node(id, Memo::new(|_| true));
-    let look = Memo::new(move |_| node.with(Look::from_node));
-    let about = move || {
-        node.with(|n| {
-            let place = match tab(n, shown) {
-                none if none.is_empty() => none,
-                tab => format!("It runs in {tab}. "),
-            };
-            match n.last_index {
-                0 => format!("{place}Its log is empty."),
-                last => format!(
-                    "{place}Its log ends at entry {last}. Entries up to {} are committed.",
-                    n.commit
-                ),
-            }
-        })
-    };
+fn NodeMenu(
+    shown: Shown,
+    controls: Controls,
+    id: u64,
+    actions: Actions,
+    choice: Choice,
+) -> impl IntoView {
     let show_row = move |_| {
         actions.selected.leave();
-        go_to(&format!("[data-testid=more-{id}]"));
+        open_tool(format!("[data-testid=more-{id}]"));
     };
     view! {
-        <NodeRole shown id look />
-        <p class="hint">{about}</p>
+        <div class="verbs">
+            <MenuVerbs node=controls.node(id) actions has_tabs=shown.offers.disks />
+            {shown.offers.time.then(|| view! { <ExpireTimer controls id then=move || actions.selected.close() /> })}
+        </div>
         <div class="acts">
-            <MenuVerbs node=controls.node(id) actions />
             <CutOffButton controls id actions words=true />
-            <button type="button" data-testid=format!("details-{id}") on:click=show_row>
-                "In the table"
+            <button type="button" data-testid="menu-partition" on:click=move |_| choice.toggle()>"Split network"</button>
+            <button type="button" data-testid=format!("details-{id}") title="Its figures, its disk and its membership" on:click=show_row>
+                "More"
             </button>
         </div>
         <ActionMessage action=actions.inside />

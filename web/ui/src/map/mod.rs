@@ -1,125 +1,120 @@
-//! The map: the nodes on a ring, the links between them, the messages on their way, and controls to
-//! cause faults.
+//! The map: the nodes in their tabs, the links between them, and the messages on their way.
 //!
-//! [`node`] draws a node, and [`label`] says what it does. [`links`] draws the links and [`dots`]
-//! the messages, or [`in_flight`] those of a simulated cluster. A click on a node or a link opens
-//! its [`menu`]. [`tally`] counts the copies of a write.
+//! [`frames`] draws the tabs, [`node`] a node and [`label`] its words. [`links`] draws the links and
+//! [`messages`] what travels there, or [`in_flight`] the messages of a simulated cluster. A click
+//! on a node or a link opens its [`menu`].
 
-mod dots;
+mod frames;
 mod in_flight;
 mod label;
 mod links;
 mod menu;
+mod messages;
 mod node;
-mod tally;
 
 use leptos::html;
 use leptos::prelude::*;
 
-use self::dots::{Dots, DotsLegend};
+use self::frames::Frames;
 use self::in_flight::InFlight;
-use self::label::NodeLabels;
-use self::links::LinkLine;
+use self::label::NodeLabel;
+use self::links::Links;
 use self::menu::Menu;
+use self::messages::Messages;
 use self::node::{MapNode, NodeButtons};
-use self::tally::Tally;
 use crate::controls::Controls;
+use crate::controls::add_nodes::AddNode;
 use crate::controls::link_buttons::{Heal, LinkButtons};
 use crate::controls::partition::{Choice, PartitionButton, PartitionForm};
 use crate::controls::selected::Selected;
+use crate::details::MAP_DETAILS;
 use crate::parts::action::{ActionMessage, ActionStatus};
-use crate::parts::focus::bring_into_view;
 use crate::parts::save::save_picture;
+use crate::parts::size::size_of;
 use crate::parts::visibility::in_sight;
 use crate::replay::Replay;
 use crate::shown::Shown;
+use view_model::map::frames::frames;
 use view_model::map::picture::{Picture, draw};
-use view_model::map::ring::{self, Frame};
+use view_model::map::ring::Ring;
+use view_model::nodes::whereabouts::own_tab;
 
 #[component]
-pub fn Map(shown: Shown, controls: Controls, replay: Replay) -> impl IntoView {
+pub fn Map(
+    shown: Shown,
+    controls: Controls,
+    replay: Replay,
+    selected: Selected,
+    details: RwSignal<bool>,
+) -> impl IntoView {
     let action = ActionStatus::passing();
-    let selected = Selected::new();
     let choice = Choice::new(controls, shown.viewing, selected);
-    let panel = NodeRef::<html::Section>::new();
-    let follows = shown.follows(in_sight(panel));
-    // On a phone, whoever writes a key has scrolled the map away.
-    Effect::new(move |was_on: Option<bool>| {
-        let is_on = replay.is_on();
-        if is_on
-            && was_on == Some(false)
-            && let Some(panel) = panel.get_untracked()
-        {
-            bring_into_view(&panel);
-        }
-        is_on
+    let stage = NodeRef::<html::Div>::new();
+    let follows = shown.follows(in_sight(stage));
+    let size = size_of(stage);
+    let note = Memo::new(move |_| {
+        (shown.offers.disks && !shown.is_past())
+            .then(|| shown.status(own_tab))
+            .flatten()
     });
-    view! {
-        <section class="map" aria-labelledby="map-title" node_ref=panel>
-            <div class="head">
-                <h2 id="map-title">"Cluster"</h2>
+    // The geometry depends only on the membership and the size. Everything else updates by itself.
+    let ring = move || {
+        let size = Some(size.get()).filter(|(width, _)| *width > 0.0)?;
+        let geometry = Ring::new(&shown.members.get(), size);
+        let class = format!(
+            "ring {}{}",
+            geometry.card.class,
+            if geometry.ids().count() > 5 {
+                " many"
+            } else {
+                ""
+            }
+        );
+        let ids: Vec<u64> = geometry.ids().collect();
+        let ring = StoredValue::new(geometry);
+        let frames = Memo::new(move |_| frames(&ring.read_value(), |id| shown.home(id)));
+        let view_box = format!("0 0 {} {}", size.0, size.1);
+        Some(view! {
+            <div class=class class:choosing=move || choice.is_open()>
+                <svg viewBox=view_box.clone() translate="no" aria-hidden="true"><Links shown ring /></svg>
+                <Frames shown controls all=frames action />
+                <div class="labels" aria-hidden="true" translate="no">
+                    {ids.iter().map(|&id| view! { <NodeLabel shown id ring frames follows choice /> }).collect_view()}
+                </div>
+                <svg viewBox=view_box translate="no" aria-hidden="true">
+                    {ids.iter().map(|&id| view! { <MapNode shown id ring follows choice /> }).collect_view()}
+                </svg>
                 {shown.offers.control.then(|| view! {
-                    <p class="hint" hidden=move || replay.is_on()>"Click a node or a link"</p>
-                    <p class="place" data-testid="replay-place" hidden=move || !replay.is_on()>{move || replay.place()}</p>
-                    // Shown while a link has the focus.
-                    <span class="keys-hint" aria-hidden="true">"← → next link, Enter cuts or restores, C changes"</span>
-                    <button type="button" data-testid="replay-play" hidden=move || !replay.is_offered()
-                        on:click=move |_| replay.toggle()
-                        title="Shows what took milliseconds in slow motion">{move || replay.verb()}</button>
-                })}
-            </div>
-            // The geometry depends only on the membership. Everything else updates by itself.
-            {move || {
-                let ids = shown.members.get();
-                let links = ring::links(&ids);
-                let frame = Frame::around(ids.len());
-                let lines = links.iter().map(|&link| view! { <LinkLine shown link /> });
-                let ring = match ids.len() {
-                    0..=3 => "ring few",
-                    4 | 5 => "ring",
-                    _ => "ring many",
-                };
-                let count = ids.len();
-                let nodes = ids.iter().enumerate().map(|(i, &id)| {
-                    let at = ring::place(i, count);
-                    view! { <MapNode shown id at count follows choice /> }
-                });
-                view! {
-                    <div class="stage">
-                        <Tally shown />
-                        <div class=ring class:choosing=move || choice.is_open()
-                            style=("--shape", frame.shape()) style=("--unit", frame.unit())>
-                            <svg viewBox=frame.view_box() translate="no" aria-hidden="true">
-                                {lines.collect_view()}
-                                {nodes.collect_view()}
-                            </svg>
-                            <NodeLabels shown ids=ids.clone() frame follows choice />
-                            {shown.offers.control.then(|| view! {
-                                <Dots shown links=links.clone() frame follows />
-                                {shown.offers.time.then(|| view! {
-                                    <InFlight shown links=links.clone() frame selected />
-                                })}
-                                <div hidden=move || shown.viewing.get()>
-                                    <LinkButtons controls links=links.clone() frame action selected />
-                                    <NodeButtons shown ids=ids.clone() frame selected choice />
-                                </div>
-                            })}
-                        </div>
+                    <div hidden=move || shown.viewing.get()>
+                        <LinkButtons controls links=ring.read_value().links() action selected />
+                        <NodeButtons shown ring selected choice />
                     </div>
-                }
-            }}
+                })}
+                <Messages shown ring follows />
+                {shown.offers.time.then(|| view! { <InFlight shown ring selected /> })}
+            </div>
+        })
+    };
+    view! {
+        <section class="map" aria-labelledby="map-title">
+            <h2 class="unseen" id="map-title">"Cluster"</h2>
+            <div class="stage" node_ref=stage>{ring}</div>
             {shown.offers.control.then(|| view! {
-                <div class="caption">
-                    <DotsLegend shown />
-                    <ActionMessage action hook="map-told" />
-                    <p class="slow" hidden=move || !replay.is_on() data-testid="replay">{move || replay.words()}</p>
-                </div>
-                <div class="foot" hidden=move || shown.viewing.get()>
-                    <SavePicture shown replay action />
-                    <PartitionButton choice />
+                <div class="corner">
+                    <AddNode controls action />
                     <Heal controls action />
+                    <div id=MAP_DETAILS hidden=move || !details.get()>
+                        <PartitionButton choice />
+                        <SavePicture shown replay action />
+                    </div>
                 </div>
-                <Menu shown controls selected below=action />
+                <div class="caption">
+                    <p class="hint" data-testid="own-tab">{note}</p>
+                    // Shown while a link has the focus.
+                    <p class="keys-hint" aria-hidden="true">"← → next link, Enter cuts or restores, C changes"</p>
+                    <ActionMessage action hook="map-told" />
+                </div>
+                <Menu shown controls selected choice below=action />
                 <PartitionForm controls choice told=action />
             })}
         </section>
@@ -130,29 +125,29 @@ pub fn Map(shown: Shown, controls: Controls, replay: Replay) -> impl IntoView {
 #[component]
 fn SavePicture(shown: Shown, replay: Replay, action: ActionStatus) -> impl IntoView {
     let save = move |_| {
-        let scenes = replay.scenes();
-        let drawn = match scenes.is_empty() {
-            false => draw(
-                &scenes
-                    .iter()
-                    .map(|it| Picture::from_scene(it))
-                    .collect::<Vec<_>>(),
-            ),
-            true => untrack(|| {
-                shown.status(|status| {
-                    draw(&[Picture {
-                        status,
-                        words: "",
-                        messages: &[],
-                        ms: 0,
-                    }])
-                })
-            }),
-        };
+        let (scenes, now) = (replay.scenes(), untrack(|| shown.status(Clone::clone)));
+        let mut pictures: Vec<Picture> = scenes
+            .iter()
+            .map(|(scene, status)| Picture {
+                status,
+                words: &scene.words,
+                messages: &scene.messages,
+                ms: scene.read_ms(),
+            })
+            .collect();
+        if pictures.is_empty() {
+            pictures.push(Picture {
+                status: &now,
+                words: "",
+                messages: &[],
+                ms: 0,
+            });
+        }
+        let drawn = draw(&pictures);
         action.take_anyway(async move { save_picture(&drawn) });
     };
     view! {
-        <button type="button" class="save" data-testid="save-picture" on:click=save
+        <button class="quiet" type="button" data-testid="save-picture" on:click=save
             title="Saves the map and the logs as an SVG. During a replay, it is animated">
             "Save picture"
         </button>

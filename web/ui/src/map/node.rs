@@ -6,17 +6,22 @@ use tabraft::node::ELECTION_TICKS;
 
 use crate::controls::partition::Choice;
 use crate::controls::selected::{Selected, Selection};
+use crate::nodes::role::word;
 use crate::parts::look::shape;
+use crate::parts::size::rem;
 use crate::parts::swipe::own_swipes;
 use crate::shown::Shown;
 use model::{NodeStatus, Role, State};
-use view_model::map::ring::{self, Frame};
+use view_model::map::ring::Ring;
 use view_model::nodes::look::Look;
 use view_model::text::figures::short_id;
 use view_model::text::node_names::name;
 
 /// The longest election timeout, which fills the whole circle.
 const LONGEST_TICKS: u32 = 2 * ELECTION_TICKS as u32;
+/// The radius at which a node is drawn, before it is scaled to its card.
+const RADIUS: f64 = 25.0;
+
 /// Distance between the dots that stand for votes, and the width of all of them at most.
 const VOTE: f64 = 8.0;
 const VOTES: f64 = 36.0;
@@ -24,7 +29,8 @@ const VOTES: f64 = 36.0;
 /// How an election goes for a node.
 #[derive(Clone, Copy, Debug, PartialEq)]
 struct Campaign {
-    /// The remaining time until the node starts an election, from 0 to 1.
+    /// The remaining time until the node starts an election, from 0 to 1. `None` while it hears
+    /// from a leader.
     timer: Option<f64>,
     votes: Option<Votes>,
 }
@@ -41,11 +47,11 @@ struct Votes {
 pub fn MapNode(
     shown: Shown,
     id: u64,
-    at: ring::Point,
-    count: usize,
+    ring: StoredValue<Ring>,
     follows: Memo<bool>,
     choice: Choice,
 ) -> impl IntoView {
+    let (at, radius) = ring.with_value(|it| (it.circle(id), it.card.radius));
     let node = shown.node(id, follows);
     let campaign = Memo::new(move |_| node.with(|node| campaign(shown, node)));
     let look = Memo::new(move |_| node.with(Look::from_node));
@@ -53,7 +59,7 @@ pub fn MapNode(
     let timer = Memo::new(move |_| campaign.with(|it| it.timer));
     let side = Memo::new(move |_| choice.is_open().then(|| choice.side(id)));
     let chosen = Memo::new(move |_| side.get().is_some());
-    let outline = move || side.get().map(|it| it.outline(ring::node_radius(count)));
+    let outline = move || side.get().map(|it| it.outline(radius));
     // Shapes without a mark of their own have room for the number in the middle.
     let line = move || match look.get() {
         _ if votes.get().is_some() => 3,
@@ -63,7 +69,7 @@ pub fn MapNode(
     view! {
         <g class=move || format!("node {}", look.get().class()) data-node=id data-testid=format!("map-node-{id}")
             transform=format!("translate({:.2} {:.2})", at.x, at.y)>
-            <g transform=format!("scale({})", ring::scale(count))>
+            <g transform=format!("scale({:.2})", radius / RADIUS)>
                 <circle class="timer" r="31" pathLength="100" transform="rotate(-90)"
                     class:none=move || timer.get().is_none()
                     stroke-dasharray=move || format!("{:.0} 100", 100.0 * timer.get().unwrap_or(0.0))></circle>
@@ -93,7 +99,7 @@ fn campaign(shown: Shown, node: &NodeStatus) -> Campaign {
     );
     let asks = matches!(node.role, Role::Candidate);
     Campaign {
-        timer: election.filter(|_| waits).map(|it| {
+        timer: election.filter(|it| waits && it.elapsed > 0).map(|it| {
             let left = it.timeout.saturating_sub(it.elapsed).min(LONGEST_TICKS);
             f64::from(left) / f64::from(LONGEST_TICKS)
         }),
@@ -110,11 +116,6 @@ fn campaign(shown: Shown, node: &NodeStatus) -> Campaign {
             }),
         },
     }
-}
-
-/// The role in one word. For a node that has ended, says whether it has crashed or was stopped.
-pub fn word(shown: Shown, id: u64, look: Look) -> &'static str {
-    look.or_crashed(Look::class, || shown.has_crashed(id))
 }
 
 /// A dot for each voter: full for its vote, crossed out if it refused, and empty until it answers.
@@ -138,15 +139,13 @@ fn dots(votes: Votes) -> impl IntoView {
 #[component]
 pub fn NodeButtons(
     shown: Shown,
-    ids: Vec<u64>,
-    frame: Frame,
+    ring: StoredValue<Ring>,
     selected: Selected,
     choice: Choice,
 ) -> impl IntoView {
-    let count = ids.len();
-    let size = frame.width_percent(2.0 * ring::node_radius(count));
-    let buttons = ids.into_iter().enumerate().map(|(i, id)| {
-        let (left, top) = frame.percent(ring::place(i, count));
+    let ring = ring.get_value();
+    let buttons = ring.ids().map(|id| {
+        let body = ring.body(id);
         let words = move || {
             let look = shown.status(|s| s.nodes.iter().find(|n| n.id == id).map(Look::from_node));
             let word = look.map_or("", |look| word(shown, id, look));
@@ -155,8 +154,8 @@ pub fn NodeButtons(
         view! {
             <button type="button" aria-label=words aria-haspopup="dialog"
                 aria-expanded=move || selected.is(Selection::Node(id)).to_string()
-                style:left=format!("{left:.2}%") style:top=format!("{top:.2}%")
-                style:width=format!("{size:.2}%")
+                style:left=rem(body.left) style:top=rem(body.top)
+                style:width=rem(body.right - body.left) style:height=rem(body.bottom - body.top)
                 data-node=id data-testid=format!("map-open-{id}")
                 on:click=move |_| selected.toggle(Selection::Node(id))></button>
         }

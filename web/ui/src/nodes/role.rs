@@ -4,11 +4,25 @@ use leptos::prelude::*;
 
 use crate::parts::look::RoleMark;
 use crate::shown::Shown;
+use view_model::history::marks::Ending;
 use view_model::nodes::look::Look;
 
 /// The word that people read.
 pub fn word(shown: Shown, id: u64, look: Look) -> &'static str {
-    look.or_crashed(Look::word, || shown.has_crashed(id))
+    match (look, (look == Look::Stopped).then(|| shown.ending(id))) {
+        (_, Some(Ending::Crashed)) => "crashed",
+        (_, Some(Ending::TabClosed)) => "down",
+        (look, _) => look.word(),
+    }
+}
+
+/// The same for a small space.
+pub fn short_word(shown: Shown, id: u64, look: Look) -> &'static str {
+    match look {
+        Look::Precandidate => "pre-vote",
+        Look::Learner => look.class(),
+        _ => word(shown, id, look),
+    }
 }
 
 /// A node's shape and word.

@@ -23,7 +23,7 @@ pub fn reveal(element: &Element) {
     }
     for id in hidden.into_iter().rev() {
         let button =
-            format!("[aria-controls=\"{id}\"]:not([aria-selected=true], [aria-expanded=true])");
+            format!("[aria-controls~=\"{id}\"]:not([aria-selected=true], [aria-expanded=true])");
         let button = document().query_selector(&button).ok().flatten();
         if let Some(button) = button.and_then(|it| it.dyn_into::<HtmlElement>().ok()) {
             button.click();
@@ -44,6 +44,25 @@ pub fn go_to(selector: &str) -> bool {
         request_animation_frame(move || _ = focus_first(&selector));
     }
     true
+}
+
+/// Opens the tools at a button, and presses it unless what it controls is open.
+pub fn open_tool(selector: String) {
+    let press = |selector: &str| {
+        let closed = document()
+            .query_selector(&format!("{selector}[aria-expanded=false]"))
+            .ok()
+            .flatten();
+        if let Some(button) = closed.and_then(|it| it.dyn_into::<HtmlElement>().ok()) {
+            button.click();
+        }
+    };
+    press("#tools-open");
+    // They may be drawn only now.
+    request_animation_frame(move || {
+        press(&selector);
+        go_to(&selector);
+    });
 }
 
 fn has_focus(element: &Element) -> bool {

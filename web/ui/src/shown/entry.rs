@@ -5,7 +5,6 @@ use leptos::prelude::*;
 
 use super::Shown;
 use crate::live::Client;
-use crate::panes::{Pane, Panes};
 use crate::parts::action::ActionStatus;
 use model::EntryAt;
 use view_model::text::node_names::subject;
@@ -15,20 +14,22 @@ use view_model::text::node_names::subject;
 pub struct EntrySelection {
     client: Client,
     shown: Shown,
-    panes: Panes,
+
     pub action: ActionStatus,
     /// The position of the cursor.
     pub cursor: RwSignal<Option<u64>>,
+    /// The moment and the entry of the finding that is chosen, in the run of another program.
+    pub finding: RwSignal<Option<(f64, Option<u64>)>>,
     /// The entry that is shown, with the nodes' answers, or `None` if no node was asked.
     entry: RwSignal<Option<(u64, Option<Vec<EntryAt>>)>>,
 }
 
 impl EntrySelection {
-    pub fn new(client: Client, shown: Shown, panes: Panes) -> Self {
+    pub fn new(client: Client, shown: Shown) -> Self {
         let selection = Self {
             client,
             shown,
-            panes,
+            finding: RwSignal::new(None),
             action: ActionStatus::keeping(),
             cursor: RwSignal::new(None),
             entry: RwSignal::new(None),
@@ -56,7 +57,7 @@ impl EntrySelection {
     pub fn ask(self, index: u64) {
         let index = index.max(1);
         self.cursor.set(Some(index));
-        self.panes.show(Pane::Entry);
+
         let is_past = self.shown.past.with_untracked(Option::is_some);
         let (false, Ok(control)) = (is_past, self.client.cluster().control()) else {
             self.entry.set(Some((index, None)));
@@ -86,7 +87,7 @@ impl EntrySelection {
     pub fn close(self) {
         self.cursor.set(None);
         self.entry.set(None);
-        self.panes.close_entry();
+
         self.action.clear();
     }
 }

@@ -18,22 +18,23 @@ use tabraft::node::Election;
 use crate::live::{Live, sorted_ids};
 use client::kinds::facts::NodeFacts;
 use client::state::offers::Offers;
-use model::activity::Flight;
-use model::simulated::Moment;
+use model::message::Message;
+use model::point::What;
+use model::simulated::{Coming, Moment};
 use model::{FaultyLink, NodeStatus, Status};
 use view_model::history::History;
+use view_model::history::marks::Ending;
 use view_model::history::pace::Pace;
+use view_model::map::frames::Home;
 use view_model::replay::Scene;
 use view_model::run::Run;
-use view_model::run::trace::Letter;
+use view_model::run::trace::commands::brief;
 
 /// A moment of the past.
 #[derive(Clone, Debug, PartialEq)]
 struct Past {
     /// Milliseconds since the Unix epoch.
     at_ms: f64,
-    /// When the cluster was first seen in this state, in milliseconds since the Unix epoch.
-    since_ms: f64,
     status: Arc<Status>,
     faults: Arc<[FaultyLink]>,
     pace: Pace,
@@ -60,6 +61,8 @@ pub struct Shown {
     pub viewing: Memo<bool>,
     /// Whether that run is of another program, and so has a verdict.
     pub foreign: Memo<bool>,
+    /// The next events of a simulated cluster. The past has none.
+    pub coming: Memo<Vec<Coming>>,
 }
 
 impl Shown {
@@ -78,6 +81,16 @@ impl Shown {
             offers,
             ids: ids(|_| true),
             members: ids(|node| node.member),
+            coming: Memo::new(move |_| {
+                let is_present = past.with(Option::is_none);
+                live.virtual_time.with(|moment| {
+                    if is_present {
+                        moment.coming.clone()
+                    } else {
+                        Vec::new()
+                    }
+                })
+            }),
             viewing: Memo::new(move |_| run.with(Option::is_some)),
             foreign: Memo::new(move |_| {
                 run.read().as_ref().is_some_and(|run| run.verdict.is_some())
@@ -142,16 +155,43 @@ impl Shown {
         }
     }
 
-    /// Whether a node that doesn't run has crashed, as far as this page knows. Otherwise, it was
-    /// stopped.
-    pub fn has_crashed(self, id: u64) -> bool {
-        // The history is recorded with the events.
-        self.live.events.track();
-        if let Some(known) = self.scene().and_then(|scene| scene.has_crashed(id)) {
-            return known;
-        }
+    /// Why a node doesn't run, as far as this page knows.
+    pub fn ending(self, id: u64) -> Ending {
+        self.track_points();
         let at_ms = self.past_ms().unwrap_or(f64::INFINITY);
-        self.history(|history| history.marks.has_crashed(id, at_ms))
+        self.history(|history| history.marks.ending(id, at_ms))
+    }
+
+    /// The tab in which a node runs, or ran last.
+    pub fn home(self, id: u64) -> Home {
+        let nodes = |read: &dyn Fn(&NodeStatus) -> bool| {
+            self.status(|status| {
+                status
+                    .nodes
+                    .iter()
+                    .find(|it| read(it))
+                    .map(|it| it.tab.clone())
+            })
+        };
+        let hosted = nodes(&|it| it.id == id && !it.tab.is_empty());
+        let is_closed = hosted.is_none() && self.ending(id) == Ending::TabClosed;
+        let tab = hosted.unwrap_or_else(|| {
+            self.history(|history| history.tab_of(id, self.past_ms().unwrap_or(f64::INFINITY)))
+        });
+        let is_here =
+            !is_closed && !self.viewing.get() && nodes(&|it| it.here && it.tab == tab).is_some();
+        Home {
+            tab,
+            is_closed,
+            is_here,
+        }
+    }
+
+    /// Makes the caller run again when the history has new points, marks or commands.
+    pub fn track_points(self) {
+        if self.run.with(Option::is_none) {
+            self.live.recorded.track();
+        }
     }
 
     /// How fast this tab's calls were answered.
@@ -166,14 +206,14 @@ impl Shown {
         timer.filter(|_| !self.is_past())
     }
 
-    /// Samples of the messages that were just sent. They aren't recorded. A change of the moment
+    /// Samples of the messages that were just sent, and whether each was lost. A change of the moment
     /// doesn't bring them again.
-    pub fn flights(self) -> Vec<Flight> {
-        let flights = self.live.flights.get();
+    pub fn just_sent(self) -> Vec<(Message, bool)> {
+        let sent = self.live.just_sent.get();
         if untrack(|| self.is_past()) {
             Vec::new()
         } else {
-            flights
+            sent
         }
     }
 
@@ -186,27 +226,51 @@ impl Shown {
         self.live.virtual_time.with(read)
     }
 
-    /// The message that the shown line is about, in the run of another program.
-    pub fn letter(self) -> Option<Letter> {
-        let run = self.run.get()?;
-        let line = run.history.at(self.past_ms()?)?;
-        let compare = |letter: &Letter| letter.at_ms.total_cmp(&line.at_ms);
-        run.letters
-            .get(run.letters.binary_search_by(compare).ok()?)
-            .cloned()
+    /// The messages that a moment of the past is about, and whether each was lost.
+    pub fn messages(self) -> Vec<(Message, bool)> {
+        if let Some(scene) = self.scene() {
+            return scene.messages.clone();
+        }
+        let of_point = |history: &History, at_ms: f64| {
+            let point = history
+                .points
+                .until(at_ms)
+                .next()
+                .filter(|it| it.at_ms == at_ms)?;
+            Some((
+                point.message()?.clone(),
+                matches!(point.what, What::Lost(_)),
+            ))
+        };
+        self.past_ms()
+            .and_then(|at_ms| self.history(|history| of_point(history, at_ms)))
+            .into_iter()
+            .collect()
     }
 
-    /// Whether the run of another program is shown, and its entries have commands.
+    /// Whether entries have commands. Those of another program's run may have none.
     pub fn has_commands(self) -> bool {
         let run = self.run.get();
         let verdict = run.as_ref().and_then(|run| run.verdict.as_ref());
-        verdict.is_some_and(|verdict| !verdict.commands.is_empty())
+        verdict.is_none_or(|verdict| !verdict.commands.is_empty())
     }
 
-    /// The command of an entry that a node of such a run has.
-    pub fn command(self, node: u64, index: u64) -> Option<Arc<str>> {
-        let (run, at_ms) = (self.run.get()?, self.past_ms().unwrap_or(f64::INFINITY));
-        run.verdict.as_ref()?.commands.get(node, at_ms, index)
+    /// The command of an entry that a node has, if it is known.
+    pub fn command(self, node: &NodeStatus, index: u64) -> Option<String> {
+        self.track_points();
+        let run = self.run.get();
+        match run.as_ref().and_then(|run| run.verdict.as_ref()) {
+            Some(verdict) => verdict
+                .commands
+                .get(node.id, self.past_ms().unwrap_or(f64::INFINITY), index)
+                .map(|it| brief(&it)),
+            None => self.history(|history| history.commands.get(node, index)),
+        }
+    }
+
+    /// Says which entries are in view, if there is room for their commands.
+    pub fn want_commands(self, entries: Option<(u64, u64)>) {
+        self.live.entries_in_view.set_value(entries);
     }
 
     /// The history of the saved run, or what was recorded here.

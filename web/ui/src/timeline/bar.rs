@@ -6,18 +6,16 @@ use std::time::Duration;
 use leptos::prelude::*;
 
 use super::View;
-use super::playback::{ContinueHere, Playback};
-use super::rows::{glyph, percent};
-use super::scrub::{SLIDER, Scrub, to_mark};
-use super::verdict::Lines;
+use super::charts::percent;
+use super::runs::{ContinueHere, RunChoice};
+use super::scrub::{SLIDER, Scrub};
+use super::transport::Transport;
 use crate::live::{Client, VirtualTime};
-use crate::panes::Panes;
 use crate::parts::focus::focus_first;
 use crate::parts::time::time_of_day;
 use crate::replay::Replay;
 use crate::shown::player::Player;
 use browser::clock;
-use model::settings::Settings;
 use view_model::logs::segments::LOOKS;
 use view_model::summary::Summary;
 use view_model::text::figures;
@@ -29,10 +27,10 @@ pub fn TimeBar(
     player: Player,
     client: Client,
     virtual_time: VirtualTime,
-    settings: RwSignal<Settings>,
+
     time: View,
     summary: Memo<Summary>,
-    panes: Panes,
+
     replay: Replay,
 ) -> impl IntoView {
     let picture = time.picture;
@@ -45,11 +43,8 @@ pub fn TimeBar(
     };
     set_interval(tick, Duration::from_secs(1));
     let moment = move || match player.shown.past_ms() {
-        None => {
-            let step = virtual_time.with(|moment| Some(moment.step.clone()));
-            let step = step.filter(|it| !it.is_empty());
-            step.unwrap_or_else(|| "Drag to look back".to_owned())
-        }
+        None => virtual_time.with(|moment| format!("{:.3} s", moment.ms / 1_000.0)),
+        Some(_) if replay.is_on() => replay.place().unwrap_or_default(),
         Some(at_ms) if player.shown.viewing.get() => time_of_day(at_ms),
         Some(at_ms) => {
             now.track();
@@ -59,18 +54,6 @@ pub fn TimeBar(
             };
             format!("Showing {}, {ago}", time_of_day(at_ms))
         }
-    };
-    let go = move |later: bool| match untrack(|| replay.is_on()) {
-        true => replay.step(if later { 1 } else { -1 }),
-        false => to_mark(player, picture, later),
-    };
-    let title = move || match is_past.get() {
-        true => {
-            "Status, map, nodes, keys and logs show this moment. Buttons still act on the present"
-                .to_owned()
-        }
-        // There isn't always room for all of it.
-        false => moment(),
     };
     let live = move |_| {
         player.back_to_now();
@@ -91,65 +74,44 @@ pub fn TimeBar(
             let marks = p.rows.iter().flat_map(|row| &row.marks);
             let ends = marks.filter(|it| it.kind.ends());
             let drawn = ends.map(|it| {
-                view! { <span class="ended" style:left=percent(it.left)>{glyph(it.kind)}</span> }
+                view! {
+                    <svg class=format!("ended {}", it.kind.class()) style:left=percent(it.left) viewBox="-7 -7 14 14" aria-hidden="true">
+                        <path d=it.kind.path()></path>
+                    </svg>
+                }
             });
             drawn.collect_view()
         })
     };
     view! {
-        <section class="time" aria-label="Time" class:back=is_past class:slow=move || replay.is_on() data-testid="time">
-            <Show when=move || player.shown.foreign.get()><Lines player /></Show>
-            <Show when=move || player.shown.offers.time && !player.shown.viewing.get()><Playback player client virtual_time panes /></Show>
-            <button type="button" data-testid="mark-before" aria-label="Previous event"
-                title="Goes to the previous event, such as a crash or a new leader"
-                on:click=move |_| go(false)>"◀"</button>
-            <button type="button" data-testid="mark-after" aria-label="Next event"
-                title="Goes to the next event"
-                aria-disabled=move || (!is_past.get()).then_some("true")
-                on:click=move |_| go(true)>"▶"</button>
+        <section class="time" aria-label="Time" class:back=is_past data-testid="time">
+            <Transport player client virtual_time picture replay />
             <div class="track lane">
                 {leaders}
                 {ends}
                 <Scrub player picture summary />
             </div>
-            <p data-testid="past-moment" title=title>{moment}</p>
-            <Show when=move || player.shown.offers.time && !player.shown.viewing.get()><ContinueHere player client /></Show>
-            <button type="button" data-testid="live" on:click=live
-                class:primary=move || is_past.get() && !player.shown.offers.time
+            <p data-testid="past-moment">{moment}</p>
+            <Show when=move || player.shown.offers.time && !player.shown.viewing.get()>
+                <RunChoice client virtual_time />
+                <ContinueHere player client />
+            </Show>
+            <button type="button" data-testid="live" on:click=live class:idle=move || !is_past.get()
                 aria-disabled=move || (!is_past.get()).then_some("true")>
                 {move || if player.shown.viewing.get() { "End" } else { "Live" }}
             </button>
-            {player.shown.offers.disks.then(|| view! { <SlowMotion client settings viewing=player.shown.viewing /> })}
         </section>
     }
 }
-
-/// Leads to a simulated copy of the cluster.
-#[component]
-fn SlowMotion(client: Client, settings: RwSignal<Settings>, viewing: Memo<bool>) -> impl IntoView {
-    let link = move || {
-        settings.track();
-        client::kinds::simulated::slow_motion_link(&client.cluster().page.settings()).ok()
-    };
-    view! {
-        <a data-testid="slow-motion" target="_blank" rel="noopener" href=link
-            hidden=viewing
-            title="Copies the nodes and their logs into a simulator in a new tab. There, you can slow time down, \
-                   stop it and go back. This cluster isn't affected.">"Simulate"</a>
-    }
-}
-
-/// A band that is at least this wide, in percent, has room for a label.
-const LABELLED: f64 = 12.0;
 
 fn leader(id: u64, band: &Band<Phase>) -> Option<impl IntoView + use<>> {
     let Phase::Leads { term } = band.what else {
         return None;
     };
-    let label = (band.width >= LABELLED).then(|| format!("node {}, term {term}", name(id)));
+
     Some(view! {
         <b class=format!("leads term-{}", term % LOOKS) aria-hidden="true"
             style:left=percent(band.left) style:width=percent(band.width)
-            title=format!("Node {} led in term {term}", name(id))>{label}</b>
+            title=format!("Node {} led in term {term}", name(id))></b>
     })
 }

@@ -104,7 +104,7 @@ pub fn Events(player: Player, client: Client) -> impl IntoView {
 
 #[component]
 fn Row(player: Player, client: Client, event: Arc<Event>, now: RwSignal<f64>) -> impl IntoView {
-    let at = event.at_ms;
+    let (at, chosen) = (event.at_ms, event.clone());
     let virtual_ms = client.cluster().time.virtual_ms(at);
     // "12 s ago" makes no sense while the past is shown, or while time can stand still.
     let when = Memo::new(move |_| {
@@ -124,7 +124,7 @@ fn Row(player: Player, client: Client, event: Arc<Event>, now: RwSignal<f64>) ->
     view! {
         <li data-node=event.node data-kind=event.kind.clone()>
             <button type="button" title=format!("{}: show this moment", exact(at))
-                on:click=move |_| player.look_at(at)>
+                on:click=move |_| player.look_at_event(&chosen)>
                 <time>{when}</time>
             </button>
             <span class="from">{who}</span>

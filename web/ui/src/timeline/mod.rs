@@ -1,19 +1,18 @@
-//! The timeline: who led when, what happened to the nodes and their links, and how fast writes were
-//! acknowledged, on one time axis. A person can choose a moment, and the other views then show it.
+//! Time: the bar at the foot of the page, and the timeline of writes among the tools. A person can
+//! choose a moment, and the other views then show it.
 //!
-//! - [`rows`] and [`scrub`] draw a [`Picture`] and let people choose a moment.
-//! - [`bar`] is the time bar at the foot of the page, and [`run_bar`] is shown while a saved run is
-//!   open. [`verdict`] is for the runs of other programs.
-//! - [`playback`] controls the time of a simulated cluster, and [`steps`] lists its single events.
+//! - [`bar`] is that bar, with the buttons of [`transport`] and the [`runs`] of a simulated cluster.
+//!   [`scrub`] lets people choose a moment, also in the [`charts`].
+//! - [`run_bar`] is shown while a saved run is open. [`verdict`] is for the runs of other programs.
 //! - [`events`] lists the events.
 
 pub mod bar;
+mod charts;
 pub mod events;
-mod playback;
-mod rows;
 pub mod run_bar;
+mod runs;
 pub mod scrub;
-pub mod steps;
+mod transport;
 pub mod verdict;
 
 use std::time::Duration;
@@ -21,7 +20,7 @@ use std::time::Duration;
 use leptos::html;
 use leptos::prelude::*;
 
-use self::rows::{Charts, Legend, Row, Times};
+use self::charts::{Charts, Times};
 use self::scrub::Pointer;
 use crate::parts::time::time_of_day;
 use crate::parts::visibility::in_sight;
@@ -122,12 +121,11 @@ pub fn Timeline(player: Player, time: View) -> impl IntoView {
             picture.set(time.picture.get());
         }
     });
-    let ids = Memo::new(move |_| picture.with(|p| p.rows.iter().map(|r| r.id).collect::<Vec<_>>()));
     let since = move || {
         let first = picture.with(|p| p.first_ms);
         first.map(|at| format!("since {}", time_of_day(at)))
     };
-    let empty = move || ids.with(|ids| ids.len() < 2);
+
     view! {
         <section class="timeline" aria-labelledby="timeline-title" node_ref=panel>
             <div class="head">
@@ -142,20 +140,12 @@ pub fn Timeline(player: Player, time: View) -> impl IntoView {
                     }).collect_view()}
                 </div>
             </div>
-            <p class="hint" hidden=move || !empty()>
-                "No node has reported yet. Their history will appear here."
-            </p>
-            <div class="plot" hidden=empty>
-                <ol data-testid="timeline">
-                    <For each=move || ids.get() key=|id| *id let:id>
-                        <Row player picture id />
-                    </For>
-                </ol>
+            <div class="plot">
                 <Charts picture />
                 <Times picture />
                 <Pointer player picture />
             </div>
-            <Legend picture />
+
         </section>
     }
 }

@@ -4,7 +4,7 @@ use leptos::html;
 use leptos::prelude::*;
 use leptos::web_sys::{KeyboardEvent, PointerEvent};
 
-use super::rows::percent;
+use super::charts::percent;
 use crate::parts::input::{capture_pointer, has_modifier};
 use crate::parts::swipe::own_swipes;
 use crate::parts::time::time_of_day;

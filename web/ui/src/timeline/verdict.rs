@@ -1,30 +1,40 @@
-//! What the checks say about the run of another program, and the way through its lines.
-
-use std::time::Duration;
+//! What the checks say about the run of another program.
 
 use leptos::prelude::*;
 
 use crate::shown::entry::EntrySelection;
 use crate::shown::player::Player;
 use view_model::run::trace::{Found, Verdict};
+use view_model::text::node_names::name;
 
-/// How long each line is shown while the run plays.
-const LINE: Duration = Duration::from_millis(400);
 /// How many broken promises are listed.
 const LISTED_MAX: usize = 20;
 
 /// The first broken promise, with its usual causes, and the others. It takes the place of the guide.
 #[component]
 pub fn Findings(player: Player, selection: EntrySelection) -> impl IntoView {
-    // The logs show the entry that is wrong.
-    Effect::new(move |_| {
-        let index = player
+    // The logs show the entry that is wrong, and the diagram what led to it.
+    let first = Memo::new(move |_| {
+        player
             .run()
-            .and_then(|run| run.verdict.as_ref()?.findings.first()?.index);
-        if index.is_some() {
-            selection.cursor.set(index);
+            .and_then(|run| run.verdict.as_ref()?.findings.first().cloned())
+    });
+    Effect::new(move |_| {
+        if let Some(found) = first.get() {
+            choose(selection, &found);
         }
     });
+    on_cleanup(move || {
+        selection.finding.set(None);
+        selection.close();
+    });
+    let line = move || {
+        player.events(|events| {
+            events
+                .next()
+                .map(|it| format!("Node {}, {}", name(it.node), it.text))
+        })
+    };
     let chosen = RwSignal::new(None);
     let verdict = move || {
         Some(view(
@@ -35,8 +45,17 @@ pub fn Findings(player: Player, selection: EntrySelection) -> impl IntoView {
         ))
     };
     view! {
-        <section class="guide verdict" aria-label="What the checks say" data-testid="trace-verdict">{verdict}</section>
+        <section class="guide verdict" aria-label="What the checks say" data-testid="trace-verdict">
+            {verdict}
+            <p class="line" role="status" data-testid="trace-line">{line}</p>
+        </section>
     }
+}
+
+fn choose(selection: EntrySelection, found: &Found) {
+    selection.close();
+    selection.cursor.set(found.index);
+    selection.finding.set(Some((found.at_ms, found.index)));
 }
 
 /// The finding that somebody has pressed.
@@ -85,7 +104,7 @@ fn view(
         .collect();
     view! {
         <h2 data-testid="trace-headline">{headline}</h2>
-        <div class="page">
+        <div class="page" role="region" tabindex="0" aria-label="Findings">
             {why}
             {began.map(|it| view! { <h3>"It began here"</h3><ol data-testid="trace-began">{it}</ol> })}
             {list("Not checked", &questions)}
@@ -117,7 +136,7 @@ fn line(
     let (what, found) = (capital(&found.what), found.clone());
     let go = move |_| {
         player.look_at(found.at_ms);
-        selection.cursor.set(found.index);
+        choose(selection, &found);
         chosen.set(Some(found.clone()));
     };
     view! {
@@ -143,36 +162,4 @@ fn capital(sentence: &str) -> String {
     let mut letters = sentence.chars();
     let first = letters.next().map(|it| it.to_uppercase().to_string());
     first.unwrap_or_default() + letters.as_str()
-}
-
-/// Goes through the run line by line.
-#[component]
-pub fn Lines(player: Player) -> impl IntoView {
-    let plays = RwSignal::new(false);
-    let step = move || {
-        let before = player.shown.past_ms();
-        player.step_line(true);
-        if player.shown.past_ms() == before {
-            plays.set(false);
-        }
-    };
-    Effect::new(move |timer: Option<Option<IntervalHandle>>| {
-        if let Some(timer) = timer.flatten() {
-            timer.clear();
-        }
-        let runs = plays.get() && player.shown.viewing.get();
-        runs.then(|| set_interval_with_handle(move || untrack(step), LINE).ok())
-            .flatten()
-    });
-    let go = move |later| {
-        plays.set(false);
-        player.step_line(later);
-    };
-    view! {
-        <button type="button" data-testid="line-before" aria-label="Previous line" on:click=move |_| go(false)>"‹ Line"</button>
-        <button type="button" data-testid="line-play" on:click=move |_| plays.update(|it| *it = !*it)>
-            {move || if plays.get() { "Pause" } else { "Play" }}
-        </button>
-        <button type="button" data-testid="line-after" aria-label="Next line" on:click=move |_| go(true)>"Line ›"</button>
-    }
 }

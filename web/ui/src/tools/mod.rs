@@ -1,9 +1,12 @@
-//! Everything that isn't needed all the time: it covers the lab, but not the guide, while it is open.
+//! Everything that isn't needed all the time: it covers the logs and the diagram while it is open.
+
+mod simulation;
 
 use leptos::html;
 use leptos::prelude::*;
 use leptos::web_sys::KeyboardEvent;
 
+use self::simulation::{BreakRaft, SlowMotion};
 use crate::bar::TOOLS;
 use crate::bar::shortcuts::{Shortcuts, ShortcutsButton};
 use crate::controls::Controls;
@@ -12,14 +15,19 @@ use crate::files::moving::Moving;
 use crate::files::reset::Reset;
 use crate::files::{ClusterFiles, Link, Runs};
 use crate::keys::Keys;
-use crate::live::Client;
+use crate::keys::OtherAddress;
+use crate::live::{Client, VirtualTime};
 use crate::load::speed::Speed;
+use crate::nodes::Nodes;
 use crate::nodes::glossary::Glossary;
 use crate::parts::focus::{focus, focus_first};
+use crate::replay::Replay;
 use crate::room::{RoomPanel, RoomReset};
 use crate::settings::SettingsPanel;
-use crate::shown::Shown;
 use crate::shown::keys::KeySource;
+use crate::shown::player::Player;
+use crate::timeline::events::Events;
+use crate::timeline::{Timeline, View};
 use crate::write::judge::History;
 use model::Work;
 use model::settings::Settings;
@@ -29,6 +37,11 @@ use view_model::history;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Tool {
     Room,
+    Nodes,
+    Timeline,
+    Events,
+    Load,
+    Simulation,
     Keys,
     Links,
     Settings,
@@ -40,11 +53,16 @@ enum Tool {
 }
 
 /// Each tool, with the id of its panel and its label.
-const ALL: [(Tool, &str, &str); 9] = [
+const ALL: [(Tool, &str, &str); 14] = [
     (Tool::Room, "tool-room", "Room"),
+    (Tool::Nodes, "tool-nodes", "Nodes"),
+    (Tool::Events, "tool-events", "Events"),
+    (Tool::Timeline, "tool-timeline", "Timeline"),
+    (Tool::Load, "tool-load", "Load"),
     (Tool::Keys, "tool-keys", "All keys"),
     (Tool::Links, "tool-links", "Links"),
     (Tool::Settings, "tool-settings", "Settings"),
+    (Tool::Simulation, "tool-simulation", "Simulate"),
     (Tool::Speed, "tool-speed", "Speed test"),
     (Tool::Files, "tool-files", "Save and share"),
     (Tool::Machines, "machines", "etcd"),
@@ -63,7 +81,10 @@ impl Tool {
 pub fn Tools(
     open: RwSignal<bool>,
     client: Client,
-    shown: Shown,
+    player: Player,
+    time: View,
+    replay: Replay,
+    virtual_time: VirtualTime,
     controls: Controls,
     keys: KeySource,
     shortcuts: Shortcuts,
@@ -73,8 +94,9 @@ pub fn Tools(
     history: StoredValue<history::History>,
     experiment: RwSignal<Option<String>>,
 ) -> impl IntoView {
+    let (shown, offers) = (player.shown, client.offers());
     let has_room = client.cluster().room().is_some();
-    let front = RwSignal::new(if has_room { Tool::Room } else { Tool::Keys });
+    let front = RwSignal::new(if has_room { Tool::Room } else { Tool::Nodes });
     let first = NodeRef::<html::Button>::new();
     Effect::new(move |before: Option<bool>| {
         let is_open = open.get();
@@ -104,7 +126,8 @@ pub fn Tools(
     let offered = ALL
         .into_iter()
         .filter(|(tool, ..)| has_room || *tool != Tool::Room)
-        .filter(|(tool, ..)| client.offers().control || !tool.needs_control());
+        .filter(|(tool, ..)| offers.disks || offers.time || *tool != Tool::Simulation)
+        .filter(|(tool, ..)| offers.control || !tool.needs_control());
     let buttons = offered.clone().map(|(tool, id, label)| {
         view! {
             <button type="button" aria-controls=id data-testid=format!("open-{id}")
@@ -117,7 +140,17 @@ pub fn Tools(
     let panels = offered.map(|(tool, id, _)| {
         let inside = match tool {
             Tool::Room => view! { <RoomPanel client shown /> }.into_any(),
-            Tool::Keys => view! { <Keys shown controls source=keys /> }.into_any(),
+            Tool::Nodes => view! { <Nodes shown controls /> }.into_any(),
+            Tool::Timeline => view! { <Timeline player time /> }.into_any(),
+            Tool::Events => view! { <Events player client /> }.into_any(),
+            Tool::Load => view! { <crate::load::Load client /> }.into_any(),
+            Tool::Simulation if offers.time => {
+                view! { <BreakRaft client virtual_time replay close /> }.into_any()
+            }
+            Tool::Simulation => view! { <SlowMotion client settings /> }.into_any(),
+            Tool::Keys => {
+                view! { <Keys shown controls source=keys /> <OtherAddress shown /> }.into_any()
+            }
             Tool::Links => view! { <LinkList controls viewing=shown.viewing /> }.into_any(),
             Tool::Settings => view! { <SettingsPanel client settings /> }.into_any(),
             Tool::Speed => view! { <Speed client measured /> }.into_any(),
@@ -145,7 +178,7 @@ pub fn Tools(
         <section class="tools" id=TOOLS aria-label="Tools" hidden=move || !open.get()
             on:keydown=escape>
             <nav aria-label="Tools">
-                <button class="primary" type="button" data-testid="tools-close" node_ref=first
+                <button class="close" type="button" data-testid="tools-close" node_ref=first
                     on:click=move |_| close()>
                     "Close"
                 </button>

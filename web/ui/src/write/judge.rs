@@ -8,12 +8,12 @@ use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::save;
 use view_model::linearizability::sentence;
 
-/// The verdict on this tab's operations, beside the tabs.
+/// The verdict on this tab's operations, once there are any.
 #[component]
 pub fn Verdict(verdict: RwSignal<Standing>) -> impl IntoView {
     let broken = move || verdict.with(|it| it.broken.is_some());
     view! {
-        <p class="verdict" class:bad=broken data-testid="verdict" aria-live="polite"
+        <p class="judged" class:bad=broken hidden=move || verdict.with(|it| it.operations + it.left_out == 0) && !broken() data-testid="verdict" aria-live="polite"
             title="This tab's puts, gets, deletes and compare-and-swaps">
             {move || verdict.with(sentence)}
         </p>

@@ -127,10 +127,10 @@ pub fn Write(
         let (cluster, key, value) = (client.cluster(), key.get_untracked(), value.get_untracked());
         replay.give_way();
         typed.set_value(key.clone());
-        let began_ms = clock::cluster_ms();
+
         action.take(timed(async move {
             let w = cluster.data.put(&key, value.into(), choice.call()).await?;
-            replay.follow(w.index, began_ms);
+            replay.follow(w.index);
             Ok(written(client, "Written", w))
         }));
     };
@@ -162,10 +162,19 @@ pub fn Write(
         }));
     };
 
+    // Whether the moment that is shown comes before the answer.
+    let is_early = Memo::new(move |_| {
+        let is_open =
+            |index| shown.status(|status| status.nodes.iter().all(|node| node.commit < index));
+        shown.is_past()
+            && !shown.viewing.get()
+            && shown.offers.logs
+            && action.entry().is_some_and(is_open)
+    });
     view! {
-        <section class="write" id="pane-write" aria-labelledby="write-title">
+        <section class="write" aria-labelledby="write-title">
             <div class="head">
-                <h2 id="write-title">"Write a key"</h2>
+                <h2 id="write-title">"Data"</h2>
                 <Routed choice />
                 <Pace shown />
             </div>
@@ -180,7 +189,7 @@ pub fn Write(
                             a_key.click(&field.value(), move || field.select());
                         }
                         node_ref=key_field spellcheck="false" autocapitalize="off" />
-                    <span aria-hidden="true">"="</span>
+
                     <textarea class="data" rows="1" data-testid="value" aria-label="Value" placeholder="value"
                         title="Shift and Enter begin a new line" bind:value=value on:keydown=submit_by_enter
                         on:focus=move |_| a_value.enter()
@@ -189,32 +198,33 @@ pub fn Write(
                             a_value.click(&field.value(), move || field.select());
                         }
                         spellcheck="false" autocapitalize="off"></textarea>
-                    <button class="primary" type="submit" data-testid="put" aria-disabled=move || action.disabled()>"Put"</button>
-                    <button type="button" data-testid="get" aria-disabled=move || action.disabled() on:click=get>"Get"</button>
-                    <button class="disclose" type="button" data-testid="write-more" aria-controls="write-panel"
+                    <button type="submit" data-testid="put" aria-disabled=move || action.disabled()>"Put"</button>
+
+                    <button class="quiet" type="button" data-testid="write-more" aria-controls="write-panel"
                         aria-expanded=move || more.get().to_string() on:click=move |_| more.update(|open| *open = !*open)>
                         "More"
                     </button>
                 </div>
                 // The result contains keys and values.
-                <div class="answer" translate="no">
-                    // The other panels may show a moment before this write.
-                    <b hidden=move || !shown.is_past() || action.entry().is_none()>"By now:"</b>
+                <div class="answer" translate="no" class:early=is_early>
+
+                    <p class="waits" hidden=move || !is_early.get()>"On its way…"</p>
                     <ActionMessage action hook="result" />
                     {client.offers().logs.then(|| view! {
-                        <button type="button" data-testid="steps-open" hidden=move || action.entry().is_none()
+                        <button class="quiet" type="button" data-testid="steps-open" hidden=move || action.entry().is_none()
                             title="Shows when each node received, stored and applied it"
                             on:click=move |_| {
                                 if let Some(index) = untrack(|| action.entry()) {
                                     show_steps(index);
                                 }
                             }>
-                            "Show steps"
+                            "Show its messages"
                         </button>
                     })}
                 </div>
-                <div class="popover" id="write-panel" hidden=move || !more.get()>
+                <div id="write-panel" hidden=move || !more.get()>
                     <div class="choosers">
+                        <button type="button" data-testid="get" aria-disabled=move || action.disabled() on:click=get>"Get"</button>
                         <button type="button" data-testid="delete" aria-disabled=move || action.disabled() on:click=delete>"Delete"</button>
                         <ReplicaChooser controls choice of="write" />
                     </div>
@@ -257,7 +267,7 @@ fn Pace(shown: Shown) -> impl IntoView {
             .map_or("–".to_owned(), figures::duration)
     };
     view! {
-        <p class="pace" title="Writes by this tab in the last 3 seconds, and their median latency">
+        <p class="pace" hidden=move || shown.pace().writes_per_s < 3.0 title="Writes by this tab in the last 3 seconds, and their median latency">
             <span data-testid="rate">{rate}</span>" writes/s, "
             <span data-testid="latency">{median}</span>
         </p>

@@ -27,6 +27,15 @@ pub enum MarkKind {
     Failed,
     /// The live judge found answers that contradict each other.
     Contradiction,
+    TabClosed,
+}
+
+/// Why a node doesn't run, as far as anyone knows. Later ones say more.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Ending {
+    Stopped,
+    Crashed,
+    TabClosed,
 }
 
 impl MarkKind {
@@ -39,7 +48,7 @@ impl MarkKind {
             Self::Paused => "paused",
             Self::Links => "links",
             Self::Stopped => "stopped",
-            Self::Crashed => "crashed",
+            Self::Crashed | Self::TabClosed => "crashed",
             Self::Failed => "failed",
             Self::Contradiction => "contradiction",
         }
@@ -54,7 +63,7 @@ impl MarkKind {
             Self::Paused => "M-2.5-4V4M2.5-4V4",
             Self::Links => "M-5 0H-2M2 0H5M-1 3 1-3",
             Self::Stopped => "M-3.5-3.5H3.5V3.5H-3.5Z",
-            Self::Crashed => "M-4-4 4 4M-4 4 4-4",
+            Self::Crashed | Self::TabClosed => "M-4-4 4 4M-4 4 4-4",
             Self::Failed => "M0-4.5 4.5 4H-4.5Z",
             Self::Contradiction => "M0-5V1M0 4.2V4.8",
         }
@@ -62,7 +71,10 @@ impl MarkKind {
 
     /// Whether a node no longer runs since then.
     pub fn ends(self) -> bool {
-        matches!(self, Self::Stopped | Self::Crashed | Self::Failed)
+        matches!(
+            self,
+            Self::Stopped | Self::Crashed | Self::Failed | Self::TabClosed
+        )
     }
 }
 
@@ -82,6 +94,7 @@ impl Mark {
     fn from_event(event: &Event) -> Option<Self> {
         let kind = match (event.code, event.kind.as_str()) {
             ("crashed", _) => MarkKind::Crashed,
+            ("tab-closed", _) => MarkKind::TabClosed,
             ("failed", _) => MarkKind::Failed,
             ("overslept" | "revived", _) => MarkKind::Stopped,
             (_, "snapshot") => MarkKind::Snapshot,
@@ -107,20 +120,26 @@ impl Marks {
         self.0.iter()
     }
 
-    /// Whether a node that doesn't run at a moment has crashed, as far as anyone knows.
-    pub fn has_crashed(&self, node: u64, at_ms: f64) -> bool {
-        let mut its = self.0.iter().rev();
-        let last = its.find(|m| {
-            let is_told = m.kind.ends() || m.kind == MarkKind::Started;
-            m.node == node && m.at_ms <= at_ms && is_told
-        });
-        last.is_some_and(|m| m.kind == MarkKind::Crashed)
-    }
-
-    /// Whether a node has crashed between two moments, even if it runs again.
-    pub fn crashed_between(&self, node: u64, from_ms: f64, to_ms: f64) -> bool {
-        let mut its = self.0.iter().filter(|m| m.node == node);
-        its.any(|m| m.kind == MarkKind::Crashed && (from_ms..=to_ms).contains(&m.at_ms))
+    /// Why a node doesn't run at a moment. The page may have learned that a little later.
+    pub fn ending(&self, node: u64, at_ms: f64) -> Ending {
+        let its = || self.0.iter().filter(|m| m.node == node);
+        let starts = || {
+            its()
+                .filter(|m| m.kind == MarkKind::Started)
+                .map(|m| m.at_ms)
+        };
+        let since_ms = starts().rfind(|ms| *ms <= at_ms).unwrap_or(f64::MIN);
+        let until_ms = starts()
+            .find(|ms| *ms > at_ms)
+            .unwrap_or(f64::MAX)
+            .min(at_ms + SAME_MS);
+        let ending = |m: &Mark| match m.kind {
+            MarkKind::Crashed => Ending::Crashed,
+            MarkKind::TabClosed => Ending::TabClosed,
+            _ => Ending::Stopped,
+        };
+        let meanwhile = its().filter(|m| (since_ms..=until_ms).contains(&m.at_ms));
+        meanwhile.map(ending).max().unwrap_or(Ending::Stopped)
     }
 
     /// Forgets everything after a moment.
@@ -247,10 +266,10 @@ mod tests {
             seen(&mut marks, 9_000.0, 2, State::Stopped, State::Running);
             seen(&mut marks, 9_500.0, 2, State::Running, State::Stopped);
             assert_eq!(marks.iter().count(), 3);
-            let crashed = [4_999.0, 5_000.0, 9_200.0, 9_500.0].map(|at| marks.has_crashed(2, at));
+            // The page may learn of a crash a little later.
+            let crashed = [2_000.0, 4_900.0, 9_200.0, 9_500.0]
+                .map(|at| marks.ending(2, at) == Ending::Crashed);
             assert_eq!(crashed, [false, true, false, false]);
-            let between = |from, to| marks.crashed_between(2, from, to);
-            assert!(between(0.0, 9_500.0) && !between(5_250.0, 9_500.0));
         }
     }
 

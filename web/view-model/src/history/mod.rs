@@ -3,18 +3,25 @@
 //! A sample is valid from its time until the next one. Nodes that haven't changed share their
 //! status with the previous sample, and no sample is added while nothing changes.
 
+pub mod commands;
 pub mod events;
+mod exact;
 pub mod marks;
 pub mod pace;
+pub mod points;
 pub mod rates;
 pub mod readings;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use self::commands::KnownCommands;
 use self::marks::Marks;
+use self::points::Points;
 use self::rates::Rates;
 use self::readings::Readings;
+use model::Event;
+use model::point::{Point, What};
 use model::{FaultyLink, NodeStatus, Role, State, Status};
 
 /// Maximum number of samples. Beyond that, the older ones are thinned out: samples in which only
@@ -90,7 +97,11 @@ pub struct History {
     pub is_fine: bool,
     /// Whether nothing will be added. Then its whole length is in view, however short it is.
     pub is_over: bool,
+    /// Whether the nodes record no points, so that those come from the samples.
+    pub infers_points: bool,
     pub(crate) samples: VecDeque<Sample>,
+    pub points: Points,
+    pub commands: KnownCommands,
     pub rates: Rates,
     pub marks: Marks,
     /// The keys and their values.
@@ -115,6 +126,10 @@ impl History {
                 return;
             }
             self.marks.compare(now_ms, &last.nodes, &status.nodes);
+            if self.infers_points {
+                infer(&mut self.points, now_ms, last, status.nodes.iter());
+                self.points.limit();
+            }
             let share = |node: &NodeStatus| {
                 let known = last.nodes.iter().find(|n| n.id == node.id);
                 let same = known.filter(|n| n.as_ref() == node);
@@ -138,11 +153,56 @@ impl History {
         });
     }
 
+    /// Adds what a node has reported.
+    pub fn add_points(&mut self, mut points: Vec<Point>) {
+        for point in &mut points {
+            if let What::Appended { commands, .. } = &mut point.what {
+                self.commands.add(std::mem::take(commands));
+            }
+        }
+        self.points.add(points, self.is_fine);
+    }
+
+    /// Marks an event, and gives it a point if its node hasn't.
+    pub fn on_event(&mut self, event: &Event) {
+        self.marks.on_event(event);
+        if ["snapshot", "conf", "link"].contains(&event.kind.as_str()) {
+            let what = What::Note(event.text.clone());
+            self.points.add(
+                vec![Point {
+                    at_ms: event.at_ms,
+                    node: event.node,
+                    what,
+                    state: None,
+                }],
+                true,
+            );
+        }
+    }
+
+    /// Makes points from the samples of a run that was saved without any.
+    pub fn infer_points(&mut self) {
+        self.infers_points = true;
+        for (before, after) in self.samples.iter().zip(self.samples.iter().skip(1)) {
+            infer(
+                &mut self.points,
+                after.at_ms,
+                before,
+                after.nodes.iter().map(Arc::as_ref),
+            );
+        }
+    }
+
     /// Forgets everything after a moment, in milliseconds since the Unix epoch.
     pub fn rewind(&mut self, to_ms: f64) {
         self.samples.retain(|sample| sample.at_ms <= to_ms);
         if let Some(last) = self.samples.back_mut() {
             last.until_ms = last.until_ms.min(to_ms);
+        }
+        self.points.rewind(to_ms);
+        if self.points.count_until(to_ms) == 0 {
+            // Another run may have other entries with the same index and term.
+            self.commands = KnownCommands::default();
         }
         self.rates.rewind(to_ms);
         self.marks.rewind(to_ms);
@@ -226,6 +286,24 @@ impl History {
                 (sample, sample.at_ms.max(from_ms), end.min(to_ms))
             })
             .filter(|(_, from, to)| from < to)
+    }
+}
+
+fn infer<'a>(
+    points: &mut Points,
+    at_ms: f64,
+    before: &Sample,
+    after: impl Iterator<Item = &'a NodeStatus>,
+) {
+    for is in after {
+        if let Some(was) = before.node(is.id) {
+            points.infer(
+                at_ms,
+                was,
+                is,
+                was.last_index.min(is.last_index).saturating_add(1),
+            );
+        }
     }
 }
 

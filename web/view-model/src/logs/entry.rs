@@ -1,18 +1,15 @@
-//! One entry of the log as each node has it, in sentences and as a table of its steps.
+//! One entry of the log as each node has it, in sentences.
 
-use std::sync::Arc;
-
-use super::steps::{self, COLUMNS};
 use crate::text::figures::bytes;
 use crate::text::node_names::subject;
 use model::{EntryAt, NodeStatus, Status};
 
 /// What the statuses say about an entry, without a request: whether each node has it, and its term.
-/// `command` has it for the nodes of another program.
+/// `command` has what the page knows of it.
 pub fn known(
     status: &Status,
     index: u64,
-    command: impl Fn(u64) -> Option<Arc<str>>,
+    command: impl Fn(&NodeStatus) -> Option<String>,
 ) -> Vec<EntryAt> {
     let of = |n: &NodeStatus| {
         let is_there = (n.first_index..=n.last_index).contains(&index);
@@ -30,7 +27,7 @@ pub fn known(
             kind: String::new(),
             term: begun.filter(|_| is_there).map_or(0, |(_, term)| *term),
             bytes: 0,
-            text: match command(n.id).filter(|_| is_there) {
+            text: match command(n).filter(|_| is_there) {
                 Some(command) => format!("{command}, {text}"),
                 None => text.to_owned(),
             },
@@ -63,62 +60,9 @@ pub fn sentences(told: &[EntryAt]) -> Vec<String> {
     sentences
 }
 
-/// The row of one step, with a cell for each node.
-#[derive(Clone, Debug, PartialEq)]
-pub struct StepRow {
-    pub words: &'static str,
-    pub cells: Vec<String>,
-}
-
-/// Cells without a time.
-pub const EARLIER: &str = "earlier";
-pub const UNKNOWN: &str = "unknown";
-
-/// The steps as rows and the nodes as columns, in the order of `told`.
-pub fn table(told: &[EntryAt]) -> Vec<StepRow> {
-    let steps: Vec<_> = told.iter().flat_map(|e| e.steps.clone()).collect();
-    let known = steps::rows(&steps);
-    // Whether it is known which node proposed the entry of this term.
-    let has_leader = |term: u64| {
-        let mut of_term = told.iter().filter(|e| e.term == term);
-        of_term.any(|e| known.iter().any(|row| row.node == e.node && row.proposed))
-    };
-    let rows = COLUMNS
-        .iter()
-        .enumerate()
-        .map(|(column, (_, names, words))| {
-            let cells = told.iter().map(|e| {
-                let row = known.iter().find(|row| row.node == e.node);
-                let at_ms = row.and_then(|row| row.at_ms[column]);
-                let earlier = |names: &[&str]| {
-                    let mut all = e.earlier.iter();
-                    all.any(|name| names.contains(&name.as_str()))
-                };
-                // Only the leader did these. A node that has started since doesn't know whether it
-                // led then.
-                let may_have_led = match *names {
-                    ["sent"] => earlier(&["received"]),
-                    ["replied"] => earlier(&["applied"]),
-                    _ => false,
-                };
-                match at_ms {
-                    None if earlier(names) => EARLIER.to_owned(),
-                    None if may_have_led && !has_leader(e.term) => UNKNOWN.to_owned(),
-                    at_ms => steps::cell(at_ms),
-                }
-            });
-            StepRow {
-                words,
-                cells: cells.collect(),
-            }
-        });
-    rows.collect()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use model::Step;
 
     fn at(node: u64, term: u64, text: &str) -> EntryAt {
         EntryAt {
@@ -168,29 +112,5 @@ mod tests {
         assert_eq!(sentences(&known(&status, 5, |_| None)), wanted);
         let newest = &sentences(&known(&status, 9, |_| None))[0];
         assert_eq!(newest, "Node 1: in its log, not committed. Term 3.");
-    }
-
-    #[test]
-    fn each_step_has_a_cell_for_each_node() {
-        let mut told = [at(1, 1, "put"), at(2, 1, "put"), at(7, 1, "put")];
-        let step = |step: &str, at_ms| Step {
-            node: 1,
-            step: step.into(),
-            at_ms,
-        };
-        told[0].steps = vec![step("proposed", 10.0), step("committed", 12.5)];
-        told[1].earlier = vec!["received".into(), "persisted".into()];
-        let rows = table(&told);
-        assert_eq!(rows.len(), COLUMNS.len());
-        assert_eq!(rows[0].cells, ["0.0", "earlier", "-"]);
-        assert_eq!(rows[1].cells, ["-", "earlier", "-"]);
-        assert_eq!(rows[3].cells, ["2.5", "-", "-"]);
-        assert_eq!(rows[2].cells, ["-", "-", "-"]);
-        // If no node remembers that it led, node 2 may have been the leader.
-        told[0].steps.clear();
-        told[1].earlier.push("applied".into());
-        let rows = table(&told);
-        assert_eq!(rows[2].cells, ["-", "unknown", "-"]);
-        assert_eq!(rows[5].cells, ["-", "unknown", "-"]);
     }
 }

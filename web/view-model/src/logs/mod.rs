@@ -3,5 +3,4 @@
 pub mod entry;
 pub mod input;
 pub mod segments;
-pub mod steps;
 pub mod window;

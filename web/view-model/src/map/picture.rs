@@ -1,17 +1,18 @@
 //! The map and the logs as an SVG, for slides and documents. A replay becomes an animation.
 
-use super::ring::{self, Beside, Frame, Label, Point};
+use super::ring::{Link, Point, Ring};
 use crate::logs::segments::LOOKS;
 use crate::nodes::look::Look;
-use crate::replay::{Message, Scene};
 use crate::text::figures::short_id;
+use crate::text::markup::escaped;
+use model::message::Message;
 use model::{NodeStatus, Status};
 
 const WIDTH: f64 = 480.0;
 /// Where the map, the words below it and the logs begin.
 const MAP: f64 = 8.0;
-const WORDS: f64 = 350.0;
-const LOGS: f64 = 384.0;
+const WORDS: f64 = 300.0;
+const LOGS: f64 = 352.0;
 /// Height of a row of the logs.
 const ROW: f64 = 26.0;
 /// The newest entries, which are shown.
@@ -20,30 +21,20 @@ const ENTRIES: u64 = 16;
 const LINE: usize = 62;
 /// The colours of the terms, as on a light page.
 const TERMS: [&str; LOOKS as usize] = [
-    "#9cc3f2", "#f0c57e", "#93d8b0", "#e3b0de", "#dcd88f", "#b4c4d0",
+    "#b9cdf7", "#e9c2e4", "#f3d59b", "#a9d8ee", "#f5c0ae", "#cfc7ee",
 ];
 const STYLE: &str = "text{font:14px system-ui,sans-serif;fill:#56616c}\
-    .id{font-size:20px;font-weight:600;fill:#14191d}.word{font-weight:600}.words{fill:#14191d}";
+    .id,.message{font-weight:600;text-anchor:middle}.words{fill:#14191d}\
+    .message{fill:#0a58c2;paint-order:stroke;stroke:#fff;stroke-width:6px}";
 
 /// One picture of an animation, or the only one.
 #[derive(Clone, Copy)]
 pub struct Picture<'a> {
     pub status: &'a Status,
     pub words: &'a str,
-    pub messages: &'a [Message],
+    pub messages: &'a [(Message, bool)],
     /// How long it is shown.
     pub ms: u64,
-}
-
-impl<'a> Picture<'a> {
-    pub fn from_scene(scene: &'a Scene) -> Self {
-        Self {
-            status: &scene.status,
-            words: &scene.words,
-            messages: &scene.messages,
-            ms: scene.read_ms(),
-        }
-    }
 }
 
 /// Draws these pictures. Several follow each other, again and again.
@@ -90,30 +81,24 @@ fn members(status: &Status) -> Vec<&NodeStatus> {
 fn map(picture: &Picture<'_>) -> String {
     let nodes = members(picture.status);
     let ids: Vec<u64> = nodes.iter().map(|node| node.id).collect();
-    let place = |id: u64| {
-        let at = ids.iter().position(|other| *other == id)?;
-        Some(ring::place(at, ids.len()))
-    };
+    let ring = Ring::new(&ids, (WIDTH, WORDS - MAP - 24.0));
     let mut drawn = String::new();
-    for link in ring::links(&ids) {
-        let (from, to) = (link.from, link.to);
+    for Link { from, to, .. } in ring.links() {
         drawn += &format!(
             "<path d=\"M{:.1} {:.1} {:.1} {:.1}\" stroke=\"#818c97\"/>",
             from.x, from.y, to.x, to.y
         );
     }
-    for (i, node) in nodes.iter().enumerate() {
-        drawn += &one(node, ring::place(i, ids.len()), ids.len());
+    for node in nodes {
+        drawn += &one(node, &ring);
     }
-    for message in picture.messages {
-        if let (Some(from), Some(to)) = (place(message.from), place(message.to)) {
-            let at = |from: f64, to: f64| from + (to - from) * 0.55;
+    for (message, _) in picture.messages {
+        if let Some(way) = ring.way(message.from, message.to) {
+            let Point { x, y } = way.at(0.5);
             drawn += &format!(
-                "<g transform=\"translate({:.1} {:.1})\"><rect x=\"-34\" y=\"-11\" width=\"68\" height=\"22\" rx=\"11\" \
-                 fill=\"#fff\" stroke=\"#855700\"/><text class=\"words\" y=\"5\" text-anchor=\"middle\">{}</text></g>",
-                at(from.x, to.x),
-                at(from.y, to.y),
-                message.says.word()
+                "<text class=\"message\" x=\"{x:.1}\" y=\"{:.1}\">{}</text>",
+                y + 5.0,
+                escaped(&way.with_arrow(&message.label))
             );
         }
     }
@@ -125,19 +110,15 @@ fn map(picture: &Picture<'_>) -> String {
             escaped(line)
         );
     }
-    format!(
-        "<svg y=\"{MAP}\" width=\"{WIDTH}\" height=\"{}\" viewBox=\"{}\">{drawn}</svg>{words}",
-        WORDS - MAP - 24.0,
-        Frame::around(ids.len()).view_box()
-    )
+    format!("<g transform=\"translate(0 {MAP})\">{drawn}</g>{words}")
 }
 
 /// A node with its label.
-fn one(node: &NodeStatus, at: Point, count: usize) -> String {
+fn one(node: &NodeStatus, ring: &Ring) -> String {
     let look = Look::from_node(node);
     let colour = match look {
         Look::Leader => "#0a58c2",
-        Look::Follower | Look::Learner => "#15703b",
+        Look::Follower | Look::Learner => "#14191d",
         Look::Candidate | Look::Precandidate | Look::Paused => "#855700",
         Look::Unknown | Look::Stopped | Look::Removed => "#5c6873",
         Look::Failed => "#b3261e",
@@ -150,32 +131,24 @@ fn one(node: &NodeStatus, at: Point, count: usize) -> String {
         Look::Stopped | Look::Removed | Look::Failed => " stroke-dasharray=\"6 4\"",
         _ => "",
     };
-    let radius = ring::node_radius(count) - 2.0;
+    let (Point { x, y }, radius) = (ring.circle(node.id), ring.card.radius);
     let mut drawn = format!(
-        "<g transform=\"translate({:.1} {:.1})\"><circle r=\"{radius}\" fill=\"{fill}\" stroke=\"{colour}\" \
-         stroke-width=\"4\"{dashes}/><text class=\"id\" y=\"7\" text-anchor=\"middle\" style=\"fill:{text}\">{}</text></g>",
-        at.x,
-        at.y,
-        short_id(node.id)
+        "<circle cx=\"{x:.1}\" cy=\"{y:.1}\" r=\"{radius}\" fill=\"{fill}\" stroke=\"{colour}\" stroke-width=\"2\"{dashes}/>\
+ <text class=\"id\" x=\"{x:.1}\" y=\"{:.1}\" style=\"fill:{text}\">{}</text>",
+        y + 5.0,
+        escaped(&short_id(node.id))
     );
-    let label = Label::new(at, count);
-    let beside = label.place(at);
-    let said = [look.class().to_owned(), format!("term {}", node.term)];
-    let (anchor, first) = match label.side {
-        Beside::Below => ("middle", 13.0),
-        Beside::Left => ("end", -3.0),
-        Beside::Right => ("start", -3.0),
+    let (role, term) = (look.class().to_owned(), format!("term {}", node.term));
+    let texts = if ring.card.is_wide {
+        vec![
+            (role, x + radius + 6.0, y - 3.0, "start"),
+            (term, x + radius + 6.0, y + 13.0, "start"),
+        ]
+    } else {
+        vec![(role, x, y + radius + 14.0, "middle")]
     };
-    for (n, line) in said.iter().take(label.lines).enumerate() {
-        let (class, style) = match n {
-            0 => ("word", format!(" style=\"fill:{colour}\"")),
-            _ => ("", String::new()),
-        };
-        drawn += &format!(
-            "<text class=\"{class}\"{style} x=\"{:.1}\" y=\"{:.1}\" text-anchor=\"{anchor}\">{line}</text>",
-            beside.x,
-            beside.y + first + 16.0 * n as f64
-        );
+    for (line, x, y, anchor) in texts {
+        drawn += &format!("<text x=\"{x:.1}\" y=\"{y:.1}\" text-anchor=\"{anchor}\">{line}</text>");
     }
     drawn
 }
@@ -192,16 +165,16 @@ fn logs(status: &Status) -> String {
         drawn += &format!(
             "<text x=\"12\" y=\"{}\">{}</text>",
             y + 16.0,
-            short_id(node.id)
+            escaped(&short_id(node.id))
         );
         for index in from.max(node.first_index)..=node.last_index {
-            let begun = node.terms.iter().rev().find(|(first, _)| *first <= index);
-            let term = begun.map_or(0, |(_, term)| *term);
-            let look = if index <= node.commit {
-                format!("fill=\"{}\"", TERMS[(term % LOOKS) as usize])
+            let term = node.term_at(index).unwrap_or(0);
+            let outline = if index <= node.commit {
+                ""
             } else {
-                "fill=\"#fff\" stroke=\"#14191d\" stroke-dasharray=\"3 2\"".to_owned()
+                " stroke=\"#14191d\" stroke-dasharray=\"3 2\""
             };
+            let look = format!("fill=\"{}\"{outline}", TERMS[(term % LOOKS) as usize]);
             let x = 40.0 + width * (index - from) as f64;
             drawn += &format!(
                 "<rect x=\"{x:.1}\" y=\"{y}\" width=\"{:.1}\" height=\"22\" {look}/>\
@@ -229,10 +202,6 @@ fn lines(text: &str) -> Vec<String> {
         }
     }
     lines
-}
-
-fn escaped(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;")
 }
 
 #[cfg(test)]

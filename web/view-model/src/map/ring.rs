@@ -1,219 +1,295 @@
-//! The positions of nodes, their labels and links on the map, around the origin. Labels are outside
-//! the ring, where no link passes.
+//! Where nodes and links are on a map of a certain size. Each node is a card with room for the
+//! name of its tab above it. The cards are on an ellipse, and as large as they can be without
+//! touching each other.
 
 use std::f64::consts::TAU;
 
-/// The map is at least this large, so that few nodes aren't drawn too large.
-const LEAST: (f64, f64) = (340.0, 300.0);
-/// Radius of the ring of nodes, for few and for many nodes.
-const RING: [f64; 2] = [138.0, 148.0];
-/// Radius of a node, for few nodes and for so many that their labels would touch the next node.
-const NODE: [f64; 2] = [25.0, 20.0];
-/// From this many nodes on, they are smaller, and their labels have a line less.
-pub const MANY: usize = 7;
-/// Distance between a node's rim and the end of a link.
-const GAP: f64 = 6.0;
-/// From this many nodes on, labels have only one line.
-const TOO_MANY: usize = 10;
-/// Height of a line of a label. On a small map, lines are higher, because text keeps its size.
-const LINE: f64 = 16.5;
-/// Width of most labels. Few are wider, and the map has some room around it.
-const LABEL: f64 = 84.0;
-/// Distance between a node's rim and a label beside or below it. The election timer is in between.
-const BESIDE: f64 = 14.0;
-const BELOW: f64 = 9.0;
-/// With more than four nodes, labels beside them make room for links: they move up or down by this
-/// part of the node's distance from the middle.
-const OUTWARD: f64 = 0.115;
+/// How many points of the ellipse are tried as places.
+const STEPS: usize = 360;
+/// The room around a card, as a part of its size.
+const APART: f64 = 1.12;
+/// The ellipse is at most this wide for three nodes, and this much wider for each further one.
+const WIDTH_MAX: (f64, f64) = (560.0, 75.0);
+/// The room for the frames of tabs.
+const MARGIN: f64 = 6.0;
 
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Point {
     pub x: f64,
     pub y: f64,
 }
 
-fn size(sizes: [f64; 2], count: usize) -> f64 {
-    sizes[usize::from(count >= MANY)]
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct Area {
+    pub left: f64,
+    pub top: f64,
+    pub right: f64,
+    pub bottom: f64,
 }
 
-/// Radius of a node on a map of `count` nodes.
-pub fn node_radius(count: usize) -> f64 {
-    size(NODE, count)
-}
-
-/// Size of a node on a map of `count` nodes, relative to one on a map of few.
-pub fn scale(count: usize) -> f64 {
-    node_radius(count) / NODE[0]
-}
-
-/// The position of node `i` of `count`. One node is in the middle, two are side by side, and more
-/// go clockwise from the top.
-pub fn place(i: usize, count: usize) -> Point {
-    let (radius, start) = match count {
-        0 | 1 => (0.0, 0.0),
-        2 => (size(RING, count), -0.5),
-        _ => (size(RING, count), -0.25),
-    };
-    let angle = TAU * (start + i as f64 / count.max(1) as f64);
-    Point {
-        x: radius * angle.cos(),
-        y: radius * angle.sin(),
-    }
-}
-
-/// Where a label is, as seen from its node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Beside {
-    Left,
-    Right,
-    Below,
-}
-
-impl Beside {
-    pub fn class(self) -> &'static str {
-        match self {
-            Self::Left => "left",
-            Self::Right => "right",
-            Self::Below => "below",
-        }
-    }
-}
-
-/// A node's label. Up to three nodes have room for it below them. Otherwise, it is beside the node.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Label {
-    pub side: Beside,
-    /// The distance from the node to the middle of the label's nearest edge.
-    away: Point,
-    pub lines: usize,
-}
-
-impl Label {
-    /// The label of the node at `node` on a map of `count` nodes.
-    pub fn new(node: Point, count: usize) -> Self {
-        let lines = match count {
-            TOO_MANY.. => 1,
-            MANY.. => 3,
-            _ => 4,
-        };
-        if count < 3 || (count == 3 && node.y > 0.0) {
-            return Self {
-                side: Beside::Below,
-                away: Point {
-                    x: 0.0,
-                    y: node_radius(count) + BELOW,
-                },
-                lines,
-            };
-        }
-        let aside = node_radius(count) + BESIDE;
-        let (side, x) = if node.x < -1.0 {
-            (Beside::Left, -aside)
-        } else {
-            (Beside::Right, aside)
-        };
-        let y = if count > 4 { node.y * OUTWARD } else { 0.0 };
+impl Area {
+    pub fn with(self, other: Self) -> Self {
         Self {
-            side,
-            away: Point { x, y },
-            lines,
+            left: self.left.min(other.left),
+            top: self.top.min(other.top),
+            right: self.right.max(other.right),
+            bottom: self.bottom.max(other.bottom),
         }
     }
 
-    /// The middle of the edge that is nearest to the node at `node`.
-    pub fn place(&self, node: Point) -> Point {
+    pub fn touches(self, other: Self) -> bool {
+        self.left < other.right
+            && other.left < self.right
+            && self.top < other.bottom
+            && other.top < self.bottom
+    }
+
+    pub fn middle(self) -> Point {
         Point {
-            x: node.x + self.away.x,
-            y: node.y + self.away.y,
+            x: (self.left + self.right) / 2.0,
+            y: (self.top + self.bottom) / 2.0,
         }
-    }
-
-    /// The corners of the label of the node at `node`.
-    fn area(&self, node: Point) -> [Point; 2] {
-        let Point { x, y } = self.place(node);
-        let height = LINE * self.lines as f64;
-        let (left, top) = match self.side {
-            Beside::Left => (x - LABEL, y - height / 2.0),
-            Beside::Right => (x, y - height / 2.0),
-            Beside::Below => (x - LABEL / 2.0, y),
-        };
-        let right = left + LABEL;
-        let bottom = top + height;
-        [
-            Point { x: left, y: top },
-            Point {
-                x: right,
-                y: bottom,
-            },
-        ]
     }
 }
 
-/// The part of the plane that the map shows.
+/// The size of the cards.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Frame {
-    /// Half its width.
-    half: f64,
-    top: f64,
-    height: f64,
+pub struct Card {
+    /// For the stylesheet.
+    pub class: &'static str,
+    pub width: f64,
+    /// With the name of the tab, which is `header` high.
+    pub height: f64,
+    pub header: f64,
+    /// Of the node's circle.
+    pub radius: f64,
+    /// Whether its words are beside the circle. Otherwise, one is below it, or none.
+    pub is_wide: bool,
 }
 
-impl Frame {
-    pub fn around(count: usize) -> Self {
-        let (mut half, mut top, mut bottom) = (LEAST.0 / 2.0, 0.0_f64, 0.0_f64);
-        // With its election timer.
-        let rim = node_radius(count) + BELOW;
-        for node in (0..count).map(|i| place(i, count)) {
-            let [from, to] = Label::new(node, count).area(node);
-            half = half.max(-from.x).max(to.x).max(node.x.abs() + rim);
-            top = top.min(from.y).min(node.y - rim);
-            bottom = bottom.max(to.y).max(node.y + rim);
-        }
-        let spare = (LEAST.1 - (bottom - top)).max(0.0);
-        Self {
-            half,
-            top: top - spare / 2.0,
-            height: bottom - top + spare,
-        }
-    }
-
-    /// As the SVG attribute `viewBox`.
-    pub fn view_box(&self) -> String {
-        format!(
-            "{:.1} {:.1} {:.1} {:.1}",
-            -self.half,
-            self.top,
-            2.0 * self.half,
-            self.height
-        )
-    }
-
-    /// Width divided by height.
-    pub fn shape(&self) -> String {
-        format!("{:.3}", 2.0 * self.half / self.height)
-    }
-
-    /// The length of 1 on the map, for the stylesheet. It must be used in a container as wide as
-    /// the map.
-    pub fn unit(&self) -> String {
-        format!("{:.4}cqw", self.width_percent(1.0))
-    }
-
-    /// A point in percent of the frame's width and height.
-    pub fn percent(&self, at: Point) -> (f64, f64) {
-        (
-            self.width_percent(at.x + self.half),
-            (at.y - self.top) / self.height * 100.0,
-        )
-    }
-
-    /// A length in percent of the frame's width.
-    pub fn width_percent(&self, length: f64) -> f64 {
-        length / (2.0 * self.half) * 100.0
+const fn card(class: &'static str, size: [f64; 4], is_wide: bool) -> Card {
+    let [width, height, header, radius] = size;
+    Card {
+        class,
+        width,
+        height,
+        header,
+        radius,
+        is_wide,
     }
 }
 
-/// A link between two nodes, from rim to rim.
+/// The largest first.
+const CARDS: [Card; 5] = [
+    card("large", [168.0, 86.0, 24.0, 21.0], true),
+    card("medium", [124.0, 66.0, 24.0, 15.0], true),
+    card("low", [112.0, 50.0, 16.0, 12.0], true),
+    card("small", [66.0, 54.0, 14.0, 11.0], false),
+    card("tiny", [28.0, 28.0, 0.0, 12.0], false),
+];
+
+/// The places of the nodes on a map.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Ring {
+    pub width: f64,
+    pub height: f64,
+    pub card: Card,
+    /// The nodes, ascending, each with the middle of its card.
+    nodes: Vec<(u64, Point)>,
+}
+
+impl Ring {
+    /// One node is in the middle, two are side by side, and more go clockwise from the top.
+    pub fn new(ids: &[u64], (width, height): (f64, f64)) -> Self {
+        let with = |card: Card| {
+            let nodes = ids
+                .iter()
+                .copied()
+                .zip(places(ids.len(), card, width, height))
+                .collect();
+            Self {
+                width,
+                height,
+                card,
+                nodes,
+            }
+        };
+        let mut rings = CARDS.into_iter().map(with);
+        rings
+            .find(Self::has_room)
+            .unwrap_or_else(|| with(CARDS[CARDS.len() - 1]))
+    }
+
+    fn has_room(&self) -> bool {
+        let Card { width, height, .. } = self.card;
+        // Neighbours in a row need room for a message between them.
+        let between = if self.card.is_wide { 64.0 } else { 4.0 };
+        let is_apart = |a: Point, b: Point| {
+            (a.x - b.x).abs() >= width + between || (a.y - b.y).abs() >= height + 4.0
+        };
+        let places = || self.nodes.iter().map(|(_, at)| *at);
+        let fits = height + 2.0 * MARGIN <= self.height;
+        fits && places()
+            .enumerate()
+            .all(|(n, a)| places().take(n).all(|b| is_apart(a, b)))
+    }
+
+    pub fn ids(&self) -> impl Iterator<Item = u64> {
+        self.nodes.iter().map(|(id, _)| *id)
+    }
+
+    /// A node's card, with the room for the name of its tab.
+    pub fn area(&self, id: u64) -> Area {
+        let at = self
+            .nodes
+            .iter()
+            .find(|(other, _)| *other == id)
+            .map(|(_, at)| *at)
+            .unwrap_or_default();
+        let (x, y) = (self.card.width / 2.0, self.card.height / 2.0);
+        Area {
+            left: at.x - x,
+            top: at.y - y,
+            right: at.x + x,
+            bottom: at.y + y,
+        }
+    }
+
+    /// The same without that room.
+    pub fn body(&self, id: u64) -> Area {
+        let area = self.area(id);
+        Area {
+            top: area.top + self.card.header,
+            ..area
+        }
+    }
+
+    /// The middle of a node's circle.
+    pub fn circle(&self, id: u64) -> Point {
+        let (body, Card { radius, header, .. }) = (self.body(id), self.card);
+        match (self.card.is_wide, header > 0.0) {
+            (true, _) => Point {
+                x: body.left + radius * 1.45,
+                y: body.middle().y,
+            },
+            (false, true) => Point {
+                x: body.middle().x,
+                y: body.top + radius + 2.0,
+            },
+            (false, false) => body.middle(),
+        }
+    }
+
+    /// The link between two nodes, from card to card.
+    pub fn link(&self, a: u64, b: u64) -> Link {
+        let whole = Link {
+            a,
+            b,
+            from: self.body(a).middle(),
+            to: self.body(b).middle(),
+        };
+        let (x, y) = (
+            (whole.to.x - whole.from.x).abs(),
+            (whole.to.y - whole.from.y).abs(),
+        );
+        let Card {
+            width,
+            height,
+            header,
+            ..
+        } = self.card;
+        let inside = (width / 2.0 / x).min((height - header) / 2.0 / y).min(0.45);
+        Link {
+            from: whole.at(inside),
+            to: whole.at(1.0 - inside),
+            ..whole
+        }
+    }
+
+    /// The links between all pairs of nodes.
+    pub fn links(&self) -> Vec<Link> {
+        pairs(&self.ids().collect::<Vec<_>>())
+            .into_iter()
+            .map(|(a, b)| self.link(a, b))
+            .collect()
+    }
+
+    /// The way of a message. `None` if one of its ends isn't on the map.
+    pub fn way(&self, from: u64, to: u64) -> Option<Link> {
+        let has = |id| self.ids().any(|other| other == id);
+        (from != to && has(from) && has(to)).then(|| self.link(from, to))
+    }
+}
+
+/// All pairs of these nodes, each with the lower id first.
+pub fn pairs(ids: &[u64]) -> Vec<(u64, u64)> {
+    ids.iter()
+        .flat_map(|a| ids.iter().filter(move |b| a < *b).map(move |b| (*a, *b)))
+        .collect()
+}
+
+/// Spreads cards evenly over an ellipse. Distances count in cards, which are wider than high.
+fn places(count: usize, card: Card, width: f64, height: f64) -> Vec<Point> {
+    let widest = WIDTH_MAX.0 + WIDTH_MAX.1 * count.saturating_sub(3) as f64;
+    let (wide, high) = (
+        width.min(widest) - card.width - 2.0 * MARGIN,
+        height.min(widest * 0.6) - card.height - 2.0 * MARGIN,
+    );
+    let on_ellipse = |step: usize| {
+        let angle = TAU * (step as f64 / STEPS as f64 - if count == 2 { 0.5 } else { 0.25 });
+        Point {
+            x: angle.cos() * wide / 2.0,
+            y: angle.sin() * high / 2.0,
+        }
+    };
+    let mut lengths = vec![0.0];
+    for step in 0..STEPS {
+        let (a, b) = (on_ellipse(step), on_ellipse(step + 1));
+        let cards = ((a.x - b.x).abs() / (card.width * APART)).max((a.y - b.y).abs() / card.height);
+        lengths.push(lengths[step] + cards);
+    }
+    let place = |n: usize| {
+        on_ellipse(lengths.partition_point(|it| *it < lengths[STEPS] * n as f64 / count as f64))
+    };
+    // The left half mirrors the right one exactly.
+    let mirrored = |n: usize| Point {
+        x: -place(count - n).x,
+        ..place(count - n)
+    };
+    let places: Vec<Point> = (0..count)
+        .map(|n| if 2 * n > count { mirrored(n) } else { place(n) })
+        .collect();
+    // An odd number of nodes doesn't reach all edges of the ellipse.
+    let stretch = |of: fn(&Point) -> f64, length: f64, middle: f64| {
+        let (low, high) = places
+            .iter()
+            .map(of)
+            .fold((f64::MAX, f64::MIN), |(low, high), it| {
+                (low.min(it), high.max(it))
+            });
+        move |at: &Point| {
+            middle
+                + if high - low < 4.0 {
+                    0.0
+                } else {
+                    ((of(at) - low) / (high - low) - 0.5) * length
+                }
+        }
+    };
+    let (x, y) = (
+        stretch(|it| it.x, wide, width / 2.0),
+        stretch(|it| it.y, high, height / 2.0),
+    );
+    places
+        .iter()
+        .map(|at| Point {
+            x: x(at).round(),
+            y: y(at).round(),
+        })
+        .collect()
+}
+
+/// A link from node `a` to node `b`.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Link {
     pub a: u64,
@@ -246,132 +322,74 @@ impl Link {
             .to_degrees()
     }
 
-    /// The position of the link's mark: in the middle, or off-centre where diameters would cross.
-    pub fn mark(&self) -> f64 {
-        let middle = self.at(0.5);
-        if middle.x.hypot(middle.y) < 1.0 && self.length() > RING[0] {
-            0.36
+    /// A text with an arrow that points from `a` to `b`.
+    pub fn with_arrow(&self, text: &str) -> String {
+        const ARROWS: [char; 8] = ['←', '↖', '↑', '↗', '→', '↘', '↓', '↙'];
+        // Without the selector, phones show some of them as emoji.
+        let arrow = format!(
+            "{}\u{fe0e}",
+            ARROWS[((self.degrees() + 180.0) / 45.0).round() as usize % 8]
+        );
+        if self.to.x < self.from.x {
+            format!("{arrow} {text}")
         } else {
-            0.5
+            format!("{text} {arrow}")
         }
     }
-}
-
-/// The links between all pairs of nodes. `ids` must be ascending.
-pub fn links(ids: &[u64]) -> Vec<Link> {
-    let mut links = Vec::new();
-    for (i, &a) in ids.iter().enumerate() {
-        for (j, &b) in ids.iter().enumerate().skip(i + 1) {
-            let whole = Link {
-                a,
-                b,
-                from: place(i, ids.len()),
-                to: place(j, ids.len()),
-            };
-            let trim = (node_radius(ids.len()) + GAP) / whole.length();
-            links.push(Link {
-                from: whole.at(trim),
-                to: whole.at(1.0 - trim),
-                ..whole
-            });
-        }
-    }
-    links
-}
-
-/// The way of a message: its ends, in percent of the map's width and height, and its direction in
-/// degrees.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Way {
-    pub ends: [(f64, f64); 2],
-    pub degrees: f64,
-}
-
-impl Way {
-    /// A point on the way: 0 is the sender, 1 is the receiver.
-    pub fn at(self, part: f64) -> (f64, f64) {
-        let [from, to] = self.ends;
-        let between = |from: f64, to: f64| from + (to - from) * part;
-        (between(from.0, to.0), between(from.1, to.1))
-    }
-}
-
-pub fn way(links: &[Link], frame: Frame, (from, to): (u64, u64)) -> Option<Way> {
-    let link = links
-        .iter()
-        .find(|link| link.pair() == (from, to) || link.pair() == (to, from))?;
-    let (ends, degrees) = if link.a == from {
-        ([link.from, link.to], link.degrees())
-    } else {
-        ([link.to, link.from], link.degrees() + 180.0)
-    };
-    Some(Way {
-        ends: ends.map(|end| frame.percent(end)),
-        degrees,
-    })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
+    /// The map of a phone, a tablet, a laptop and a large screen.
+    const SIZES: [(f64, f64); 4] = [
+        (374.0, 170.0),
+        (660.0, 240.0),
+        (900.0, 250.0),
+        (1_000.0, 330.0),
+    ];
+
     #[test]
-    fn every_pair_has_a_link_inside_the_frame() {
-        for count in 1..=12_u64 {
+    fn cards_are_inside_and_apart() {
+        for (size, count) in SIZES
+            .into_iter()
+            .flat_map(|size| (1..=12).map(move |count| (size, count)))
+        {
             let ids: Vec<u64> = (1..=count).collect();
-            let links = links(&ids);
-            assert_eq!(links.len() as u64, count * (count - 1) / 2);
-            let frame = Frame::around(count as usize);
-            for link in links {
-                assert!(link.length() > 20.0, "{link:?}");
-                for point in [link.from, link.to] {
-                    let (x, y) = frame.percent(point);
-                    assert!(x > 0.0 && x < 100.0 && y > 0.0 && y < 100.0, "{link:?}");
-                }
+            let ring = Ring::new(&ids, size);
+            for area in ring.ids().map(|id| ring.area(id)) {
+                assert!(
+                    area.left >= 0.0
+                        && area.top >= 0.0
+                        && area.right <= size.0
+                        && area.bottom <= size.1,
+                    "{ring:?}"
+                );
+                assert_eq!(
+                    ring.ids().filter(|id| ring.area(*id).touches(area)).count(),
+                    1,
+                    "{ring:?}"
+                );
             }
+            assert!(
+                count > 9 || ring.card.header > 0.0,
+                "{count} nodes have no words at {size:?}"
+            );
+            assert_eq!(ring.links().len() as u64, count * (count - 1) / 2);
         }
     }
 
     #[test]
-    fn labels_are_inside_the_frame_and_no_link_or_node_is_behind_them() {
-        for count in 1..=12 {
-            let frame = Frame::around(count);
-            let ids: Vec<u64> = (1..=count as u64).collect();
-            let nodes: Vec<Point> = (0..count).map(|i| place(i, count)).collect();
-            for node in &nodes {
-                let [from, to] = Label::new(*node, count).area(*node);
-                for corner in [from, to] {
-                    let (x, y) = frame.percent(corner);
-                    let inside = (-0.1..=100.1).contains(&x) && (-0.1..=100.1).contains(&y);
-                    assert!(inside, "{count} nodes, {node:?}");
-                }
-                let covers =
-                    |at: Point| (from.x..to.x).contains(&at.x) && (from.y..to.y).contains(&at.y);
-                for link in links(&ids) {
-                    let covered = (0..=100).any(|n| covers(link.at(f64::from(n) / 100.0)));
-                    assert!(!covered, "{count} nodes, {node:?}, {link:?}");
-                }
-                for other in &nodes {
-                    let nearest = Point {
-                        x: other.x.clamp(from.x, to.x),
-                        y: other.y.clamp(from.y, to.y),
-                    };
-                    let distance = (nearest.x - other.x).hypot(nearest.y - other.y);
-                    assert!(distance > node_radius(count), "{count} nodes, {node:?}");
-                }
-            }
-        }
-    }
-
-    #[test]
-    fn a_dot_flies_from_the_sender_to_the_receiver() {
-        let ids = [1, 2, 3];
-        let (links, frame) = (links(&ids), Frame::around(3));
-        let there = way(&links, frame, (1, 3)).expect("a link");
-        let back = way(&links, frame, (3, 1)).expect("a link");
-        assert_eq!(there.ends, [back.ends[1], back.ends[0]]);
-        assert!((there.degrees - back.degrees).abs() > 179.0);
-        // Node 4 isn't on the map.
-        assert_eq!(way(&links, frame, (1, 4)), None);
+    fn a_message_points_to_its_receiver() {
+        let ring = Ring::new(&[1, 2, 3], SIZES[2]);
+        let text = |from, to| {
+            ring.way(from, to)
+                .map(|way| way.with_arrow("x").replace('\u{fe0e}', ""))
+        };
+        assert_eq!(
+            [text(3, 2), text(2, 3), text(1, 4)],
+            [Some("x →".into()), Some("← x".into()), None]
+        );
     }
 }

@@ -71,32 +71,32 @@ impl Verb {
             Self::Crash => (
                 "Crash",
                 "crash",
-                "Ends the worker at once, without flushing anything",
+                "Ends it at once, like a power cut",
                 "Crashed.",
             ),
             Self::Stop => (
                 "Stop",
                 "stop",
-                "Lets the node finish its writes, then ends it",
+                "Ends it in good order: it finishes its writes, and hands over the lead",
                 "Stopped.",
             ),
             Self::Start => (
                 "Start",
                 "start",
-                "Opens the node's log and lets it join",
+                "Reads its log from its disk, and joins the others",
                 "Started.",
             ),
             Self::Pause => (
                 "Pause",
                 "pause",
-                "Freezes the node, as a browser may freeze a hidden tab",
+                "Freezes it. It keeps its memory, and doesn't know that time passes",
                 "Paused.",
             ),
             Self::Resume => ("Resume", "resume", "Lets the node continue", "Resumed."),
             Self::OpenTab => (
                 "Open tab",
                 "open-tab",
-                "Moves the node to a new tab",
+                "Moves it to a new tab. A leader gives up the lead",
                 "Moved to a new tab.",
             ),
             Self::TransferLeader => (
@@ -160,13 +160,13 @@ impl Verb {
                 "Its disk works.",
             ),
             Self::DamageWalLast => (
-                "Damage WAL, last",
+                "Damage log, last",
                 "damage-wal",
                 "Flips one bit of the newest record of the write-ahead log",
                 "One bit of the last record is flipped.",
             ),
             Self::DamageWalMiddle => (
-                "Damage WAL, middle",
+                "Damage log, middle",
                 "damage-wal-middle",
                 "Flips one bit of a record in the middle of the write-ahead log",
                 "One bit of a record in the middle is flipped.",

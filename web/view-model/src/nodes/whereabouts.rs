@@ -1,12 +1,36 @@
 //! Says which tab hosts a node.
 
+use crate::text::node_names::nodes;
 use model::simulated::PLACE;
 use model::{NodeStatus, State};
+use model::{Role, Status};
+
+/// What this tab is and what closing it will do, if it runs some of the nodes, but not all.
+pub fn own_tab(status: &Status) -> Option<String> {
+    let running = || {
+        status
+            .nodes
+            .iter()
+            .filter(|it| it.member && it.state == State::Running)
+    };
+    let own: Vec<u64> = running().filter(|it| it.here).map(|it| it.id).collect();
+    let is_shared = running().any(|it| !it.here);
+    let left = running()
+        .filter(|it| !it.here && it.role != Role::Learner)
+        .count() as u64;
+    let then = match (left >= status.quorum, own.contains(&status.leader)) {
+        (false, _) => "no majority is left",
+        (true, true) => "the others elect a new leader",
+        (true, false) => "the others go on",
+    };
+    (is_shared && !own.is_empty())
+        .then(|| format!("This tab runs {}. If you close it, {then}.", nodes(&own)))
+}
 
 /// `viewing` says whether the node is one of a saved run. This tab hosts none of those.
 pub fn words(node: &NodeStatus, viewing: bool) -> String {
     match (node.state, node.here && !viewing, node.tab.as_str()) {
-        (State::Stopped | State::Failed, ..) => "nowhere".to_owned(),
+        (State::Stopped | State::Failed, ..) => "no tab".to_owned(),
         // A place that isn't a tab says what it is: "device B".
         (_, true, place) if place.contains(' ') => "this device".to_owned(),
         (_, false, place) if place.contains(' ') => place.to_owned(),
@@ -41,7 +65,7 @@ mod tests {
         assert_eq!(live(true, ""), "this tab");
         assert_eq!(live(false, ""), "another tab");
         assert_eq!(words(&node(State::Paused, false, "B"), false), "tab B");
-        assert_eq!(words(&node(State::Stopped, false, ""), false), "nowhere");
+        assert_eq!(words(&node(State::Stopped, false, ""), false), "no tab");
     }
 
     #[test]

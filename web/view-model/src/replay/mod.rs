@@ -1,106 +1,42 @@
 //! The last [`election`] or [`write`](mod@write) in slow motion, as a list of [`Scene`]s.
+//!
+//! A scene is a point of the history, with words about what has happened since the scene before.
+//! Views show it like any other moment of the past.
 
 pub mod election;
 pub mod write;
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
-use model::{Role, State, Status};
+use model::message::{CLIENT, Message};
+use model::point::{Point, What};
 
 /// How long each scene is shown, and how much longer for each letter that people read.
-const SCENE_MS: u64 = 1_400;
-const LETTER_MS: u64 = 25;
+const SCENE_MS: u64 = 1_000;
+const LETTER_MS: u64 = 22;
 
 /// A moment of an election or of a write, which takes only milliseconds.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Scene {
     /// Unix milliseconds.
     pub at_ms: f64,
-    /// Milliseconds since the election or the write began.
-    pub after_ms: f64,
     pub words: String,
-    /// The cluster as it was.
-    pub status: Arc<Status>,
-    /// When the keys were read that belong to it. They are read only after a write.
-    pub keys_ms: f64,
-    /// What is known of the nodes in an election. It is part of `status`, too.
-    pub nodes: BTreeMap<u64, NodeThen>,
     /// The number of voters.
     pub voters: usize,
     /// Whose votes each candidate has got.
     pub votes: BTreeMap<u64, Vec<u64>>,
-    /// How far the entry of a write has come at each node.
-    pub entry: BTreeMap<u64, EntryState>,
+    pub write: Option<WriteProgress>,
+    /// The messages that the words are about, and whether each was lost.
+    pub messages: Vec<(Message, bool)>,
+}
+
+/// How far the entry of a write has come.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct WriteProgress {
+    pub index: u64,
     /// How many voters have it on their disks.
     pub copies: usize,
-    pub messages: Vec<Message>,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum EntryState {
-    Missing,
-    InMemory,
-    Stored,
-    Committed,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub struct NodeThen {
-    pub state: State,
-    /// Whether it has crashed, if it is stopped.
-    pub has_crashed: bool,
-    pub role: Role,
-    pub term: u64,
-    /// The candidate that it voted for in this term, or 0.
-    pub vote: u64,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Message {
-    pub from: u64,
-    pub to: u64,
-    pub says: Says,
-    pub lost: bool,
-}
-
-/// What a message says.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Says {
-    /// It asks for a vote.
-    AsksForVote,
-    Votes,
-    Refuses,
-    /// It has a new entry.
-    Entry,
-    /// The entry was stored.
-    Stored,
-    /// The entry is committed.
-    Committed,
-}
-
-impl Says {
-    /// What the map writes on the message.
-    pub fn word(self) -> &'static str {
-        match self {
-            Self::AsksForVote => "vote?",
-            Self::Votes => "yes",
-            Self::Refuses => "no",
-            Self::Entry => "entry",
-            Self::Stored => "stored",
-            Self::Committed => "counts",
-        }
-    }
-
-    /// The same in one character.
-    pub fn sign(self) -> &'static str {
-        match self {
-            Self::AsksForVote => "?",
-            Self::Refuses => "✕",
-            Self::Entry => "+",
-            Self::Votes | Self::Stored | Self::Committed => "✓",
-        }
-    }
+    pub is_committed: bool,
 }
 
 impl Scene {
@@ -108,60 +44,39 @@ impl Scene {
     pub fn read_ms(&self) -> u64 {
         SCENE_MS + LETTER_MS * self.words.len() as u64
     }
+}
 
-    /// Whether a node had crashed. `None` if the scene doesn't know.
-    pub fn has_crashed(&self, id: u64) -> Option<bool> {
-        self.nodes.get(&id).map(|node| node.has_crashed)
+/// The last message between each two nodes among these points that `wanted` selects, and whether
+/// it was lost.
+fn messages(points: &[&Point], wanted: impl Fn(&Message) -> bool) -> Vec<(Message, bool)> {
+    let mut last = BTreeMap::new();
+    for point in points {
+        if let What::Sent(it) | What::Lost(it) = &point.what
+            && it.to != CLIENT
+            && wanted(it)
+        {
+            last.insert(
+                (it.from, it.to),
+                (it.clone(), matches!(point.what, What::Lost(_))),
+            );
+        }
     }
+    last.into_values().collect()
+}
 
-    /// Adds what is known of the nodes to their status before.
-    fn complete(&mut self, before: &Status) {
-        let mut status = before.clone();
-        for node in &mut status.nodes {
-            if let Some(then) = self.nodes.get(&node.id) {
-                (node.state, node.role) = (then.state, then.role);
-                (node.term, node.vote) = (then.term, then.vote);
-            }
-        }
-        let leads = |node: &&NodeThen| node.role == Role::Leader && node.state == State::Running;
-        let leader = self.nodes.iter().filter(|(_, node)| leads(node));
-        let leader = leader.max_by_key(|(_, node)| node.term);
-        let (leader, led) = leader.map_or((0, 0), |(id, node)| (*id, node.term));
-        for node in &mut status.nodes {
-            node.leader = if node.term == led { leader } else { 0 };
-        }
-        status.leader = leader;
-        status.term = status.nodes.iter().map(|node| node.term).max().unwrap_or(0);
-        (self.status, self.keys_ms) = (Arc::new(status), self.at_ms);
-    }
+/// The place of the last message that a node sends directly after the point at `at`.
+fn after_sending(points: &[&Point], at: usize) -> usize {
+    let node = points[at].node;
+    let own = points
+        .iter()
+        .enumerate()
+        .skip(at + 1)
+        .filter(|(_, it)| it.node == node);
+    // A candidate stores its vote first.
+    let own = own.skip_while(|(_, it)| it.what == What::Stored);
+    let sends = own.take_while(|(_, it)| matches!(it.what, What::Sent(_) | What::Lost(_)));
+    sends.last().map_or(at, |(place, _)| place)
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use model::NodeStatus;
-
-    #[test]
-    fn a_leader_that_has_crashed_no_longer_leads() {
-        let before = Status {
-            nodes: vec![NodeStatus::unknown(1), NodeStatus::unknown(2)],
-            ..Status::default()
-        };
-        let mut scene = Scene::default();
-        let mut leader = |state| {
-            let then = NodeThen {
-                state,
-                has_crashed: state == State::Stopped,
-                role: Role::Leader,
-                term: 5,
-                vote: 1,
-            };
-            scene.nodes.insert(1, then);
-            scene.complete(&before);
-            let status = &scene.status;
-            (status.leader, status.nodes[0].state, scene.has_crashed(1))
-        };
-        assert_eq!(leader(State::Running), (1, State::Running, Some(false)));
-        assert_eq!(leader(State::Stopped), (0, State::Stopped, Some(true)));
-    }
-}
+pub(crate) mod tests;

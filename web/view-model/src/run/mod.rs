@@ -1,6 +1,7 @@
 //! Saves what a page has seen as a file, to look at it again later.
 //!
-//! The file is a frame of kind 5 that contains an [`Image`] in postcard's encoding. Statuses and
+//! The file is a frame of kind 5 that contains an [`Image`], the points and the known commands, in
+//! postcard's encoding. Statuses and
 //! sets of faulty links that several samples share are saved once, and samples refer to them by
 //! index. The types of [`model`] in it are part of the format. If you change one of them,
 //! raise the version of the kind in `src/frame.rs` (a test here reminds you), and keep the old type
@@ -20,13 +21,17 @@ use serde::{Deserialize, Serialize};
 use tabraft::frame::{self, FrameError, Kind, VERSION_OFFSET};
 
 use self::encoding::{Once, clip, in_order, is_moment, is_text};
-use self::old_versions::{NodeV2, NodeV3, VERSION_2, VERSION_3};
+use self::old_versions::{NodeV2, NodeV3, VERSION_2, VERSION_3, VERSION_4};
 use self::saved_readings::Image as ReadingsImage;
-use self::trace::{Letter, Verdict};
+use self::trace::Verdict;
+use crate::history::commands::{COMMANDS_MAX, KnownCommands};
 use crate::history::events::EVENTS_MAX;
 use crate::history::marks::{MARKS_MAX, Mark, Marks};
+use crate::history::points::{POINTS_MAX, Points};
 use crate::history::rates::{RATES_MAX, Rate, Rates};
 use crate::history::{History, SAMPLES_MAX, Sample};
+use model::entry::Command;
+use model::point::{Point, What};
 use model::{Event, FaultyLink, NodeStatus};
 
 /// Maximum number of nodes in a sample, members or not.
@@ -44,8 +49,6 @@ pub struct Run {
     pub events: Vec<Arc<Event>>,
     /// What the checks say, if it is the run of another program.
     pub verdict: Option<Verdict>,
-    /// The messages that the lines of such a run are about, oldest first.
-    pub letters: Vec<Letter>,
 }
 
 /// Where a run comes from.
@@ -126,7 +129,13 @@ pub fn encode<'a>(
         readings,
         events: events.take(EVENTS_MAX).cloned().collect(),
     };
-    frame::encode(Kind::Run, &image)
+    let points = history
+        .points
+        .iter()
+        .filter(|point| !history.infers_points && is_point(point));
+    let mut commands = history.commands.list();
+    commands.retain(is_command);
+    frame::encode(Kind::Run, &(image, points.collect::<Vec<_>>(), commands))
 }
 
 /// Cuts all texts and lists of a status to their maximum sizes.
@@ -143,16 +152,36 @@ fn clipped(node: &NodeStatus) -> NodeStatus {
     node
 }
 
+type Payload = (Image, Vec<Point>, Vec<Command>);
+
 impl Run {
     /// # Errors
     /// What is wrong with the frame, or `Contents` if its contents can't be a run.
     pub fn decode(bytes: &[u8]) -> Result<Self, FrameError> {
-        let image = match bytes.get(VERSION_OFFSET) {
-            Some(&VERSION_2) => frame::decode::<Image<NodeV2>>(Kind::Run, bytes)?.upgrade(),
-            Some(&VERSION_3) => frame::decode::<Image<NodeV3>>(Kind::Run, bytes)?.upgrade(),
-            _ => frame::decode::<Image>(Kind::Run, bytes)?,
+        let alone = |image| (image, Vec::new(), Vec::new());
+        let (image, points, commands): Payload = match bytes.get(VERSION_OFFSET) {
+            Some(&VERSION_2) => alone(frame::decode::<Image<NodeV2>>(Kind::Run, bytes)?.upgrade()),
+            Some(&VERSION_3) => alone(frame::decode::<Image<NodeV3>>(Kind::Run, bytes)?.upgrade()),
+            Some(&VERSION_4) => alone(frame::decode(Kind::Run, bytes)?),
+            _ => frame::decode(Kind::Run, bytes)?,
         };
-        image.run().ok_or(FrameError::Contents)
+        let is_sound = points.len() <= POINTS_MAX
+            && commands.len() <= COMMANDS_MAX
+            && points.iter().all(is_point)
+            && commands.iter().all(is_command)
+            && in_order(points.iter().map(|point| (point.at_ms, point.at_ms)));
+        let mut run = image
+            .run()
+            .filter(|_| is_sound)
+            .ok_or(FrameError::Contents)?;
+        if points.is_empty() {
+            run.history.infer_points();
+        }
+        points
+            .into_iter()
+            .for_each(|point| run.history.points.push(point));
+        run.history.commands.add(commands);
+        Ok(run)
     }
 
     /// When the run begins and ends, in milliseconds since the Unix epoch.
@@ -218,6 +247,9 @@ impl Image {
             history: History {
                 is_fine: false,
                 is_over: false,
+                infers_points: false,
+                points: Points::default(),
+                commands: KnownCommands::default(),
                 samples: samples.collect::<Option<_>>()?,
                 rates: Rates(self.rates.into()),
                 marks: Marks(self.marks.into()),
@@ -225,7 +257,6 @@ impl Image {
             },
             events: self.events.into_iter().zip(1..).map(numbered).collect(),
             verdict: None,
-            letters: Vec::new(),
         })
     }
 }
@@ -286,6 +317,18 @@ fn is_fault(link: &FaultyLink) -> bool {
 
 fn is_rate(rate: &Rate) -> bool {
     is_moment(rate.median_ms) && is_moment(rate.slowest_ms)
+}
+
+fn is_point(point: &Point) -> bool {
+    let text = match &point.what {
+        What::Note(text) => text,
+        _ => point.message().map_or("", |message| &message.label),
+    };
+    is_moment(point.at_ms) && is_text(text)
+}
+
+fn is_command((_, _, text): &Command) -> bool {
+    is_text(text)
 }
 
 fn is_event(event: &Event) -> bool {

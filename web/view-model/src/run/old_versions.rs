@@ -6,6 +6,8 @@ use model::{NodeStatus, Progress, Role, State};
 
 pub const VERSION_2: u8 = 2;
 pub const VERSION_3: u8 = 3;
+/// Version 4 has today's statuses, but neither points nor commands.
+pub const VERSION_4: u8 = 4;
 
 /// Version 2 has neither the tab nor an error code.
 #[derive(Deserialize)]

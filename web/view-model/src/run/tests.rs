@@ -2,11 +2,13 @@ use tabraft::frame;
 
 use super::encoding::TEXT_MAX;
 use super::*;
+use crate::diagram::{Filter, View};
 use crate::history::pace::Tally;
 use crate::history::readings::tests::rows;
 use crate::history::readings::{ROWS_MAX, Source, Then};
 use crate::history::tests::led;
 use crate::keys::past_remark::words;
+use crate::replay::tests::Script;
 use crate::text::time::seconds;
 use crate::timeline::axis::{Span, Zoom};
 use crate::timeline::picture::{self, Picture};
@@ -74,9 +76,13 @@ fn history() -> History {
 }
 
 fn saved() -> Vec<u8> {
+    let (mut script, mut history) = (Script::new(), history());
+    script.write(5);
+    history.points = script.history.points;
+    history.commands.add(vec![(5, 2, "a = 2".to_owned())]);
     encode(
         about(),
-        &history(),
+        &history,
         [event(2_500.0, "Node 1 was crashed.")].iter(),
     )
 }
@@ -95,6 +101,18 @@ fn draw(run: &Run) {
                 seconds,
             ));
             drop(picture::words(&run.history, at));
+            let view = View {
+                history: &run.history,
+                lanes: &[1, 2, 3],
+                filter: Filter::default(),
+                size: (900.0, 200.0),
+                zoom: 1.0,
+                end_ms: None,
+                cursor_ms: Some(at),
+                hides_future: false,
+                coming: &[],
+            };
+            drop(view.draw());
             drop(words(run.history.readings.at(at), at, "", seconds));
         }
     }
@@ -113,6 +131,8 @@ fn what_was_saved_is_what_is_opened() {
         [Arc::new(event(2_500.0, "Node 1 was crashed."))]
     );
     assert_eq!(run.span_ms(), (1_000.0, 4_000.0));
+    assert_eq!(run.history.points.iter().len(), 14);
+    assert_eq!(run.history.commands.list(), [(5, 2, "a = 2".to_owned())]);
     for at in [1_000.0, 1_500.0, 2_000.0] {
         assert_eq!(run.history.readings.at(at), before.readings.at(at), "{at}");
     }
@@ -139,7 +159,7 @@ fn what_samples_share_is_there_once() {
         history.record(1_000.0 * i as f64, &status, &[]);
     }
     let bytes = encode(about(), &history, [].iter()).len();
-    let image: Image =
+    let (image, ..): Payload =
         frame::decode(Kind::Run, &encode(about(), &history, [].iter())).expect("one");
     assert_eq!((image.links.len(), image.samples.len()), (1, 1_000));
     assert_eq!(image.nodes.len(), 1_000 + led(1, 2).nodes.len() - 1);
@@ -172,15 +192,24 @@ fn whatever_is_kept_can_be_opened() {
 
 /// Whether a changed image is refused even though its checksum is correct.
 fn refused(change: impl FnOnce(&mut Image)) -> bool {
-    let mut image: Image = frame::decode(Kind::Run, &saved()).expect("an image");
-    change(&mut image);
-    let bytes = frame::encode(Kind::Run, &image);
+    refused_payload(|(image, ..)| change(image))
+}
+
+fn refused_payload(change: impl FnOnce(&mut Payload)) -> bool {
+    let mut payload: Payload = frame::decode(Kind::Run, &saved()).expect("an image");
+    change(&mut payload);
+    let bytes = frame::encode(Kind::Run, &payload);
     Run::decode(&bytes).err() == Some(FrameError::Contents)
 }
 
 #[test]
 fn what_cannot_be_a_run_is_refused() {
     assert!(!refused(|_| {}));
+    assert!(refused_payload(|(_, points, _)| points.swap(0, 1)));
+    assert!(refused_payload(|(_, points, _)| points[0].at_ms = f64::NAN));
+    assert!(refused_payload(
+        |(.., commands)| commands[0].2 = "x".repeat(TEXT_MAX + 1)
+    ));
     assert!(refused(|image| image.samples.clear()));
     assert!(refused(|image| image.samples.swap(0, 1)));
     assert!(refused(|image| image.samples[0].at_ms = f64::NAN));
@@ -235,28 +264,33 @@ fn damage_is_refused_and_nothing_panics() {
     }
 }
 
-/// The types in the file are those of version 4. If one of them changes, the version must change,
+/// The types in the file are those of version 5. If one of them changes, the version must change,
 /// too.
 #[test]
 fn the_format_is_that_of_its_version() {
     let bytes = saved();
-    assert_eq!(Kind::Run.version(), 4);
+    assert_eq!(Kind::Run.version(), 5);
     let checksum = u32::from_le_bytes([bytes[12], bytes[13], bytes[14], bytes[15]]);
-    assert_eq!((bytes.len(), checksum), (481, 1_217_502_200));
+    assert_eq!((bytes.len(), checksum), (854, 1_359_556_209));
 }
 
-/// The same history, saved by builds that wrote versions 2 and 3.
+/// The same history, saved by builds that wrote versions 2 to 4.
 #[test]
 fn older_runs_are_opened() {
-    let saved: [(u8, &[u8]); 2] = [
+    let saved: [(u8, &[u8]); 3] = [
         (VERSION_2, include_bytes!("run_2.tbrf")),
         (VERSION_3, include_bytes!("run_3.tbrf")),
+        (VERSION_4, include_bytes!("run_4.tbrf")),
     ];
     for (version, old) in saved {
         assert_eq!(old[frame::VERSION_OFFSET], version);
         let run = Run::decode(old).expect("a run");
         assert_eq!(run.about, about());
         assert_eq!(run.history.samples, history().samples);
+        assert!(
+            run.history.points.iter().len() > 0,
+            "the diagram shows the change of the leader"
+        );
         draw(&run);
     }
 }

@@ -15,6 +15,7 @@ pub(crate) struct Facts<'a> {
     pub faults: &'a [FaultyLink],
     /// The nodes that don't run because they have crashed.
     pub crashed: &'a [u64],
+    pub closed: &'a [(u64, String)],
     pub quorum: u64,
     pub voters: Vec<&'a NodeStatus>,
     /// Voters that are running.
@@ -62,6 +63,7 @@ impl<'a> Facts<'a> {
             status,
             faults: faults.links,
             crashed: faults.crashed,
+            closed: faults.closed,
             quorum,
             voters,
             running,

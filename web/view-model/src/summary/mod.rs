@@ -110,6 +110,8 @@ pub struct Faults<'a> {
     pub links: &'a [FaultyLink],
     /// The nodes that don't run because they have crashed, as far as this page knows.
     pub crashed: &'a [u64],
+    /// Those whose tabs were closed, each with its tab's name.
+    pub closed: &'a [(u64, String)],
 }
 
 /// Describes the state of the cluster.
@@ -156,7 +158,7 @@ fn state_of(status: &Status, faults: &Faults<'_>) -> Summary {
 pub fn broken() -> Summary {
     Summary::new(
         Badge::Broken,
-        "A safety check has failed, so time stands still. Steps says which one.",
+        "A safety check has failed, so time stands still.",
     )
 }
 

@@ -1,7 +1,7 @@
 //! Builds each kind of sentence from the facts.
 
 use super::facts::{Facts, failed, lost};
-use super::words::{have_crashed, have_failed, have_lost};
+use super::words::{have_crashed, have_failed, have_lost, were_closed};
 use super::{Badge, Help, Summary};
 use crate::map::impairment::{ImpairmentKind, deed};
 use crate::text::node_names::{are, nodes, subject};
@@ -238,7 +238,7 @@ impl Facts<'_> {
         let hint = if let Some(id) = removed.first() {
             format!("wipe node {id}: the cluster no longer needs its data.")
         } else if let Some(id) = learner {
-            format!("promote node {id} (under More in its row) to let it vote.")
+            format!("promote node {id} (click it, then More) to let it vote.")
         } else if self.voters.len() > 1 {
             guide = (self.voters.len() == 3).then_some("leader-crash");
             "crash the leader and watch another take over.".to_owned()
@@ -274,6 +274,17 @@ impl Facts<'_> {
             match state {
                 State::Running => {}
                 State::Stopped => {
+                    let tab_of = |id: &u64| {
+                        self.closed
+                            .iter()
+                            .find(|(other, _)| other == id)
+                            .map(|(_, tab)| tab)
+                    };
+                    let (closed, ids): (Vec<u64>, Vec<u64>) =
+                        ids.into_iter().partition(|id| tab_of(id).is_some());
+                    say(closed, &|ids| {
+                        were_closed(ids.iter().filter_map(tab_of).collect(), ids)
+                    });
                     let (crashed, stopped) =
                         ids.into_iter().partition(|id| self.crashed.contains(id));
                     say(crashed, &have_crashed);

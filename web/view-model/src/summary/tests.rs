@@ -58,7 +58,14 @@ fn cut(pairs: &[(u64, u64)]) -> Vec<FaultyLink> {
 /// The summary if no node has crashed.
 fn summary(status: &Status, links: &[FaultyLink]) -> Summary {
     let crashed = &[];
-    sentence(status, &Faults { links, crashed })
+    sentence(
+        status,
+        &Faults {
+            links,
+            crashed,
+            closed: &[],
+        },
+    )
 }
 
 fn check(status: &Status, faults: &[FaultyLink], badge: Badge, text: &str, help: Option<Help>) {
@@ -125,7 +132,7 @@ fn no_quorum() {
         Some(Help::StartAll),
     );
 
-    let text = "1 of 3 nodes is running. Node 2 failed; see Nodes. Its data is intact. \
+    let text = "1 of 3 nodes is running. Node 2 failed; see Tools. Its data is intact. \
                 Writes wait until one more node starts.";
     let status = with(cluster(3), &[(1, State::Stopped), (2, State::Failed)]);
     check(&status, &[], Badge::NoQuorum, text, Some(Help::Start(1)));
@@ -148,7 +155,7 @@ fn no_quorum_because_a_tab_sleeps() {
 #[test]
 fn no_quorum_and_all_data_intact() {
     let down = [1, 2, 3].map(|id| (id, State::Failed));
-    let text = "0 of 3 nodes are running. Nodes 1, 2 and 3 failed; see Nodes. Their data \
+    let text = "0 of 3 nodes are running. Nodes 1, 2 and 3 failed; see Tools. Their data \
                 is intact. Writes wait until 2 more nodes start.";
     let help = Some(Help::StartAll);
     for code in [
@@ -164,7 +171,7 @@ fn no_quorum_and_all_data_intact() {
     }
     // Two of three failed, and the third is behind a partition: it may lack writes that they
     // acknowledged.
-    let text = "1 of 3 nodes is running. Nodes 1 and 2 failed; see Nodes. Their data is \
+    let text = "1 of 3 nodes is running. Nodes 1 and 2 failed; see Tools. Their data is \
                 intact. Writes wait until one more node starts.";
     let status = failed_by(with(cluster(3), &down[..2]), Code::StorageFull);
     let faults = cut(&[(1, 3), (2, 3)]);
@@ -175,7 +182,7 @@ fn no_quorum_and_all_data_intact() {
 #[test]
 fn no_quorum_and_data_lost() {
     let down = [1, 2, 3].map(|id| (id, State::Failed));
-    let text = "0 of 3 nodes are running. Nodes 1, 2 and 3 lost their data; see Nodes. \
+    let text = "0 of 3 nodes are running. Nodes 1, 2 and 3 lost their data; see Tools. \
                 No node has its data any more. New nodes can begin without any.";
     let status = failed_by(with(cluster(3), &down), Code::Forgotten);
     check(
@@ -189,8 +196,8 @@ fn no_quorum_and_data_lost() {
     // Node 1 is intact and has only run out of space.
     let mut status = failed_by(with(cluster(3), &down), Code::Damaged);
     status.nodes[0].problem_code = Some(Code::StorageFull);
-    let text = "0 of 3 nodes are running. Node 1 failed; see Nodes. Its data is intact. \
-                Nodes 2 and 3 lost their data; see Nodes. New nodes can continue with that of \
+    let text = "0 of 3 nodes are running. Node 1 failed; see Tools. Its data is intact. \
+                Nodes 2 and 3 lost their data; see Tools. New nodes can continue with that of \
                 node 1. Writes that it lacks are lost.";
     let help = Some(Help::Continue(Some(1)));
     check(&status, &[], Badge::NoQuorum, text, help);
@@ -277,7 +284,14 @@ fn degraded_by_a_node() {
 fn a_crashed_node_is_not_called_stopped() {
     let status = with(cluster(5), &[(1, State::Stopped), (3, State::Stopped)]);
     let (links, crashed) = (&[], &[3]);
-    let said = sentence(&status, &Faults { links, crashed });
+    let said = sentence(
+        &status,
+        &Faults {
+            links,
+            crashed,
+            closed: &[],
+        },
+    );
     let text = "Node 2 leads in term 5. Node 3 has crashed. Node 1 is stopped. One more loss \
                 stops writes.";
     assert_eq!(said.text, text);
@@ -399,13 +413,13 @@ fn a_learner_catches_up_then_can_be_promoted() {
 #[test]
 fn a_lost_node_is_replaced_and_a_failed_one_started() {
     let status = with(cluster(3), &[(3, State::Failed)]);
-    let text = "Node 2 leads in term 5. Node 3 failed; see Nodes. Its data is intact. \
+    let text = "Node 2 leads in term 5. Node 3 failed; see Tools. Its data is intact. \
                 One more loss stops writes.";
     check(&status, &[], Badge::Degraded, text, Some(Help::Start(3)));
 
     let status = failed_by(status, Code::Damaged);
     let text =
-        "Node 2 leads in term 5. Node 3 lost its data; see Nodes. One more loss stops writes.";
+        "Node 2 leads in term 5. Node 3 lost its data; see Tools. One more loss stops writes.";
     check(&status, &[], Badge::Degraded, text, None);
     assert!(summary(&status, &[]).hint.starts_with("replace node 3"));
 }

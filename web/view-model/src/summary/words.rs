@@ -1,6 +1,8 @@
 //! Says in what state nodes are.
 
+use crate::text::node_names::nodes;
 use crate::text::node_names::subject;
+use std::collections::BTreeSet;
 
 /// "Node 1 has crashed", "Nodes 1 and 3 have crashed".
 pub fn have_crashed(ids: &[u64]) -> String {
@@ -8,15 +10,30 @@ pub fn have_crashed(ids: &[u64]) -> String {
     format!("{} {has} crashed", subject(ids))
 }
 
-/// "Node 2 failed; see Nodes. Its data is intact". The last part is there so that no one gives up a
+/// "Tab A was closed, with node 1".
+pub fn were_closed(tabs: BTreeSet<&String>, ids: &[u64]) -> String {
+    let names: Vec<&str> = tabs.into_iter().map(String::as_str).collect();
+    let (tab, was) = if names.len() == 1 {
+        ("Tab", "was")
+    } else {
+        ("Tabs", "were")
+    };
+    format!(
+        "{tab} {} {was} closed, with {}",
+        names.join(", "),
+        nodes(ids)
+    )
+}
+
+/// "Node 2 failed; see Tools. Its data is intact". The last part is there so that no one gives up a
 /// node that can come back.
 pub fn have_failed(ids: &[u64]) -> String {
     let their = if ids.len() == 1 { "Its" } else { "Their" };
-    format!("{} failed; see Nodes. {their} data is intact", subject(ids))
+    format!("{} failed; see Tools. {their} data is intact", subject(ids))
 }
 
 /// The same for nodes whose disks are unusable.
 pub fn have_lost(ids: &[u64]) -> String {
     let their = if ids.len() == 1 { "its" } else { "their" };
-    format!("{} lost {their} data; see Nodes", subject(ids))
+    format!("{} lost {their} data; see Tools", subject(ids))
 }

@@ -1,6 +1,6 @@
 //! Raft's terms, for people who haven't read the paper.
 
-pub const WORDS: [(&str, &str); 18] = [
+pub const WORDS: [(&str, &str); 22] = [
     (
         "Term",
         "A number that grows with each new election. A term has at most one leader.",
@@ -64,6 +64,22 @@ pub const WORDS: [(&str, &str); 18] = [
         "Digest",
         "A hash of all keys and values. Nodes that have applied the same entries have the same digest.",
     ),
+    (
+        "Split vote",
+        "Several candidates share the votes of a term, so that none has a majority.",
+    ),
+    (
+        "Session",
+        "A client's number. With it, the nodes recognize a write that is sent twice, and apply it once.",
+    ),
+    (
+        "Succession",
+        "The browser reports that the leader has ended, so a follower starts an election at once. Ordinary Raft waits for a timeout.",
+    ),
+    (
+        "Salvage",
+        "Before an election, nodes read the entries on the dead leader's disk. Only tabs of one browser can do that.",
+    ),
     ("Learner", "A node that gets the log but has no vote."),
     (
         "Precandidate",
@@ -85,4 +101,47 @@ pub const WORDS: [(&str, &str); 18] = [
 pub fn meaning(term: &str) -> Option<(&'static str, &'static str)> {
     let same = |(word, _): &&(&str, &str)| word.eq_ignore_ascii_case(term);
     WORDS.iter().find(same).copied()
+}
+
+/// Splits a text where it first uses each of these terms, also with an ending: "committed". A part
+/// that is such a use comes with its term.
+pub fn split<'a>(text: &'a str, terms: &[&'static str]) -> Vec<(&'a str, Option<&'static str>)> {
+    let lower = text.to_ascii_lowercase();
+    let begins_word = |at: &usize| !text[..*at].ends_with(char::is_alphabetic);
+    let (mut parts, mut done) = (Vec::new(), 0);
+    let first_use = |term: &&'static str| {
+        let at = lower
+            .match_indices(&term.to_ascii_lowercase())
+            .map(|(at, _)| at)
+            .find(begins_word)?;
+        Some((at, *term))
+    };
+    let uses: std::collections::BTreeMap<usize, &'static str> =
+        terms.iter().filter_map(first_use).collect();
+    for (at, term) in uses {
+        let rest = &text[at + term.len()..];
+        let end = text.len() - rest.trim_start_matches(char::is_alphabetic).len();
+        if at >= done {
+            parts.extend([(&text[done..at], None), (&text[at..end], Some(term))]);
+            done = end;
+        }
+    }
+    parts.push((&text[done..], None));
+    parts
+}
+
+#[test]
+fn only_the_first_use_of_a_whole_word_is_marked() {
+    let parts = split(
+        "Ü: uncommitted, committed, commit. A Term.",
+        &["Term", "Commit", "Vote"],
+    );
+    let wanted = [
+        ("Ü: uncommitted, ", None),
+        ("committed", Some("Commit")),
+        (", commit. A ", None),
+        ("Term", Some("Term")),
+        (".", None),
+    ];
+    assert_eq!(parts, wanted);
 }

@@ -3,6 +3,7 @@
 pub mod figures;
 pub mod glossary;
 pub mod invisible;
+pub mod markup;
 pub mod node_names;
 pub mod number;
 pub mod time;

@@ -1,19 +1,15 @@
-//! The rows of the timeline: who led when, which nodes ran, whose links were cut, and what
-//! happened.
+//! What the bar for time shows of each node: when it led, and what happened to it.
 
 use super::axis::Span;
 use crate::history::History;
 use crate::history::marks::{Mark, MarkKind};
 use crate::text::time::FormatTime;
-use model::{FaultyLink, NodeStatus, Role, State};
+use model::{NodeStatus, Role, State};
 
 /// Bands narrower than this, in percent of the width, are merged into a neighbour.
 const NARROW: f64 = 0.2;
 /// Marks of a row that are closer than this, in percent of the width, are drawn as one.
 const NEAR: f64 = 1.2;
-/// How many bands and marks the description of a row names.
-const NAMED_MAX: usize = 8;
-
 /// The state of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Phase {
@@ -48,41 +44,6 @@ impl Phase {
             (State::Running, Role::Follower | Role::Learner | Role::Unknown) => Self::Runs,
         })
     }
-
-    /// What the node did, to precede "from ... to ...".
-    pub fn words(self) -> String {
-        match self {
-            Self::Leads { term } => format!("leader of term {term}"),
-            Self::Asks { .. } => "asked for votes".to_owned(),
-            Self::Runs => "ran".to_owned(),
-            Self::Paused => "paused".to_owned(),
-            Self::Stopped => "not running".to_owned(),
-            Self::Failed => "failed".to_owned(),
-        }
-    }
-}
-
-/// The state of a node's links, all taken together.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Links {
-    Cut,
-    Disturbed,
-}
-
-impl Links {
-    fn from_faults(id: u64, faults: &[FaultyLink]) -> Option<Self> {
-        let mut own = faults.iter().filter(|f| f.from == id || f.to == id);
-        let first = own.next()?;
-        let cut = first.fault.is_cut() || own.any(|f| f.fault.is_cut());
-        Some(if cut { Self::Cut } else { Self::Disturbed })
-    }
-
-    pub fn words(self) -> &'static str {
-        match self {
-            Self::Cut => "links cut",
-            Self::Disturbed => "links lose, double or delay messages",
-        }
-    }
 }
 
 /// A part of a row, in percent of the width.
@@ -108,10 +69,8 @@ pub struct Placed {
 pub struct Row {
     pub id: u64,
     pub bands: Vec<Band<Phase>>,
-    pub links: Vec<Band<Links>>,
+
     pub marks: Vec<Placed>,
-    /// Describes the row.
-    pub words: String,
 }
 
 /// A row for the cluster and one for each node known in the span, by id.
@@ -131,24 +90,14 @@ pub fn rows(history: &History, span: Span, time: FormatTime) -> Vec<Row> {
                 (phase, *from, *to)
             });
             let bands = joined(phases, span);
-            let links = held
-                .iter()
-                .map(|(sample, from, to)| (Links::from_faults(id, &sample.faults), *from, *to));
-            let links = joined(links, span);
             let own = history
                 .marks
                 .iter()
                 // Pauses are drawn as bands.
                 .filter(|m| m.node == id && span.holds(m.at_ms) && m.kind != MarkKind::Paused);
             let marks = placed(own, span, time);
-            let words = words(&bands, &links, &marks, span, time);
-            Row {
-                id,
-                bands,
-                links,
-                marks,
-                words,
-            }
+
+            Row { id, bands, marks }
         })
         .collect()
 }
@@ -209,43 +158,6 @@ fn placed<'a>(marks: impl Iterator<Item = &'a Mark>, span: Span, time: FormatTim
         }
     }
     places
-}
-
-fn words(
-    bands: &[Band<Phase>],
-    links: &[Band<Links>],
-    marks: &[Placed],
-    span: Span,
-    time: FormatTime,
-) -> String {
-    let time = |percent: f64| time(span.moment(percent / 100.0));
-    let stretch = |what: String, left: f64, width: f64| match left + width {
-        end if end > 99.99 => format!("{what} since {}", time(left)),
-        end => format!("{what} from {} to {}", time(left), time(end)),
-    };
-    let bands = bands.iter().filter(|b| b.what != Phase::Runs);
-    let stretches: Vec<String> = bands
-        .map(|b| stretch(b.what.words(), b.left, b.width))
-        .chain(
-            links
-                .iter()
-                .map(|b| stretch(b.what.words().to_owned(), b.left, b.width)),
-        )
-        .collect();
-    let newest = |list: &[String]| list[list.len().saturating_sub(NAMED_MAX)..].join("; ");
-    let mut told = if stretches.is_empty() {
-        String::new()
-    } else {
-        format!("{}. ", newest(&stretches))
-    };
-    for mark in &marks[marks.len().saturating_sub(NAMED_MAX)..] {
-        told += &mark.words;
-        told.push(' ');
-    }
-    match told.trim_end() {
-        "" => "Nothing to report.".to_owned(),
-        told => told.to_owned(),
-    }
 }
 
 #[cfg(test)]

@@ -47,11 +47,6 @@ impl Picture {
             charts: Charts::new(history.rates.between(span.from_ms, span.to_ms), span),
         }
     }
-
-    pub fn row(&self, id: u64) -> Row {
-        let found = self.rows.iter().find(|row| row.id == id);
-        found.cloned().unwrap_or_default()
-    }
 }
 
 /// The moment of the next or previous mark or new leader, in milliseconds since the Unix epoch.
@@ -157,7 +152,7 @@ mod tests {
             seconds,
         );
         assert_eq!((empty.first_ms, empty.rows.len()), (None, 1));
-        assert_eq!(empty.row(3), Row::default());
+
         assert_eq!(empty.charts, Charts::default());
     }
 }

@@ -3,6 +3,7 @@
 use futures_util::future::join_all;
 
 use super::Nodes;
+use model::entry::Command;
 use model::protocol::{CommandResult, NodeCommand};
 use model::{ApiError, EntryAt, State, Step};
 
@@ -44,6 +45,20 @@ impl Nodes {
         let answer = self.command(id, NodeCommand::NewestKeys, ENTRY_TIMEOUT_MS);
         match answer.await? {
             CommandResult::Keys(keys) => Ok(keys),
+            _ => Err(ApiError::wrong_answer()),
+        }
+    }
+
+    /// The commands that a node's log has from one index to another.
+    ///
+    /// # Errors
+    /// The node doesn't run, or doesn't answer.
+    pub async fn commands(&self, id: u64, first: u64, last: u64) -> Result<Vec<Command>, ApiError> {
+        match self
+            .command(id, NodeCommand::Commands(first, last), ENTRY_TIMEOUT_MS)
+            .await?
+        {
+            CommandResult::Commands(commands) => Ok(commands),
             _ => Err(ApiError::wrong_answer()),
         }
     }

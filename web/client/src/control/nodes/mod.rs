@@ -1,9 +1,10 @@
 //! Starts, stops and pauses nodes, whichever tab hosts them.
 //!
-//! `calls.rs` takes a call to the node's host, `entries.rs` reads logs, and `open_tab.rs` moves a
-//! node to a tab of its own.
+//! `calls.rs` takes a call to the node's host, `entries.rs` reads logs, `open_tab.rs` moves a
+//! node to a tab of its own, and `close_tab.rs` ends that.
 
 mod calls;
+mod close_tab;
 mod entries;
 mod open_tab;
 
@@ -14,6 +15,7 @@ use super::peers::Peers;
 use browser::clock::wall_ms;
 use gloo_timers::future::TimeoutFuture;
 use model::protocol::{Action, TabMessage};
+use model::simulated::ToSimulation;
 use model::{ApiError, Code, State};
 use storage::registry;
 
@@ -123,6 +125,17 @@ impl Nodes {
         }
         peers.retarget_and_publish();
         Ok(())
+    }
+
+    /// Makes the nodes record their heartbeats, too, while this page is visible.
+    pub fn record_heartbeats(&self, wanted: bool) {
+        self.peers.wants_heartbeats.set(wanted);
+        // Only a simulated cluster takes this.
+        _ = self
+            .peers
+            .time
+            .moment()
+            .map(|_| self.peers.time.send(&ToSimulation::Heartbeats(wanted)));
     }
 
     /// Terminates a node's worker without flushing anything.

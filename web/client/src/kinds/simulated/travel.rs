@@ -16,7 +16,10 @@ pub fn on_jump(peers: &Peers, data: &Data, jump: Jump) {
         return;
     };
     clock::set_cluster_ms(time.unix_ms(jump.ms));
-    connection.requests.handle(Input::Cancel);
+    // Calls go on if this moment comes after them in the same run.
+    if jump.keeps_ms < jump.ms || !connection.requests.were_all_made_by(time.unix_ms(jump.ms)) {
+        connection.requests.handle(Input::Cancel);
+    }
     data.checker().inspect(|checker| checker.restart());
     let keeps_ms = time.unix_ms(jump.keeps_ms);
     page.events.forget_after(keeps_ms);

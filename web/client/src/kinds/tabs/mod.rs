@@ -39,7 +39,7 @@ pub const OFFERS: Offers = Offers {
     reset: true,
     words: Words {
         place: "",
-        nodes: "Each node is a real database replica that runs in a browser tab.",
+        nodes: "Each node is a real database replica in a tab.",
         position: "index",
         measured: "tabraft",
         link: "In another browser, it opens a new cluster with the same number of nodes, the same \

@@ -17,7 +17,10 @@ impl KeySource {
     /// present.
     fn with_past<T>(self, read: impl FnOnce(Then<'_>, f64) -> T) -> Option<T> {
         // The keys of a scene are read only after its write.
-        let scene_ms = self.shown.scene().map(|scene| scene.keys_ms);
+        let write = self.shown.scene().and_then(|scene| scene.write);
+        let scene_ms = write
+            .filter(|it| it.is_committed)
+            .map(|_| browser::clock::cluster_ms());
         let at_ms = scene_ms.or_else(|| self.shown.past_ms())?;
         Some(
             self.shown

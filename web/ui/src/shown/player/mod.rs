@@ -17,6 +17,7 @@ use crate::signal::set_if_changed;
 use browser::clock;
 use client::runs::Recorder;
 use model::Event;
+use model::point::APART_MS;
 use view_model::history::History;
 use view_model::replay::Scene;
 use view_model::run::{self, About, Run};
@@ -111,44 +112,54 @@ impl Player {
     /// Shows exactly this moment, such as that of an event, however recent. For a moment before the
     /// first known one, shows that one.
     pub fn look_at(self, at_ms: f64) {
-        let at_ms = at_ms.min(self.latest_ms());
-        let found = self.history(|history| self.past_at(history, at_ms));
-        set_if_changed(self.shown.past, found);
+        self.show(at_ms.min(self.latest_ms()), None);
     }
 
-    fn past_at(self, history: &History, at_ms: f64) -> Option<Past> {
-        let sample = history.at(at_ms)?;
-        // Moments within the same sample share its status.
-        let same = self.shown.past.get_untracked();
-        let same = same.filter(|past| past.since_ms == sample.at_ms && past.scene.is_none());
-        let status = same.map(|past| past.status).unwrap_or_else(|| {
-            Arc::new(match self.shown.run.get_untracked() {
-                Some(run) => sample.status(&run.about.cluster),
-                None => sample.status(&self.shown.live.status.read_untracked().cluster),
-            })
+    /// Shows the moment of a point. The clock of its node may be a little ahead of this page's.
+    pub fn look_at_point(self, at_ms: f64) {
+        let is_foreign = self.shown.foreign.get_untracked();
+        // The points of a line are shown together.
+        let line_ms = self.history(|history| {
+            history
+                .beside(at_ms - APART_MS / 2.0, true)
+                .filter(|_| is_foreign)
         });
-        Some(Past {
-            at_ms: at_ms.max(sample.at_ms),
-            since_ms: sample.at_ms,
-            status,
-            faults: sample.faults.clone(),
-            pace: history.rates.pace_at(at_ms),
-            scene: None,
-        })
+        self.show(line_ms.unwrap_or(at_ms), None);
+    }
+
+    /// Shows the moment just after an event.
+    pub fn look_at_event(self, event: &Event) {
+        // The points of a simulated millisecond come after its events.
+        let is_simulated = self.shown.offers.time && !self.shown.viewing.get_untracked();
+        self.look_at_point(event.at_ms + if is_simulated { 0.4 } else { 0.0 });
     }
 
     /// Shows a scene of a replay.
     pub fn show_scene(self, scene: Arc<Scene>) {
-        let history = self.shown.live.history.read_value();
-        let sample = history.at(scene.at_ms);
-        self.shown.past.set(Some(Past {
-            at_ms: scene.at_ms,
-            since_ms: scene.at_ms,
-            status: scene.status.clone(),
-            faults: sample.map_or_else(Arc::default, |sample| sample.faults.clone()),
-            pace: history.rates.pace_at(scene.at_ms),
-            scene: Some(scene),
-        }));
+        self.show(scene.at_ms, Some(scene));
+    }
+
+    fn show(self, at_ms: f64, scene: Option<Arc<Scene>>) {
+        let cluster = match self.shown.run.get_untracked() {
+            Some(run) => run.about.cluster.clone(),
+            None => self.shown.live.status.read_untracked().cluster.clone(),
+        };
+        let past = self.history(|history| {
+            let sample = history.at(at_ms)?;
+            let first_ms = history
+                .points
+                .iter()
+                .next()
+                .map_or(sample.at_ms, |first| first.at_ms.min(sample.at_ms));
+            Some(Past {
+                at_ms: at_ms.max(first_ms),
+                status: Arc::new(history.status_at(at_ms, &cluster)?),
+                faults: sample.faults.clone(),
+                pace: history.rates.pace_at(at_ms),
+                scene,
+            })
+        });
+        set_if_changed(self.shown.past, past);
     }
 
     /// Shows the present again, or the end of a saved run.

@@ -1,7 +1,9 @@
 //! Turns the run of any Raft into a [`Run`], so that all views can show it. Each line is a moment
-//! of its own. [`words`] says what it has changed, and [`commands`] has the contents of the logs.
+//! of its own. [`words`] says what it has changed, [`messages`] makes its arrows, and [`commands`] has
+//! the contents of the logs.
 
 pub mod commands;
+mod messages;
 mod words;
 
 use std::collections::VecDeque;
@@ -11,6 +13,7 @@ use tabraft::check::trace::{self, Place, Recording, Replay, Told, Violation};
 
 use self::commands::Commands;
 use crate::history::marks::{Mark, MarkKind, Marks};
+use crate::history::points::Points;
 use crate::history::{History, Sample};
 use crate::run::{About, Run};
 use crate::text::node_names;
@@ -29,8 +32,6 @@ const PROGRAM_MS: f64 = 1e11;
 const TERMS_MAX: usize = 32;
 /// Nodes with names get ids after this many numbers.
 const NUMBERS: u64 = 1 << 9;
-/// How many messages to look back for one of the same kind.
-const KINDS: usize = 16;
 /// The longest part of a line to show, in characters.
 const SHOWN_MAX: usize = 200;
 
@@ -65,17 +66,6 @@ pub struct Found {
     pub index: Option<u64>,
 }
 
-/// A message that a line is about.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Letter {
-    pub at_ms: f64,
-    pub from: u64,
-    pub to: u64,
-    /// In the program's words.
-    pub kind: Arc<str>,
-    pub fate: trace::Fate,
-}
-
 /// Goes through a recording line by line.
 pub struct Reader<'a> {
     recording: &'a Recording,
@@ -94,7 +84,7 @@ pub struct Reader<'a> {
     samples: VecDeque<Sample>,
     marks: Vec<Mark>,
     events: Vec<Arc<Event>>,
-    letters: Vec<Letter>,
+    points: Points,
     commands: Commands,
     /// When each line was written.
     moments: Vec<(Place, f64)>,
@@ -131,7 +121,7 @@ impl<'a> Reader<'a> {
             samples: VecDeque::new(),
             marks: Vec::new(),
             events: Vec::new(),
-            letters: Vec::new(),
+            points: Points::default(),
             commands: Commands::default(),
             moments: Vec::new(),
         }
@@ -160,8 +150,22 @@ impl<'a> Reader<'a> {
             (_, time_ms) => time_ms.unwrap_or(0.0),
         }
         .max(next_ms);
-        self.moments.push((told.place, self.at_ms));
+        let (arrivals, departure) = self.message_points(told);
+        arrivals
+            .into_iter()
+            .for_each(|point| self.points.push(point));
         let changes = self.look_at_node(told.node).join(", ");
+        departure
+            .into_iter()
+            .for_each(|point| self.points.push(point));
+        // The line's moment includes all of its points.
+        self.at_ms = self
+            .points
+            .iter()
+            .next_back()
+            .map_or(0.0, |last| last.at_ms)
+            .max(self.at_ms);
+        self.moments.push((told.place, self.at_ms));
         self.add_sample();
         let event = told.event.as_deref().unwrap_or_default();
         let name = &self.replay.nodes()[told.node].name;
@@ -169,11 +173,6 @@ impl<'a> Reader<'a> {
             .message
             .as_ref()
             .map(|message| words::message(message, name));
-        let letter = told
-            .message
-            .as_ref()
-            .and_then(|message| self.letter(told.node, message));
-        self.letters.extend(letter);
         let parts = [event, message.as_deref().unwrap_or_default(), &changes];
         let text = parts
             .into_iter()
@@ -219,27 +218,6 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// The message that a line of node `who` is about, if it says between whom.
-    fn letter(&self, who: usize, message: &trace::Message) -> Option<Letter> {
-        let id = |name: &Option<String>| match name {
-            Some(name) => self.id_named(name),
-            None => self.nodes[who].id,
-        };
-        let (from, to) = (id(&message.from), id(&message.to));
-        // Most programs have few kinds of messages.
-        let known = self.letters.iter().rev().take(KINDS);
-        let known = known
-            .map(|letter| &letter.kind)
-            .find(|kind| ***kind == message.kind);
-        (from != to && from != 0 && to != 0).then(|| Letter {
-            at_ms: self.at_ms,
-            from,
-            to,
-            kind: known.map_or_else(|| message.kind.as_str().into(), Arc::clone),
-            fate: message.fate,
-        })
-    }
-
     /// Takes over the state of a node, and returns what has changed.
     fn look_at_node(&mut self, who: usize) -> Vec<String> {
         // A new run in the same file begins with other nodes.
@@ -263,6 +241,12 @@ impl<'a> Reader<'a> {
         if self.replay.nodes()[who].log.is_none() {
             first = was.last_index.min(is.last_index) + 1;
         }
+        self.points.infer(
+            self.at_ms,
+            &was,
+            is,
+            first.min(is.last_index.saturating_add(1)),
+        );
         words::changes(&was, is, first, |index| self.verdict.shown(index))
     }
 
@@ -376,12 +360,14 @@ impl<'a> Reader<'a> {
             },
             history: History {
                 is_over: true,
+                infers_points: true,
+                points: self.points,
                 samples: self.samples,
                 marks: Marks(self.marks.into()),
                 ..History::default()
             },
             events: self.events,
-            letters: self.letters,
+
             verdict: Some(Verdict {
                 findings,
                 beginning,

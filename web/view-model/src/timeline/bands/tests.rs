@@ -51,28 +51,10 @@ fn a_band_for_each_leader_and_a_mark_for_the_end() {
         ]
     );
     assert_eq!(bands(&rows[3].bands), [(Phase::Runs, 10.0, 90.0)]);
-    assert_eq!(bands(&rows[2].links), [(Links::Cut, 60.0, 40.0)]);
-    assert_eq!(bands(&rows[1].links), []);
     assert_eq!(
         (rows[1].marks[0].kind, rows[1].marks[0].left),
         (MarkKind::Stopped, 40.0)
     );
-    let time = seconds;
-    assert_eq!(
-        rows[1].words,
-        format!(
-            "leader of term 1 from {} to {}; not running since {}. {}: Node 1 stopped.",
-            time(10_000.0),
-            time(40_000.0),
-            time(40_000.0),
-            time(40_000.0)
-        )
-    );
-    assert_eq!(
-        rows[3].words,
-        format!("links cut since {}.", time(60_000.0))
-    );
-    assert_eq!(rows[0].words, "Nothing to report.");
 }
 
 #[test]
@@ -87,7 +69,7 @@ fn what_is_out_of_sight_is_not_drawn() {
         bands(&rows[2].bands),
         [(Phase::Leads { term: 2 }, 0.0, 100.0)]
     );
-    assert!(rows[1].marks.is_empty() && rows[2].links.is_empty());
+    assert!(rows[1].marks.is_empty());
     let mut unheard_of = History::default();
     let mut status = led(0, 0);
     status.nodes[1].state = State::Stopped;

@@ -1,0 +1,172 @@
+//! The first experiment, as a new user takes it: each node gets a tab, and the leader's is closed.
+
+use tabraft_browser_tests::animation::Animation;
+use tabraft_browser_tests::case::workspace;
+use tabraft_browser_tests::prelude::*;
+
+use crate::experiments::outcome;
+
+/// The most controls and words on the first screen.
+const FIRST_SCREEN_MAX: (usize, usize) = (20, 100);
+
+/// Lists what people can press and read. Numbers and signs aren't words.
+const FIRST_SCREEN: &str = "
+    const isSeen = (it) => it.checkVisibility({ visibilityProperty: true }) && !it.closest('.unseen, .sampled, title');
+    const controls = [...document.querySelectorAll('a, button, input, select, textarea, [role=slider]')].filter(isSeen);
+    const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+    const words = [];
+    while (texts.nextNode()) {
+        const { data, parentElement } = texts.currentNode;
+        if (isSeen(parentElement)) words.push(...data.split(/\\s+/).filter((it) => /\\p{L}/u.test(it)));
+    }
+    return [controls.map((it) => it.dataset.testid), words]";
+
+/// The first screen is quiet. Six presses later, each node has a tab, the leader's is really closed, and the page has shown
+/// who took over and that the write is still there. The experiment goes on in each new tab.
+pub async fn close_the_leaders_tab(case: &Case) -> Result<()> {
+    let first = case.open("main", "").await?;
+    first.shows_badge("healthy").await?;
+    first.says("diagram-list", "are committed").await?;
+    let (controls, words): (Vec<String>, Vec<String>) = first.query(FIRST_SCREEN).await?;
+    println!(
+        "  {}: {} controls, {} words",
+        case.name,
+        controls.len(),
+        words.len()
+    );
+    ensure!(
+        controls.len() <= FIRST_SCREEN_MAX.0 && words.len() <= FIRST_SCREEN_MAX.1,
+        "{controls:?} {words:?}"
+    );
+
+    first.press("guide-me").await?;
+    first.says("guide-now", "No key written").await?;
+    first.press("put").await?;
+    first.says("guide-now", "Why? ").await?;
+    first.press("next-it").await?;
+    let second = open_tab(case, &first).await?;
+    let tab = open_tab(case, &second).await?;
+    tab.says("guide-now", "leads, and runs in").await?;
+    tab.says("own-tab", "If you close it").await?;
+    let status = tab.status().await?;
+    let (old, name) = (status.leader, status.node(status.leader)?.tab.clone());
+    ensure!(!tab.hosts(old).await?, "the new tab has the leader");
+
+    tab.allow_replays().await?;
+    tab.press(&format!("close-tab-{old}")).await?;
+    tab.says(
+        "replay",
+        &format!("Node {old}, the leader, has ended with its tab"),
+    )
+    .await?;
+    tab.press("replay-skip").await?;
+    let (new, _) = tab.leader_other_than(&[old]).await?;
+    tab.says(
+        "guide-now",
+        &format!("Node {new} took over, and “greeting” is still “hello”."),
+    )
+    .await?;
+    tab.says(&format!("frame-{old}"), &format!("Tab {name} closed"))
+        .await?;
+    tab.says("sentence", &format!("Tab {name} was closed"))
+        .await?;
+    tab.says("diagram", "tab closed").await?;
+    let locks = "return (await navigator.locks.query()).held.map((it) => it.name).filter((it) => it.includes(':tab:')).length";
+    ensure!(
+        tab.query::<usize>(locks).await? == 2,
+        "the tab hasn't ended"
+    );
+
+    // An underlined word opens its definition.
+    tab.execute("harness.replays = false; document.querySelector('.why .defined').click()")
+        .await?;
+    tab.says("definition", "More than half of the voters")
+        .await?;
+    tab.press("next-it").await?;
+    tab.says("guide-now", "No key written").await?;
+    tab.press("put").await?;
+    tab.says("guide-now", "Why? ").await?;
+    tab.press("next-it").await?;
+    let rows = outcome(&tab).await?;
+    ensure!(rows.iter().all(|it| it.2.contains('✓')), "{rows:?}");
+    tab.agreement(3).await?;
+    ensure!(
+        tab.settings().await?["revive"] == "auto",
+        "the settings weren't restored"
+    );
+
+    // A tab that the page has opened disappears.
+    let status = tab.status().await?;
+    let other = status
+        .nodes
+        .iter()
+        .find(|it| !it.here)
+        .context("all nodes are here")?;
+    let before = case.browser.windows().await?.len();
+    tab.call("closeTab", json!([other.id])).await?;
+    eventually("the tab to disappear", SOON, async || {
+        ensure!(
+            case.browser.windows().await?.len() < before,
+            "it is still open"
+        );
+        Ok(())
+    })
+    .await
+}
+
+async fn open_tab(case: &Case, tab: &Tab) -> Result<Tab> {
+    tab.says("next-it", "Open a tab").await?;
+    let before = case.browser.windows().await?;
+    tab.press("next-it").await?;
+    case.opened_tab(&before).await
+}
+
+/// Makes the animation of the README from the real page. `make animation` runs this.
+pub async fn animation(case: &Case) -> Result<()> {
+    const SCREEN: Screen = Screen::new(1180, 720, false);
+    let mut film = Animation::default();
+    let mut tab = case.open_at(&case.server.page("")).await?;
+    tab.on_screen(SCREEN).await?;
+    tab.says("diagram-list", "are committed").await?;
+    film.add(&tab, 2_000).await?;
+    tab.press("guide-me").await?;
+    tab.says("guide-now", "No key written").await?;
+    tab.allow_replays().await?;
+    tab.press("put").await?;
+    add_scenes(&mut film, &tab, 1..4).await?;
+    tab.press("next-it").await?;
+    for words in ["share a tab", "leads, and runs in"] {
+        tab = open_tab(case, &tab).await?;
+        tab.on_screen(SCREEN).await?;
+        tab.healthy(3).await?;
+        tab.says("guide-now", words).await?;
+        tab.says("logs", "greeting = hello").await?;
+        film.add(&tab, 2_000).await?;
+    }
+    tab.allow_replays().await?;
+    tab.press(&format!("close-tab-{}", tab.status().await?.leader))
+        .await?;
+    add_scenes(&mut film, &tab, 0..9).await?;
+    tab.says("guide-now", "took over").await?;
+    film.add(&tab, 5_000).await?;
+    film.save(&workspace().join("docs/close-a-tab.png"))
+}
+
+/// Goes through a replay, and adds these of its scenes.
+async fn add_scenes(film: &mut Animation, tab: &Tab, wanted: std::ops::Range<usize>) -> Result<()> {
+    crate::one_time::pause_replay(tab).await?;
+    for scene in 0.. {
+        if tab
+            .property::<String>("replay", "textContent")
+            .await?
+            .is_empty()
+        {
+            break;
+        }
+        if wanted.contains(&scene) {
+            film.add(tab, 2_200).await?;
+        }
+        tab.press("mark-after").await?;
+    }
+    Ok(())
+}

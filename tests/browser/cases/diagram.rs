@@ -1,0 +1,109 @@
+//! The diagram of messages, in a live cluster and in a simulated one.
+
+use tabraft_browser_tests::prelude::*;
+
+/// The diagram shows the real messages of a write, and those that are lost. Heartbeats appear on request. Under load, it says
+/// that messages weren't recorded, and records again afterwards. It scrolls, zooms and is saved with a run.
+pub async fn diagram_of_a_live_cluster(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "&revive=manual&tick_ms=100").await?;
+    let leader = tab.healthy(3).await?;
+    let follower = others(leader, 3)[0];
+    let index = tab.put("<b>", "1").await?["index"].clone();
+    let steps = [
+        format!("Node {leader} gets “put <b>” from the client."),
+        format!("Node {follower} gets “entry {index}” from node {leader}."),
+        format!("Node {leader} knows that the entries up to {index} are committed."),
+    ];
+    tab.says_all("diagram-list", &steps.each_ref().map(String::as_str))
+        .await?;
+    tab.says("logs", "<b> = 1").await?;
+    ensure!(
+        !tab.text("diagram-list").await?.contains("heartbeat"),
+        "heartbeats aren't hidden"
+    );
+
+    tab.call("link", json!([leader, follower, { "lossPct": 100 }]))
+        .await?;
+    tab.put("k", "lost").await?;
+    tab.until("the('diagram').querySelector('.dropped .lost')")
+        .await?;
+    tab.says("diagram-list", &format!("to node {follower} is lost."))
+        .await?;
+    tab.call("heal", json!([])).await?;
+    tab.agreement(3).await?;
+
+    tab.press("heartbeats").await?;
+    tab.says("diagram-list", "gets “heartbeat”").await?;
+    tab.press("heartbeats").await?;
+
+    let many = "await Promise.all([0, 1, 2, 3].map(async () => { for (let n = 0; n < 150; n++) await tabraft.put('k', 'v') }))";
+    tab.execute(many).await?;
+    tab.says("diagram-note", "too many messages").await?;
+    eventually("a write after the gap", SOON, async || {
+        tab.says("diagram-list", "records its messages again")
+            .await?;
+        tab.put("later", "1").await?;
+        tab.says("diagram-list", "“put later”").await
+    })
+    .await?;
+
+    // Go to the first messages, zoom out, and return.
+    tab.focus("diagram-cursor").await?;
+    tab.press_key(Key::Home).await?;
+    tab.says("diagram-list", "“vote for me?”").await?;
+    tab.press("diagram-newest").await?;
+    tab.says("diagram-list", "“put later”").await?;
+    tab.focus("diagram-cursor").await?;
+    tab.type_keys("-----").await?;
+    tab.until("the('diagram').querySelector('.tick')").await?;
+    tab.type_keys("+++++").await?;
+    tab.press_at("diagram-cursor", 0.5).await?;
+    tab.says("sentence", "as of ").await?;
+    tab.press("live").await?;
+    tab.press("save-diagram").await?;
+    tab.says("diagram-told", "Saved as").await?;
+
+    let other = "const run = await tabraft.exportRun(); await tabraft.put('unsaved', '1'); await tabraft.openRun(run)";
+    tab.execute(other).await?;
+    tab.says("run-about", "saved run").await?;
+    let list = tab.says("diagram-list", "“put later”").await?;
+    ensure!(!list.contains("unsaved"), "{list}");
+    tab.says("logs", "later = 1").await.map(drop)
+}
+
+/// A click on a coming message loses it. A step back undoes that and says so, and the write that waits goes on.
+pub async fn diagram_of_a_simulation(case: &Case) -> Result<()> {
+    let tab = case.open("main", "&engine=sim&nodes=3&seed=7").await?;
+    tab.healthy(3).await?;
+    let index = tab.put("first", "1").await?["index"]
+        .as_u64()
+        .context("no index")?
+        + 1;
+    tab.press("play").await?;
+    tab.press("put").await?;
+    let find =
+        "return (await tabraft.time()).coming.find((it) => it.what.endsWith(`entry ${args}`))?.id";
+    let id = eventually("the entry to be sent", SOON, async || {
+        tab.press("step").await?;
+        tab.eval::<Option<u64>>(find, json!(index))
+            .await?
+            .context("not yet")
+    })
+    .await?;
+    tab.until("the('diagram').querySelector('.arrow.coming')")
+        .await?;
+    tab.press(&format!("coming-{id}")).await?;
+    tab.press(&format!("lose-{id}")).await?;
+    tab.says("diagram-list", "is lost.").await?;
+
+    tab.press("step-back").await?;
+    tab.says_first("stepped", "Undone: Lost: ").await?;
+    tab.until(&format!("the('coming-{id}')")).await?;
+    tab.press("step-back").await?;
+    tab.press("play").await?;
+    tab.says("result", &format!("Written at index {index}"))
+        .await?;
+    let list = tab.says("diagram-list", "gets “done”").await?;
+    ensure!(!list.contains("is lost."), "{list}");
+    Ok(())
+}

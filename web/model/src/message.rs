@@ -1,0 +1,191 @@
+//! A message as the map and the diagram show it: who sends what to whom, in a few words.
+
+use serde::{Deserialize, Serialize};
+use tabraft::kv::Op;
+use tabraft::wire::{Address, Answer, Ask, Body, RaftKind, RaftMessage, Reply, Request};
+
+/// Stands for any client, in place of a node's id.
+pub const CLIENT: u64 = 0;
+/// The most characters of a key in a label.
+const KEY_MAX: usize = 16;
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct Message {
+    pub from: u64,
+    pub to: u64,
+    pub kind: MessageKind,
+    /// For a reply, whether it says yes.
+    pub agrees: Option<bool>,
+    pub term: u64,
+    /// The first and the last entry that it is about. Zeros if there is none.
+    pub entries: (u64, u64),
+    pub label: String,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum MessageKind {
+    /// A client's request, or the reply to it.
+    Client,
+    PreVote,
+    Vote,
+    Append,
+    Heartbeat,
+    Other,
+}
+
+/// Kind, agreement, entries and label.
+type Content = (MessageKind, Option<bool>, (u64, u64), String);
+
+const NO_ENTRIES: (u64, u64) = (0, 0);
+
+impl Message {
+    /// The messages in an envelope. What the page asks only to draw itself is left out, and so are
+    /// heartbeats unless they are wanted.
+    pub fn list(from: Address, to: Address, body: &Body, with_heartbeats: bool) -> Vec<Self> {
+        let id = |address| match address {
+            Address::Node(id) => id,
+            Address::Client(_) => CLIENT,
+        };
+        let new = |term, (kind, agrees, entries, label): Content| Self {
+            from: id(from),
+            to: id(to),
+            kind,
+            agrees,
+            term,
+            entries,
+            label,
+        };
+        let other =
+            |agrees, label: &str| Some((MessageKind::Other, agrees, NO_ENTRIES, label.to_owned()));
+        let content = match body {
+            Body::Raft(messages) => {
+                let wanted = messages
+                    .iter()
+                    .filter(|it| with_heartbeats || !is_heartbeat(it.kind));
+                return wanted.map(|it| new(it.term, raft_content(it))).collect();
+            }
+            Body::Requests(requests) | Body::Forwarded { requests, .. } => {
+                request_content(requests)
+            }
+            Body::Replies { replies, .. } => reply_content(replies),
+            Body::Hello => other(None, "I am back"),
+            Body::Snapshot { .. } => other(None, "snapshot"),
+            Body::SnapshotAnswer { .. } => other(Some(true), "snapshot reply"),
+            Body::NotMember { .. } => other(Some(false), "you are removed"),
+        };
+        content.map(|content| new(0, content)).into_iter().collect()
+    }
+
+    pub fn is_heartbeat(&self) -> bool {
+        self.kind == MessageKind::Heartbeat
+    }
+
+    pub fn is_about_votes(&self) -> bool {
+        matches!(self.kind, MessageKind::PreVote | MessageKind::Vote)
+    }
+
+    pub fn has_entry(&self, index: u64) -> bool {
+        (self.entries.0..=self.entries.1).contains(&index)
+    }
+}
+
+/// "entry 5", "entries 5–7".
+pub fn entries_label(first: u64, last: u64) -> String {
+    if first >= last {
+        format!("entry {first}")
+    } else {
+        format!("entries {first}–{last}")
+    }
+}
+
+fn is_heartbeat(kind: RaftKind) -> bool {
+    matches!(kind, RaftKind::Heartbeat | RaftKind::HeartbeatResponse)
+}
+
+fn raft_content(message: &RaftMessage) -> Content {
+    use MessageKind::{Append, Heartbeat, Other, PreVote, Vote};
+    let (agrees, index) = (!message.reject, message.index);
+    let request = |kind, label: &str| (kind, None, NO_ENTRIES, label.to_owned());
+    let reply = |kind, yes: &str, no: &str| {
+        (
+            kind,
+            Some(agrees),
+            NO_ENTRIES,
+            if agrees { yes } else { no }.to_owned(),
+        )
+    };
+    match message.kind {
+        RaftKind::RequestPreVote => request(PreVote, "could I win?"),
+        RaftKind::RequestPreVoteResponse => reply(PreVote, "you could", "no"),
+        RaftKind::RequestVote => request(Vote, "vote for me?"),
+        RaftKind::RequestVoteResponse => reply(Vote, "yes", "no"),
+        RaftKind::Append => match (message.entries.first(), message.entries.last()) {
+            (Some(first), Some(last)) => (
+                Append,
+                None,
+                (first.index, last.index),
+                entries_label(first.index, last.index),
+            ),
+            _ => request(Append, &format!("commit {}", message.commit)),
+        },
+        RaftKind::AppendResponse if agrees => {
+            (Append, Some(true), (index, index), format!("have {index}"))
+        }
+        RaftKind::AppendResponse => reply(Append, "", &format!("lack {index}")),
+        RaftKind::Heartbeat => request(Heartbeat, "heartbeat"),
+        RaftKind::HeartbeatResponse => reply(Heartbeat, "here", "here"),
+        RaftKind::Snapshot => request(Other, "snapshot"),
+        RaftKind::ReadIndex => request(Other, "what is committed?"),
+        RaftKind::ReadIndexResp => reply(Other, &format!("up to {index}"), "no"),
+        RaftKind::TransferLeader => request(Other, "hand over"),
+        RaftKind::TimeoutNow => request(Other, "take over"),
+    }
+}
+
+fn request_content(requests: &[Request]) -> Option<Content> {
+    let mut asks = requests
+        .iter()
+        .map(|request| &request.ask)
+        .filter(|ask| !matches!(ask, Ask::Scan { .. } | Ask::Status));
+    let with_key = |verb: &str, key: &str| format!("{verb} {}", shortened(key, KEY_MAX));
+    let label = match (asks.next()?, asks.count()) {
+        (_, more @ 1..) => format!("{} requests", more + 1),
+        (
+            Ask::Write {
+                op: Op::Delete { key },
+                ..
+            },
+            _,
+        ) => with_key("delete", key),
+        (Ask::Write { op, .. }, _) => with_key("put", op.key()),
+        (Ask::Get { key, .. }, _) => with_key("get", key),
+        (Ask::OpenSession, _) => "new client".to_owned(),
+        _ => "change members".to_owned(),
+    };
+    Some((MessageKind::Client, None, NO_ENTRIES, label))
+}
+
+fn reply_content(replies: &[Reply]) -> Option<Content> {
+    let mut answers = replies.iter().map(|reply| &reply.answer);
+    let mut indices = answers.clone().filter_map(|answer| match answer {
+        Answer::Applied(applied) => Some(applied.index),
+        _ => None,
+    });
+    let (agrees, entries, label) = match indices.next() {
+        Some(first) => (true, (first, indices.next_back().unwrap_or(first)), "done"),
+        None => answers.find_map(|answer| match answer {
+            Answer::Value(_) => Some((true, NO_ENTRIES, "value")),
+            Answer::Refused(_) => Some((false, NO_ENTRIES, "refused")),
+            _ => None,
+        })?,
+    };
+    Some((MessageKind::Client, Some(agrees), entries, label.to_owned()))
+}
+
+/// At most `max` characters, and an ellipsis if there are more.
+pub fn shortened(text: &str, max: usize) -> String {
+    match text.char_indices().nth(max) {
+        Some((end, _)) => format!("{}…", &text[..end]),
+        None => text.to_owned(),
+    }
+}

@@ -1,0 +1,28 @@
+//! The × of a tab's frame on the map.
+
+use leptos::prelude::*;
+
+use super::Controls;
+use crate::parts::action::ActionStatus;
+
+/// Closes the tab of node `id`, which is called `name`. `viewing` says whether a saved run is shown.
+#[component]
+pub fn CloseTab(
+    controls: Controls,
+    id: u64,
+    name: String,
+    action: ActionStatus,
+    viewing: Memo<bool>,
+) -> impl IntoView {
+    let close = move |_| {
+        let cluster = controls.client.cluster();
+        action.take(async move {
+            cluster.control()?.nodes.close_tab(id).await?;
+            Ok(String::new())
+        });
+    };
+    view! {
+        <button type="button" data-testid=format!("close-tab-{id}") aria-label=format!("Close {name}")
+            title="Really closes this browser tab" hidden=viewing on:click=close>"×"</button>
+    }
+}

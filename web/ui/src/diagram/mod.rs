@@ -1,0 +1,139 @@
+//! The diagram of messages. [`view_model::diagram`] draws it, and this lets people move through it.
+//!
+//! [`window`] knows what is in view, and [`input`] handles pointers and keys.
+
+mod input;
+mod window;
+
+use leptos::html;
+use leptos::prelude::*;
+
+use self::input::Cursor;
+use self::window::Window;
+use crate::controls::selected::{Selected, Selection};
+use crate::details::DIAGRAM_DETAILS;
+use crate::live::Client;
+use crate::parts::action::{ActionMessage, ActionStatus};
+use crate::parts::save::save_picture;
+use crate::parts::size::{rem, size_of};
+use crate::shown::entry::EntrySelection;
+use crate::shown::player::Player;
+use view_model::diagram::as_file;
+
+#[component]
+pub fn Diagram(
+    player: Player,
+    client: Client,
+    selection: EntrySelection,
+    selected: Selected,
+    details: RwSignal<bool>,
+) -> impl IntoView {
+    let shown = player.shown;
+    let area = NodeRef::<html::Div>::new();
+    let size = size_of(area);
+    let window = Window::new(player, selection, size);
+    let (drawing, heartbeats) = (window.drawing, window.heartbeats);
+    let action = ActionStatus::passing();
+    let switch_heartbeats = move |event| {
+        heartbeats.set(event_target_checked(&event));
+        if let Ok(control) = client.cluster().control() {
+            control.nodes.record_heartbeats(heartbeats.get_untracked());
+        }
+    };
+    let save = move |_| {
+        let file = as_file(&drawing.read_untracked(), size.get_untracked());
+        action.take_anyway(async move { save_picture(&file) });
+    };
+    let note = Memo::new(move |_| {
+        let is_unknown = window
+            .focus
+            .with(|it| it.as_ref().is_some_and(|it| it.span_ms().is_none()));
+        match () {
+            () if is_unknown => "This entry's messages weren't recorded",
+            () if drawing.with(|it| it.has_gap) => "Dotted: too many messages to record",
+            () if !shown.offers.control && !shown.viewing.get() => {
+                "etcd doesn't report its messages"
+            }
+            () if heartbeats.get() || details.get() => "",
+            () => "heartbeats hidden",
+        }
+    });
+    let only = move || {
+        window.focus.with(|it| {
+            let focus = it.as_ref().filter(|it| it.span_ms().is_some())?;
+            Some(match focus.index.filter(|_| selection.index().is_some()) {
+                Some(index) => format!("Only entry {index}"),
+                None => "Only what led to it".to_owned(),
+            })
+        })
+    };
+    // A screen reader also gets those for which there is no room.
+    let coming = Memo::new(move |_| {
+        let place = |id| {
+            drawing.with(|it| {
+                it.coming
+                    .iter()
+                    .find(|(other, _)| *other == id)
+                    .map(|(_, at)| *at)
+            })
+        };
+        shown.simulation(|moment| {
+            moment
+                .coming
+                .iter()
+                .map(|it| (it.id, it.what.clone(), place(it.id)))
+                .collect::<Vec<_>>()
+        })
+    });
+    let button = move |id: u64, what: String| {
+        let place = Memo::new(move |_| {
+            coming.with(|all| all.iter().find(|it| it.0 == id).and_then(|it| it.2))
+        });
+        view! {
+            <button type="button" class:unseen=move || place.get().is_none() data-testid=format!("coming-{id}") title=what.clone()
+                aria-label=format!("Coming: {what}") aria-haspopup="dialog"
+                style:left=move || place.get().map(|at| rem(at.0)) style:top=move || place.get().map(|at| rem(at.1))
+                on:click=move |_| selected.toggle(Selection::Event(id))></button>
+        }
+    };
+    let svg = Memo::new(move |_| drawing.with(|it| it.svg.clone()));
+    let list = Memo::new(move |_| drawing.with(|it| it.list.clone()));
+    view! {
+        <section class="diagram" id="diagram" aria-labelledby="diagram-title" data-testid="diagram">
+            <div class="head">
+                <h2 id="diagram-title">"Messages"</h2>
+                <label class="check" hidden=move || only().is_none()>
+                    <input type="checkbox" data-testid="diagram-only" bind:checked=window.only_focus />
+                    <span>{only}</span>
+                </label>
+                <ActionMessage action hook="diagram-told" />
+                <p class="hint" data-testid="diagram-note">{note}</p>
+                <button class="quiet" type="button" data-testid="diagram-newest" hidden=move || !window.has_left()
+                    on:click=move |_| window.follow()>"Newest"</button>
+                <div class="choosers" id=DIAGRAM_DETAILS hidden=move || !details.get()>
+                    <label class="check">
+                        <input type="checkbox" data-testid="heartbeats" on:change=switch_heartbeats />
+                        <span>"Heartbeats"</span>
+                    </label>
+                    <button type="button" aria-label="Zoom out" data-testid="diagram-out" on:click=move |_| _ = window.zoom_by(2.0)>"−"</button>
+                    <button type="button" aria-label="Zoom in" data-testid="diagram-in" on:click=move |_| _ = window.zoom_by(0.5)>"+"</button>
+                    <button type="button" data-testid="save-diagram" title="Saves the diagram as an SVG" on:click=save>"Save"</button>
+                </div>
+            </div>
+            <div class="paper" node_ref=area>
+                <Cursor player window>
+                    <svg viewBox=move || format!("0 0 {} {}", size.get().0.max(1.0), size.get().1.max(1.0))
+                        aria-hidden="true" translate="no" inner_html=svg></svg>
+                </Cursor>
+                <ol class="unseen" aria-label="The diagram as a list" data-testid="diagram-list">
+                    {move || list.get().into_iter().map(|it| view! { <li>{it}</li> }).collect_view()}
+                </ol>
+                {shown.offers.time.then(|| view! {
+                    <div class="coming" data-testid="coming">
+                        <For each=move || coming.get() key=|it| it.0 let:it>{button(it.0, it.1)}</For>
+                    </div>
+                })}
+            </div>
+        </section>
+    }
+}

@@ -1,0 +1,60 @@
+//! Tells what the cluster does at the moment that is shown: a scene of a replay, or a step of a
+//! simulation. While a replay speaks, the rest of the guide is silent.
+
+use leptos::prelude::*;
+
+use super::terms::Terms;
+use crate::parts::focus::focus_first;
+use crate::shown::player::Player;
+
+/// The terms that scenes use.
+const TERMS: [&str; 6] = [
+    "Term",
+    "Majority",
+    "Commit",
+    "Election timeout",
+    "Split vote",
+    "Heartbeat",
+];
+
+#[component]
+pub fn Narrator(player: Player) -> impl IntoView {
+    let shown = player.shown;
+    let scene = Memo::new(move |_| shown.scene().map(|scene| scene.words.clone()));
+    let terms = Terms::new();
+    let skip = move |_| {
+        player.back_to_now();
+        request_animation_frame(|| _ = focus_first(".guide .lesson .main, .guide .welcome .main"));
+    };
+    view! {
+        <div class="narrator" hidden=move || scene.with(Option::is_none)>
+            <p class="label">"In slow motion"</p>
+            <div class="page">
+                <p class="scene" role="status" data-testid="replay">{move || scene.get().map(|it| terms.mark(&it, &TERMS))}</p>
+                {terms.definition()}
+            </div>
+            <div class="acts"><button class="primary" type="button" data-testid="replay-skip" on:click=skip>"Skip"</button></div>
+        </div>
+        {shown.offers.time.then(|| view! { <Simulated player /> })}
+    }
+}
+
+/// The last step, or the promise that a planted bug has broken.
+#[component]
+fn Simulated(player: Player) -> impl IntoView {
+    let shown = player.shown;
+    let step = Memo::new(move |_| shown.simulation(|moment| moment.step.clone()));
+    let broken = Memo::new(move |_| {
+        shown.simulation(|moment| {
+            let promise = moment
+                .bug
+                .as_ref()
+                .map(|it| format!("Broken promise: {} ", it.promise));
+            (!moment.violation.is_empty()).then(|| promise.unwrap_or_default() + &moment.violation)
+        })
+    });
+    view! {
+        <p class="stepped" role="status" data-testid="stepped" hidden=move || broken.with(Option::is_some)>{step}</p>
+        <p class="stepped bad" role="status" data-testid="broken">{broken}</p>
+    }
+}

@@ -1,0 +1,23 @@
+//! During the replay of a write: how many disks have its entry, and how many are needed.
+
+use leptos::prelude::*;
+
+use crate::shown::Shown;
+
+#[component]
+pub fn Tally(shown: Shown) -> impl IntoView {
+    move || {
+        let scene = shown.scene()?;
+        let (write, all) = (scene.write?, scene.voters);
+        let rest = if write.is_committed {
+            "committed".to_owned()
+        } else {
+            format!("{} are needed", all / 2 + 1)
+        };
+        Some(view! {
+            <p class="tally" class:good=write.is_committed data-testid="tally">
+                {format!("Entry {}: on {} of {all} disks, {rest}", write.index, write.copies)}
+            </p>
+        })
+    }
+}

@@ -1,0 +1,52 @@
+//! A frame around the nodes of each tab or device. That of a closed tab is dashed.
+
+use leptos::prelude::*;
+
+use crate::controls::Controls;
+use crate::controls::close_tab::CloseTab;
+use crate::parts::action::ActionStatus;
+use crate::parts::size::rem;
+use crate::shown::Shown;
+use view_model::map::frames::Frame;
+
+/// The room between the cards of several nodes and their frame.
+const AROUND: f64 = 5.0;
+
+#[component]
+pub fn Frames(
+    shown: Shown,
+    controls: Controls,
+    all: Memo<Vec<Frame>>,
+    action: ActionStatus,
+) -> impl IntoView {
+    let draw = move |Frame { home, nodes, area }: Frame, is_alone: bool| {
+        let around = if nodes.len() > 1 { AROUND } else { 0.0 };
+        // The last tab would take the page with it.
+        let can_close = shown.offers.disks && !home.is_closed && !is_alone;
+        let (first, name) = (nodes[0], home.name());
+        let state = if home.is_closed {
+            " closed"
+        } else if home.is_here && !is_alone {
+            " (this)"
+        } else {
+            ""
+        };
+        view! {
+            <div class="frame" class:closed=home.is_closed class:shared={nodes.len() > 1} data-testid=format!("frame-{first}")
+                style:left=rem(area.left - around) style:top=rem(area.top - around)
+                style:width=rem(area.right - area.left + 2.0 * around) style:height=rem(area.bottom - area.top + 2.0 * around)>
+                <p class="tab" translate="no">
+                    <span>{name.clone()}<span class="state">{state}</span></span>
+                    {can_close.then(|| view! { <CloseTab controls id=first name action viewing=shown.viewing /> })}
+                </p>
+            </div>
+        }
+    };
+    move || {
+        let all = all.get();
+        let is_alone = all.len() == 1;
+        all.into_iter()
+            .map(|frame| draw(frame, is_alone))
+            .collect_view()
+    }
+}

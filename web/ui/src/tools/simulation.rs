@@ -1,0 +1,76 @@
+//! Leads from a real cluster to a simulated copy, and plants bugs in a simulated one.
+
+use leptos::prelude::*;
+
+use crate::live::{Client, VirtualTime};
+use crate::replay::Replay;
+use model::settings::Settings;
+use model::simulated::{Mistake, ToSimulation};
+
+#[component]
+pub fn SlowMotion(client: Client, settings: RwSignal<Settings>) -> impl IntoView {
+    let link = move || {
+        settings.track();
+        client::kinds::simulated::slow_motion_link(&client.cluster().page.settings()).ok()
+    };
+    view! {
+        <section aria-labelledby="simulation-title">
+            <h2 id="simulation-title">"Simulate this cluster"</h2>
+            <p>
+                "Copies the nodes and their logs into a simulator in a new tab. There, you can slow time down, stop it, \
+                 go back, and lose single messages. This cluster isn't affected."
+            </p>
+            <p><a data-testid="slow-motion" target="_blank" rel="noopener" href=link>"Open a simulated copy"</a></p>
+        </section>
+    }
+}
+
+/// `close` closes the tools, so that people see what happens.
+#[component]
+pub fn BreakRaft(
+    client: Client,
+    virtual_time: VirtualTime,
+    replay: Replay,
+    close: impl Fn() + Copy + 'static,
+) -> impl IntoView {
+    let bug = Memo::new(move |_| virtual_time.with(|moment| moment.bug.clone()));
+    // The list is there once the simulation has reported a moment.
+    let has_begun = Memo::new(move |_| virtual_time.with(|moment| !moment.runs.is_empty()));
+    let plant = move |event| {
+        client.direct(&ToSimulation::Break(event_target_value(&event)));
+        close();
+    };
+    let options = move || {
+        let planted = bug.get().map(|it| it.name);
+        let option = |it: Mistake| {
+            let is_planted = planted.as_ref() == Some(&it.name);
+            view! { <option value=it.name selected=is_planted>{it.mistake}</option> }
+        };
+        has_begun.get().then(|| {
+            client
+                .cluster()
+                .time
+                .mistakes()
+                .into_iter()
+                .map(option)
+                .collect_view()
+        })
+    };
+    let play = move |_| {
+        close();
+        replay.toggle();
+    };
+    view! {
+        <section aria-labelledby="simulation-title">
+            <h2 id="simulation-title">"Break Raft"</h2>
+            <label>
+                <span>"Plant a bug. The simulator goes to the moment before it breaks a promise."</span>
+                <select data-testid="break" on:change=plant>
+                    <option value="" selected=move || bug.with(Option::is_none)>"No bug"</option>
+                    {options}
+                </select>
+            </label>
+            <p><button type="button" hidden=move || !replay.is_offered() on:click=play>{move || replay.verb()}</button></p>
+        </section>
+    }
+}

@@ -1,0 +1,115 @@
+//! Puts the points in view into columns. Time never goes to the left, and what happens on different
+//! lanes at about the same time shares a column.
+
+use super::View;
+use model::point::{Point, What};
+
+/// How many points after the view are searched for the other ends of its messages.
+const AFTER: usize = 128;
+/// The same before it, in columns.
+const BEFORE: usize = 16;
+/// With a focus, at most this many times as many columns are squeezed in.
+const SQUEEZE: f64 = 2.0;
+
+pub struct Columns<'a> {
+    /// All points from a little before the view to a little after it, with their columns. Those
+    /// that aren't drawn have the column of the point before.
+    pub points: Vec<Placed<'a>>,
+    /// The first column in view, and the last that has points.
+    pub first: usize,
+    pub last: usize,
+    /// How many columns fill the width.
+    pub count: f64,
+}
+
+#[derive(Clone, Copy)]
+pub struct Placed<'a> {
+    pub point: &'a Point,
+    pub column: usize,
+    pub is_drawn: bool,
+}
+
+impl<'a> Columns<'a> {
+    pub fn new(view: &View<'a>) -> Self {
+        let (all, filter) = (&view.history.points, view.filter);
+        let mut count = view.room();
+        let end = all.count_until(view.end_ms.unwrap_or(f64::INFINITY));
+        // A leader's turn has a point for each follower, and a few more.
+        let mut wanted = (count * SQUEEZE) as usize * (view.lanes.len() + 4) + BEFORE;
+        let earlier = all
+            .until(view.end_ms.unwrap_or(f64::INFINITY))
+            .take_while(|point| {
+                wanted -= usize::from(wanted > 0 && filter.shows(point));
+                wanted > 0
+            });
+        let start = end - earlier.count();
+
+        let (mut points, mut column, mut last) = (Vec::new(), 0, 0);
+        // The lanes that have points in this column, and the last of these points.
+        let mut used = Vec::<&Point>::new();
+        for (place, point) in all.iter().enumerate().take(end + AFTER).skip(start) {
+            let is_drawn = filter.shows(point);
+            if is_drawn && takes_room(point) {
+                if !fits(point, &used) {
+                    column += 1;
+                    used.clear();
+                }
+                used.retain(|it| it.node != point.node);
+                used.push(point);
+            }
+            if place < end {
+                last = column;
+            }
+            points.push(Placed {
+                point,
+                column,
+                is_drawn,
+            });
+        }
+        if filter.only_focus && filter.focus.is_some() {
+            count = (last as f64 + 2.0).clamp(count * 0.6, count * SQUEEZE);
+        }
+        let spare = if view.coming.is_empty() {
+            1.0
+        } else {
+            count / 3.0
+        };
+        let first = (last + 1).saturating_sub((count - spare) as usize);
+        // If the view is at the beginning, later points fill it.
+        let last = column.min(first + (count - spare) as usize - 1);
+        Self {
+            points,
+            first,
+            last,
+            count,
+        }
+    }
+}
+
+/// Whether a point has a mark or changes a band.
+fn takes_room(point: &Point) -> bool {
+    !matches!(point.what, What::GapEnd)
+}
+
+/// Whether a point can join a column whose lanes end with these points.
+fn fits(point: &Point, used: &[&Point]) -> bool {
+    let has = |node: u64| used.iter().find(|it| it.node == node);
+    let is_reaction = |before: &Point| match (&before.what, &point.what) {
+        (_, What::Received(_) | What::Stored | What::Ended | What::Started | What::Note(_)) => {
+            false
+        }
+        (What::Lost(lost), _) if lost.to == before.node => false,
+        (What::Sent(_) | What::Lost(_), What::Sent(_) | What::Lost(_)) => true,
+        (What::Sent(_) | What::Lost(_) | What::Ended | What::Note(_), _) => false,
+        // Two marks would cover each other.
+        (What::Stored | What::Appended { .. }, What::Appended { .. } | What::Committed { .. }) => {
+            false
+        }
+        (What::Became, What::Became) => false,
+        _ => true,
+    };
+    let arrives_too_early = point
+        .message()
+        .is_some_and(|it| it.to == point.node && has(it.from).is_some());
+    !arrives_too_early && has(point.node).is_none_or(|before| is_reaction(before))
+}

@@ -1,0 +1,143 @@
+//! Finds the points that belong to an entry, or that led to a finding.
+
+use std::collections::BTreeSet;
+
+use crate::history::History;
+use model::Role;
+use model::message::{CLIENT, MessageKind};
+use model::point::{Point, What};
+
+/// How many points after a finding still belong to it, because they show the damage.
+const AFTER: usize = 24;
+/// How many points before it are shown if nothing more is known.
+const BEFORE: usize = 16;
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Focus {
+    /// The entry that it is about.
+    pub index: Option<u64>,
+    /// The times of its points, as bits. These have the same order.
+    times: BTreeSet<u64>,
+}
+
+impl Focus {
+    /// Every step of the entries at an index: from the client's request to the last commit.
+    pub fn on_entry(history: &History, index: u64) -> Self {
+        Self::of_entry(history.points.iter(), index)
+    }
+
+    /// What led to a finding: the steps of its entry, who led and who ended meanwhile, and the
+    /// last election.
+    pub fn on_finding(history: &History, at_ms: f64, index: Option<u64>) -> Self {
+        let all = &history.points;
+        let end = all.count_until(at_ms);
+        let mut focus = index.map_or_else(Self::default, |index| {
+            Self::of_entry(all.iter().take(end + AFTER), index)
+        });
+        let since_ms = focus.span_ms().map_or(at_ms, |(first_ms, _)| first_ms);
+        let term = all
+            .until(at_ms)
+            .find_map(|it| it.became(Role::Leader).or(it.became(Role::Candidate)))
+            .map(|it| it.term);
+        for point in all.until(at_ms) {
+            let is_of_election = match &point.what {
+                What::Became => point.state.map(|it| it.term) == term,
+                _ => point
+                    .message()
+                    .is_some_and(|it| it.kind == MessageKind::Vote && Some(it.term) == term),
+            };
+            let is_turn = point.became(Role::Leader).is_some()
+                || matches!(point.what, What::Ended | What::Started);
+            if is_of_election || is_turn && point.at_ms >= since_ms {
+                focus.add(point);
+            }
+        }
+        let count = if index.is_some() || !focus.times.is_empty() {
+            1
+        } else {
+            BEFORE
+        };
+        all.until(at_ms)
+            .take(count)
+            .for_each(|point| focus.add(point));
+        focus
+    }
+
+    fn of_entry<'a>(points: impl Iterator<Item = &'a Point>, index: u64) -> Self {
+        let mut focus = Self {
+            index: Some(index),
+            times: BTreeSet::new(),
+        };
+        // Who has yet to store it, who owes whom an answer, and whose answer is on its way.
+        let (mut unstored, mut asked, mut answered) =
+            (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
+        let mut request = [None::<&Point>; 2];
+        for point in points {
+            let (node, state) = (point.node, point.state);
+            let belongs = match &point.what {
+                What::Appended {
+                    first, replaces, ..
+                } if *first <= index && (*replaces || state.is_some_and(|it| index <= it.last)) => {
+                    let own = std::mem::take(&mut request).into_iter().flatten();
+                    own.filter(|it| it.message().is_some_and(|it| it.to == node))
+                        .for_each(|it| focus.add(it));
+                    unstored.insert(node);
+                    true
+                }
+                What::Appended { .. } => {
+                    request = [None; 2];
+                    false
+                }
+                What::Stored => {
+                    state.is_some_and(|it| it.stored >= index) && unstored.remove(&node)
+                }
+                What::Committed { first } => {
+                    *first <= index && state.is_some_and(|it| index <= it.commit)
+                }
+                What::Sent(it) | What::Received(it) | What::Lost(it) => {
+                    match (it.kind, it.agrees) {
+                        (MessageKind::Client, None) => {
+                            request[usize::from(node != CLIENT)] = Some(point);
+                            false
+                        }
+                        (MessageKind::Append, None) if it.has_entry(index) => {
+                            asked.extend((it.to == node).then_some((it.to, it.from)));
+                            true
+                        }
+                        (MessageKind::Append, Some(_))
+                            if it.from == node && asked.remove(&(it.from, it.to)) =>
+                        {
+                            answered.insert((it.from, it.to));
+                            true
+                        }
+                        (MessageKind::Append, Some(_)) => {
+                            it.to == node && answered.remove(&(it.from, it.to))
+                        }
+                        (kind, _) => kind == MessageKind::Client && it.has_entry(index),
+                    }
+                }
+                _ => false,
+            };
+            if belongs {
+                focus.add(point);
+            }
+        }
+        focus
+    }
+
+    fn add(&mut self, point: &Point) {
+        self.times.insert(point.at_ms.to_bits());
+    }
+
+    pub fn has(&self, point: &Point) -> bool {
+        self.times.contains(&point.at_ms.to_bits())
+    }
+
+    /// The times of its first and its last point. `None` if nothing of it was recorded.
+    pub fn span_ms(&self) -> Option<(f64, f64)> {
+        Some((
+            f64::from_bits(*self.times.first()?),
+            f64::from_bits(*self.times.last()?),
+        ))
+    }
+}

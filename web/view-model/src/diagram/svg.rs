@@ -1,0 +1,638 @@
+//! Draws the columns as SVG: terms as bands, messages as arrows, and everything else as marks.
+//!
+//! The page's stylesheet gives the classes their look. A saved file has its own.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+use super::columns::{Columns, Placed};
+use super::labels::Labels;
+use super::{Drawing, LISTED_MAX, NAMES, View, words};
+use crate::history::marks::Ending;
+use crate::history::points::state_of;
+use crate::logs::segments::LOOKS;
+use crate::text::figures::{duration, short_id};
+use crate::text::markup::escaped;
+use model::message::{CLIENT, Message};
+use model::point::{NodeState, Point, What};
+use model::{Role, State};
+
+/// Narrower columns have no labels, and still narrower ones only ticks. In pixels.
+const LABELS_FROM: f64 = 22.0;
+const ARROWS_FROM: f64 = 4.0;
+/// How many columns a message takes whose other end wasn't recorded.
+const OPEN_END: f64 = 0.7;
+/// The room above the first lane and below the last, in pixels.
+const MARGIN: f64 = 12.0;
+
+const STYLE: &str = "text{font:12px system-ui,sans-serif;fill:#14191d;text-anchor:middle;paint-order:stroke;stroke:#fff;stroke-width:3px}\
+.name{text-anchor:start}path{fill:none;stroke:#14191d}.lane{stroke:#dbe0e4}.head,.disk{fill:#14191d}.open,.gap,.coming,.note{stroke-dasharray:4 3}\
+.lost,.end{stroke:#b3261e;stroke-width:2}.commit{fill:#15703b}.entry{stroke:#14191d}.future{opacity:.35}.cursor,.focus path{stroke:#0a58c2}\
+.paused{opacity:.4}.term-0{fill:#b9cdf7}.term-1{fill:#e9c2e4}.term-2{fill:#f3d59b}.term-3{fill:#a9d8ee}.term-4{fill:#f5c0ae}.term-5{fill:#cfc7ee}";
+
+/// A drawing of this size as a file of its own.
+pub fn as_file(drawing: &Drawing, (width, height): (f64, f64)) -> String {
+    format!(
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width:.0}\" height=\"{height:.0}\"><style>{STYLE}</style>\
+         <rect width=\"100%\" height=\"100%\" fill=\"#fff\"/>{}</svg>",
+        drawing.svg
+    )
+}
+
+type Place = (f64, f64);
+
+/// A text that wants a place.
+struct Label {
+    /// Lower ones choose first.
+    rank: u8,
+    text: String,
+    class: String,
+    places: Vec<Place>,
+}
+
+struct Painter<'a> {
+    view: &'a View<'a>,
+    columns: &'a Columns<'a>,
+    /// The lanes, from the top.
+    lanes: Vec<u64>,
+    column_width: f64,
+    svg: String,
+    labels: Vec<Label>,
+    room: Labels,
+    /// Where the messages began that haven't arrived.
+    under_way: BTreeMap<&'a Message, VecDeque<Placed<'a>>>,
+}
+
+pub fn draw(view: &View<'_>, columns: &Columns<'_>) -> Drawing {
+    let (width, height) = view.size;
+    // Other programs' runs say nothing about clients, and neither do the statuses of etcd.
+    let client = (!view.history.infers_points).then_some(CLIENT);
+    let mut painter = Painter {
+        view,
+        columns,
+        lanes: client
+            .into_iter()
+            .chain(view.lanes.iter().copied())
+            .collect(),
+        column_width: (width - NAMES) / columns.count,
+        svg: String::new(),
+        labels: Vec::new(),
+        room: Labels::new([NAMES - 8.0, 0.0, width, height]),
+        under_way: BTreeMap::new(),
+    };
+    let in_view = || {
+        columns
+            .points
+            .iter()
+            .filter(|it| it.is_drawn && (columns.first..=columns.last).contains(&it.column))
+    };
+    let mut drawing = Drawing {
+        has_gap: painter.bands(),
+        ..Drawing::default()
+    };
+    if painter.column_width < ARROWS_FROM {
+        painter.ticks(in_view());
+    } else {
+        painter.arrows();
+        in_view().for_each(|placed| painter.mark(*placed));
+        drawing.coming = painter.coming();
+    }
+    painter.cursor();
+    painter.texts();
+    for placed in in_view() {
+        let x = painter.x(placed.column as f64).round();
+        drawing.columns.pop_if(|(last_x, _)| *last_x == x);
+        drawing.columns.push((x, placed.point.at_ms));
+    }
+    let listed = in_view()
+        .rev()
+        .filter(|it| !painter.is_future(it.point))
+        .take(LISTED_MAX);
+    drawing.list = listed.map(|it| painter.sentence(it.point)).collect();
+    drawing.list.reverse();
+    drawing.svg = painter.svg;
+    drawing
+}
+
+impl<'a> Painter<'a> {
+    fn x(&self, column: f64) -> f64 {
+        NAMES + (column - self.columns.first as f64 + OPEN_END) * self.column_width
+    }
+
+    fn y(&self, node: u64) -> Option<f64> {
+        let lane = self.lanes.iter().position(|id| *id == node)?;
+        let apart = (self.view.size.1 - 2.0 * MARGIN) / (self.lanes.len() as f64 - 0.8);
+        Some(MARGIN + (lane as f64 + 0.1) * apart)
+    }
+
+    fn is_future(&self, point: &Point) -> bool {
+        self.view.cursor_ms.is_some_and(|at_ms| point.at_ms > at_ms)
+    }
+
+    fn is_hidden(&self, point: &Point) -> bool {
+        self.view.hides_future && self.is_future(point)
+    }
+
+    /// The classes that say how much a point matters.
+    fn emphasis(&self, point: &Point) -> &'static str {
+        let filter = self.view.filter;
+        let is_focus = !filter.only_focus && filter.focus.is_some_and(|focus| focus.has(point));
+        match (self.is_future(point), is_focus) {
+            (true, _) => " future",
+            (false, true) => " focus",
+            (false, false) => "",
+        }
+    }
+
+    /// The steps of an entry say how long they took.
+    fn sentence(&self, point: &Point) -> String {
+        let focus = self
+            .view
+            .filter
+            .focus
+            .filter(|focus| focus.has(point) && !self.view.history.infers_points);
+        let after = focus
+            .and_then(|focus| focus.span_ms())
+            .map(|(first_ms, _)| format!(" After {}.", duration(point.at_ms - first_ms)));
+        words::sentence(point) + &after.unwrap_or_default()
+    }
+
+    /// Draws the lanes. Returns whether one has a gap in view.
+    fn bands(&mut self) -> bool {
+        let (points, right) = (&self.columns.points, self.view.size.0);
+        let start_ms = points
+            .first()
+            .map_or(f64::INFINITY, |first| first.point.at_ms);
+        let before = self
+            .view
+            .history
+            .status_at(start_ms - model::point::APART_MS / 2.0, "")
+            .unwrap_or_default();
+        let shown = || points.iter().take_while(|it| !self.is_hidden(it.point));
+        let end = match (self.view.hides_future, shown().last()) {
+            (true, Some(last)) => self.x(last.column as f64 + 0.4),
+            _ => self.x(self.columns.last as f64 + OPEN_END),
+        };
+        let (mut svg, mut has_gap) = (String::new(), false);
+        for &id in &self.lanes {
+            let Some(y) = self.y(id) else { continue };
+            let name = if id == CLIENT {
+                "client".to_owned()
+            } else {
+                escaped(&short_id(id))
+            };
+            svg += &format!(
+                "<text class=\"name\" x=\"2\" y=\"{:.0}\">{name}</text><path class=\"lane\" d=\"M{NAMES} {y:.0}H{right:.0}\"/>",
+                y + 4.0
+            );
+            let is_new = shown()
+                .find(|it| it.point.node == id)
+                .is_some_and(|it| it.point.what == What::Started);
+            let mut state = before
+                .nodes
+                .iter()
+                .find(|node| node.id == id && !is_new)
+                .map(state_of);
+            let (mut since, mut is_gap) = (NAMES, false);
+            let own = shown().filter(|it| it.point.node == id && it.column <= self.columns.last);
+            for next in own.map(Some).chain([None]) {
+                let (next_state, next_gap) = next.map_or((None, false), |it| match it.point.what {
+                    What::Ended => (None, false),
+                    What::Gap => (state, true),
+                    _ => (it.point.state.or(state), is_gap && it.point.state.is_none()),
+                });
+                if (look(next_state), next_gap) != (look(state), is_gap) {
+                    let x = next
+                        .map_or(end, |it| self.x(it.column as f64))
+                        .clamp(NAMES, right);
+                    if let (Some((class, height, term)), true) =
+                        (look(state), x - since >= 0.5 || next.is_none())
+                    {
+                        svg += &format!(
+                            "<rect class=\"band {class} term-{}\" data-lane=\"{id}\" data-term=\"{term}\" x=\"{since:.1}\" y=\"{:.0}\" width=\"{:.1}\" height=\"{height}\" rx=\"2\"/>",
+                            term % LOOKS,
+                            y - height / 2.0,
+                            (x - since).max(0.0)
+                        );
+                    }
+                    if is_gap && x > since {
+                        svg += &format!("<path class=\"gap\" d=\"M{since:.1} {y:.0}H{x:.1}\"/>");
+                        has_gap = true;
+                    }
+                    since = x;
+                }
+                (state, is_gap) = (next_state, next_gap);
+            }
+        }
+        self.svg += &svg;
+        has_gap
+    }
+
+    /// Where there is no room for arrows, shows which lanes are busy and where they end.
+    fn ticks(&mut self, points: impl Iterator<Item = &'a Placed<'a>>) {
+        let mut ticks = BTreeSet::new();
+        for it in points {
+            ticks.insert((
+                it.point.what == What::Ended,
+                it.point.node,
+                (self.x(it.column as f64) / 2.0) as u32 * 2,
+            ));
+        }
+        for (class, is_end) in [("tick", false), ("end", true)] {
+            let tick = |(_, node, x): &(bool, u64, u32)| {
+                Some(format!(
+                    "M{x} {:.0}v6",
+                    self.y(*node)? + if is_end { -3.0 } else { 6.0 }
+                ))
+            };
+            let path: String = ticks
+                .iter()
+                .filter(|it| it.0 == is_end)
+                .filter_map(tick)
+                .collect();
+            self.svg += &format!("<path class=\"{class}\" d=\"{path}\"/>");
+        }
+    }
+
+    fn arrows(&mut self) {
+        let mut ended = BTreeSet::new();
+        for placed in self.columns.points.iter().copied() {
+            let (point, column) = (placed.point, placed.column as f64);
+            match &point.what {
+                What::Ended => _ = ended.insert(point.node),
+                What::Started => _ = ended.remove(&point.node),
+                _ if !placed.is_drawn => {}
+                // A simulation says itself what gets lost.
+                What::Sent(it) if ended.contains(&it.to) && !self.view.history.is_fine => {
+                    self.arrow(it, placed, column, column + 1.0, "lost")
+                }
+                What::Sent(it) => self.under_way.entry(it).or_default().push_back(placed),
+                What::Lost(it) if it.from == point.node => {
+                    self.arrow(it, placed, column, column + 1.0, "lost")
+                }
+                What::Received(it) | What::Lost(it) => {
+                    // Those before the last were lost, unless the link is slow and has several.
+                    let sent = self.under_way.get_mut(it).and_then(|all| {
+                        if it.is_heartbeat() {
+                            all.pop_front()
+                        } else {
+                            all.pop_back()
+                        }
+                    });
+                    let class = match point.what {
+                        _ if self.is_future(point)
+                            && sent.is_some_and(|it| !self.is_future(it.point)) =>
+                        {
+                            "flying"
+                        }
+                        What::Lost(_) => "lost",
+                        _ => "",
+                    };
+                    self.arrow(
+                        it,
+                        sent.unwrap_or(placed),
+                        sent.map_or(column - OPEN_END, |it| it.column as f64),
+                        column,
+                        class,
+                    );
+                }
+                _ => {}
+            }
+        }
+        let is_coming = |message: &Message| {
+            self.view
+                .coming
+                .iter()
+                .any(|it| it.message.as_ref().is_some_and(|it| it.1 == *message))
+        };
+        let open = self
+            .under_way
+            .iter()
+            .filter(|(message, _)| !is_coming(message));
+        let open: Vec<_> = open
+            .flat_map(|(message, all)| all.iter().map(|sent| (*message, *sent)))
+            .collect();
+        for (message, sent) in open {
+            // Clients record nothing, and few other programs say when a reply arrives.
+            let class = if message.to == CLIENT || self.view.history.infers_points {
+                ""
+            } else {
+                "open"
+            };
+            self.arrow(
+                message,
+                sent,
+                sent.column as f64,
+                sent.column as f64 + OPEN_END,
+                class,
+            );
+        }
+    }
+
+    /// `class` is "lost", "flying" at the moment that is shown, "open" if it isn't known to have arrived, or empty.
+    fn arrow(&mut self, message: &Message, sent: Placed<'_>, from: f64, to: f64, class: &str) {
+        let is_in_view = to >= self.columns.first as f64 && from <= self.columns.last as f64;
+        if is_in_view && !self.is_hidden(sent.point) {
+            let class = format!("{class}{}", self.emphasis(sent.point));
+            self.line(
+                message,
+                (self.x(from), self.x(to)),
+                &class,
+                &self.sentence(sent.point),
+            );
+        }
+    }
+
+    /// Returns the middle of the line.
+    fn line(
+        &mut self,
+        message: &Message,
+        (x0, x1): Place,
+        class: &str,
+        title: &str,
+    ) -> Option<Place> {
+        let (y0, y1) = (self.y(message.from)?, self.y(message.to)?);
+        let at = |part: f64| (x0 + (x1 - x0) * part, y0 + (y1 - y0) * part);
+        let length = (x1 - x0).hypot(y1 - y0).max(1.0);
+        let is_lost = class.starts_with("lost");
+        // It may have begun before the view.
+        let start = ((NAMES - x0) / (x1 - x0).max(1.0)).clamp(0.0, 1.0);
+        let ((a, b), (x, y)) = (
+            at(start),
+            at(if is_lost {
+                0.65_f64.max(start)
+            } else {
+                1.0 - 5.0 / length
+            }),
+        );
+        let (dx, dy) = ((x1 - x0) / length, (y1 - y0) / length);
+        let end = if is_lost {
+            cross((x, y), "lost", 3.0)
+        } else {
+            let (back_x, back_y, aside_x, aside_y) =
+                (x - 6.0 * dx, y - 6.0 * dy, 2.5 * dy, -2.5 * dx);
+            format!(
+                "<path class=\"head\" d=\"M{x:.1} {y:.1} {:.1} {:.1} {:.1} {:.1}Z\"/>",
+                back_x + aside_x,
+                back_y + aside_y,
+                back_x - aside_x,
+                back_y - aside_y
+            )
+        };
+        let beat = if message.is_heartbeat() { " beat" } else { "" };
+        self.svg += &format!(
+            "<g class=\"arrow {}{beat}\"><title>{}</title><path d=\"M{a:.1} {b:.1} {x:.1} {y:.1}\"/>{end}</g>",
+            class.replace("lost", "dropped"),
+            escaped(title)
+        );
+        let half = Labels::half_width(&message.label);
+        let beside = |part: f64| {
+            [half + 7.0, -half - 7.0, 0.0].map(|aside| (at(part).0 + aside, at(part).1))
+        };
+        let lanes = ((y1 - y0).abs() / (self.view.size.1 / self.lanes.len() as f64))
+            .round()
+            .max(1.0);
+        let places = [0.5 / lanes, 1.0 - 0.5 / lanes, 0.5]
+            .into_iter()
+            .flat_map(beside)
+            .collect();
+        let rank = match (message.is_heartbeat(), message.agrees) {
+            _ if class.starts_with("flying") || class == "coming" => 1,
+            (true, _) => 7,
+            (false, None) => 2,
+            (false, Some(_)) => 3,
+        };
+        // One label is enough for a message that goes to several nodes.
+        let is_repeat = self.labels.iter().rev().take(self.lanes.len()).any(|it| {
+            it.text == message.label
+                && it.class == class
+                && (it.places[2].0 - at(0.5).0).abs() < self.column_width
+        });
+        if !is_repeat {
+            self.labels.push(Label {
+                rank,
+                text: message.label.clone(),
+                class: class.to_owned(),
+                places,
+            });
+        }
+        Some(at(0.5))
+    }
+
+    fn mark(&mut self, placed: Placed<'_>) {
+        let (point, history) = (placed.point, self.view.history);
+        let (x, y) = (
+            self.x(placed.column as f64),
+            self.y(point.node).unwrap_or(MARGIN),
+        );
+        if self.is_hidden(point) || point.message().is_some() {
+            return;
+        }
+        let (last, last_term, commit) = point
+            .state
+            .map_or((0, 0, 0), |it| (it.last, it.last_term, it.commit));
+        let index = self
+            .view
+            .filter
+            .focus
+            .filter(|focus| focus.has(point))
+            .and_then(|focus| focus.index);
+        let entry = index.and_then(|index| {
+            let nodes = history.status_at(point.at_ms, "")?.nodes;
+            Some((
+                index,
+                nodes
+                    .iter()
+                    .find(|node| node.id == point.node)?
+                    .term_at(index)?,
+            ))
+        });
+        let mut label = words::label(point, entry);
+        let (shape, class) = match &point.what {
+            What::Stored => (
+                format!(
+                    "<rect class=\"disk\" x=\"{:.1}\" y=\"{:.1}\" width=\"7\" height=\"7\"/>",
+                    x - 3.5,
+                    y - 3.5
+                ),
+                "",
+            ),
+            What::Committed { .. } => (
+                format!(
+                    "<circle class=\"commit\" data-index=\"{commit}\" cx=\"{x:.1}\" cy=\"{y:.1}\" r=\"4.5\"/>"
+                ),
+                "committed",
+            ),
+            What::Appended { replaces, .. } => {
+                let look = entry.map_or(last_term, |(_, term)| term) % LOOKS;
+                let cell = format!(
+                    "<rect class=\"entry term-{look}\" data-index=\"{last}\" x=\"{:.1}\" y=\"{:.1}\" width=\"10\" height=\"12\" rx=\"2\"/>",
+                    x - 5.0,
+                    y - 6.0
+                );
+                (cell, if *replaces { "wrong" } else { "" })
+            }
+            What::Ended => {
+                let is_again = history.points.until(point.at_ms).skip(1).find(|it| {
+                    it.node == point.node && it.message().is_none_or(|it| it.from == point.node)
+                });
+                if is_again.is_some_and(|it| it.what == What::Ended) {
+                    return;
+                }
+                let text = match history.marks.ending(point.node, point.at_ms) {
+                    Ending::Crashed => "crashed",
+                    Ending::TabClosed => "tab closed",
+                    Ending::Stopped => "down",
+                };
+                label = Some((0, text.to_owned()));
+                (cross((x, y), "end", 4.5), "wrong")
+            }
+            What::Note(text) if point.node == CLIENT => {
+                label = Some((6, model::message::shortened(text.trim_end_matches('.'), 28)));
+                (
+                    format!(
+                        "<path class=\"note\" d=\"M{x:.1} 0V{:.0}\"/>",
+                        self.view.size.1
+                    ),
+                    "",
+                )
+            }
+            What::Note(_) => (
+                format!(
+                    "<path class=\"diamond\" d=\"M{x:.1} {:.1}l5 5-5 5-5-5Z\"/>",
+                    y - 5.0
+                ),
+                "",
+            ),
+            _ => (String::new(), ""),
+        };
+        let emphasis = self.emphasis(point);
+        if !shape.is_empty() {
+            self.room.reserve((x, y), 5.0);
+            self.svg += &format!(
+                "<g class=\"mark{emphasis}\" data-lane=\"{}\"><title>{}</title>{shape}</g>",
+                point.node,
+                escaped(&self.sentence(point))
+            );
+        }
+        if let Some((rank, text)) = label {
+            let half = Labels::half_width(&text);
+            let places = [0.0, half - 6.0, 6.0 - half]
+                .into_iter()
+                .flat_map(|aside| [(x + aside, y - 12.0), (x + aside, y + 12.0)]);
+            let places = places
+                .chain([(x + half + 8.0, y), (x - half - 8.0, y)])
+                .collect();
+            self.labels.push(Label {
+                rank,
+                text,
+                class: format!("strong {class}{emphasis}"),
+                places,
+            });
+        }
+    }
+
+    /// Draws what comes next, dashed, as far as there is room. Returns where each event is.
+    fn coming(&mut self) -> Vec<(u64, Place)> {
+        let (now, filter) = (self.columns.last as f64, self.view.filter);
+        let (mut column, mut used, mut places) =
+            (now + 1.5, Vec::new(), Vec::<(u64, Place)>::new());
+        for event in self.view.coming {
+            let message = event.message.as_ref().map(|(_, message)| message);
+            let is_shown = message.map_or(event.node != CLIENT, |it| {
+                filter.with_heartbeats || !it.is_heartbeat()
+            });
+            if is_shown && used.contains(&event.node) {
+                (column, used) = (column + 1.0, Vec::new());
+            }
+            let (x, Some(y)) = (self.x(column), self.y(event.node).filter(|_| is_shown)) else {
+                continue;
+            };
+            if x > self.view.size.0 - MARGIN {
+                break;
+            }
+            used.push(event.node);
+            if let Some(message) = message {
+                let sent = self
+                    .under_way
+                    .get_mut(message)
+                    .and_then(VecDeque::pop_front);
+                self.line(
+                    message,
+                    (self.x(sent.map_or(now, |it| it.column as f64)), x),
+                    "coming",
+                    &event.what,
+                );
+            }
+            // Its button is where it will arrive.
+            places.push((event.id, (x, y)));
+        }
+        places
+    }
+
+    fn cursor(&mut self) {
+        let Some(at_ms) = self.view.cursor_ms else {
+            return;
+        };
+        let column = self
+            .columns
+            .points
+            .iter()
+            .rfind(|it| it.point.at_ms <= at_ms)
+            .map(|it| it.column);
+        if let Some(column) =
+            column.filter(|it| (self.columns.first..=self.columns.last).contains(it))
+        {
+            let x = self.x(column as f64 + 0.4);
+            self.svg += &format!(
+                "<path class=\"cursor\" d=\"M{x:.1} 0V{:.0}\"/>",
+                self.view.size.1
+            );
+        }
+    }
+
+    fn texts(&mut self) {
+        if self.column_width < LABELS_FROM {
+            self.labels.retain(|label| label.rank == 0);
+        }
+        for rank in 0..=7 {
+            for Label {
+                text,
+                class,
+                places,
+                ..
+            } in self.labels.iter().filter(|label| label.rank == rank)
+            {
+                if let Some((x, y)) = self.room.place(text, places.iter().copied()) {
+                    let class = class.replace("lost", "dropped");
+                    self.svg += &format!(
+                        "<text class=\"{class}\" x=\"{x:.0}\" y=\"{:.0}\">{}</text>",
+                        y + 4.0,
+                        escaped(text)
+                    );
+                }
+            }
+        }
+    }
+}
+
+/// The class, the height and the term of a node's band. `None` if it doesn't run.
+fn look(state: Option<NodeState>) -> Option<(&'static str, f64, u64)> {
+    let state = state?;
+    let (class, height) = match (state.state, state.role) {
+        (State::Stopped | State::Failed, _) => return None,
+        (State::Paused, _) => ("paused", 4.0),
+        (State::Running, Role::Leader) => ("leads", 12.0),
+        (State::Running, Role::Candidate) => ("asks", 8.0),
+        (State::Running, _) => ("follows", 4.0),
+    };
+    Some((class, height, state.term))
+}
+
+fn cross((x, y): Place, class: &str, half: f64) -> String {
+    let whole = 2.0 * half;
+    format!(
+        "<path class=\"{class}\" d=\"M{:.1} {:.1}l{whole} {whole}m0-{whole}l-{whole} {whole}\"/>",
+        x - half,
+        y - half
+    )
+}

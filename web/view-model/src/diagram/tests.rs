@@ -1,0 +1,179 @@
+//! Tests what the diagram draws, and that it can show any part of a long history.
+
+use super::*;
+use crate::history::points::POINTS_MAX;
+use crate::replay::tests::{Script, message};
+use model::message::MessageKind;
+use model::point::What;
+
+fn view(script: &Script) -> View<'_> {
+    View {
+        history: &script.history,
+        lanes: &[1, 2, 3],
+        filter: Filter::default(),
+        size: (900.0, 200.0),
+        zoom: 1.0,
+        end_ms: None,
+        cursor_ms: None,
+        hides_future: false,
+        coming: &[],
+    }
+}
+
+/// The classes of all elements, and all visible texts. The file must be valid.
+fn read(view: &View<'_>) -> (Vec<String>, Vec<String>) {
+    let file = as_file(&view.draw(), view.size);
+    let parsed = roxmltree::Document::parse(&file).expect("valid XML");
+    let classes = parsed.descendants().filter_map(|it| it.attribute("class"));
+    let texts = parsed
+        .descendants()
+        .filter(|it| it.has_tag_name("text"))
+        .filter_map(|it| it.text());
+    (
+        classes.map(|it| it.trim().to_owned()).collect(),
+        texts.map(str::to_owned).collect(),
+    )
+}
+
+fn count(all: &[String], wanted: &str) -> usize {
+    all.iter().filter(|it| *it == wanted).count()
+}
+
+#[test]
+fn a_write_has_labelled_arrows_disk_writes_and_a_commit() {
+    let mut script = Script::new();
+    script.write(5);
+    let (classes, texts) = read(&view(&script));
+    assert_eq!(
+        ["arrow", "arrow open", "disk", "commit"].map(|it| count(&classes, it)),
+        [3, 1, 2, 1]
+    );
+    for text in ["client", "put <a>", "entry 5", "have 5", "5 committed"] {
+        assert!(count(&texts, text) > 0, "{text}: {texts:?}");
+    }
+    assert_eq!(
+        view(&script).draw().list[4],
+        "Node 1 adds entry 5 to its log."
+    );
+}
+
+#[test]
+fn a_replay_does_not_show_what_comes_later() {
+    let mut script = Script::new();
+    script.write(5);
+    let early = View {
+        cursor_ms: Some(script.now_ms - 2.0),
+        hides_future: true,
+        ..view(&script)
+    };
+    let (classes, _) = read(&early);
+    assert_eq!(
+        ["commit", "arrow flying"].map(|it| count(&classes, it)),
+        [0, 1]
+    );
+}
+
+#[test]
+fn what_is_lost_has_a_cross_and_what_was_not_recorded_a_remark() {
+    let mut script = Script::new();
+    script.add(
+        1,
+        What::Lost(message(1, 2, MessageKind::Append, None, "entry 5")),
+        |_| {},
+    );
+    script.add(3, What::Ended, |_| {});
+    script.send(&message(1, 3, MessageKind::Append, None, "entry 5"));
+    assert!(!view(&script).draw().has_gap);
+    script.add(1, What::Gap, |_| {});
+    let (classes, texts) = read(&view(&script));
+    assert_eq!(
+        [
+            count(&classes, "lost"),
+            count(&classes, "end"),
+            count(&texts, "not recorded")
+        ],
+        [2, 1, 1]
+    );
+    assert!(view(&script).draw().has_gap);
+}
+
+#[test]
+fn heartbeats_are_shown_only_on_request() {
+    let mut script = Script::new();
+    script.send(&message(1, 2, MessageKind::Heartbeat, None, "heartbeat"));
+    let shown = |with_heartbeats| {
+        count(
+            &read(&View {
+                filter: Filter {
+                    with_heartbeats,
+                    ..Filter::default()
+                },
+                ..view(&script)
+            })
+            .1,
+            "heartbeat",
+        )
+    };
+    assert_eq!([false, true].map(shown), [0, 1]);
+}
+
+#[test]
+fn a_focus_has_the_steps_of_its_entry_and_no_others() {
+    let mut script = Script::new();
+    (5..=7).for_each(|index| script.write(index));
+    let focus = Focus::on_entry(&script.history, 6);
+    let filter = Filter {
+        focus: Some(&focus),
+        only_focus: true,
+        ..Filter::default()
+    };
+    let list = View {
+        filter,
+        ..view(&script)
+    }
+    .draw()
+    .list;
+    assert_eq!(list.len(), 11, "{list:#?}");
+    assert_eq!(
+        list[10],
+        "Node 1 knows that the entries up to 6 are committed. After 10.0 ms."
+    );
+    assert_eq!(Focus::on_entry(&script.history, 9).span_ms(), None);
+}
+
+#[test]
+fn it_scrolls_and_zooms_through_100_000_messages() {
+    let mut script = Script::new();
+    let mut points = Vec::new();
+    for n in 0..POINTS_MAX as u64 {
+        let it = message(1, 2, MessageKind::Append, None, &format!("entry {}", n / 2));
+        let (node, what) = if n % 2 == 0 {
+            (1, What::Sent(it))
+        } else {
+            (2, What::Received(it))
+        };
+        points.push(Point {
+            at_ms: 3_000.0 + n as f64,
+            node,
+            what,
+            state: None,
+        });
+    }
+    script.history.add_points(points);
+    assert_eq!(script.history.points.iter().len(), POINTS_MAX);
+    let newest = view(&script);
+    let has = |view: View<'_>, end: &str| view.draw().list.iter().any(|it| it.contains(end));
+    let first_ms = newest.filter.step(&script.history, None, -1e9);
+    let oldest = View {
+        end_ms: first_ms,
+        ..newest
+    };
+    assert!(has(newest, "entry 124999") && !has(oldest, "entry 124999"));
+    assert!(oldest.draw().columns[0].1 < 3_002.0);
+    let whole = View {
+        zoom: newest.zoom_max(),
+        ..newest
+    }
+    .draw();
+    assert!(whole.columns[0].1 < 4_000.0 && whole.columns.len() <= 900 && whole.svg.len() < 50_000);
+}

@@ -1,0 +1,93 @@
+//! Describes points: in a label for the diagram, and in a sentence for tooltips and screen readers.
+
+use crate::text::node_names::name;
+use model::message::{CLIENT, entries_label};
+use model::point::{Point, What};
+use model::{Role, State};
+
+fn who(id: u64) -> String {
+    if id == CLIENT {
+        "the client".to_owned()
+    } else {
+        format!("node {}", name(id))
+    }
+}
+
+pub fn sentence(point: &Point) -> String {
+    let (role, term, vote) = point
+        .state
+        .map_or((Role::Unknown, 0, 0), |it| (it.role, it.term, it.vote));
+    let (last, stored, commit) = point
+        .state
+        .map_or((0, 0, 0), |it| (it.last, it.stored, it.commit));
+    let does = match &point.what {
+        What::Note(sentence) => return sentence.clone(),
+        What::Lost(it) => {
+            return format!(
+                "“{}” from {} to {} is lost.",
+                it.label,
+                who(it.from),
+                who(it.to)
+            );
+        }
+        What::Sent(it) => format!("sends “{}” to {}", it.label, who(it.to)),
+        What::Received(it) => format!("gets “{}” from {}", it.label, who(it.from)),
+        What::Started => "starts".to_owned(),
+        What::Ended => "ends".to_owned(),
+        What::Paused if is_paused(point) => "is paused".to_owned(),
+        What::Paused => "continues".to_owned(),
+        What::Became => match role {
+            Role::Leader => format!("leads in term {term}"),
+            Role::Candidate => format!("is a candidate in term {term}"),
+            Role::Precandidate => "asks whether it could win an election".to_owned(),
+            _ if vote != 0 => format!("is in term {term} and has voted for node {}", name(vote)),
+            _ => format!("is in term {term}"),
+        },
+        What::Appended {
+            first,
+            replaces: true,
+            ..
+        } => format!("replaces its entries from {first} on"),
+        What::Appended { first, .. } => format!("adds {} to its log", entries_label(*first, last)),
+        What::Stored => format!("has written its disk, which has the entries up to {stored}"),
+        What::Committed { .. } => format!("knows that the entries up to {commit} are committed"),
+        What::Gap => "is too busy to record its messages".to_owned(),
+        What::GapEnd => "records its messages again".to_owned(),
+    };
+    let sentence = format!("{} {does}.", who(point.node));
+    sentence[..1].to_uppercase() + &sentence[1..]
+}
+
+fn is_paused(point: &Point) -> bool {
+    point.state.is_some_and(|it| it.state == State::Paused)
+}
+
+/// The text beside a mark, and how much it matters: 0 is placed first. `entry` is the index and the
+/// term of the entry that the point is shown for.
+pub fn label(point: &Point, entry: Option<(u64, u64)>) -> Option<(u8, String)> {
+    let state = point.state?;
+    let leads = state.role == Role::Leader;
+    let entry = entry.map(|(index, term)| format!("{index} of term {term}"));
+    Some(match (&point.what, entry) {
+        (What::Became, _) if leads => (0, format!("leads term {}", state.term)),
+        (What::Became, _) if state.role == Role::Candidate => (4, format!("term {}", state.term)),
+        (What::Appended { replaces: true, .. }, Some(entry)) => (0, format!("replaced by {entry}")),
+        (
+            What::Appended {
+                first,
+                replaces: true,
+                ..
+            },
+            None,
+        ) => (0, format!("replaces {first}")),
+        (What::Appended { .. }, Some(entry)) => {
+            (if leads { 1 } else { 2 }, format!("adds {entry}"))
+        }
+        (What::Committed { .. }, Some(entry)) if leads => (0, format!("commits {entry}")),
+        (What::Committed { .. }, None) if leads => (1, format!("{} committed", state.commit)),
+        (What::Paused, _) if is_paused(point) => (1, "paused".to_owned()),
+        (What::Started, _) => (5, "starts".to_owned()),
+        (What::Gap, _) => (1, "not recorded".to_owned()),
+        _ => return None,
+    })
+}

@@ -1,0 +1,56 @@
+//! The commands of the entries that the page has shown. Index and term identify an entry in all
+//! logs and at all moments, so each is asked for only once.
+
+use std::collections::BTreeMap;
+
+use model::entry::Command;
+use model::{NodeStatus, State, Status};
+
+/// Maximum number of commands. Those with the lowest indices are dropped.
+pub const COMMANDS_MAX: usize = 4_096;
+
+#[derive(Debug, Default)]
+pub struct KnownCommands(BTreeMap<(u64, u64), String>);
+
+impl KnownCommands {
+    pub fn add(&mut self, new: Vec<Command>) {
+        while !self.0.is_empty() && self.0.len() + new.len() > COMMANDS_MAX {
+            self.0.pop_first();
+        }
+        for (index, term, text) in new {
+            self.0.insert((index, term), text);
+        }
+    }
+
+    pub fn list(&self) -> Vec<Command> {
+        let command = |((index, term), text): (&(u64, u64), &String)| (*index, *term, text.clone());
+        self.0.iter().map(command).collect()
+    }
+
+    /// The command of an entry in a node's log.
+    pub fn get(&self, node: &NodeStatus, index: u64) -> Option<String> {
+        let term = node.term_at(index)?;
+        // Every leader begins with an empty entry. It may have crashed before it could be asked.
+        let is_first = node
+            .term_at(index.saturating_sub(1))
+            .is_some_and(|before| before != term);
+        let known = self.0.get(&(index, term)).cloned();
+        known.or_else(|| is_first.then(|| format!("term {term} begins")))
+    }
+
+    /// A running node that has entries in this range whose commands are unknown, and the first and
+    /// the last of these.
+    pub fn missing(&self, status: &Status, from: u64, to: u64) -> Option<(u64, u64, u64)> {
+        let mut running = status
+            .nodes
+            .iter()
+            .filter(|node| node.state == State::Running);
+        running.find_map(|node| {
+            let is_missing =
+                |index: &u64| node.term_at(*index).is_some() && self.get(node, *index).is_none();
+            let mut missing = (from..=to).filter(is_missing);
+            let first = missing.next()?;
+            Some((node.id, first, missing.next_back().unwrap_or(first)))
+        })
+    }
+}

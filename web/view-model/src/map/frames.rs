@@ -1,0 +1,85 @@
+//! The frames on the map: one around the nodes of each tab or device.
+
+use super::ring::{Area, Ring};
+use model::simulated::PLACE;
+
+/// Where a node runs, or ran last.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Home {
+    /// "A", or a place that says what it is: "device B". Empty if it isn't known.
+    pub tab: String,
+    pub is_closed: bool,
+    /// Whether it is the tab that shows the map.
+    pub is_here: bool,
+}
+
+impl Home {
+    /// "Tab A", "Device B".
+    pub fn name(&self) -> String {
+        let mut letters = self.tab.chars();
+        match letters.next() {
+            Some(first) if self.tab.contains(' ') || self.tab == PLACE => {
+                first.to_uppercase().chain(letters).collect()
+            }
+            _ => format!("Tab {}", self.tab),
+        }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Frame {
+    pub home: Home,
+    /// The nodes in it.
+    pub nodes: Vec<u64>,
+    pub area: Area,
+}
+
+/// If a frame would enclose a node of another tab, each of its nodes gets one of its own.
+pub fn frames(ring: &Ring, home_of: impl Fn(u64) -> Home) -> Vec<Frame> {
+    let alone = |id| Frame {
+        home: home_of(id),
+        nodes: vec![id],
+        area: ring.area(id),
+    };
+    let singles: Vec<Frame> = ring.ids().map(alone).collect();
+    let mut frames = Vec::<Frame>::new();
+    for single in singles.iter().filter(|it| !it.home.tab.is_empty()) {
+        if frames.iter().any(|it| it.nodes.contains(&single.nodes[0])) {
+            continue;
+        }
+        let (same, others): (Vec<&Frame>, Vec<&Frame>) =
+            singles.iter().partition(|it| it.home == single.home);
+        let area = same.iter().fold(single.area, |area, it| area.with(it.area));
+        if others
+            .into_iter()
+            .chain(&frames)
+            .any(|other| other.area.touches(area))
+        {
+            frames.extend(same.into_iter().cloned());
+        } else {
+            frames.push(Frame {
+                home: single.home.clone(),
+                nodes: same.iter().map(|it| it.nodes[0]).collect(),
+                area,
+            });
+        }
+    }
+    frames
+}
+
+#[test]
+fn a_frame_encloses_only_the_nodes_of_its_tab() {
+    let nodes = |tabs: &str| {
+        let ids: Vec<u64> = (1..=tabs.len() as u64).collect();
+        let home = |id: u64| Home {
+            tab: tabs[id as usize - 1..][..1].trim().to_owned(),
+            ..Home::default()
+        };
+        let all = frames(&Ring::new(&ids, (900.0, 260.0)), home);
+        all.into_iter().map(|frame| frame.nodes).collect::<Vec<_>>()
+    };
+    assert_eq!(nodes("AAA"), [[1, 2, 3]]);
+    assert_eq!(nodes("ABB"), [vec![1], vec![2, 3]]);
+    assert_eq!(nodes("AB "), [[1], [2]]);
+    assert_eq!(nodes("BAABA"), [[1], [4], [2], [3], [5]]);
+}

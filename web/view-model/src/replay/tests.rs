@@ -1,0 +1,306 @@
+//! Tests the scenes of writes and elections, and the statuses that belong to them.
+
+use super::*;
+use crate::history::History;
+use crate::history::points::state_of;
+use crate::history::tests::led;
+use model::event::Occurrence;
+use model::message::MessageKind;
+use model::point::NodeState;
+use model::{Event, Role, State};
+
+/// Writes the points of three nodes. Node 1 leads in term 2, and all have committed entry 4.
+pub struct Script {
+    pub history: History,
+    states: BTreeMap<u64, NodeState>,
+    pub now_ms: f64,
+}
+
+impl Script {
+    pub fn new() -> Self {
+        let mut status = led(1, 2);
+        for node in &mut status.nodes {
+            (node.first_index, node.last_index, node.commit, node.terms) = (1, 4, 4, vec![(1, 2)]);
+        }
+        let mut history = History::default();
+        history.record(1_000.0, &status, &[]);
+        let states = status
+            .nodes
+            .iter()
+            .map(|node| (node.id, state_of(node)))
+            .collect();
+        let mut script = Self {
+            history,
+            states,
+            now_ms: 2_000.0,
+        };
+        (1..=3).for_each(|id| script.add(id, What::GapEnd, |_| {}));
+        script
+    }
+
+    pub fn add(&mut self, node: u64, what: What, change: impl FnOnce(&mut NodeState)) {
+        self.now_ms += 1.0;
+        self.states.get_mut(&node).map(change);
+        let state = self
+            .states
+            .get(&node)
+            .copied()
+            .filter(|_| what != What::Ended);
+        self.history.add_points(vec![Point {
+            at_ms: self.now_ms,
+            node,
+            what,
+            state,
+        }]);
+    }
+
+    pub fn send(&mut self, message: &Message) {
+        self.add(message.from, What::Sent(message.clone()), |_| {});
+    }
+
+    pub fn receive(&mut self, message: &Message) {
+        self.add(message.to, What::Received(message.clone()), |_| {});
+    }
+
+    pub fn append(&mut self, node: u64, index: u64, term: u64) {
+        let (replaces, commands) = (index <= self.states[&node].last, Vec::new());
+        self.add(
+            node,
+            What::Appended {
+                first: index,
+                replaces,
+                commands,
+            },
+            |it| (it.last, it.last_term) = (index, term),
+        );
+    }
+
+    /// Node 1 commits an entry with node 2, while it is on its way to node 3.
+    pub fn write(&mut self, index: u64) {
+        let entry = |to| Message {
+            entries: (index, index),
+            ..message(1, to, MessageKind::Append, None, &format!("entry {index}"))
+        };
+        let answer = Message {
+            entries: (index, index),
+            ..message(
+                2,
+                1,
+                MessageKind::Append,
+                Some(true),
+                &format!("have {index}"),
+            )
+        };
+        self.receive(&message(CLIENT, 1, MessageKind::Client, None, "put <a>"));
+        self.append(1, index, 2);
+        self.send(&entry(2));
+        self.send(&entry(3));
+        self.receive(&entry(2));
+        self.append(2, index, 2);
+        self.add(1, What::Stored, |it| it.stored = index);
+        self.add(2, What::Stored, |it| it.stored = index);
+        self.send(&answer);
+        self.receive(&answer);
+        self.add(1, What::Committed { first: index }, |it| it.commit = index);
+    }
+
+    fn campaign(&mut self, node: u64, term: u64) {
+        self.add(node, What::Became, |it| {
+            (it.role, it.term, it.vote) = (Role::Candidate, term, node)
+        });
+        self.add(node, What::Stored, |_| {});
+        self.send(&Message {
+            term,
+            ..message(node, 5 - node, MessageKind::Vote, None, "vote for me?")
+        });
+    }
+
+    fn answer(&mut self, node: u64, term: u64, agrees: bool) {
+        if agrees {
+            self.add(node, What::Became, |it| {
+                (it.role, it.term, it.vote) = (Role::Follower, term, 5 - node)
+            });
+        }
+        let answer = Message {
+            term,
+            ..message(node, 5 - node, MessageKind::Vote, Some(agrees), "")
+        };
+        self.send(&answer);
+        self.receive(&answer);
+    }
+
+    /// Node 2 wins a term with the vote of node 3.
+    pub fn elect(&mut self, term: u64) {
+        self.campaign(2, term);
+        self.answer(3, term, true);
+        self.add(2, What::Became, |it| it.role = Role::Leader);
+    }
+
+    fn end_leader(&mut self, how: &Occurrence) {
+        self.add(1, What::Ended, |_| {});
+        // The page learns how only later.
+        self.history
+            .on_event(&Event::of(1, 0, self.now_ms + 250.0, how));
+    }
+}
+
+pub fn message(
+    from: u64,
+    to: u64,
+    kind: MessageKind,
+    agrees: Option<bool>,
+    label: &str,
+) -> Message {
+    Message {
+        from,
+        to,
+        kind,
+        agrees,
+        term: 2,
+        entries: (0, 0),
+        label: label.to_owned(),
+    }
+}
+
+fn words(scenes: &[Scene]) -> Vec<&str> {
+    scenes.iter().map(|scene| scene.words.as_str()).collect()
+}
+
+/// What `of` says about each node, at each scene.
+fn at_each<T>(
+    script: &Script,
+    scenes: &[Scene],
+    of: impl Fn(&model::NodeStatus) -> T,
+) -> Vec<Vec<T>> {
+    let statuses = scenes
+        .iter()
+        .map(|scene| script.history.status_at(scene.at_ms, "").expect("a status"));
+    statuses
+        .map(|status| status.nodes.iter().map(&of).collect())
+        .collect()
+}
+
+#[test]
+fn a_write_is_committed_when_a_majority_has_it() {
+    let mut script = Script::new();
+    script.write(5);
+    let scenes = write::scenes(&script.history, 5);
+    assert_eq!(
+        words(&scenes)[1..3],
+        [
+            "Node 1 sends entry 5 to nodes 2 and 3.",
+            "Nodes 1 and 2 have it on their disks: 2 of 3 nodes are a majority."
+        ]
+    );
+    let logs = at_each(&script, &scenes, |it| (it.last_index, it.commit));
+    assert_eq!(
+        logs[1..],
+        [
+            [(5, 4), (4, 4), (4, 4)],
+            [(5, 4), (5, 4), (4, 4)],
+            [(5, 5), (5, 4), (4, 4)]
+        ]
+    );
+    let copies: Vec<_> = scenes
+        .iter()
+        .filter_map(|it| it.write)
+        .map(|it| (it.copies, it.is_committed))
+        .collect();
+    assert_eq!(copies, [(0, false), (0, false), (2, false), (2, true)]);
+    assert!(write::scenes(&script.history, 6).is_empty());
+}
+
+#[test]
+fn an_election_begins_with_its_cause() {
+    let mut script = Script::new();
+    script.end_leader(&Occurrence::TabClosed("A".to_owned()));
+    script.elect(3);
+    let scenes = election::scenes(&script.history);
+    assert_eq!(
+        words(&scenes),
+        [
+            "Node 1, the leader, has ended with its tab. The browser tells node 2 at once, so it skips its election timeout.",
+            "Node 2 starts term 3, votes for itself and asks for more votes.",
+            "Node 3 votes for node 2.",
+            "2 of 3 votes are a majority: node 2 leads in term 3.",
+        ]
+    );
+    let leads = at_each(&script, &scenes, |it| {
+        it.role == Role::Leader && it.state == State::Running
+    });
+    assert_eq!(
+        leads,
+        [[false; 3], [false; 3], [false; 3], [false, true, false]]
+    );
+}
+
+#[test]
+fn a_leader_that_runs_has_handed_over() {
+    let mut script = Script::new();
+    script.elect(3);
+    assert!(words(&election::scenes(&script.history))[0].contains("gives up the lead"));
+}
+
+#[test]
+fn a_split_vote_is_explained() {
+    let mut script = Script::new();
+    script.end_leader(&Occurrence::Crashed);
+    script.campaign(2, 3);
+    script.campaign(3, 3);
+    script.answer(2, 3, false);
+    script.answer(3, 3, false);
+    script.elect(4);
+    let scenes = election::scenes(&script.history);
+    assert!(
+        scenes[2].words.starts_with("Node 3 starts term 3, too."),
+        "{scenes:?}"
+    );
+    assert!(
+        scenes[3]
+            .words
+            .starts_with("A split vote: nodes 2 and 3 share the votes"),
+        "{scenes:?}"
+    );
+    let nodes = at_each(&script, &scenes, |it| (it.role, it.term, it.vote));
+    assert_eq!(
+        nodes[3][1..],
+        [(Role::Candidate, 3, 2), (Role::Candidate, 3, 3)]
+    );
+    assert_eq!(scenes.len(), 7);
+}
+
+#[test]
+fn a_replaced_entry_has_its_new_term_at_once() {
+    let mut script = Script::new();
+    script.append(3, 5, 2);
+    script.append(3, 5, 3);
+    let term = |at_ms| script.history.status_at(at_ms, "").expect("a status").nodes[2].term_at(5);
+    assert_eq!(
+        [2.0, 1.0, 0.0].map(|ago| term(script.now_ms - ago)),
+        [None, Some(2), Some(3)]
+    );
+}
+
+#[test]
+fn no_message_arrives_before_it_is_sent() {
+    let entry = message(1, 2, MessageKind::Append, None, "entry 5");
+    let point = |at_ms, node, what| Point {
+        at_ms,
+        node,
+        what,
+        state: None,
+    };
+    let mut history = History::default();
+    // The clock of node 1 is ahead, and it reports later.
+    history.add_points(vec![
+        point(10.0, 2, What::Received(entry.clone())),
+        point(11.0, 2, What::Stored),
+    ]);
+    history.add_points(vec![
+        point(12.0, 1, What::Became),
+        point(12.5, 1, What::Sent(entry)),
+        point(13.0, 1, What::Stored),
+    ]);
+    assert!(history.points.iter().map(|it| it.node).eq([1, 1, 2, 2, 1]));
+    assert!(history.points.iter().is_sorted_by(|a, b| a.at_ms < b.at_ms));
+}
