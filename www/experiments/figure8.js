@@ -3,7 +3,7 @@
 import { buttons, capitalized, ending, list, settings, settingsBack } from "./hands.js";
 import { isSimulated, nodeOf, restore, termAt } from "./lab.js";
 
-const KEY = "experiment/figure-8";
+const KEY = "experiment/x";
 /** An entry so large that it fills a message: the leader's next entry is sent separately. */
 const LARGE = 1 << 20;
 /** Delay of messages on slow links, in ticks: enough to notice a message under way, and to stop the next. */
@@ -61,7 +61,7 @@ export const figure8 = {
       look: async (lab) => {
         const { tickMs } = lab.now;
         Object.assign(lab, { tickMs, slowMs: SLOW_TICKS * tickMs });
-        await tabraft.put(KEY, "before");
+        await tabraft.put(KEY, "old");
         const old = await lab.leader();
         const { nodes, leader: first } = await lab.settled();
         const [other, ...others] = nodes.map(({ id }) => id).filter((id) => id !== first);
@@ -69,7 +69,7 @@ export const figure8 = {
         await tabraft.partition([lab.pair]);
         const [leader, second] = lab.pair;
         const timeoutMs = WRITE_TICKS * lab.tickMs;
-        lab.write = await lab.refusal(tabraft.put(KEY, "x".repeat(LARGE), { node: leader, timeoutMs }));
+        lab.write = await lab.refusal(tabraft.put(KEY, "new".padEnd(LARGE, "."), { node: leader, timeoutMs }));
         await lab.until("the second node has no entry", (status) =>
           lab.pair.every((id) => termAt(nodeOf(status, id), lab.index) === lab.term));
         return `Only ${list([leader, second])} have entry ${lab.index} of term ${lab.term}. The write ${ending(lab.write)}.`;
@@ -192,8 +192,8 @@ export const figure8 = {
     },
     {
       theory: "The lost write was never acknowledged.",
-      seen: `It ${ending(lab.write)}, and the key has ${lab.value === "before" ? "its old value" : "another value"}.`,
-      holds: lab.write === "TIMEOUT" && lab.value === "before",
+      seen: `It ${ending(lab.write)}, and the key has ${lab.value === "old" ? "its old value" : "another value"}.`,
+      holds: lab.write === "TIMEOUT" && lab.value === "old",
     },
   ],
   after: async (lab) => {

@@ -35,7 +35,7 @@
 //                            press calls `act` at once, as browsers demand for opening a tab
 //                  goesOn    true if the next step follows without a pause
 //                  terms     words of Raft that matter here, as in the page's list of terms: ["term", "majority"]
-//                  at        what the step refers to, to highlight it: test ids, separated by spaces ("put", or
+//                  at        what the step refers to, to highlight it: test ids, separated by spaces ("put", "entry-5" or
 //                            "node-2 crash-2"), or a function of `lab` and `status` that returns them
 //   outcome(lab) rows of { theory, seen, holds }: what should be true, what happened, and whether they agree
 //   after(lab)   restores what the experiment changed, however it ended
@@ -468,8 +468,15 @@ export const run = async (experiment, { byItself, paced, canMove }, report, guid
       const why = valueOf(step.why, lab);
       done.push([seen, why]);
       await advance({ hasBegun: false, isPaused: paced && !step.goesOn });
-      tell(n, "done", seen, why);
-      await pauseIfDue();
+      // In slow motion, the picture stays while a person reads about it.
+      const holdsTime = paced && step.page && experiment.speed !== undefined && isSimulated();
+      if (holdsTime) await tabraft.time({ plays: false });
+      try {
+        tell(n, "done", seen, why);
+        await pauseIfDue();
+      } finally {
+        if (holdsTime) await tabraft.time({ plays: true });
+      }
     }
     return await experiment.outcome(lab);
   } finally {

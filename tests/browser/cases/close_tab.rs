@@ -80,8 +80,7 @@ pub async fn close_the_leaders_tab(case: &Case) -> Result<()> {
     // An underlined word opens its definition.
     tab.execute("harness.replays = false; document.querySelector('.why .defined').click()")
         .await?;
-    tab.says("definition", "More than half of the voters")
-        .await?;
+    tab.says("lesson", "More than half of the voters").await?;
     tab.press("next-it").await?;
     tab.says("guide-now", "No key written").await?;
     tab.press("put").await?;

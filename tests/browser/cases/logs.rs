@@ -200,7 +200,8 @@ async fn by_zooming(tab: &Tab) -> Result<()> {
         ensure!(times == 1 || taken == (times > 0), "{argument}: {taken}");
         let wanted = room * times.max(1);
         until(tab, &format!("{wanted} entries in view"), |it| {
-            it.room().abs_diff(wanted) <= 2 && (it.from..=it.to).contains(&middle)
+            // Each step rounds to whole entries.
+            it.room().abs_diff(wanted) <= 2 && (it.from - 2..=it.to + 2).contains(&middle)
         })
         .await?;
     }
@@ -215,6 +216,7 @@ async fn by_overview(tab: &Tab, last: u64) -> Result<()> {
         !it.follows && (it.from..it.to).contains(&quarter)
     })
     .await?;
+    // A pixel stands for several entries, so the last one has to mean the end.
     tab.press_at("logs-overview", 0.999).await?;
     follows(tab, last).await?;
     // Drag the thumb, which is at the end.

@@ -54,7 +54,7 @@ pub async fn replay_of_an_election(case: &Case) -> Result<()> {
     let first = tab.healthy(3).await?;
     tab.says("sentence", " leads").await?;
     tab.allow_replays().await?;
-    tab.press(&format!("crash-{first}")).await?;
+    tab.call("crash", json!([first])).await?;
     let (second, _) = tab.leader_other_than(&[first]).await?;
     tab.shows("replay", "the election", |it| !it.is_empty())
         .await?;

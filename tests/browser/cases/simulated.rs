@@ -63,7 +63,9 @@ pub async fn simulated_cluster(case: &Case) -> Result<()> {
     write.outcome(SOON).await?;
     tab.ensure_value("k", "2").await?;
 
+    tab.reveal("logs").await?;
     tab.allow_replays().await?;
+    tab.press(&format!("map-open-{old}")).await?;
     tab.press(&format!("crash-{old}")).await?;
     tab.leader_other_than(&[old]).await?;
     tab.ensure_value("k", "2").await?;

@@ -64,12 +64,14 @@ pub async fn look_back(case: &Case) -> Result<()> {
     tab.says("sentence", &format!("Node {old} leads in term {term}"))
         .await?;
 
+    tab.reveal("logs").await?;
     tab.allow_replays().await?;
-    tab.press(&format!("crash-{old}")).await?;
+    tab.call("crash", json!([old])).await?;
     // The page shows the election in slow motion.
     tab.shows("replay", "the election", |it| !it.is_empty())
         .await?;
     tab.press("live").await?;
+    tab.reveal("timeline-writes").await?;
     let (new, next) = tab.leader_other_than(&[old]).await?;
     tab.put("k", "after").await?;
     eventually("the crash and the next leader", SOON, async || {

@@ -25,7 +25,8 @@ fn selector(name: &str) -> String {
 const REVEAL: &str = "\
     const wanted = document.querySelector(arguments[0]);\
     const tools = document.querySelector('.tools:not([hidden])');\
-    const covered = tools && wanted && wanted.closest(innerWidth > 719 ? '.logs, .diagram' : '.logs, .diagram, .column');\
+    const isBelow = (it) => it && it.getBoundingClientRect().left + 1 < tools.getBoundingClientRect().right;\
+    const covered = tools && wanted && isBelow(wanted.closest('.logs, .diagram, .column'));\
     if (covered) {\
       tools.querySelector('[data-testid=tools-close]').click();\
     }\
@@ -118,10 +119,14 @@ impl Tab {
         Ok(element.send_keys(path.to_string_lossy()).await?)
     }
 
-    /// The visible text of an element.
+    /// The visible text of an element, or all of it if it is only for screen readers.
     pub async fn text(&self, name: &str) -> Result<String> {
         let driver = self.browser.driver_at(&self.window).await?;
-        Ok(Self::element(&driver, name).await?.text().await?)
+        let element = Self::element(&driver, name).await?;
+        if element.class_name().await?.is_some_and(|it| it == "unseen") {
+            return Ok(element.prop("textContent").await?.unwrap_or_default());
+        }
+        Ok(element.text().await?)
     }
 
     /// Waits until an element can be clicked, then clicks it once. If the element moves, this finds it again.

@@ -125,13 +125,10 @@ impl Requests {
         channel.send_bytes(&envelope.encode())
     }
 
-    /// Whether calls wait, and all of them had been made at this time.
+    /// Whether calls wait, and all of them had been made in this millisecond or before.
     pub fn were_all_made_by(&self, at_ms: f64) -> bool {
         let callers = self.callers.borrow();
-        !callers.is_empty()
-            && callers
-                .values()
-                .all(|(_, made_ms)| made_ms.floor() <= at_ms)
+        !callers.is_empty() && callers.values().all(|(_, made_ms)| *made_ms < at_ms + 1.0)
     }
 
     pub fn traffic(&self) -> Traffic {

@@ -186,8 +186,8 @@ pub struct Jump {
     /// The nodes' statuses after that, each with its time. Only moments in which something
     /// happened.
     pub past: Vec<(f64, Vec<NodeStatus>)>,
-    /// The last statuses of the nodes that don't run.
-    pub ended: Vec<NodeStatus>,
+    /// The last known status of each node, also of those that don't run.
+    pub last: Vec<NodeStatus>,
     pub live: Live,
     pub links: Vec<FaultyLink>,
     /// All nodes, those that don't run, and those that were removed from the cluster.

@@ -257,10 +257,7 @@ impl Stage {
             ms: self.world.agenda.now() as f64,
             keeps_ms: known_ms as f64,
             past: statuses.into(),
-            ended: last
-                .into_values()
-                .filter(|it| !self.running().contains(&it.id))
-                .collect(),
+            last: last.into_values().collect(),
             live: self.live,
             links: self.links.clone(),
             nodes: hosts().map(|it| it.id).collect(),

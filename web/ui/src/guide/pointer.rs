@@ -59,7 +59,10 @@ fn point(at: &str, is_new: bool) {
             let found = found.clone();
             request_animation_frame(move || bring_into_view(&found));
         }
-        wanted.push(found);
+        // A node's button already encloses its circle.
+        if node.is_none() || !name.starts_with("map-node") {
+            wanted.push(found);
+        }
         wanted.extend(node);
     }
     for old in all(&format!("[{POINTED}]")) {

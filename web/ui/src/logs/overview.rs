@@ -11,6 +11,9 @@ use crate::parts::swipe::own_swipes;
 use view_model::logs::window::View;
 use view_model::text::figures::grouped;
 
+/// So many pixels at the right mean the newest entry.
+const END_PX: i32 = 3;
+
 #[component]
 pub fn Overview(scroll: Scroll) -> impl IntoView {
     let track = NodeRef::<html::Div>::new();
@@ -20,7 +23,11 @@ pub fn Overview(scroll: Scroll) -> impl IntoView {
     let under = move |event: &PointerEvent| {
         let width = track.get_untracked().map_or(0, |t| t.client_width());
         let part = f64::from(event.offset_x()) / f64::from(width.max(1));
-        whole.get_untracked().index_at(part)
+        // A pixel can stand for more entries than are in view.
+        let is_end = event.offset_x() >= width - END_PX;
+        whole
+            .get_untracked()
+            .index_at(if is_end { 1.0 } else { part })
     };
     let press = move |event: PointerEvent| {
         if event.button() != 0 {

@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use super::scroll::Scroll;
 use crate::shown::Shown;
 use model::{NodeStatus, Progress, State};
+use view_model::history::commands::without_path;
 use view_model::logs::segments::{LOOKS, Segment, SegmentKind, known_words, segments, words};
 use view_model::logs::window::Window;
 use view_model::nodes::progress;
@@ -102,7 +103,7 @@ fn draw((segment, command): Part) -> impl IntoView {
     );
     view! {
     <b class=format!("{class} term-{}", term % LOOKS) title=title style:left=left style:width=width>
-        {command.map(|it| view! { <span class="command">{invisible::plain(&it)}</span> })}
+        {command.map(|it| view! { <span class="command">{invisible::plain(&without_path(&it))}</span> })}
         <i>{format!("t{term}")}</i>
     </b>
 }.into_any()

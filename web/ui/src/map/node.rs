@@ -74,7 +74,7 @@ pub fn MapNode(
                     class:none=move || timer.get().is_none()
                     stroke-dasharray=move || format!("{:.0} 100", 100.0 * timer.get().unwrap_or(0.0))></circle>
                 <g class="shape" transform="scale(2.3)">{move || shape(look.get(), "translate(0 -4.5) scale(.5)")}</g>
-                <text class="id" y=line>{short_id(id)}</text>
+                <text class="id" class:long={short_id(id).chars().count() > 2} y=line>{short_id(id)}</text>
                 {move || votes.get().map(dots)}
             </g>
             // On top of the rest of the node, so that it gets the clicks.

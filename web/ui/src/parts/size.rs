@@ -40,6 +40,8 @@ pub fn size_of(element: NodeRef<Div>) -> RwSignal<(f64, f64)> {
             }
         };
         measure();
+        // Drawing again within the observer's call would be reported as an error.
+        let measure = move || request_animation_frame(measure.clone());
         // Views exist for the lifetime of the page, so this is never freed.
         ResizeObserver::new(&Closure::<dyn Fn()>::new(measure).into_js_value()).observe(&element);
     });

@@ -18,6 +18,7 @@ use tabraft::node::Election;
 use crate::live::{Live, sorted_ids};
 use client::kinds::facts::NodeFacts;
 use client::state::offers::Offers;
+use model::State;
 use model::message::Message;
 use model::point::What;
 use model::simulated::{Coming, Moment};
@@ -174,7 +175,9 @@ impl Shown {
             })
         };
         let hosted = nodes(&|it| it.id == id && !it.tab.is_empty());
-        let is_closed = hosted.is_none() && self.ending(id) == Ending::TabClosed;
+        // In a replay, a node can have ended before its status says that its tab has.
+        let runs = nodes(&|it| it.id == id && it.state != State::Stopped).is_some();
+        let is_closed = !(runs && hosted.is_some()) && self.ending(id) == Ending::TabClosed;
         let tab = hosted.unwrap_or_else(|| {
             self.history(|history| history.tab_of(id, self.past_ms().unwrap_or(f64::INFINITY)))
         });

@@ -49,8 +49,8 @@ impl<'a> Columns<'a> {
         let mut used = Vec::<&Point>::new();
         for (place, point) in all.iter().enumerate().take(end + AFTER).skip(start) {
             let is_drawn = filter.shows(point);
-            if is_drawn && takes_room(point) {
-                if !fits(point, &used) {
+            if is_drawn {
+                if !fits(point, &used, filter.only_focus && filter.focus.is_some()) {
                     column += 1;
                     used.clear();
                 }
@@ -67,7 +67,7 @@ impl<'a> Columns<'a> {
             });
         }
         if filter.only_focus && filter.focus.is_some() {
-            count = (last as f64 + 2.0).clamp(count * 0.6, count * SQUEEZE);
+            count = (column as f64 + 2.5).clamp(count * 0.6, count * SQUEEZE);
         }
         let spare = if view.coming.is_empty() {
             1.0
@@ -86,18 +86,15 @@ impl<'a> Columns<'a> {
     }
 }
 
-/// Whether a point has a mark or changes a band.
-fn takes_room(point: &Point) -> bool {
-    !matches!(point.what, What::GapEnd)
-}
-
-/// Whether a point can join a column whose lanes end with these points.
-fn fits(point: &Point, used: &[&Point]) -> bool {
+/// Whether a point can join a column whose lanes end with these points. With `has_labels`, each
+/// change of a log has one.
+fn fits(point: &Point, used: &[&Point], has_labels: bool) -> bool {
     let has = |node: u64| used.iter().find(|it| it.node == node);
     let is_reaction = |before: &Point| match (&before.what, &point.what) {
         (_, What::Received(_) | What::Stored | What::Ended | What::Started | What::Note(_)) => {
             false
         }
+        (What::Gap, _) => false,
         (What::Lost(lost), _) if lost.to == before.node => false,
         (What::Sent(_) | What::Lost(_), What::Sent(_) | What::Lost(_)) => true,
         (What::Sent(_) | What::Lost(_) | What::Ended | What::Note(_), _) => false,
@@ -106,6 +103,7 @@ fn fits(point: &Point, used: &[&Point]) -> bool {
             false
         }
         (What::Became, What::Became) => false,
+        (What::Became, What::Appended { .. } | What::Committed { .. }) => !has_labels,
         _ => true,
     };
     let arrives_too_early = point

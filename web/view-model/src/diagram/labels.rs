@@ -1,7 +1,7 @@
 //! Places texts so that none covers another. A text without a place is left out.
 
 /// The width of a letter and the height of a line, in pixels. Few fonts are wider.
-const LETTER: f64 = 6.9;
+const LETTER: f64 = 7.3;
 const LINE: f64 = 13.0;
 
 pub struct Labels {

@@ -436,16 +436,8 @@ impl<'a> Painter<'a> {
             .focus
             .filter(|focus| focus.has(point))
             .and_then(|focus| focus.index);
-        let entry = index.and_then(|index| {
-            let nodes = history.status_at(point.at_ms, "")?.nodes;
-            Some((
-                index,
-                nodes
-                    .iter()
-                    .find(|node| node.id == point.node)?
-                    .term_at(index)?,
-            ))
-        });
+        let entry = index
+            .and_then(|index| Some((index, history.term_in(&point.state?, index, point.at_ms)?)));
         let mut label = words::label(point, entry);
         let (shape, class) = match &point.what {
             What::Stored => (

@@ -12,6 +12,15 @@ pub const COMMANDS_MAX: usize = 4_096;
 #[derive(Debug, Default)]
 pub struct KnownCommands(BTreeMap<(u64, u64), String>);
 
+/// A command for a narrow cell: without the beginning of a key like `experiment/before`.
+pub fn without_path(command: &str) -> String {
+    let key = command.split_once(" = ").map_or("", |(key, _)| key);
+    match key.trim_end_matches('/').rfind('/').filter(|at| *at > 2) {
+        Some(at) => format!("…{}", &command[at..]),
+        None => command.to_owned(),
+    }
+}
+
 impl KnownCommands {
     pub fn add(&mut self, new: Vec<Command>) {
         while !self.0.is_empty() && self.0.len() + new.len() > COMMANDS_MAX {
@@ -53,4 +62,13 @@ impl KnownCommands {
             Some((node.id, first, missing.next_back().unwrap_or(first)))
         })
     }
+}
+
+#[test]
+fn only_the_path_of_a_key_is_left_out() {
+    let commands = ["experiment/x = a/b", "a/b = 1", "key = a/b", "new client"];
+    assert_eq!(
+        commands.map(without_path),
+        ["…/x = a/b", "a/b = 1", "key = a/b", "new client"]
+    );
 }

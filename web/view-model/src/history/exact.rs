@@ -4,6 +4,8 @@
 //! change of a role or a log. So the status of a moment is its sample, corrected by the points. All
 //! views of the past get it from here, and so agree with the diagram.
 
+use std::cmp::Ordering;
+
 use super::History;
 use model::point::NodeState;
 use model::{NodeStatus, Role, State, Status};
@@ -63,18 +65,8 @@ impl History {
         if (node.role, node.term) != (state.role, state.term) {
             node.progress.clear();
         }
-        let has_last = |it: &NodeStatus| it.term_at(state.last) == Some(state.last_term);
-        if !has_last(node) {
-            let next = self.samples.partition_point(|sample| sample.at_ms <= at_ms);
-            let around = self
-                .samples
-                .range(next.saturating_sub(AROUND)..)
-                .take(2 * AROUND);
-            // Logs with the same last entry are the same.
-            match around
-                .flat_map(|sample| &sample.nodes)
-                .find(|it| has_last(it))
-            {
+        if node.term_at(state.last) != Some(state.last_term) {
+            match self.same_log(state, at_ms) {
                 Some(same) => node.terms.clone_from(&same.terms),
                 None => {
                     let begins = node.last_index.saturating_add(1).min(state.last);
@@ -97,6 +89,27 @@ impl History {
         (node.last_index, node.commit) = (state.last, state.commit);
         for follower in &mut node.progress {
             follower.matched = follower.matched.min(state.last);
+        }
+    }
+
+    /// A node from about this moment whose log goes on from the one in `state`, or is that one.
+    fn same_log(&self, state: &NodeState, at_ms: f64) -> Option<&NodeStatus> {
+        let next = self.samples.partition_point(|sample| sample.at_ms <= at_ms);
+        let around = self
+            .samples
+            .range(next.saturating_sub(AROUND)..)
+            .take(2 * AROUND);
+        let mut nodes = around.flat_map(|sample| &sample.nodes).map(AsRef::as_ref);
+        // Logs are the same up to an entry that they share.
+        nodes.find(|it: &&NodeStatus| it.term_at(state.last) == Some(state.last_term))
+    }
+
+    /// The term of an entry in the log of a node that was in this state at this moment.
+    pub fn term_in(&self, state: &NodeState, index: u64, at_ms: f64) -> Option<u64> {
+        match index.cmp(&state.last) {
+            Ordering::Less => self.same_log(state, at_ms)?.term_at(index),
+            Ordering::Equal => Some(state.last_term),
+            Ordering::Greater => None,
         }
     }
 

@@ -101,7 +101,7 @@ pub struct Ring {
 impl Ring {
     /// One node is in the middle, two are side by side, and more go clockwise from the top.
     pub fn new(ids: &[u64], (width, height): (f64, f64)) -> Self {
-        let with = |card: Card| {
+        let with = |card: Card, places: fn(usize, Card, f64, f64) -> Vec<Point>| {
             let nodes = ids
                 .iter()
                 .copied()
@@ -114,10 +114,13 @@ impl Ring {
                 nodes,
             }
         };
-        let mut rings = CARDS.into_iter().map(with);
+        let [worded @ .., tiny] = CARDS;
+        let rings = worded.into_iter().map(|card| with(card, on_ellipse));
+        let rows = std::iter::once_with(|| with(worded[worded.len() - 1], in_two_rows));
         rings
+            .chain(rows)
             .find(Self::has_room)
-            .unwrap_or_else(|| with(CARDS[CARDS.len() - 1]))
+            .unwrap_or_else(|| with(tiny, on_ellipse))
     }
 
     fn has_room(&self) -> bool {
@@ -228,14 +231,32 @@ pub fn pairs(ids: &[u64]) -> Vec<(u64, u64)> {
         .collect()
 }
 
+/// For many nodes on a phone. They still go clockwise.
+fn in_two_rows(count: usize, card: Card, width: f64, height: f64) -> Vec<Point> {
+    let upper = count.div_ceil(2);
+    let (step, y) = ((width - MARGIN) / upper as f64, MARGIN + card.height / 2.0);
+    let place = |n: usize| {
+        let (column, of, y) = if n < upper {
+            (n, upper, y)
+        } else {
+            (count - 1 - n, count - upper, height - y)
+        };
+        Point {
+            x: (width / 2.0 + (column as f64 - (of - 1) as f64 / 2.0) * step).round(),
+            y,
+        }
+    };
+    (0..count).map(place).collect()
+}
+
 /// Spreads cards evenly over an ellipse. Distances count in cards, which are wider than high.
-fn places(count: usize, card: Card, width: f64, height: f64) -> Vec<Point> {
+fn on_ellipse(count: usize, card: Card, width: f64, height: f64) -> Vec<Point> {
     let widest = WIDTH_MAX.0 + WIDTH_MAX.1 * count.saturating_sub(3) as f64;
     let (wide, high) = (
         width.min(widest) - card.width - 2.0 * MARGIN,
         height.min(widest * 0.6) - card.height - 2.0 * MARGIN,
     );
-    let on_ellipse = |step: usize| {
+    let at_step = |step: usize| {
         let angle = TAU * (step as f64 / STEPS as f64 - if count == 2 { 0.5 } else { 0.25 });
         Point {
             x: angle.cos() * wide / 2.0,
@@ -244,12 +265,12 @@ fn places(count: usize, card: Card, width: f64, height: f64) -> Vec<Point> {
     };
     let mut lengths = vec![0.0];
     for step in 0..STEPS {
-        let (a, b) = (on_ellipse(step), on_ellipse(step + 1));
+        let (a, b) = (at_step(step), at_step(step + 1));
         let cards = ((a.x - b.x).abs() / (card.width * APART)).max((a.y - b.y).abs() / card.height);
         lengths.push(lengths[step] + cards);
     }
     let place = |n: usize| {
-        on_ellipse(lengths.partition_point(|it| *it < lengths[STEPS] * n as f64 / count as f64))
+        at_step(lengths.partition_point(|it| *it < lengths[STEPS] * n as f64 / count as f64))
     };
     // The left half mirrors the right one exactly.
     let mirrored = |n: usize| Point {
@@ -344,7 +365,7 @@ mod tests {
 
     /// The map of a phone, a tablet, a laptop and a large screen.
     const SIZES: [(f64, f64); 4] = [
-        (374.0, 170.0),
+        (374.0, 168.0),
         (660.0, 240.0),
         (900.0, 250.0),
         (1_000.0, 330.0),

@@ -41,7 +41,7 @@ pub fn on_jump(peers: &Peers, data: &Data, jump: Jump) {
         }
         past.push((time.unix_ms(ms), state.status(&page.name, &[])));
     }
-    for status in jump.ended {
+    for status in jump.last {
         state.on_status(ticking_ms(), PLACE.to_owned(), status);
     }
     // They report at once.
