@@ -148,7 +148,7 @@ pub async fn animation(case: &Case) -> Result<()> {
     add_scenes(&mut film, &tab, 0..9).await?;
     tab.says("guide-now", "took over").await?;
     film.add(&tab, 5_000).await?;
-    film.save(&workspace().join("docs/close-a-tab.png"))
+    film.save(&workspace().join("docs/pictures/close-a-tab.png"))
 }
 
 /// Goes through a replay, and adds these of its scenes.

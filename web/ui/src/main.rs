@@ -47,7 +47,7 @@ use self::bar::{Bar, summary, title};
 use self::controls::Controls;
 use self::controls::selected::Selected;
 use self::details::DetailsButton;
-use self::diagram::Diagram;
+use self::diagram::{Diagram, EmptyDiagram};
 use self::files::open::open_dropped;
 use self::files::reset::ResetScreen;
 use self::guide::library::LibraryButton;
@@ -59,6 +59,7 @@ use self::logs::entry::Entry;
 use self::map::Map;
 use self::parts::action::Viewing;
 use self::parts::highlight::mark_node;
+use self::parts::program::Later;
 use self::parts::{focus, program};
 use self::replay::Replay;
 use self::room::RoomBar;
@@ -174,7 +175,9 @@ fn App(client: Client) -> impl IntoView {
                     <DetailsButton details />
                 </Logs>
             })}
-            <Diagram player client selection selected details />
+            <Later or=move || offers.time || shown.viewing.get() || has_diagram.get() || details.get() until=EmptyDiagram>
+                <Diagram player client selection selected details />
+            </Later>
             <div class="column">
                 <Show when=move || shown.foreign.get()><Findings player selection /></Show>
                 {offers.control.then(|| view! { <Guide guide client controls player virtual_time summary /> })}

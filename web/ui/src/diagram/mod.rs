@@ -20,6 +20,12 @@ use crate::shown::entry::EntrySelection;
 use crate::shown::player::Player;
 use view_model::diagram::as_file;
 
+/// Keeps the diagram's place until its code has arrived.
+#[component]
+pub fn EmptyDiagram() -> impl IntoView {
+    view! { <section class="diagram"><div class="head"><h2>"Messages"</h2></div></section> }
+}
+
 #[component]
 pub fn Diagram(
     player: Player,

@@ -17,6 +17,7 @@ use self::narrator::Narrator;
 use crate::controls::Controls;
 use crate::live::{Client, VirtualTime};
 use crate::parts::focus::focus_first;
+use crate::parts::program::Later;
 use crate::shown::Shown;
 use crate::shown::player::Player;
 use crate::signal::set_if_changed;
@@ -114,7 +115,7 @@ pub fn Guide(
         <aside class="guide" id="experiments" aria-label="Guide" data-testid="guide" class:silent=is_silent>
             <CutShort />
             {unknown}
-            <Narrator player />
+            <Later or=is_silent><Narrator player /></Later>
             {move || match (opened.get(), guide.begins.get()) {
                 (Some(it), begins) => {
                     let next = library.with_untracked(|all| after(all, &it.id));
@@ -122,7 +123,7 @@ pub fn Guide(
                 }
                 (None, _) => view! { <Welcome guide shown=player.shown summary /> }.into_any(),
             }}
-            <Library guide library />
+            <Later or=guide.lists><Library guide library /></Later>
         </aside>
     }
 }

@@ -6,7 +6,6 @@ use crate::parts::reveal::open_tool;
 use crate::parts::visible_text;
 use crate::shown::Shown;
 use crate::shown::keys::KeySource;
-use view_model::history::readings::ROWS_MAX;
 use view_model::text::{figures, invisible};
 
 /// How many keys are listed.
@@ -31,7 +30,7 @@ pub fn RecentKeys(shown: Shown, source: KeySource) -> impl IntoView {
                     {move || match count.get() {
                         _ if !shown.offers.details => String::new(),
                         n if source.has_more() => {
-                            format!("{} in total: yours and the first {ROWS_MAX}", figures::grouped(n))
+                            format!("{} in total, some shown", figures::grouped(n))
                         }
                         n if shown.is_past() => format!("{} in total, by name", figures::grouped(n)),
                         n => format!("{} in total, newest first", figures::grouped(n)),

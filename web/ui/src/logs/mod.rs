@@ -26,6 +26,7 @@ use self::scroll::Scroll;
 use self::tally::Tally;
 use crate::details::LOGS_DETAILS;
 use crate::parts::action::{ActionMessage, ActionStatus};
+use crate::parts::program::Later;
 use crate::parts::size::{scale, size_of};
 use crate::parts::visibility::in_sight;
 use crate::shown::Shown;
@@ -91,7 +92,7 @@ pub fn Logs(
                         <span title="The next entry that the leader sends to the follower begins here"><i class="sample next"></i>"next"</span>
                         <span title="Visible indices" data-testid="logs-range">{ends}</span>
                     </p>
-                    <Choosers shown scroll selection action />
+                    <Later or=details><Choosers shown scroll selection action /></Later>
                 </div>
                 {children()}
             </div>
@@ -104,7 +105,7 @@ pub fn Logs(
                         </For>
                     </ol>
                     <div class="outline">{outline}</div>
-                    <Cursor shown scroll selection />
+                    <Later><Cursor shown scroll selection /></Later>
                 </div>
                 <Overview scroll />
             </div>

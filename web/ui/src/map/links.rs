@@ -20,18 +20,10 @@ const STUB: f64 = 0.14;
 pub fn Links(shown: Shown, ring: StoredValue<Ring>) -> impl IntoView {
     let apart = Memo::new(move |_| shown.faults(|faults| gap::pairs(&shown.members.get(), faults)));
     let label = move || {
-        let middles: Vec<Point> = apart
-            .read()
-            .iter()
-            .map(|(a, b)| ring.read_value().link(*a, *b).at(0.5))
-            .collect();
-        let mean = |of: fn(&Point) -> f64| {
-            format!(
-                "{:.1}",
-                middles.iter().map(of).sum::<f64>() / middles.len() as f64
-            )
-        };
-        (!middles.is_empty()).then(|| view! { <text class="split" x=mean(|it| it.x) y=mean(|it| it.y + 4.0)>"no connection"</text> })
+        let Point { x, y } = gap::label_place(&ring.read_value(), &apart.read())?;
+        Some(
+            view! { <text class="split" x=format!("{x:.0}") y=format!("{:.0}", y + 4.0)>"no connection"</text> },
+        )
     };
     let links = ring.read_value().links().into_iter().map(|link| {
         let is_apart = Memo::new(move |_| apart.read().contains(&link.pair()));

@@ -29,6 +29,7 @@ use crate::controls::partition::{Choice, PartitionButton, PartitionForm};
 use crate::controls::selected::Selected;
 use crate::details::MAP_DETAILS;
 use crate::parts::action::{ActionMessage, ActionStatus};
+use crate::parts::program::Later;
 use crate::parts::save::save_picture;
 use crate::parts::size::size_of;
 use crate::parts::visibility::in_sight;
@@ -86,7 +87,7 @@ pub fn Map(
                 </svg>
                 {shown.offers.control.then(|| view! {
                     <div hidden=move || shown.viewing.get()>
-                        <LinkButtons controls links=ring.read_value().links() action selected />
+                        <Later><LinkButtons controls links=ring.read_value().links() action selected /></Later>
                         <NodeButtons shown ring selected choice />
                     </div>
                 })}
@@ -104,8 +105,7 @@ pub fn Map(
                     <AddNode controls action />
                     <Heal controls action />
                     <div id=MAP_DETAILS hidden=move || !details.get()>
-                        <PartitionButton choice />
-                        <SavePicture shown replay action />
+                        <Later or=details><PartitionButton choice /><SavePicture shown replay action /></Later>
                     </div>
                 </div>
                 <div class="caption">
@@ -114,8 +114,10 @@ pub fn Map(
                     <p class="keys-hint" aria-hidden="true">"← → next link, Enter cuts or restores, C changes"</p>
                     <ActionMessage action hook="map-told" />
                 </div>
-                <Menu shown controls selected choice below=action />
-                <PartitionForm controls choice told=action />
+                <Later or=move || selected.get().is_some()>
+                    <Menu shown controls selected choice below=action />
+                    <PartitionForm controls choice told=action />
+                </Later>
             })}
         </section>
     }

@@ -54,7 +54,7 @@ pub fn Facts(node: Memo<NodeStatus>) -> impl IntoView {
             <Fact name="log" hook="log" value=move || node.with(log_range) wide=true
                 title=|| "First and last index of its log".to_owned() />
             <Fact name="snapshot" hook="snapshot" value=snapshot title=snapshot_title />
-            <Fact name="Log on disk" hook="wal" value=move || known(wal()) wide=true
+            <Fact name="log on disk" hook="wal" value=move || known(wal()) wide=true
                 title=|| "Records and bytes of its write-ahead log".to_owned() />
             <Fact name="digest" hook="digest" value=digest
                 title=move || node.with(|n| n.digest.clone()) />

@@ -12,6 +12,26 @@ pub fn is_whole() -> bool {
 /// Becomes true with [`is_whole`].
 pub fn whole() -> RwSignal<bool> {
     let whole = RwSignal::new(is_whole());
-    window_event_listener_untyped("tabraftwhole", move |_| whole.set(true));
+    let listener = window_event_listener_untyped("tabraftwhole", move |_| whole.set(true));
+    on_cleanup(move || listener.remove());
     whole
+}
+
+/// Draws its children when the whole program is there, or earlier if `or` says that somebody wants
+/// them. That keeps their code out of the first download.
+#[component]
+pub fn Later(
+    #[prop(optional, into)] or: Signal<bool>,
+    #[prop(optional, into)] until: ViewFn,
+    children: ChildrenFn,
+) -> impl IntoView {
+    let whole = whole();
+    let is_due = Memo::new(move |was| was == Some(&true) || whole.get() || or.get());
+    move || {
+        if is_due.get() {
+            children()
+        } else {
+            until.run()
+        }
+    }
 }

@@ -12,6 +12,7 @@ use super::scrub::{SLIDER, Scrub};
 use super::transport::Transport;
 use crate::live::{Client, VirtualTime};
 use crate::parts::focus::focus_first;
+use crate::parts::program::Later;
 use crate::parts::time::time_of_day;
 use crate::replay::Replay;
 use crate::shown::player::Player;
@@ -87,9 +88,7 @@ pub fn TimeBar(
         <section class="time" aria-label="Time" class:back=is_past data-testid="time">
             <Transport player client virtual_time picture replay />
             <div class="track lane">
-                {leaders}
-                {ends}
-                <Scrub player picture summary />
+                <Later or=is_past>{leaders}{ends}<Scrub player picture summary /></Later>
             </div>
             <p data-testid="past-moment">{moment}</p>
             <Show when=move || player.shown.offers.time && !player.shown.viewing.get()>

@@ -22,6 +22,7 @@ use leptos::prelude::*;
 
 use self::charts::{Charts, Times};
 use self::scrub::Pointer;
+use crate::parts::program;
 use crate::parts::time::time_of_day;
 use crate::parts::visibility::in_sight;
 use crate::shown::player::Player;
@@ -54,6 +55,10 @@ impl View {
         // A run that is over looks the same at each of its moments.
         let drawn = StoredValue::new(None::<Zoom>);
         let draw = move || {
+            // Nothing shows it earlier.
+            if !program::is_whole() && untrack(|| !player.shown.is_past()) {
+                return;
+            }
             let whole = player
                 .shown
                 .foreign

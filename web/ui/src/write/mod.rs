@@ -14,6 +14,7 @@ use crate::controls::read_target::{Choice, ReplicaChooser, word};
 use crate::live::Client;
 use crate::parts::action::{ActionMessage, ActionStatus, Said};
 use crate::parts::focus::focus;
+use crate::parts::program::Later;
 use crate::replay::Replay;
 use crate::shown::Shown;
 use browser::clock;
@@ -222,14 +223,14 @@ pub fn Write(
                         </button>
                     })}
                 </div>
-                <div id="write-panel" hidden=move || !more.get()>
+                <div id="write-panel" hidden=move || !more.get()><Later or=more>
                     <div class="choosers">
                         <button type="button" data-testid="get" aria-disabled=move || action.disabled() on:click=get>"Get"</button>
                         <button type="button" data-testid="delete" aria-disabled=move || action.disabled() on:click=delete>"Delete"</button>
                         <ReplicaChooser controls choice of="write" />
                     </div>
                     <CompareAndSwap client replay key value choice action />
-                </div>
+                </Later></div>
             </form>
         </section>
     }

@@ -192,7 +192,8 @@ impl<'a> Painter<'a> {
                 .iter()
                 .find(|node| node.id == id && !is_new)
                 .map(state_of);
-            let (mut since, mut is_gap) = (NAMES, false);
+            let mut since = NAMES;
+            let mut is_gap = id != CLIENT && self.view.history.points.is_in_gap(id, start_ms);
             let own = shown().filter(|it| it.point.node == id && it.column <= self.columns.last);
             for next in own.map(Some).chain([None]) {
                 let (next_state, next_gap) = next.map_or((None, false), |it| match it.point.what {

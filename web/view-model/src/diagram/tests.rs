@@ -95,6 +95,8 @@ fn what_is_lost_has_a_cross_and_what_was_not_recorded_a_remark() {
         [2, 1, 1]
     );
     assert!(view(&script).draw().has_gap);
+    (0..500).for_each(|_| script.add(2, What::Stored, |_| {}));
+    assert!(view(&script).draw().has_gap, "it began before the view");
 }
 
 #[test]

@@ -169,6 +169,13 @@ impl Points {
         found
     }
 
+    /// Whether a node wasn't recording just before a moment.
+    pub fn is_in_gap(&self, node: u64, at_ms: f64) -> bool {
+        let place = self.0.partition_point(|point| point.at_ms < at_ms);
+        let last = self.0.range(..place).rfind(|point| point.node == node);
+        last.is_some_and(|point| point.what == What::Gap)
+    }
+
     /// Adds the difference between two statuses of a node that has no points of its own. Its logs
     /// differ from index `first` on.
     pub fn infer(&mut self, at_ms: f64, was: &NodeStatus, is: &NodeStatus, first: u64) {
