@@ -67,7 +67,9 @@ const inWorker = () => {
     ask: roundTrips,
     write: async (task) => {
       const database = await opened(task.database);
-      const value = task.record ? new Uint8Array(task.valueBytes) : "x".repeat(task.valueBytes);
+      // Browsers compress what they store, so the letters are random.
+      const letters = new Uint8Array(task.valueBytes).map(() => 48 + Math.random() * 64);
+      const value = task.record ? letters : new TextDecoder().decode(letters);
       try {
         return await load(task, (n) => put(database, n % 1000, value));
       } finally {

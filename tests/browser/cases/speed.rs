@@ -90,7 +90,10 @@ pub async fn bench(case: &Case) -> Result<()> {
     })
     .await?;
     let value = tab.get("bench/299").await?;
-    ensure!(value == Some("x".repeat(100)), "{value:?}");
+    ensure!(
+        value.as_ref().is_some_and(|it| it.len() == 100),
+        "{value:?}"
+    );
 
     let options = json!([{ "ops": 50, "op": "get", "floor": false }]);
     let told: Figures = serde_json::from_value(tab.call("bench", options).await?)?;

@@ -15,7 +15,7 @@ use crate::state::progress::Progress;
 use browser::clock::ticking_ms;
 use model::load::OperationKind;
 use model::load::latencies::Latencies;
-use model::load::plan::Operation;
+use model::load::plan::{Operation, value};
 use model::speed::{Beside, Figures, Kind, Load};
 use model::{ApiError, Update};
 
@@ -68,7 +68,6 @@ impl LoadGenerator {
 
     async fn run_operations(&self, load: Load) -> Result<Figures, ApiError> {
         let store = self.data.store().await?;
-        let value = Bytes::from(vec![b'x'; load.value_bytes]);
         let one = async |n| {
             let operation = Operation {
                 kind: match load.kind {
@@ -76,7 +75,10 @@ impl LoadGenerator {
                     Kind::Get => OperationKind::Get,
                 },
                 key: format!("bench/{}", n % KEYS),
-                value: value.clone(),
+                value: match load.kind {
+                    Kind::Put => value(n, load.value_bytes),
+                    Kind::Get => Bytes::new(),
+                },
                 expected: None,
             };
             perform(store, operation, TIMEOUT_MS).await.map(drop)

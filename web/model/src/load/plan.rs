@@ -122,10 +122,20 @@ impl Operations {
     }
 }
 
-/// A value of this size that identifies one write.
-fn value(number: u64, bytes: usize) -> Bytes {
-    let mut value = format!("{number:x}.").into_bytes();
-    value.resize(bytes, b'x');
+/// A value of this size that identifies one write. Browsers compress what they store, so its letters look random.
+pub fn value(number: u64, bytes: usize) -> Bytes {
+    const LETTERS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+    let mut value = Vec::with_capacity(bytes + 16);
+    value.extend(format!("{number:x}.").bytes());
+    let mut bits = number;
+    while value.len() < bytes {
+        bits = scattered(bits.wrapping_add(1));
+        value.extend(
+            bits.to_le_bytes()
+                .map(|byte| LETTERS[usize::from(byte) % LETTERS.len()]),
+        );
+    }
+    value.truncate(bytes);
     value.into()
 }
 
@@ -168,6 +178,13 @@ mod tests {
         values.dedup();
         assert_eq!(values.len(), 1_000);
         assert!(all.iter().all(|it| it.value.len() == 20));
+    }
+
+    #[test]
+    fn values_do_not_repeat_themselves_or_each_other() {
+        let values = [value(1, 4_096), value(2, 4_096)].concat();
+        let parts: std::collections::BTreeSet<&[u8]> = values.windows(8).collect();
+        assert_eq!(parts.len(), 2 * 4_096 - 7);
     }
 
     #[test]
