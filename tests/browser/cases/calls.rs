@@ -150,9 +150,9 @@ pub async fn causes(case: &Case) -> Result<()> {
     let client = case.open("main", "&host=none").await?;
     client.healthy(3).await?;
 
-    // There is a leader. Only its slow disk delays the first write.
-    slow(&tab, 1_500.0).await?;
-    let first = "return tabraft.put('k', 'v', { timeoutMs: 400 })";
+    // There is a leader. Only its slow disk delays the first write. Idle nodes report once a second.
+    slow(&tab, 4_000.0).await?;
+    let first = "return tabraft.put('k', 'v', { timeoutMs: 3000 })";
     let error = error_of(client.execute(first).await)?;
     ensure!(
         error.code == "BUSY" && error.message.contains("disks"),
@@ -160,6 +160,7 @@ pub async fn causes(case: &Case) -> Result<()> {
     );
 
     // A node crashes while it carries out a request.
+    slow(&tab, 1_500.0).await?;
     let victim = tab.status().await?.followers()[0];
     let patient = json!({ "timeoutMs": 20_000 });
     tab.call("put", json!(["k", "v", patient])).await?;

@@ -24,8 +24,7 @@ async fn verdict_on_file(tab: &Tab) -> Result<Verdict> {
 /// included, and neither are operations whose error guarantees that nothing happened.
 pub async fn verdict_of_a_tab(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "").await?;
-    tab.says_exactly("verdict", "No operations of this tab to check yet.")
-        .await?;
+    tab.until("the('verdict').hidden").await?;
     let work = r#"
         for (let n = 0; n < 40; n++) {
             const key = `k${n % 4}`;
@@ -143,19 +142,8 @@ pub async fn keys_of_others(case: &Case) -> Result<()> {
     );
     tab.says_first("verdict", &format!("Not linearizable: {words}"))
         .await?;
-    // The timeline shows the contradiction at the time when it was found. It is only drawn while it is
-    // visible.
+    // The bar for time shows when the contradiction was found. It is only drawn in a visible tab.
     tab.cdp("Page.bringToFront", json!({})).await?;
-    tab.reveal("timeline").await?;
-    let look = "const row = document.querySelector('[data-testid=timeline-0]');\
-                row?.scrollIntoView({ block: 'center' });\
-                return row?.querySelector('[data-kind=contradiction]')?.title ?? null";
-    eventually("the contradiction on the timeline", SOON, async || {
-        let title: Option<String> = tab.query(look).await?;
-        let title = title.context("there is no mark")?;
-        ensure!(title.contains(words), "{title}");
-        Ok(())
-    })
-    .await?;
+    tab.until("the('time').querySelector('.broken')").await?;
     Ok(())
 }

@@ -71,7 +71,7 @@ pub async fn room_lesson(case: &Case) -> Result<()> {
             .call("delete", json!(["mine", { "timeoutMs": 30_000 }]))
             .await?;
         phone
-            .until("the('badge').textContent.includes('OFFLINE')")
+            .until("the('badge').textContent.includes('Offline')")
             .await?;
         lock(&phone, false).await?;
         phone.agreement(3).await?;
@@ -189,7 +189,7 @@ pub async fn room_of_thirty(case: &Case) -> Result<()> {
                 const device = new Connection((listener) => new Socket(query, listener).send);
                 device.open();
                 await device.next('room');
-                for (const id of [1, 2, 3]) device.tell({ listen: `tabraft:${cluster}:status:${id}` });
+                for (const name of ['tabs', 'status:1', 'status:2', 'status:3']) device.tell({ listen: `tabraft:${cluster}:${name}` });
                 await device.next('bytes');
             }))";
         class.execute(join).await?;

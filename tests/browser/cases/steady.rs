@@ -20,6 +20,8 @@ const LOOK: &str = "
     for (const it of document.querySelectorAll('button, input, select')) {
         // These come and go with problems, messages, words and the start of an experiment.
         if (!it.checkVisibility() || it.closest('.problems, .in-flight, .coming, .defined, .guide .acts, .guide .head')) continue;
+        // The results take the room of the keys.
+        if (it.closest('.column:has(.findings)')) continue;
         const { x, y } = it.getBoundingClientRect();
         // The ring is drawn anew if a node joins or leaves.
         if (!places.has(it) || (it.closest('.ring') && places.get(it)[2] !== nodes)) places.set(it, [x, y, nodes]);

@@ -28,7 +28,8 @@ pub fn RecentKeys(shown: Shown, source: KeySource) -> impl IntoView {
                 <h2 id="recent-title">"Keys"</h2>
                 <span class="count">
                     {move || match count.get() {
-                        _ if !shown.offers.details => String::new(),
+                        // The count isn't known for each scene of a replay.
+                        _ if !shown.offers.details || shown.scene().is_some() => String::new(),
                         n if source.has_more() => {
                             format!("{} in total, some shown", figures::grouped(n))
                         }

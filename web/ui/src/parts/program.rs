@@ -9,12 +9,18 @@ pub fn is_whole() -> bool {
     root.is_some_and(|it| it.has_attribute("data-whole"))
 }
 
-/// Becomes true with [`is_whole`].
+thread_local! {
+static WHOLE: ArcRwSignal<bool> = {
+let whole = ArcRwSignal::new(is_whole());
+let set = whole.clone();
+window_event_listener_untyped("tabraftwhole", move |_| set.set(true));
+whole
+};
+}
+
+/// Becomes true with [`is_whole`], or when somebody needs the rest earlier. All callers share it.
 pub fn whole() -> RwSignal<bool> {
-    let whole = RwSignal::new(is_whole());
-    let listener = window_event_listener_untyped("tabraftwhole", move |_| whole.set(true));
-    on_cleanup(move || listener.remove());
-    whole
+    WHOLE.with(|whole| whole.clone().into())
 }
 
 /// Draws its children when the whole program is there, or earlier if `or` says that somebody wants

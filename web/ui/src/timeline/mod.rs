@@ -54,9 +54,9 @@ impl View {
         );
         // A run that is over looks the same at each of its moments.
         let drawn = StoredValue::new(None::<Zoom>);
+        let is_shown = program::whole();
         let draw = move || {
-            // Nothing shows it earlier.
-            if !program::is_whole() && untrack(|| !player.shown.is_past()) {
+            if !is_shown.get_untracked() && untrack(|| !player.shown.is_past()) {
                 return;
             }
             let whole = player

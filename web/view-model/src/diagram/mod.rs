@@ -56,7 +56,7 @@ impl Filter<'_> {
             points
                 .until(from_ms)
                 .filter(|it| self.shows(it))
-                .take(count + 1)
+                .take(count.saturating_add(1))
                 .last()
         } else {
             let later = points.iter().skip(points.count_until(from_ms));

@@ -14,6 +14,9 @@ pub fn scenes(history: &History, index: u64) -> Vec<Scene> {
     follow(history, index).unwrap_or_default()
 }
 
+/// A sample shows the members at most this many milliseconds late.
+const SAMPLED_MS: f64 = 500.0;
+
 fn follow(history: &History, index: u64) -> Option<Vec<Scene>> {
     let all = &history.points;
     let points: Vec<&Point> = all
@@ -41,7 +44,8 @@ fn follow(history: &History, index: u64) -> Option<Vec<Scene>> {
     .max(sent);
     let learned = points.iter().rposition(|it| commits(it))?;
 
-    let status = history.status_at(points[committed].at_ms, "")?;
+    // On a new page, the sample before the write may have no members yet.
+    let status = history.status_at(points[committed].at_ms + SAMPLED_MS, "")?;
     let members = || status.nodes.iter().filter(|node| node.member);
     let voters: Vec<u64> = members()
         .filter(|node| node.role != Role::Learner)
