@@ -1,5 +1,7 @@
 //! Highlights what a step of an experiment refers to, and brings it to the front.
 
+use std::time::Duration;
+
 use leptos::prelude::*;
 use leptos::web_sys::Element;
 
@@ -10,6 +12,7 @@ use crate::parts::reveal::reveal;
 use model::Status;
 
 const POINTED: &str = "data-pointed";
+const RENEW_EVERY: Duration = Duration::from_millis(500);
 
 /// Follows the current step. The elements may come and go with the cluster.
 pub fn follow(
@@ -32,6 +35,15 @@ pub fn follow(
         request_animation_frame(move || point(&names, is_new));
         at
     });
+    // The map is also drawn anew when its size changes.
+    let renew = move || {
+        pointed.with_untracked(|at| {
+            if !at.is_empty() {
+                point(at, false)
+            }
+        })
+    };
+    set_interval(renew, RENEW_EVERY);
 }
 
 fn point(at: &str, is_new: bool) {

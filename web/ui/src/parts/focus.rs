@@ -13,6 +13,7 @@ use model::Status;
 
 /// Distance between an element that is scrolled into view and the edge.
 const MARGIN: f64 = 24.0;
+const LOOK_EVERY: Duration = Duration::from_millis(500);
 
 /// Focuses an element if it exists. A failure is only logged to the console.
 pub fn focus(element: Option<&impl AsRef<HtmlElement>>) {
@@ -104,6 +105,8 @@ pub fn keep(status: RwSignal<Status>) {
         status.track();
         look_when_drawn(held);
     });
+    // Buttons also disappear while no status changes, and not all browsers tell.
+    set_interval(move || look(held), LOOK_EVERY);
 }
 
 /// Waits until the page is drawn. Only then has the browser scrolled to a newly focused element,
