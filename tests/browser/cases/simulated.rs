@@ -305,8 +305,15 @@ pub async fn slow_motion(case: &Case) -> Result<()> {
 pub async fn single_events(case: &Case) -> Result<()> {
     let tab = case.open("main", "&engine=sim&nodes=3&seed=7").await?;
     let old = tab.healthy(3).await?;
-    // A node whose disk is still writing doesn't start an election.
+    // A node whose disk is still writing doesn't start an election. It stores the commit index a tick after it learns it.
     tab.agreement(3).await?;
+    let agreed_ms = time(&tab, json!({})).await?.ms;
+    eventually("the disks to finish", SOON, async || {
+        let now = time(&tab, json!({})).await?;
+        ensure!(now.ms >= agreed_ms + 500.0, "{now:?}");
+        Ok(())
+    })
+    .await?;
     time(&tab, json!({ "plays": false })).await?;
     tab.call("crash", json!([old])).await?;
     let [one, other] = others(old, 3)[..] else {
