@@ -33,6 +33,7 @@ mod foreign_messages;
 mod foreign_runs;
 mod guided;
 mod harness;
+mod idle;
 mod judge;
 mod jumps;
 mod keyboard;
@@ -186,6 +187,7 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, sides::sides_by_choosing),
     entry!(CHROMIUM, partitions::applied_once),
     entry!(CHROMIUM, partitions::paused_leader),
+    entry!(CHROMIUM, idle::idle_heartbeats),
     entry!(CHROMIUM of BOTH, timeline::look_back_at_keys),
     entry!(CHROMIUM of ALL, simulated::back_in_time),
     entry!(CHROMIUM of BOTH, simulated::links_to_runs),

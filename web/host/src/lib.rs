@@ -3,6 +3,7 @@
 //! - [`worker`]: exchanges messages with the page
 //! - [`hosting`]: takes a node's locks, opens its database and recovers its state
 //! - [`replica`]: runs the node with its database, inbox and timer
+//! - `ticks`: gives it its ticks, several at once while it is idle
 //! - [`commands`]: carries out what the page asks of a running node
 //! - [`spare`]: stands by to become the next host of a node that dies
 //! - [`succession`]: waits for the leader's death and takes over
@@ -26,6 +27,7 @@ mod sleep;
 mod spare;
 mod stopping;
 mod succession;
+mod ticks;
 mod to_page;
 pub mod worker;
 

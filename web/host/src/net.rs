@@ -1,6 +1,6 @@
 //! Sends a node's messages, and applies link faults to them.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 use std::rc::{Rc, Weak};
@@ -28,6 +28,8 @@ pub struct Net {
     cluster: String,
     node: u64,
     faults: RefCell<HashMap<u64, LinkFault>>,
+    /// Whether any link of the cluster has a fault.
+    has_faults: Cell<bool>,
     /// Channels to clients, each with the time of its last use.
     clients: RefCell<HashMap<ClientId, (Channel, f64)>>,
     links: Weak<Links>,
@@ -42,6 +44,7 @@ impl Net {
             cluster: cluster.into(),
             node,
             faults: RefCell::default(),
+            has_faults: Cell::new(false),
             clients: RefCell::default(),
             links,
             group: RefCell::default(),
@@ -53,6 +56,11 @@ impl Net {
     pub fn set_faults(&self, faults: &[FaultyLink]) {
         let mine = faults.iter().filter(|link| link.from == self.node);
         *self.faults.borrow_mut() = mine.map(|link| (link.to, link.fault)).collect();
+        self.has_faults.set(!faults.is_empty());
+    }
+
+    pub fn has_faults(&self) -> bool {
+        self.has_faults.get()
     }
 
     /// Whether a link fault drops the next envelope for this address.

@@ -1,6 +1,6 @@
 //! Publishes a node's status and events.
 //!
-//! Every tab learns at once what changes the node's role, membership or state, and its status once a second. Pages
+//! Every tab learns at once what changes the node's role, membership or state, and its status every one to three seconds. Pages
 //! that follow the node closely, because somebody looks at them, also get it when it changes, at most about ten times a
 //! second. They ask for it again and again, so the node notices when they are gone.
 
@@ -25,6 +25,8 @@ use model::{NodeStatus, State};
 const FOLLOWED_EVERY_MS: f64 = 90.0;
 /// Minimum time between two statuses for all tabs, in milliseconds.
 const EVERY_MS: f64 = 1_000.0;
+/// The same if the node was already idle at the last one.
+const IDLE_EVERY_MS: f64 = 3_000.0;
 /// The longest time that a page can ask for at once, in milliseconds.
 const FOLLOWED_MAX_MS: f64 = 10_000.0;
 
@@ -65,6 +67,8 @@ pub struct Publisher {
     sent_to_all_ms: f64,
     /// What was sent then.
     sent: Option<(NodeStatus, Activity)>,
+    /// When the node last wasn't idle.
+    busy_ms: f64,
 }
 
 impl Publisher {
@@ -98,13 +102,22 @@ impl Publisher {
             sent_ms: f64::MIN,
             sent_to_all_ms: f64::MIN,
             sent: None,
+            busy_ms: f64::MIN,
         })
     }
 
     /// Who should get the status now, although nothing important has happened.
-    pub fn due(&self) -> Option<Audience> {
+    pub fn due(&mut self, is_idle: bool) -> Option<Audience> {
         let now = clock::ticking_ms();
-        if self.wanted.now.get() || now - self.sent_to_all_ms >= EVERY_MS {
+        if !is_idle {
+            self.busy_ms = now;
+        }
+        let every_ms = if self.busy_ms < self.sent_to_all_ms - EVERY_MS {
+            IDLE_EVERY_MS
+        } else {
+            EVERY_MS
+        };
+        if self.wanted.now.get() || now - self.sent_to_all_ms >= every_ms {
             return Some(Audience::All);
         }
         let is_due = self.wanted.is_followed() && now - self.sent_ms >= FOLLOWED_EVERY_MS;

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use futures_channel::oneshot;
 use futures_util::future::select_all;
-use gloo_timers::callback::Interval;
+use gloo_timers::callback::Timeout;
 use tabraft::frame::FrameError;
 use tabraft::node::{Event, Input, Node, Output};
 use tabraft::wal::WriteBatch;
@@ -31,6 +31,8 @@ use model::host::backlog::Backlog;
 use model::host::recorder::Recorder;
 use model::host::snapshot_interval::stretched;
 use model::host::steps::Steps;
+use model::host::ticker::Ticker;
+use model::message::has_only_heartbeats;
 use model::point::{Point, What};
 use model::protocol::{Assignment, FromWorker};
 use model::{ApiError, Code};
@@ -54,9 +56,12 @@ pub(super) struct Host {
     pub(super) steps: RefCell<Steps>,
     recorder: RefCell<Recorder>,
     pub(super) succession: RefCell<Succession>,
+    pub(super) ticker: RefCell<Ticker>,
+    /// Set during the ticks that an idle node gets late.
+    pub(super) drops_heartbeats: Cell<bool>,
     /// When the current input arrived, in Unix milliseconds. This is before any message that it caused.
     turn_ms: Cell<f64>,
-    /// When the node last handled an input, on the clock that never goes back.
+    /// When the node last got its ticks, on the clock that never goes back.
     pub(super) reacted_ms: Cell<f64>,
     /// Inputs kept while the node is paused; otherwise `None`.
     pub(super) backlog: RefCell<Option<Backlog>>,
@@ -70,7 +75,7 @@ pub(super) struct Host {
 
 pub(super) struct Life {
     _inbox: Rc<Inbox>,
-    _clock: Interval,
+    pub(super) timer: Option<Timeout>,
     turn: Turn,
     _locks: Vec<Held>,
 }
@@ -110,6 +115,8 @@ impl Replica {
             steps: RefCell::default(),
             recorder: RefCell::default(),
             succession: RefCell::default(),
+            ticker: RefCell::new(Ticker::new(clock::ticking_ms(), assignment.tick_ms)),
+            drops_heartbeats: Cell::new(false),
             turn_ms: Cell::new(clock::unix_ms()),
             reacted_ms: Cell::new(clock::ticking_ms()),
             backlog: RefCell::new(None),
@@ -127,8 +134,7 @@ impl Replica {
         }
         let (me, inbox) = (self.clone(), Rc::new(inbox));
         let turn = Turn::new(move || me.input(Input::Again)).map_err(no_channel)?;
-        let me = self.clone();
-        let clock = Interval::new(self.0.tick_ms, move || me.tick());
+
         // The next host of this node takes all its locks, some of them before it reads the database.
         let lost: Vec<_> = locks.iter().map(|lock| Box::pin(lock.lost())).collect();
         let me = self.clone();
@@ -148,10 +154,11 @@ impl Replica {
             .on_closed(move |error| me.fail(error.clone().into()));
         *self.0.life.borrow_mut() = Some(Life {
             _inbox: inbox.clone(),
-            _clock: clock,
+            timer: None,
             turn,
             _locks: locks,
         });
+        self.set_timer();
         self.act();
         let me = self.clone();
         inbox.listen(move |message| me.on_message(message));
@@ -171,21 +178,6 @@ impl Replica {
         self.input_of(input, length_of(message));
     }
 
-    fn tick(&self) {
-        self.0.net.forget_clients();
-        // While paused, ignore ticks, because a frozen tab's timers don't accumulate either.
-        if self.0.backlog.borrow().is_none() {
-            self.input(Input::Tick);
-            self.0.reacted_ms.set(clock::ticking_ms());
-            // The last request may have come while an older snapshot was being written. So ask again.
-            if !self.0.awaiting_snapshot.borrow().is_empty() {
-                self.input(Input::Snapshot);
-            }
-        }
-        self.publish_points();
-        self.publish_if_due();
-    }
-
     /// Whether the node is still running.
     pub(super) fn lives(&self) -> bool {
         self.0.life.borrow().is_some()
@@ -203,9 +195,13 @@ impl Replica {
         if let Some(backlog) = &mut *self.0.backlog.borrow_mut() {
             return backlog.keep(input, bytes);
         }
-        if !self.wake() {
-            return;
+        if self.wake() {
+            self.step_on_time(input);
         }
+    }
+
+    /// Passes an input to the node, and carries out its outputs.
+    pub(super) fn step(&self, input: Input) {
         let now_ms = clock::unix_ms();
         self.0.turn_ms.set(now_ms);
         if let Input::Receive(Envelope { from, body, .. }) = &input {
@@ -219,6 +215,7 @@ impl Replica {
         self.0.node.borrow_mut().handle(input);
         self.act_after(has_stored);
     }
+
     pub(super) fn pause(&self) {
         self.0.backlog.borrow_mut().get_or_insert_default();
         self.0.recorder.borrow_mut().look(
@@ -258,6 +255,8 @@ impl Replica {
         while let Some(output) = node.poll() {
             match output {
                 Output::Persist(batch) => self.persist(batch),
+                Output::Send { body, .. }
+                    if self.0.drops_heartbeats.get() && has_only_heartbeats(&body) => {}
                 Output::Send { to, body } => {
                     let is_lost = self.0.net.loses(to);
                     let fate = if is_lost { What::Lost } else { What::Sent };
@@ -420,8 +419,12 @@ impl Replica {
         publisher.publish(audience, &report, self.state(), self.problem(), activity);
     }
 
-    fn publish_if_due(&self) {
-        let due = self.0.publisher.borrow().due();
+    pub(super) fn publish_if_due(&self) {
+        let due = self
+            .0
+            .publisher
+            .borrow_mut()
+            .due(self.0.ticker.borrow().is_idle());
         if let Some(audience) = due {
             self.publish(audience);
         }

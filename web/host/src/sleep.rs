@@ -39,10 +39,11 @@ impl Replica {
         self.ticks_in(self.slept_ms()) >= self.0.live.get().reopen_ticks
     }
 
-    /// Milliseconds since the node last handled an input.
+    /// Milliseconds since the node last got its ticks, apart from what an idle node waits on purpose.
     fn slept_ms(&self) -> f64 {
         let missed_ms = clock::missed_sleep_ms();
-        clock::ticking_ms() - self.0.reacted_ms.get() + missed_ms
+        clock::ticking_ms() - self.0.reacted_ms.get() - self.0.ticker.borrow().extra_ms()
+            + missed_ms
     }
 
     fn ticks_in(&self, ms: f64) -> u64 {

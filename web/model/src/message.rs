@@ -98,6 +98,12 @@ pub fn entries_label(first: u64, last: u64) -> String {
     }
 }
 
+/// Whether an envelope has nothing but heartbeats and their answers. Those for reads don't count.
+pub fn has_only_heartbeats(body: &Body) -> bool {
+    let is_plain = |it: &RaftMessage| is_heartbeat(it.kind) && it.context.is_empty();
+    matches!(body, Body::Raft(messages) if messages.iter().all(is_plain))
+}
+
 fn is_heartbeat(kind: RaftKind) -> bool {
     matches!(kind, RaftKind::Heartbeat | RaftKind::HeartbeatResponse)
 }

@@ -14,15 +14,23 @@ const DEATH_REST_MS: f64 = 120.0;
 /// Minimum time between two updates of each kind, in milliseconds.
 struct Tempo {
     status_ms: f64,
+    points_ms: f64,
     events_ms: f64,
 }
 
 const CALM: Tempo = Tempo {
     status_ms: 100.0,
+    points_ms: 0.0,
+    events_ms: 250.0,
+};
+const STEADY: Tempo = Tempo {
+    status_ms: 250.0,
+    points_ms: 1_000.0,
     events_ms: 250.0,
 };
 const BUSY: Tempo = Tempo {
-    status_ms: 250.0,
+    status_ms: 1_000.0,
+    points_ms: 2_000.0,
     events_ms: 1_000.0,
 };
 
@@ -30,6 +38,8 @@ const BUSY: Tempo = Tempo {
 /// below `CALM_BELOW`.
 const BUSY_FROM: f64 = 1_000.0;
 const CALM_BELOW: f64 = 500.0;
+/// From this rate on, nobody can follow single entries.
+const STEADY_FROM: f64 = 40.0;
 /// The rate is measured over at least this many milliseconds.
 const RATE_OVER_MS: f64 = 500.0;
 
@@ -38,6 +48,7 @@ const RATE_OVER_MS: f64 = 500.0;
 pub struct Effort {
     /// When the commit index was last measured, and its value.
     last: Option<(f64, u64)>,
+    is_steady: bool,
     pub busy: bool,
 }
 
@@ -51,6 +62,7 @@ impl Effort {
         }
         let rate = commit.saturating_sub(before) as f64 * 1_000.0 / over_ms;
         self.busy = rate >= if self.busy { CALM_BELOW } else { BUSY_FROM };
+        self.is_steady = rate >= STEADY_FROM;
         self.last = Some((now_ms, commit));
     }
 }
@@ -65,7 +77,7 @@ pub struct Due {
     pub work: bool,
     pub judged: bool,
     pub events: Vec<Event>,
-    pub points: bool,
+    points: bool,
     /// The election timer and votes of each node.
     pub elections: BTreeMap<u64, Election>,
     pub meter: Meter,
@@ -73,6 +85,7 @@ pub struct Due {
     /// Whether a frame is scheduled or being drawn. Whoever draws it schedules the next one.
     pub called: bool,
     status_at: f64,
+    points_at: f64,
     events_at: f64,
     /// No frame is drawn before this time. Set after a slow frame and after a death.
     pub rests_until: f64,
@@ -80,7 +93,11 @@ pub struct Due {
 
 impl Due {
     fn tempo(&self) -> &'static Tempo {
-        if self.effort.busy { &BUSY } else { &CALM }
+        match (self.effort.busy, self.effort.is_steady) {
+            (true, _) => &BUSY,
+            (_, true) => &STEADY,
+            _ => &CALM,
+        }
     }
 
     /// Returns whether a frame must be scheduled.
@@ -162,6 +179,15 @@ impl Due {
         (status, new)
     }
 
+    /// Whether to show new points together with these statuses. Otherwise they wait for later ones.
+    pub fn take_points(&mut self, now: f64) -> bool {
+        let is_due = self.points && now - self.points_at >= self.tempo().points_ms;
+        if is_due {
+            (self.points, self.points_at) = (false, now);
+        }
+        is_due
+    }
+
     /// For how many milliseconds each of the two has been due. Negative if it isn't due yet, and
     /// minus infinity if there is nothing to show.
     fn waited_ms(&self, now: f64) -> [f64; 2] {
@@ -215,9 +241,10 @@ mod tests {
     #[test]
     fn what_is_drawn_while_it_works_hard_is_drawn_less_often() {
         // Counts how often statuses are shown in five seconds, with one check per millisecond.
-        let shown = |busy: bool| {
+        let shown = |rate: u64| {
             let mut due = Due::default();
-            due.effort.busy = busy;
+            due.effort.look(0.0, &committed(0));
+            due.effort.look(1_000.0, &committed(rate));
             let is_shown = |ms: &u32| {
                 let now = f64::from(*ms);
                 due.note(&Update::Points(Vec::new()), now);
@@ -228,7 +255,7 @@ mod tests {
             };
             (10_000..15_000).filter(is_shown).count()
         };
-        assert_eq!([false, true].map(shown), [50, 20]);
+        assert_eq!([10, 100, 5_000].map(shown), [50, 20, 5]);
     }
 
     #[test]

@@ -54,8 +54,10 @@ use model::names::tab_name;
 use model::protocol::TabMessage;
 use model::{ApiError, Status, Traffic};
 
-/// How often to ask the browser which nodes are hosted, in milliseconds.
+/// How often to ask the browser which nodes are hosted, in milliseconds. While all of them run, this is
+/// rarely needed, because `deaths` notices the next change.
 const LOCKS_EVERY_MS: u32 = 250;
+const LOCKS_WHILE_ALL_RUN_MS: f64 = 5_000.0;
 
 pub struct Control {
     pub nodes: &'static Nodes,
@@ -135,7 +137,8 @@ impl Control {
 
     /// Asks the browser regularly which nodes are hosted, and notices tabs that are asleep.
     pub(crate) fn watch_locks(&'static self) {
-        let tick = || {
+        let mut queried_ms = f64::MIN;
+        let tick = move || {
             self.peers.follow_nodes();
             let here = self.local.workers.running();
             if self
@@ -146,7 +149,11 @@ impl Control {
             {
                 self.peers.retarget_and_publish();
             }
-            spawn_local(self.peers.query_locks());
+            if !self.peers.state().all_run() || ticking_ms() - queried_ms >= LOCKS_WHILE_ALL_RUN_MS
+            {
+                queried_ms = ticking_ms();
+                spawn_local(self.peers.query_locks());
+            }
         };
         Interval::new(LOCKS_EVERY_MS, tick).forget();
     }

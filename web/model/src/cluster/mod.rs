@@ -20,7 +20,7 @@ use crate::names::TabId;
 use crate::{ApiError, NodeStatus, Role, State};
 
 /// After this time without a status, a running node counts as asleep, in milliseconds. Nodes send
-/// one every second.
+/// one at least every three seconds.
 const ASLEEP_MS: f64 = 6_000.0;
 /// If two checks for that are farther apart, this tab was asleep itself.
 const OWN_SLEEP_MS: f64 = 3_000.0;
@@ -193,6 +193,11 @@ impl ClusterState {
 
     pub fn running(&self) -> impl Iterator<Item = u64> {
         self.running.iter().copied()
+    }
+
+    /// Whether every member runs, and no tab waits to take one over.
+    pub fn all_run(&self) -> bool {
+        self.awaited.is_empty() && self.members().iter().all(|id| self.is_running(*id))
     }
 
     /// Nodes that are known to have run, but no longer do.

@@ -17,6 +17,8 @@ const BURST: f64 = 300.0;
 const PER_SECOND: f64 = 100.0;
 /// What a heartbeat counts for. The leader of nine nodes has 320 of their points per second.
 const HEARTBEAT_COST: f64 = 0.25;
+/// New entries count one each, up to this. A busy node has few but large batches.
+const APPEND_COST_MAX: f64 = 32.0;
 /// A node is calm when its log hasn't changed for this long, in milliseconds.
 const CALM_MS: f64 = 300.0;
 
@@ -138,10 +140,12 @@ impl Recorder {
             state: Some(state),
         };
         let regained = (at_ms - self.last_ms) / 1_000.0 * PER_SECOND;
-        let cost = if point.is_heartbeat() {
-            HEARTBEAT_COST
-        } else {
-            1.0
+        let cost = match point.what {
+            What::Appended { first, .. } => {
+                ((state.last + 1).saturating_sub(first) as f64).clamp(1.0, APPEND_COST_MAX)
+            }
+            _ if point.is_heartbeat() => HEARTBEAT_COST,
+            _ => 1.0,
         };
         (self.last_ms, self.used) = (at_ms, (self.used - regained).max(0.0) + cost);
         if self.used > BURST && !self.is_complete {

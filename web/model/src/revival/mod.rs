@@ -37,7 +37,7 @@ const DEAD_CONNECTION: &str = "Indexed Database server lost";
 pub enum Input {
     /// Something in the [`Tab`] may have changed.
     Changed,
-    /// The browser has said which nodes run. This happens several times a second.
+    /// The browser has said which nodes run. While one doesn't, this happens several times a second.
     LocksQueried,
     /// The browser has released the lock of this node's host.
     Died(u64),

@@ -67,7 +67,7 @@ pub static ALL: [Setting; 13] = [
     Setting {
         name: "tick_ms",
         label: "Tick",
-        description: "Milliseconds per tick. The leader sends a heartbeat every tick. After 10 to 20 ticks without \
+        description: "Milliseconds per tick. The leader sends a heartbeat every tick, and fewer while idle. After 10 to 20 ticks without \
              one, a node starts an election.",
         is_live: false,
         values: Values::Number(10..=1_000, (|s| &s.tick_ms, |s| &mut s.tick_ms)),

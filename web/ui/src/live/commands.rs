@@ -9,7 +9,7 @@ use wasm_bindgen_futures::spawn_local;
 use super::{Client, Live};
 
 /// How often to ask, and the same in a room, where all devices get each question and answer.
-const EVERY: [Duration; 2] = [Duration::from_millis(400), Duration::from_secs(4)];
+const EVERY: [Duration; 2] = [Duration::from_millis(500), Duration::from_secs(4)];
 
 pub fn follow(client: Client, live: Live) {
     let is_asking = StoredValue::new(false);

@@ -60,7 +60,7 @@ pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl F
     live.record();
     set_interval(
         move || live.record(),
-        Duration::from_millis(EVERY_MS as u64),
+        Duration::from_millis(2 * EVERY_MS as u64),
     );
     let metered = updates.clone();
     set_interval(move || metered.measure_pace(), PACE_EVERY);
@@ -157,6 +157,16 @@ impl Updates {
             // The tab may be hidden by then.
             set_timeout(|| self.schedule(), Duration::from_millis(wait_ms as u64));
         } else {
+            set_timeout(|| self.request_frame(), Duration::ZERO);
+        }
+    }
+
+    /// Even an empty frame wakes several threads of the browser. So the statuses of an idle cluster get none.
+    fn request_frame(self: Rc<Self>) {
+        let is_same = self.cluster.kind.status() == *self.live.status.read_untracked();
+        if is_same || document().hidden() {
+            self.on_frame();
+        } else {
             request_animation_frame(|| self.on_frame());
         }
     }
@@ -198,7 +208,7 @@ impl Updates {
         let (work, verdict) = (take(&mut due.work), take(&mut due.judged));
         // Forget nodes that are gone.
         due.elections.retain(|id, _| ids.contains(id));
-        let (timers, has_points) = (due.elections.clone(), status && take(&mut due.points));
+        let timers = due.elections.clone();
         drop(due);
 
         set_if_changed(live.timers, timers);
@@ -228,6 +238,7 @@ impl Updates {
         if verdict {
             self.set_verdict(cluster.data.verdict());
         }
+        let has_points = status && self.due.borrow_mut().take_points(now);
         if has_points || status && live.history.read_value().infers_points {
             live.recorded.notify();
         }

@@ -22,6 +22,7 @@ use leptos::prelude::*;
 
 use self::charts::{Charts, Times};
 use self::scrub::Pointer;
+use crate::live::Live;
 use crate::parts::program;
 use crate::parts::time::time_of_day;
 use crate::parts::visibility::in_sight;
@@ -35,6 +36,8 @@ use view_model::timeline::picture::Picture;
 const DRAW_EVERY: Duration = Duration::from_millis(500);
 /// The same while the cluster is busy, in milliseconds.
 const DRAW_EVERY_BUSY_MS: f64 = 2_000.0;
+/// The same while nothing but the time changes.
+const DRAW_EVERY_IDLE_MS: f64 = 4_000.0;
 /// Redraw only when time has moved on by this share of the width, because less wouldn't be visible.
 const PIXEL: f64 = 1.0 / 600.0;
 
@@ -47,7 +50,7 @@ pub struct View {
 }
 
 impl View {
-    pub fn new(player: Player, busy: RwSignal<bool>) -> Self {
+    pub fn new(player: Player, live: Live) -> Self {
         let (zoom, picture) = (
             RwSignal::new(Zoom::Minutes10),
             RwSignal::new(Picture::default()),
@@ -93,19 +96,31 @@ impl View {
                 zoom.set(Zoom::All);
             }
         });
+        let has_news = StoredValue::new(true);
+        Effect::new(move |_| {
+            live.status.track();
+            live.faults.track();
+            live.events.track();
+            live.pace.track();
+            is_shown.track();
+            live.virtual_time.with(|_| ());
+            has_news.set_value(true);
+        });
         let tick = move || {
             // While the past is shown, the timeline stands still.
             let stands = untrack(|| player.shown.is_past());
             let span = picture.with_untracked(|p| p.span);
-            let least_ms = match busy.get_untracked() {
-                true => DRAW_EVERY_BUSY_MS,
-                false => 0.0,
+            let least_ms = match (live.busy.get_untracked(), has_news.get_value()) {
+                (true, _) => DRAW_EVERY_BUSY_MS,
+                (_, true) => 0.0,
+                (_, false) => DRAW_EVERY_IDLE_MS,
             };
             let gone_on =
                 clock::cluster_ms() - span.to_ms >= least_ms.max(span.length_ms() * PIXEL);
             // Until a node is drawn, the panel doesn't have its final height.
             let no_node = picture.with_untracked(|p| p.rows.len() < 2);
             if !stands && (no_node || (gone_on && !document().hidden())) {
+                has_news.set_value(false);
                 draw();
             }
         };

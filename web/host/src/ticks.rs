@@ -1,0 +1,74 @@
+//! Gives the node its ticks, when the [`Ticker`](model::host::ticker::Ticker) says so.
+
+use gloo_timers::callback::Timeout;
+use tabraft::node::Input;
+
+use super::replica::Replica;
+use browser::clock::ticking_ms;
+use model::host::ticker::Awaited;
+use model::message::has_only_heartbeats;
+
+impl Replica {
+    pub(super) fn set_timer(&self) {
+        // With lossy links, fewer heartbeats would mean more elections.
+        let may_wait = !self.0.net.has_faults() && self.0.backlog.borrow().is_none();
+        let awaited = match may_wait {
+            true => Awaited::by(&self.0.node.borrow()),
+            false => Awaited::Tick,
+        };
+        let wait_ms = self.0.ticker.borrow_mut().plan(ticking_ms(), awaited);
+        let me = self.clone();
+        if let Some(life) = &mut *self.0.life.borrow_mut() {
+            life.timer = Some(Timeout::new(wait_ms, move || me.on_timer()));
+        }
+    }
+
+    fn on_timer(&self) {
+        // While paused, ignore ticks, because a frozen tab's timers don't accumulate either.
+        let runs = self.0.backlog.borrow().is_none() && self.lives() && self.wake();
+        let ticks = self.0.ticker.borrow_mut().on_timer(ticking_ms());
+        if runs {
+            self.tick_silently(ticks - 1);
+            self.step(Input::Tick);
+            // The last request may have come while an older snapshot was being written. So ask again.
+            if !self.0.awaiting_snapshot.borrow().is_empty() {
+                self.input(Input::Snapshot);
+            }
+        }
+        self.after_ticks();
+    }
+
+    /// Handles an input. If the node is idle, it first gets the ticks that it is owed.
+    pub(super) fn step_on_time(&self, input: Input) {
+        let is_heartbeat = matches!(&input, Input::Receive(it) if has_only_heartbeats(&it.body));
+        let mut ticker = self.0.ticker.borrow_mut();
+        // An answer must not put off a leader's next heartbeat.
+        let is_answer = is_heartbeat && self.0.node.borrow().is_leader();
+        let owed = (ticker.is_idle() && !is_answer).then(|| ticker.catch_up(ticking_ms()));
+        if !is_heartbeat {
+            ticker.on_activity();
+        }
+        drop(ticker);
+        let Some(owed) = owed else {
+            return self.step(input);
+        };
+        self.tick_silently(owed);
+        self.step(input);
+        self.after_ticks();
+    }
+
+    /// Gives ticks whose heartbeats aren't sent.
+    fn tick_silently(&self, ticks: u32) {
+        self.0.reacted_ms.set(ticking_ms());
+        self.0.drops_heartbeats.set(true);
+        (0..ticks).for_each(|_| self.step(Input::Tick));
+        self.0.drops_heartbeats.set(false);
+    }
+
+    fn after_ticks(&self) {
+        self.0.net.forget_clients();
+        self.publish_points();
+        self.publish_if_due();
+        self.set_timer();
+    }
+}

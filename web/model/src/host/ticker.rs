@@ -1,0 +1,167 @@
+//! When a node gets its ticks.
+//!
+//! Waking a worker costs more than a tick does. So an idle node gets several ticks at
+//! once, and of a leader's heartbeats only the last is sent. Before an idle node handles an
+//! input, it gets the ticks that it is owed. So its timers run as fast as ever.
+
+use std::ops::RangeInclusive;
+
+use tabraft::node::Node;
+
+/// The time between two heartbeats of an idle leader, in milliseconds.
+const HEARTBEAT_MS: u32 = 200;
+/// Shorter ticks would leave too little of the election timeout, and longer ones are rare enough.
+const IDLE_TICK_MS: RangeInclusive<u32> = 50..=100;
+/// A node is idle after this many ticks with nothing but heartbeats.
+const IDLE_TICKS: u32 = 20;
+/// How many ticks an idle follower waits beyond the next heartbeat.
+const SPARE_TICKS: u32 = 2;
+
+/// What a node waits for.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Awaited {
+    Tick,
+    /// It leads, and has only heartbeats to send.
+    OwnHeartbeat,
+    /// It has just heard from its leader.
+    LeadersHeartbeat,
+}
+
+impl Awaited {
+    pub fn by(node: &Node) -> Self {
+        if node.is_leader() {
+            Self::OwnHeartbeat
+        } else if node.leader() != 0 && node.election().elapsed == 0 {
+            Self::LeadersHeartbeat
+        } else {
+            Self::Tick
+        }
+    }
+}
+
+/// Times are in milliseconds. Ticks keep their phase, because followers that ticked in step would
+/// split more votes.
+pub struct Ticker {
+    tick_ms: u32,
+    next_ms: f64,
+    /// How many ticks the timer waits for.
+    planned: u32,
+    idle_ticks: u32,
+}
+
+impl Ticker {
+    pub fn new(now_ms: f64, tick_ms: u32) -> Self {
+        Self {
+            tick_ms,
+            next_ms: now_ms + f64::from(tick_ms),
+            planned: 1,
+            idle_ticks: 0,
+        }
+    }
+
+    pub fn is_idle(&self) -> bool {
+        self.idle_ticks >= IDLE_TICKS && IDLE_TICK_MS.contains(&self.tick_ms)
+    }
+
+    /// Notes an input other than a tick, a heartbeat or its answer.
+    pub fn on_activity(&mut self) {
+        self.idle_ticks = 0;
+    }
+
+    /// How much later than a single tick the timer fires.
+    pub fn extra_ms(&self) -> f64 {
+        f64::from((self.planned - 1) * self.tick_ms)
+    }
+
+    /// Returns how long the timer must wait.
+    pub fn plan(&mut self, now_ms: f64, awaited: Awaited) -> u32 {
+        let heartbeat_ticks = HEARTBEAT_MS / self.tick_ms;
+        self.planned = match awaited {
+            Awaited::OwnHeartbeat if self.is_idle() => heartbeat_ticks,
+            Awaited::LeadersHeartbeat if self.is_idle() => heartbeat_ticks + SPARE_TICKS,
+            _ => 1,
+        };
+        (self.next_ms + self.extra_ms() - now_ms).round() as u32
+    }
+
+    /// Returns the ticks to give when the timer fires. A late timer doesn't make up for lost time.
+    pub fn on_timer(&mut self, now_ms: f64) -> u32 {
+        self.advance(self.passed(now_ms).max(self.planned))
+    }
+
+    /// Returns the ticks that are owed before the timer fires.
+    pub fn catch_up(&mut self, now_ms: f64) -> u32 {
+        self.advance(self.passed(now_ms))
+    }
+
+    fn passed(&self, now_ms: f64) -> u32 {
+        ((now_ms - self.next_ms) / f64::from(self.tick_ms) + 1.0) as u32
+    }
+
+    fn advance(&mut self, passed: u32) -> u32 {
+        let ticks = passed.min(std::mem::replace(&mut self.planned, 1));
+        self.next_ms += f64::from(passed) * f64::from(self.tick_ms);
+        self.idle_ticks = self.idle_ticks.saturating_add(ticks);
+        ticks
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Lets the timer fire until `end_ms`. Returns how often it did, and the ticks.
+    fn run(ticker: &mut Ticker, mut now_ms: f64, end_ms: f64, awaited: Awaited) -> (u32, u32) {
+        let (mut fired, mut ticks) = (0, 0);
+        while now_ms < end_ms {
+            now_ms += f64::from(ticker.plan(now_ms, awaited));
+            (fired, ticks) = (fired + 1, ticks + ticker.on_timer(now_ms));
+        }
+        (fired, ticks)
+    }
+
+    /// A ticker at 1,000 ms.
+    fn idle() -> Ticker {
+        let mut ticker = Ticker::new(0.0, 50);
+        assert_eq!(run(&mut ticker, 0.0, 1e3, Awaited::OwnHeartbeat), (20, 20));
+        ticker
+    }
+
+    #[test]
+    fn an_idle_leader_gets_all_ticks_in_fewer_turns() {
+        let mut ticker = idle();
+        assert_eq!(run(&mut ticker, 1e3, 2e3, Awaited::OwnHeartbeat), (5, 20));
+        ticker.on_activity();
+        assert_eq!(run(&mut ticker, 2e3, 3e3, Awaited::OwnHeartbeat), (20, 20));
+    }
+
+    #[test]
+    fn a_follower_keeps_its_phase_and_times_out_as_early_as_ever() {
+        let mut ticker = idle();
+        assert_eq!(ticker.plan(1_000.0, Awaited::LeadersHeartbeat), 300);
+        assert_eq!(ticker.catch_up(1_220.0), 4);
+        assert_eq!(ticker.plan(1_220.0, Awaited::LeadersHeartbeat), 280);
+        assert_eq!(ticker.on_timer(1_500.0), 6);
+        assert_eq!(run(&mut ticker, 1_500.0, 1_700.0, Awaited::Tick), (4, 4));
+    }
+
+    #[test]
+    fn time_asleep_gives_no_ticks() {
+        let mut ticker = idle();
+        ticker.plan(1_000.0, Awaited::LeadersHeartbeat);
+        assert_eq!(ticker.catch_up(60_010.0), 6);
+        assert_eq!(ticker.plan(60_010.0, Awaited::Tick), 40);
+        assert_eq!(ticker.on_timer(90_000.0), 1);
+    }
+
+    #[test]
+    fn very_short_and_long_ticks_come_one_by_one() {
+        for tick_ms in [10, 1_000] {
+            let (mut ticker, end_ms) = (Ticker::new(0.0, tick_ms), f64::from(100 * tick_ms));
+            assert_eq!(
+                run(&mut ticker, 0.0, end_ms, Awaited::OwnHeartbeat),
+                (100, 100)
+            );
+        }
+    }
+}
