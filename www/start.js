@@ -4,7 +4,8 @@ const meta = (name) => document.querySelector(`meta[name=${name}]`);
 const build = meta("build").content;
 const program = meta("program");
 const here = (name) => new URL(name, document.baseURI);
-const room = new URLSearchParams(location.search).get("room");
+const parameters = new URLSearchParams(location.search);
+const room = parameters.get("room");
 
 let completed;
 const whole = new Promise((done) => (completed = done));
@@ -20,6 +21,20 @@ async function compile(address) {
   if (!response.ok) throw new Error(`The server answers ${response.status}.`);
   const streams = response.headers.get("content-type") === "application/wasm";
   return streams ? WebAssembly.compileStreaming(response) : WebAssembly.compile(await response.arrayBuffer());
+}
+
+let workerProgram;
+/// The workers' program, compiled once for all of them: workers/connection.rs
+globalThis.tabraftWorkerProgram = (address) => (workerProgram ??= compile(address));
+
+/// Loads the workers' files while the page's program starts, if this page will probably host nodes.
+function preloadWorkers() {
+  if (!build || ["engine", "etcd", "room", "host"].some((name) => parameters.has(name))) return;
+  // The workers report what is wrong with them.
+  tabraftWorkerProgram(here(`worker_bg.wasm?build=${build}`)).catch(() => {});
+  for (const name of ["worker_loader.js", "worker.js"]) {
+    fetch(here(`${name}?build=${build}`)).then((response) => response.blob()).catch(() => {});
+  }
 }
 
 /// Whether the whole program must be there before it starts. Otherwise, rest.js may have to make a synchronous request.
@@ -49,7 +64,7 @@ async function open() {
   // Compile it while its JavaScript is loading.
   const compiled = compile(here(program.dataset.wasm));
   const loaded = import(here(program.content));
-  compiled.catch(() => {});
+  compiled.then(preloadWorkers, () => {});
   try {
     // Let the browser open its database storage in the meantime.
     self.indexedDB?.databases?.().catch(() => {});

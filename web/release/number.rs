@@ -7,7 +7,7 @@ use std::path::Path;
 use anyhow::{Context, Result, ensure};
 use sha2::{Digest, Sha256};
 
-const PAGE: &str = "index.html";
+pub(crate) const PAGE: &str = "index.html";
 const SERVICE_WORKER: &str = "sw.js";
 /// A page needs the simulation only if somebody asks for it, and a room needs its server anyway.
 /// The types are for editors.
@@ -41,7 +41,7 @@ pub fn number(folder: &Path) -> Result<String> {
     Ok(number)
 }
 
-fn digest(content: impl AsRef<[u8]>) -> String {
+pub(crate) fn digest(content: impl AsRef<[u8]>) -> String {
     format!("{:x}", Sha256::digest(content))
 }
 

@@ -37,7 +37,7 @@ impl Build {
     pub fn another(&self, folder: &Path, edition: &str) -> Result<Self> {
         copy(&self.folder, folder)?;
         let page = fs::read_to_string(folder.join("index.html"))?;
-        let program = between(&page, "href=\"./app-", ".js\"")?;
+        let program = between(&page, "content=\"./app-", ".js\"")?;
         let renamed = format!("{program}{edition}");
         for end in [".js", "_bg.wasm", "_rest.wasm"] {
             let from = folder.join(format!("app-{program}{end}"));

@@ -1,43 +1,31 @@
 //! Starts a worker, and exchanges messages with it.
 
-use js_sys::{Object, Promise, Reflect, WebAssembly};
+use js_sys::{Object, Promise, Reflect};
 use serde::Serialize;
 use wasm_bindgen::prelude::*;
-use wasm_bindgen_futures::{JsFuture, future_to_promise, spawn_local};
-use web_sys::{ErrorEvent, MessageEvent, Response, Worker, WorkerOptions, WorkerType};
+use wasm_bindgen_futures::{JsFuture, spawn_local};
+use web_sys::{ErrorEvent, MessageEvent, Worker, WorkerOptions, WorkerType};
 
 use crate::error::{browser_error, warn_if_failed};
 use crate::page::files;
 use model::protocol::{BUILD, FromWorker, ToWorker};
 use model::{ApiError, Code};
 
-thread_local! {
-    /// The workers' program, compiled once for all of them.
-    static PROGRAM: Promise = compile();
+#[wasm_bindgen]
+extern "C" {
+    /// From `www/start.js`.
+    #[wasm_bindgen(js_name = tabraftWorkerProgram)]
+    fn worker_program(address: &str) -> Promise;
 }
 
-fn compile() -> Promise {
-    future_to_promise(async {
-        let window = web_sys::window().ok_or("there is no window")?;
-        let response = window.fetch_with_str(&files::address("worker_bg.wasm"));
-        let response: Response = JsFuture::from(response).await?.unchecked_into();
-        if !response.ok() {
-            return Err(format!("the server answers {}", response.status()).into());
-        }
-        // Browsers compile while downloading only if the server declares the file as WebAssembly.
-        let kind = response.headers().get("content-type")?;
-        let compiled = if kind.as_deref() == Some("application/wasm") {
-            WebAssembly::compile_streaming(&Promise::resolve(&JsValue::from(response)))
-        } else {
-            WebAssembly::compile(&JsFuture::from(response.array_buffer()?).await?)
-        };
-        JsFuture::from(compiled).await
-    })
+/// The workers' program, compiled once for all of them.
+fn program() -> JsFuture {
+    worker_program(&files::address("worker_bg.wasm")).into()
 }
 
 /// Starts loading and compiling the workers' program, unless that has already been started.
 pub fn load_program() {
-    let program = JsFuture::from(PROGRAM.with(Promise::clone));
+    let program = program();
     // If this fails, the workers try it themselves and report the error.
     spawn_local(async move { drop(program.await) });
 }
@@ -60,7 +48,7 @@ impl Connection {
             &worker,
             &["worker_loader.js", "worker.js", "worker_bg.wasm"],
         );
-        let (program, receiver) = (JsFuture::from(PROGRAM.with(Promise::clone)), worker.clone());
+        let (program, receiver) = (program(), worker.clone());
         spawn_local(async move {
             let message = Object::new();
             // Otherwise the worker loads the program itself, and reports what is wrong.
