@@ -190,7 +190,7 @@ fuzz: setup-rust ## Fuzz everything that reads bytes from outside (FUZZ_SECONDS=
 # Optimized like a release, but faster to build. The etcd client must be fast, because it is part of the
 # measurement.
 .PHONY: bench
-bench: ## Measure tabraft, etcd, Dexie and plain IndexedDB (QUICK=1, PARTS="floor tabs")
+bench: ## Measure tabraft, the limit of the browser and etcd (QUICK=1, PARTS="limit failover", PARTS=grid)
 	@web/setup.sh bench
 	@[ -n "$${TABRAFT_DIST:-}" ] || $(MAKE) build
 	@cargo run --profile measure -p tabraft-bench -- $(if $(QUICK),--quick) $(PARTS)

@@ -68,7 +68,7 @@ pub struct Shape {
 pub const SIZES: [u64; 4] = [16, 256, 4 << 10, 64 << 10];
 pub const IN_FLIGHT: [u64; 5] = [1, 16, 64, 256, 1024];
 
-/// The shape that most goals refer to.
+/// The shape that most figures refer to.
 pub const BUSY: Shape = Shape {
     op: Op::Put,
     value_bytes: 256,
@@ -91,7 +91,7 @@ impl Shape {
     }
 }
 
-/// All shapes. `quick` leaves out those that no goal needs. Without `reads`, there are only puts.
+/// All shapes. `quick` leaves out those that the summary has no use for. Without `reads`, there are only puts.
 pub fn shapes(quick: bool, reads: bool) -> Vec<Shape> {
     let ops: &[Op] = if reads {
         &[Op::Put, Op::Get, Op::Mix]

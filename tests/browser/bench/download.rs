@@ -1,17 +1,21 @@
 //! Measures what a new visitor waits for: the download, and the first load of the page.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result};
+use axum::http::{HeaderName, StatusCode, header};
+use axum::response::IntoResponse;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use tabraft_browser_tests::case::{Case, dist};
+use tabraft_browser_tests::server::{MOUNT, headers};
 use tabraft_browser_tests::tab::Tab;
 use tabraft_browser_tests::wait::{SOON, eventually};
 
 use crate::cell::median;
+use crate::network::Proxy;
 use crate::options::Options;
 use crate::stage::play;
 
@@ -26,9 +30,26 @@ pub struct Download {
     /// with three nodes, all in this tab. The files come uncompressed from loopback.
     pub first_write_ms: f64,
     pub first_writes_ms: Vec<f64>,
+    /// The same at 10 Mbit/s and 50 ms, with brotli.
+    #[serde(default)]
+    pub slow: Vec<Opening>,
+}
+
+/// Times since the navigation.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Opening {
+    pub picture_ms: f64,
+    pub write_ms: f64,
+    /// The page's requests, each with its beginning and end.
+    pub requests: Vec<(String, f64, f64)>,
 }
 
 impl Download {
+    pub fn slow_ms(&self, of: fn(&Opening) -> f64) -> Option<f64> {
+        median(self.slow.iter().map(of))
+    }
+
     /// The compressed size of what a visitor needs for the first write.
     pub fn brotli_bytes(&self) -> u64 {
         let is_needed = |it: &&File| self.needed.contains(&*it.path.to_string_lossy());
@@ -40,11 +61,12 @@ impl Download {
 pub async fn measure(options: &Options) -> Result<Download> {
     let mut files = vec![];
     add(&dist(), &mut files)?;
-    let mut first_writes_ms = vec![];
+    let (mut first_writes_ms, mut slow) = (vec![], vec![]);
     let mut needed: Option<BTreeSet<String>> = None;
     for _ in 0..options.runs.max(3) {
-        let (took_ms, requested) = play(first_write).await?;
-        first_writes_ms.push(took_ms);
+        let (opening, requested) = play(open_on_loopback).await?;
+        first_writes_ms.push(opening.write_ms);
+        slow.push(play(async |case| open_slowly(case, &files).await).await?);
         // A slow run may already have loaded more.
         needed = Some(match needed {
             Some(before) => before.intersection(&requested).cloned().collect(),
@@ -57,6 +79,7 @@ pub async fn measure(options: &Options) -> Result<Download> {
         first_write_ms: median(first_writes_ms.iter().copied())
             .context("the page wasn't loaded")?,
         first_writes_ms,
+        slow,
     })
 }
 
@@ -66,6 +89,8 @@ pub struct File {
     pub path: PathBuf,
     pub bytes: u64,
     pub brotli_bytes: u64,
+    #[serde(skip)]
+    brotli: Vec<u8>,
 }
 
 /// Compresses each file separately with the best quality, as a server sends it.
@@ -86,39 +111,57 @@ fn add(folder: &Path, files: &mut Vec<File>) -> Result<()> {
             bytes: bytes.len() as u64,
             // A server sends a file uncompressed if compression would make it larger.
             brotli_bytes: packed.len().min(bytes.len()) as u64,
+            brotli: packed,
         });
     }
     Ok(())
 }
 
-/// Loads the page once. Returns the time of the first write, and which files were requested until then. The page's clock
-/// starts with the navigation.
-async fn first_write(case: &Case) -> Result<(f64, BTreeSet<String>)> {
+/// Files may be cached for ten minutes, as on GitHub Pages.
+const HEADERS: [(HeaderName, &str); 2] = [
+    (header::CONTENT_ENCODING, "br"),
+    (header::CACHE_CONTROL, "max-age=600"),
+];
+const QUERY: &str = "?nodes=3";
+
+/// Also returns which files were requested until the first write.
+async fn open_on_loopback(case: &Case) -> Result<(Opening, BTreeSet<String>)> {
+    let opening = open(case, &case.server.page(QUERY)).await?;
+    Ok((opening, case.server.served().into_iter().collect()))
+}
+
+async fn open_slowly(case: &Case, files: &[File]) -> Result<Opening> {
+    let named = |it: &File| (it.path.to_string_lossy().into_owned(), it.brotli.clone());
+    let files: BTreeMap<String, Vec<u8>> = files.iter().map(named).collect();
+    case.server.behave(move |path, _| {
+        let name = path
+            .strip_prefix(MOUNT)
+            .filter(|it| !it.is_empty())
+            .unwrap_or("index.html");
+        Some(match files.get(name) {
+            Some(file) => (headers(name), HEADERS, file.clone()).into_response(),
+            None => StatusCode::NOT_FOUND.into_response(),
+        })
+    });
+    let proxy = Proxy::start(case.server.address()).await?;
+    open(case, &format!("http://{}{MOUNT}{QUERY}", proxy.address)).await
+}
+
+/// Loads the page once, and writes as soon as possible. The page's clock starts with the navigation.
+async fn open(case: &Case, url: &str) -> Result<Opening> {
     let tab = Tab::open_blank(&case.browser).await?;
     {
         let driver = case.browser.driver_at(&tab.window).await?;
-        let script = "let api;\
-            Object.defineProperty(window, 'tabraft', {\
-              configurable: true,\
-              get: () => api,\
-              set: (it) => {\
-                api = it;\
-                api.ready.then(() => api.put('first', '1', { timeoutMs: 30000 })).then(\
-                  () => { window.firstWriteMs = performance.now(); });\
-              },\
-            })";
-        let source = json!({ "source": script });
+        let source = json!({ "source": include_str!("opening.js") });
         let cdp = driver.cdp();
         cdp.send_raw("Page.enable", json!({})).await?;
         cdp.send_raw("Page.addScriptToEvaluateOnNewDocument", source)
             .await?;
-        driver.goto(case.url("cold", "&nodes=3&host=auto")).await?;
+        driver.goto(url).await?;
     }
-    let first = eventually("the first write", SOON, async || {
-        let look = "return window.firstWriteMs ?? null";
-        let told: Option<f64> = tab.eval(look, Value::Null).await?;
+    eventually("the first write", SOON, async || {
+        let told: Option<Opening> = tab.eval("return await window.opening", Value::Null).await?;
         told.context("it isn't there yet")
     })
-    .await?;
-    Ok((first, case.server.served().into_iter().collect()))
+    .await
 }

@@ -105,8 +105,7 @@ pub async fn of_renderers(
     progress: &Progress,
 ) -> Result<(Downtimes, Check)> {
     let mut stage = Stage::tabs(case, 3, Durability::Strict, "").await?;
-    // Reopening a tab takes seconds, so fewer kills are enough.
-    let kills = options.kills.min(50);
+    let kills = options.slow_kills();
     begin(&stage.client).await?;
     let mut others = vec![renderer(&stage, &stage.client).await?];
     let mut pids = vec![];
@@ -177,7 +176,8 @@ async fn begin(client: &Tab) -> Result<()> {
         include_str!("failover.js")
     );
     client.run(body, json!(IN_FLIGHT)).await?;
-    Ok(())
+    // Otherwise the first term would count as the next one.
+    client.until("harness.failover.term > 0").await
 }
 
 /// Stops the client. Returns the number of acknowledged writes and of their keys.

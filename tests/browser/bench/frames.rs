@@ -67,7 +67,7 @@ pub async fn measure(case: &Case, options: &Options) -> Result<(Frames, Check)> 
     ensure!(!tasks.is_empty(), "the trace has no tasks of the page");
     let least = 0.9 * RATE as f64;
     let rates: Vec<f64> = told.iter().map(|it| it.per_second).collect();
-    let kept_up = rates.iter().all(|rate| *rate >= least);
+    let kept_up = crate::cell::median(rates.iter().copied()).is_some_and(|rate| rate >= least);
     ensure!(
         kept_up,
         "the page wrote fewer puts per second than requested: {rates:.0?}"

@@ -7,10 +7,10 @@ use tabraft_browser_tests::case::Case;
 use tabraft_browser_tests::tab::Tab;
 
 use crate::cell::{BUSY, Durability, Figures, median};
-use crate::goals::figure;
 use crate::options::Options;
 use crate::report::Progress;
 use crate::stage::{Beside, Check, Stage};
+use crate::summary::figure;
 use crate::tabraft;
 
 /// Makes a page without views.

@@ -1,11 +1,10 @@
-//! Compares tabraft with its theoretical floor, with what a page would do without it, and with etcd, in one
+//! Compares tabraft with the limit of the browser, with etcd, and with what a page would do without it, in one
 //! run on one machine: `make bench`. `docs/speed.md` explains the figures.
 //!
-//! - [`floor`]: the time that the browser itself needs
-//! - [`tabraft`], [`databases`], [`etcd`]: the same load for each of them
+//! - [`tabraft`], [`limit`], [`etcd`], [`databases`]: the same load for each of them
+//! - [`turns`]: runs the first three in turns
 //! - [`failover`], [`restart`], [`long`], [`hidden`], [`front`], [`frames`], [`work`], [`download`]: everything else
-//!   that has a goal
-//! - [`cell`], [`results`], [`goals`]: the figures; [`report`]: prints them
+//! - [`cell`], [`results`], [`summary`]: the figures; [`report`]: prints them
 //! - [`stage`]: opens browsers and tabs, and checks the benchmark against the cluster
 
 mod cell;
@@ -13,19 +12,21 @@ mod databases;
 mod download;
 mod etcd;
 mod failover;
-mod floor;
 mod frames;
 mod front;
-mod goals;
 mod hidden;
+mod limit;
 mod long;
 mod machine;
+mod network;
 mod options;
 mod report;
 mod restart;
 mod results;
 mod stage;
+mod summary;
 mod tabraft;
+mod turns;
 mod work;
 
 use std::path::Path;
@@ -88,7 +89,7 @@ impl Bench {
 
     async fn part(&mut self, part: &str) -> Result<()> {
         match part {
-            "floor" => self.floor().await,
+            "limit" => self.turns().await,
             "etcd" => self.etcd().await,
             "tabs" => self.tabraft(&[Who::ThreeTabs]).await,
             "one-tab" => self.tabraft(&[Who::OneTab]).await,
@@ -107,14 +108,11 @@ impl Bench {
         }
     }
 
-    async fn floor(&mut self) -> Result<()> {
-        let floor = play(async |case| floor::measure(case, &self.options).await).await?;
-        self.progress.say(&format!(
-            "round trips {:.2} and {:.2} ms, transaction {:.2} ms: floor {:.2} ms; in one piece {:.2} ms",
-            floor.page_round_trip_ms, floor.worker_round_trip_ms, floor.transaction_ms,
-            floor.sum_ms, floor.way_ms
-        ));
-        self.all.floor = Some(floor);
+    async fn turns(&mut self) -> Result<()> {
+        let has_etcd = self.all.machine.etcd.is_some();
+        let (rounds, checks) = turns::measure(&self.options, has_etcd, &self.progress).await?;
+        self.all.rounds = rounds;
+        self.all.checks.extend(checks);
         Ok(())
     }
 
@@ -283,7 +281,7 @@ impl Bench {
     fn end(mut self) -> Result<()> {
         self.all.seconds = self.progress.seconds();
         self.all.machine.load_after = machine::load();
-        self.all.goals = goals::goals(&self.all);
+
         let folder = workspace().join("target/bench");
         std::fs::create_dir_all(&folder)?;
         let name = self.all.machine.date.replace(':', "-");

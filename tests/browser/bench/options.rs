@@ -8,14 +8,17 @@ use tabraft_browser_tests::runner::number_from;
 #[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Options {
-    /// Whether to measure only the cells that the goals need.
+    /// Whether to measure less of everything.
     pub quick: bool,
-    /// The parts to measure. If empty, all are.
+    /// The parts to measure. If empty, all but the [`GRID`].
     pub only: Vec<String>,
     /// `BENCH_SECONDS`: how long each run of a cell is measured.
     pub run_ms: u64,
     /// `BENCH_RUNS`: the number of runs per cell.
     pub runs: u64,
+    /// `BENCH_ROUNDS`: how many turns the limit, tabraft and etcd each get.
+    #[serde(default)]
+    pub rounds: u64,
     /// `BENCH_KILLS`: the number of deaths of each kind.
     pub kills: u64,
     /// `BENCH_WRITES`: the number of writes in the long run.
@@ -28,7 +31,10 @@ pub struct Options {
 
 /// The names of the parts, with descriptions.
 pub const PARTS: [(&str, &str); 15] = [
-    ("floor", "the floor of this browser"),
+    (
+        "limit",
+        "the limit of this browser, tabraft and etcd, in turns",
+    ),
     ("etcd", "etcd, three processes"),
     (
         "tabs",
@@ -51,15 +57,20 @@ pub const PARTS: [(&str, &str); 15] = [
     ("work", "the work behind a put, and behind an idle cluster"),
 ];
 
+/// The parts that measure all sizes and loads. They take an hour, so they run only on request.
+const GRID: [&str; 6] = ["etcd", "tabs", "one-tab", "plain", "dexie", "nodes"];
+
 impl Options {
     pub fn parse(arguments: impl Iterator<Item = String>) -> Result<Self> {
         let (mut quick, mut only) = (false, vec![]);
         for argument in arguments {
             match argument.as_str() {
                 "--quick" => quick = true,
+                "grid" => only.extend(GRID.map(str::to_owned)),
+                "floor" => only.push("limit".to_owned()),
                 part if PARTS.iter().any(|it| it.0 == part) => only.push(argument),
                 other => bail!(
-                    "unknown argument: {other}; expected --quick, --publish FILE, or a part: {}",
+                    "unknown argument: {other}; expected --quick, --publish FILE, grid, or a part: {}",
                     PARTS.map(|it| it.0).join(", ")
                 ),
             }
@@ -74,15 +85,21 @@ impl Options {
             only,
             run_ms: (seconds * 1_000.0) as u64,
             runs: number_from("BENCH_RUNS", 3)?.max(1),
-            kills: number_from("BENCH_KILLS", usual(200, 20))?,
-            writes: number_from("BENCH_WRITES", usual(1_000_000, 100_000))?.max(1_000),
+            rounds: number_from("BENCH_ROUNDS", usual(7, 3))?.max(1),
+            kills: number_from("BENCH_KILLS", usual(60, 20))?,
+            writes: number_from("BENCH_WRITES", usual(300_000, 100_000))?.max(1_000),
             entries: number_from("BENCH_ENTRIES", 100_000)?.max(1),
-            hidden_seconds: number_from("BENCH_HIDDEN_SECONDS", usual(300, 30))?.max(1),
+            hidden_seconds: number_from("BENCH_HIDDEN_SECONDS", usual(30, 10))?.max(1),
         })
     }
 
     pub fn wants(&self, part: &str) -> bool {
-        self.only.is_empty() || self.only.iter().any(|it| it == part)
+        self.only.is_empty() && !GRID.contains(&part) || self.only.iter().any(|it| it == part)
+    }
+
+    /// The number of deaths after which it takes seconds to go on.
+    pub fn slow_kills(&self) -> u64 {
+        self.kills.div_ceil(6)
     }
 
     /// How long each run warms up before it is measured.

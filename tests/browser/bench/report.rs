@@ -8,8 +8,8 @@ use std::time::Instant;
 use anyhow::{Context, Result};
 
 use crate::cell::{Cell, Durability, IN_FLIGHT, Op, SIZES, Shape, Who};
-use crate::goals::{figure, goals};
 use crate::results::Results;
+use crate::summary::{figure, rows};
 
 /// Prints what is being measured.
 pub struct Progress {
@@ -95,15 +95,15 @@ fn size(bytes: u64) -> String {
     }
 }
 
-/// Writes the results of a run between the marks in the documents: all its tables into `docs/speed.md`, and
+/// Writes the results of a run between the marks in the documents: its summary into `docs/speed.md`, and
 /// some figures into the project's `README.md`.
 pub fn publish(path: &Path) -> Result<()> {
-    let mut all: Results = serde_json::from_slice(&std::fs::read(path)?)
+    let all: Results = serde_json::from_slice(&std::fs::read(path)?)
         .with_context(|| format!("{} isn't a run of this benchmark", path.display()))?;
-    all.goals = goals(&all);
+
     let project = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..");
-    put(&project.join("README.md"), &headlines(&all)?)?;
-    put(&project.join("docs/speed.md"), &markdown(&all))?;
+    put(&project.join("README.md"), &headlines(&all))?;
+    put(&project.join("docs/speed.md"), &summary(&all))?;
     println!(
         "README.md and docs/speed.md have the figures of {}.",
         all.machine.date
@@ -124,52 +124,20 @@ fn put(page: &Path, figures: &str) -> Result<()> {
     Ok(())
 }
 
-/// The goals whose results are in the README, with their names there.
-const HEADLINES: [(&str, &str); 6] = [
-    (
-        "puts/s relative to etcd (256 B, strict, 256 in flight, three tabs)",
-        "writes per second with 256 in flight, relative to etcd (higher is better)",
-    ),
-    (
-        "a single client's put relative to etcd, p50",
-        "latency of a single client's write, p50, relative to etcd (lower is better)",
-    ),
-    (
-        "failover, worker terminated, p50",
-        "failover after the leader's worker is terminated, p50",
-    ),
-    (
-        "failover, renderer killed, p50",
-        "failover after the leader's tab is killed, p50",
-    ),
-    (
-        "restart with a long log, until the node answers linearizable reads",
-        "restart of a node with a long log",
-    ),
-    (
-        "cold load to the first acknowledged write",
-        "from opening the page to the first write of a new cluster",
-    ),
-];
-
-/// The date, the machine, and the measured results of [`HEADLINES`].
-fn headlines(all: &Results) -> Result<String> {
+/// The date, the machine, and the figures for the README.
+fn headlines(all: &Results) -> String {
     let machine = &all.machine;
     let mut text = format!(
         "{}, {} x {}, {}.\n\n| | |\n|---|---|\n",
         machine.date, machine.processors, machine.processor, machine.browser
     );
-    for (what, name) in HEADLINES {
-        let goal = all.goals.iter().find(|it| it.what == what);
-        let goal = goal.with_context(|| format!("the run has no goal \"{what}\""))?;
-        if !goal.got.is_empty() {
-            text += &format!("| {name} | {} |\n", goal.got);
-        }
+    for row in rows(all).iter().filter(|it| it.is_headline) {
+        text += &format!("| {} | {} |\n", row.what, row.got);
     }
-    Ok(text)
+    text
 }
 
-/// The date, the machine, and the results for all goals.
+/// The date, the machine, and the main figures.
 fn summary(all: &Results) -> String {
     let mut text = String::new();
     let mut say = |line: &str| {
@@ -187,7 +155,7 @@ fn summary(all: &Results) -> String {
         .map_or_else(|| "no Dexie".into(), |it| format!("Dexie {it}"));
     say(&format!(
         "{}, {} x {}, {:.0} GiB, {}; {}, {etcd}, {dexie}; commit {}; load {:.1} before, {:.1} after. \
-         {} runs of {} s each, medians.",
+         {} rounds; a run lasts {} s. All of it took {:.0} minutes.",
         machine.date,
         machine.processors,
         machine.processor,
@@ -197,20 +165,15 @@ fn summary(all: &Results) -> String {
         machine.commit,
         machine.load_before,
         machine.load_after,
-        all.options.runs,
+        all.rounds.len(),
         all.options.run_ms as f64 / 1e3,
+        all.seconds / 60.0,
     ));
     say("");
-    say("| what | goal | got | |");
-    say("|---|---|---|---|");
-    for goal in &all.goals {
-        let met = goal
-            .met
-            .map_or("not measured", |met| if met { "met" } else { "missed" });
-        say(&format!(
-            "| {} | {} | {} | {met} |",
-            goal.what, goal.goal, goal.got
-        ));
+    say("| | |");
+    say("|---|---|");
+    for row in rows(all) {
+        say(&format!("| {} | {} |", row.what, row.got));
     }
     text
 }
@@ -222,46 +185,6 @@ pub fn markdown(all: &Results) -> String {
         text.push_str(line);
         text.push('\n');
     };
-    if let Some(floor) = &all.floor {
-        say("");
-        say("| the floor | p50 | p99 |");
-        say("|---|---|---|");
-        let mut row = |what: &str, p50: f64, p99: Option<f64>| {
-            let p99 = p99.map_or_else(String::new, |it| format!("{} ms", figure(it)));
-            say(&format!("| {what} | {} ms | {p99} |", figure(p50)));
-        };
-        row(
-            "channel round trip, page and worker",
-            floor.page_round_trip_ms,
-            Some(floor.page_round_trip_p99_ms),
-        );
-        row(
-            "channel round trip, two workers",
-            floor.worker_round_trip_ms,
-            Some(floor.worker_round_trip_p99_ms),
-        );
-        row(
-            "a strict transaction, three workers writing",
-            floor.transaction_ms,
-            Some(floor.transaction_p99_ms),
-        );
-        row("their sum: the floor", floor.sum_ms, None);
-        row(
-            "the whole path, measured at once",
-            floor.way_ms,
-            Some(floor.way_p99_ms),
-        );
-    }
-    for (name, downtimes) in [
-        ("worker terminated", &all.failover_worker),
-        ("renderer killed", &all.failover_renderer),
-        ("etcd's leader killed", &all.failover_etcd),
-    ] {
-        if let Some(downtimes) = downtimes {
-            say("");
-            say(&format!("Failover, {name}: {}.", downtimes.in_short()));
-        }
-    }
     if let Some(long) = &all.long {
         say("");
         say(&format!(
@@ -298,13 +221,6 @@ pub fn markdown(all: &Results) -> String {
                 each(&work.idle_messages)
             ));
         }
-        say("");
-        say(&format!(
-            "An idle cluster with its page in front takes {} ms of processor time per second. A hidden tab with a node has \
-             {:.0} MiB more than an empty one.",
-            figure(work.front_ms),
-            work.tab_mib
-        ));
     }
     for op in [Op::Put, Op::Get, Op::Mix] {
         table(all, op, &mut say);

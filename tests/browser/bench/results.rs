@@ -2,19 +2,18 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::cell::{BUSY, BUSY_READS, Cell, Durability, LONE, Shape, Who};
+use crate::cell::{BUSY, BUSY_READS, Cell, Durability, Shape, Who};
 use crate::download::Download;
 use crate::failover::Downtimes;
-use crate::floor::Floor;
 use crate::frames::Frames;
 use crate::front::Front;
-use crate::goals::Goal;
 use crate::hidden::Hidden;
 use crate::long::Long;
 use crate::machine::Machine;
 use crate::options::Options;
 use crate::restart::Restart;
 use crate::stage::Check;
+use crate::turns::Round;
 use crate::work::Work;
 
 /// What wasn't measured is `None` or missing.
@@ -23,7 +22,8 @@ use crate::work::Work;
 pub struct Results {
     pub machine: Machine,
     pub options: Options,
-    pub floor: Option<Floor>,
+    #[serde(default)]
+    pub rounds: Vec<Round>,
     pub cells: Vec<Cell>,
     pub failover_worker: Option<Downtimes>,
     pub failover_renderer: Option<Downtimes>,
@@ -40,7 +40,6 @@ pub struct Results {
     pub checks: Vec<Check>,
     /// The parts that couldn't be measured, with the reasons.
     pub left_out: Vec<String>,
-    pub goals: Vec<Goal>,
     pub seconds: f64,
 }
 
@@ -49,7 +48,7 @@ impl Results {
         Self {
             machine,
             options,
-            floor: None,
+            rounds: vec![],
             cells: vec![],
             failover_worker: None,
             failover_renderer: None,
@@ -63,7 +62,6 @@ impl Results {
             work: None,
             checks: vec![],
             left_out: vec![],
-            goals: vec![],
             seconds: 0.0,
         }
     }
@@ -82,9 +80,5 @@ impl Results {
     pub fn busy_reads(&self, who: Who) -> Option<f64> {
         let cell = self.cell(who, Durability::Strict, BUSY_READS);
         cell.map(Cell::per_second)
-    }
-
-    pub fn lone_ms(&self, who: Who) -> Option<f64> {
-        self.cell(who, Durability::Strict, LONE)?.p50_ms()
     }
 }

@@ -7,4 +7,3 @@ const skew = Math.max(...Array.from({ length: 8 }, () => {
   return Date.now() - performance.now();
 }));
 const wallMs = () => performance.now() + skew;
-const untilWall = (ms) => new Promise((done) => setTimeout(done, ms - wallMs()));

@@ -4,14 +4,14 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result, ensure};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use tabraft_browser_tests::case::Case;
 use tabraft_browser_tests::processes;
 use tabraft_browser_tests::tab::Tab;
 
-use crate::cell::{BUSY, Durability, LONE};
+use crate::cell::{BUSY, Durability, LONE, median};
 use crate::options::Options;
 use crate::stage::{Check, Stage, blank};
 use crate::tabraft;
@@ -21,7 +21,8 @@ const CALM: Duration = Duration::from_secs(3);
 /// How many puts are measured under load: enough for several snapshots.
 const BUSY_PUTS: f64 = 120_000.0;
 /// How long the idle cluster is measured.
-const IDLE: Duration = Duration::from_secs(10);
+const IDLE: Duration = Duration::from_secs(6);
+const IDLE_SPANS: usize = 5;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -114,12 +115,17 @@ async fn processor(case: &Case) -> Result<Duration> {
     Ok(processes::processor_time(&case.browser.pids().await?))
 }
 
-/// The processor time per second while nothing is done.
+/// The processor time per second while nothing is done. It is the median of several spans, because the browser collects
+/// garbage once after a tab was hidden.
 async fn idle(case: &Case) -> Result<f64> {
-    let (before, began) = (processor(case).await?, Instant::now());
-    tokio::time::sleep(IDLE).await;
-    let used = processor(case).await? - before;
-    Ok(ms(used) / began.elapsed().as_secs_f64())
+    let (pids, mut spans) = (case.browser.pids().await?, vec![]);
+    for _ in 0..IDLE_SPANS {
+        let (before, began) = (processes::processor_time(&pids), Instant::now());
+        tokio::time::sleep(IDLE).await;
+        let used = processes::processor_time(&pids).saturating_sub(before);
+        spans.push(ms(used) / began.elapsed().as_secs_f64());
+    }
+    median(spans.into_iter()).context("nothing was measured")
 }
 
 /// Makes `tab` count the messages on all channels of the cluster, between two marks of the client.

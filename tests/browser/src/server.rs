@@ -8,6 +8,7 @@
 //! serve a [`crate::build`] instead, and switch the server off.
 
 use std::collections::BTreeMap;
+use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 
@@ -154,6 +155,10 @@ impl Server {
     /// The page's URL with `query`, which is empty or begins with a question mark.
     pub fn page(&self, query: &str) -> String {
         format!("http://127.0.0.1:{}{}{query}", self.port, self.shared.mount)
+    }
+
+    pub fn address(&self) -> SocketAddr {
+        (Ipv4Addr::LOCALHOST, self.port).into()
     }
 
     /// The URL of a page of the same origin that doesn't load tabraft.
@@ -358,7 +363,7 @@ pub fn file(path: &str, bytes: impl Into<Vec<u8>>) -> Response {
     (headers(name), bytes.into()).into_response()
 }
 
-fn headers(name: &str) -> [(HeaderName, &'static str); 2] {
+pub fn headers(name: &str) -> [(HeaderName, &'static str); 2] {
     [
         (header::CONTENT_TYPE, content_type(name)),
         (header::CACHE_CONTROL, "no-cache"),

@@ -20,8 +20,7 @@ const DEADLINE: Duration = Duration::from_secs(30);
 pub async fn failover(options: &Options) -> Result<Vec<f64>> {
     let mut trio = Trio::start().await?;
     let mut all = vec![];
-    // An election takes a second or two, because it waits for a timeout. So fewer kills are enough.
-    for n in 0..options.kills.min(50) {
+    for n in 0..options.slow_kills() {
         let leader = trio.leader().await?;
         let mut channels = vec![];
         for at in (0..3).filter(|at| *at != leader) {

@@ -31,47 +31,66 @@ pub async fn measure(options: &Options, progress: &Progress) -> Result<(Vec<Cell
     let sizes: BTreeSet<u64> = shapes.iter().map(|it| it.value_bytes).collect();
     let (mut cells, mut checks) = (vec![], vec![]);
     for size in sizes {
-        let trio = Trio::start().await?;
-        let leader = trio.leader().await?;
-        let channel = trio.connect(leader).await?;
-        let from = revision(&channel).await?;
-        let (mut acked, mut keys) = (0, 0);
-        for shape in shapes.iter().filter(|it| it.value_bytes == size) {
-            let mut cell = Cell {
-                who: Who::Etcd,
-                durability: Durability::Strict,
-                shape: *shape,
-                runs: vec![],
-            };
-            for _ in 0..options.runs {
-                if shape.op != Op::Put {
-                    // Write all keys, so that each read finds one.
-                    let missing = keys..shape.ring();
-                    acked += missing.end - missing.start;
-                    fill(&channel, missing, *shape).await?;
-                    keys = shape.ring();
-                }
-                let run = run(&trio, leader, *shape, options).await?;
-                acked += run.puts;
-                keys = keys.max(run.puts.min(shape.ring()));
-                cell.runs.push(run.figures);
-            }
-            progress.cell(&cell);
-            cells.push(cell);
-        }
-        let count = rpc::count(&channel).await?;
-        checks.push(Check {
-            what: format!("etcd, {size} bytes"),
-            acknowledged: acked,
-            applied: (revision(&channel).await? - from) as u64,
-            beside_max: 0,
-            keys_written: keys,
-            keys_found: count.count as u64,
-        });
-        ensure!(trio.leader().await? == leader, "the leader changed");
-        trio.end().await?;
+        let some: Vec<Shape> = shapes
+            .iter()
+            .copied()
+            .filter(|it| it.value_bytes == size)
+            .collect();
+        let (new, check) = measure_shapes(&some, options.runs, options).await?;
+        new.iter().for_each(|cell| progress.cell(cell));
+        cells.extend(new);
+        checks.push(check);
     }
     Ok((cells, checks))
+}
+
+/// Measures shapes with the same value size, in new processes.
+pub async fn measure_shapes(
+    shapes: &[Shape],
+    runs: u64,
+    options: &Options,
+) -> Result<(Vec<Cell>, Check)> {
+    let trio = Trio::start().await?;
+    let leader = trio.leader().await?;
+    let channel = trio.connect(leader).await?;
+    let from = revision(&channel).await?;
+    let (mut cells, mut acked, mut keys) = (vec![], 0, 0);
+    for &shape in shapes {
+        let mut cell = Cell {
+            who: Who::Etcd,
+            durability: Durability::Strict,
+            shape,
+            runs: vec![],
+        };
+        for _ in 0..runs {
+            if shape.op != Op::Put {
+                // Write all keys, so that each read finds one.
+                let missing = keys..shape.ring();
+                acked += missing.end - missing.start;
+                fill(&channel, missing, shape).await?;
+                keys = shape.ring();
+            }
+            let run = run(&trio, leader, shape, options).await?;
+            acked += run.puts;
+            keys = keys.max(run.puts.min(shape.ring()));
+            cell.runs.push(run.figures);
+        }
+        cells.push(cell);
+    }
+    let check = Check {
+        what: format!(
+            "etcd, {} bytes",
+            shapes.first().map_or(0, |it| it.value_bytes)
+        ),
+        acknowledged: acked,
+        applied: (revision(&channel).await? - from) as u64,
+        beside_max: 0,
+        keys_written: keys,
+        keys_found: rpc::count(&channel).await?.count as u64,
+    };
+    ensure!(trio.leader().await? == leader, "the leader changed");
+    trio.end().await?;
+    Ok((cells, check))
 }
 
 async fn revision(channel: &Channel) -> Result<i64> {

@@ -1,0 +1,212 @@
+//! The main figures of a run, as rows of a table. What wasn't measured has no row.
+
+use crate::cell::{Who, median, sorted};
+use crate::results::Results;
+use crate::turns::{Round, Turn};
+
+pub struct Row {
+    pub what: &'static str,
+    pub got: String,
+    /// Whether the README has it, too.
+    pub is_headline: bool,
+}
+
+/// Formats a number with three significant digits.
+pub fn figure(value: f64) -> String {
+    match value.abs() {
+        it if it >= 100.0 => format!("{value:.0}"),
+        it if it >= 10.0 => format!("{value:.1}"),
+        _ => format!("{value:.2}"),
+    }
+}
+
+/// The median of the rounds' ratios, the lowest and the highest, and the median figures of both sides.
+fn ratios(
+    rounds: &[Round],
+    other: fn(&Round) -> Option<&Turn>,
+    of: fn(&Turn) -> Option<f64>,
+    unit: &str,
+) -> Option<String> {
+    let pair = |round: &Round| Some((of(&round.ours)?, of(other(round)?)?));
+    let pairs: Vec<(f64, f64)> = rounds.iter().filter_map(pair).collect();
+    let all = sorted(pairs.iter().map(|(ours, theirs)| ours / theirs));
+    Some(format!(
+        "**{}** ({} to {}); {}{unit} against {}{unit}",
+        figure(median(all.iter().copied())?),
+        figure(*all.first()?),
+        figure(*all.last()?),
+        figure(median(pairs.iter().map(|it| it.0))?),
+        figure(median(pairs.iter().map(|it| it.1))?),
+    ))
+}
+
+fn ratio(ours: Option<f64>, theirs: Option<f64>, unit: &str) -> Option<String> {
+    let (ours, theirs) = (ours?, theirs.filter(|it| *it > 0.0)?);
+    Some(format!(
+        "{}; {}{unit} against {}{unit}",
+        figure(ours / theirs),
+        figure(ours),
+        figure(theirs)
+    ))
+}
+
+fn ms(value: f64) -> String {
+    format!("{} ms", figure(value))
+}
+
+pub fn rows(all: &Results) -> Vec<Row> {
+    let against_limit = |of, unit| ratios(&all.rounds, |it| Some(&it.limit), of, unit);
+    let against_etcd = |of, unit| ratios(&all.rounds, |it| it.etcd.as_ref(), of, unit);
+    let worker = all.failover_worker.as_ref();
+    let lone_ms = median(all.rounds.iter().filter_map(|it| it.ours.lone.p50_ms));
+    let (download, work, hidden, front) = (
+        all.download.as_ref(),
+        all.work.as_ref(),
+        all.hidden.as_ref(),
+        all.front.as_ref(),
+    );
+    let three = all.busy(Who::ThreeTabs);
+    let headlines = [
+        (
+            "puts/s with 256 in flight, relative to the limit",
+            against_limit(|it| Some(it.busy.per_second), "/s"),
+        ),
+        (
+            "puts/s with 256 in flight, relative to etcd",
+            against_etcd(|it| Some(it.busy.per_second), "/s"),
+        ),
+        (
+            "latency of a single put, p50, relative to the limit",
+            against_limit(|it| it.lone.p50_ms, " ms"),
+        ),
+        (
+            "latency of a single put, p50, relative to etcd",
+            against_etcd(|it| it.lone.p50_ms, " ms"),
+        ),
+        (
+            "failover after the leader's worker is terminated",
+            worker.map(|it| it.in_short()),
+        ),
+        (
+            "from opening the page to the first write",
+            download.map(|it| ms(it.first_write_ms)),
+        ),
+    ];
+    let others = [
+        (
+            "latency with 256 in flight, p99, relative to the limit",
+            against_limit(|it| it.busy.p99_ms, " ms"),
+        ),
+        (
+            "that failover, p50, in single puts",
+            ratio(worker.map(|it| it.p50_ms), lone_ms, " ms"),
+        ),
+        (
+            "failover after the leader's tab is killed",
+            all.failover_renderer.as_ref().map(|it| it.in_short()),
+        ),
+        (
+            "failover after etcd's leader is killed",
+            all.failover_etcd.as_ref().map(|it| it.in_short()),
+        ),
+        (
+            "restart with a long log",
+            all.restart
+                .as_ref()
+                .map(|it| format!("{} for {} entries", ms(it.ready_ms), it.entries)),
+        ),
+        (
+            "the first picture and the first write at 10 Mbit/s and 50 ms",
+            download.and_then(|it| {
+                Some(format!(
+                    "{} and {}",
+                    ms(it.slow_ms(|it| it.picture_ms)?),
+                    ms(it.slow_ms(|it| it.write_ms)?)
+                ))
+            }),
+        ),
+        (
+            "download before the first write, with brotli",
+            download.map(|it| format!("{} KB", it.brotli_bytes() / 1_000)),
+        ),
+        (
+            "time per write in the last tenth of a long run, relative to the first",
+            all.long
+                .as_ref()
+                .map(|it| format!("{}; {} writes", figure(it.last_over_first), it.writes)),
+        ),
+        (
+            "elections while all tabs are hidden",
+            hidden.map(|it| format!("{} in {} s", it.elections, it.seconds)),
+        ),
+        (
+            "a single put in hidden tabs, p99, relative to the foreground",
+            hidden.and_then(|it| ratio(Some(it.hidden_p99_ms), Some(it.foreground_p99_ms), " ms")),
+        ),
+        (
+            "puts/s of the page in front, relative to a page without views",
+            front.and_then(|it| ratio(it.page(), it.plain(), "/s")),
+        ),
+        (
+            "frames per second at 5,000 puts/s",
+            all.frames.as_ref().map(|it| {
+                format!(
+                    "{}; the longest task has {} of processor time",
+                    figure(it.frames_per_second),
+                    ms(it.longest_processor_ms)
+                )
+            }),
+        ),
+        (
+            "processor time of a single put",
+            work.map(|it| ms(it.put_ms)),
+        ),
+        (
+            "processor time of a put with 256 in flight",
+            work.and_then(|it| Some(format!("{} µs", figure(it.busy_put_us?)))),
+        ),
+        (
+            "processor time of an idle second",
+            work.map(|it| {
+                format!(
+                    "{} with the page in front, {} with all tabs hidden",
+                    ms(it.front_ms),
+                    ms(it.hidden_ms)
+                )
+            }),
+        ),
+        (
+            "memory of a hidden tab with a node, beyond an empty tab",
+            work.map(|it| format!("{:.0} MiB", it.tab_mib)),
+        ),
+        (
+            "puts/s relative to IndexedDB with a transaction per put",
+            ratio(three, all.busy(Who::Plain), "/s"),
+        ),
+        (
+            "linearizable gets/s relative to puts/s",
+            ratio(all.busy_reads(Who::ThreeTabs), three, "/s"),
+        ),
+        (
+            "puts/s of five nodes, relative to three",
+            ratio(all.busy(Who::FiveTabs), three, "/s"),
+        ),
+        (
+            "puts/s of nine nodes, relative to three",
+            ratio(all.busy(Who::NineTabs), three, "/s"),
+        ),
+    ];
+    let marked = headlines
+        .map(|it| (it, true))
+        .into_iter()
+        .chain(others.map(|it| (it, false)));
+    marked
+        .filter_map(|((what, got), is_headline)| {
+            Some(Row {
+                what,
+                got: got?,
+                is_headline,
+            })
+        })
+        .collect()
+}
