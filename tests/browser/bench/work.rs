@@ -125,7 +125,7 @@ async fn idle(case: &Case) -> Result<f64> {
         let used = processes::processor_time(&pids).saturating_sub(before);
         spans.push(ms(used) / began.elapsed().as_secs_f64());
     }
-    median(spans.into_iter()).context("nothing was measured")
+    median(spans).context("nothing was measured")
 }
 
 /// Makes `tab` count the messages on all channels of the cluster, between two marks of the client.

@@ -400,8 +400,12 @@ pub async fn installable(case: &Case) -> Result<()> {
     let manifest: Value =
         serde_json::from_str(told["data"].as_str().context("there is no manifest")?)?;
     ensure!(manifest["display"] == "standalone");
-    let wrong = tab.cdp("Page.getInstallabilityErrors", json!({})).await?;
-    ensure!(wrong["installabilityErrors"] == json!([]), "{wrong}");
+    eventually("the browser to accept the page", SOON, async || {
+        let wrong = tab.cdp("Page.getInstallabilityErrors", json!({})).await?;
+        ensure!(wrong["installabilityErrors"] == json!([]), "{wrong}");
+        Ok(())
+    })
+    .await?;
     let sizes = "return Promise.all(args.map(async ({ src, type, sizes }) => {
           const image = new Image();
           image.src = src;

@@ -68,6 +68,9 @@ pub async fn harness_notices(case: &Case) -> Result<()> {
     errors_are_errors(&tab).await?;
     lost_writes_are_noticed(case, &tab).await?;
 
+    // This happens when the tab is closed, and must not fail the next test in this browser.
+    let late = "addEventListener('visibilitychange', () => console.error('after the test'))";
+    tab.execute(late).await?;
     // Discard these errors, so that they don't fail this test.
     case.forget_errors().await?;
     Ok(())

@@ -140,6 +140,13 @@ struct Options {
 static WORKERS: Mutex<Vec<Worker>> = Mutex::new(Vec::new());
 static WORKER_RETURNED: Condvar = Condvar::new();
 
+/// The failed tests, with their reasons.
+static FAILURES: Mutex<String> = Mutex::new(String::new());
+
+fn failures() -> MutexGuard<'static, String> {
+    FAILURES.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
 fn workers() -> MutexGuard<'static, Vec<Worker>> {
     WORKERS.lock().unwrap_or_else(PoisonError::into_inner)
 }
@@ -205,6 +212,8 @@ pub fn run(main: &'static [Entry], rest: &[&'static [Entry]]) -> ExitCode {
     if options.libtest.list {
         return ExitCode::SUCCESS;
     }
+    // Often, only the end of a long output is kept.
+    print!("{}", failures());
     // Other programs may read this line, so nothing else is on it.
     println!("{passed} passed, {failed} failed");
     ExitCode::from(u8::from(failed > 0 || passed == 0))
@@ -222,7 +231,10 @@ fn trial(name: String, kind: Kind, entry: &'static Entry) -> Trial {
         match result {
             Ok(()) => Ok(Completion::Completed),
             Err(error) if error.is::<Missing>() && !is_ci() => Ok(Completion::ignored_with(error)),
-            Err(error) => Err(Failed::from(reason(&error))),
+            Err(error) => {
+                *failures() += &format!("{name} failed:\n{}\n\n", reason(&error));
+                Err(Failed::without_message())
+            }
         }
     })
 }
@@ -293,7 +305,9 @@ impl Worker {
         let is_kept = result.is_ok()
             && kind == Kind::Chromium
             && !case.browser.was_hurt.load(Ordering::Relaxed)
-            && runtime.block_on(case.browser.close_all()).is_ok();
+            && runtime.block_on(case.browser.close_all()).is_ok()
+            // Its tabs ran until now. The next test would find their last errors in the browser's log.
+            && runtime.block_on(case.forget_errors()).is_ok();
         if is_kept {
             self.kept = Some((runtime, case.leave()));
         } else {
