@@ -24,6 +24,7 @@
 //! breaks no promise because no node has started. Only then does the record get a new identity, so no
 //! founder can keep the pairs of another backup.
 
+use futures_util::future::join_all;
 use tabraft::wal::{Snapshot, WriteBatch, bootstrap, found};
 use tabraft::wire::{Membership, NodeId};
 
@@ -60,9 +61,13 @@ async fn create_under_lock(cluster: &str, nodes: u64) -> Result<ClusterRecord, R
         return Err(RegistryError::IncompleteRestore);
     }
     let membership = Membership::of_voters(record.members.clone());
-    for &node in &record.members {
+    let write = async |&node| {
         let batch = bootstrap(record.identity, node, membership.clone());
-        first_batch(cluster, &record, node, &batch).await?;
+        first_batch(cluster, &record, node, &batch).await
+    };
+    // All of them end before the lock is released, even if one fails.
+    for written in join_all(record.members.iter().map(write)).await {
+        written?;
     }
     complete(&registry, &record).await
 }
