@@ -101,7 +101,10 @@ impl Window {
             zoom: RwSignal::new(1.0),
             end_ms: RwSignal::new(None),
         };
-        let drawing = Memo::new(move |_| {
+        let drawing = Memo::new(move |before: Option<&Drawing>| {
+            if let (false, Some(before)) = (shown.is_visible.get(), before) {
+                return before.clone();
+            }
             shown.track_points();
             inputs.with(|view| {
                 if view.size.0 > 0.0 {

@@ -6,6 +6,13 @@ use leptos::web_sys::{Element, IntersectionObserver, IntersectionObserverEntry};
 use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::*;
 
+/// Whether this tab is visible.
+pub fn page_visible() -> ReadSignal<bool> {
+    let (is_visible, set) = signal(!document().hidden());
+    window_event_listener_untyped("visibilitychange", move |_| set.set(!document().hidden()));
+    is_visible
+}
+
 /// Whether any part of `view` is in the window. True until the browser reports otherwise.
 pub fn in_sight<E>(view: NodeRef<E>) -> RwSignal<bool>
 where

@@ -16,6 +16,7 @@ use leptos::prelude::*;
 use tabraft::node::Election;
 
 use crate::live::{Live, sorted_ids};
+use crate::parts::visibility::page_visible;
 use client::kinds::facts::NodeFacts;
 use client::state::offers::Offers;
 use model::State;
@@ -52,6 +53,8 @@ pub struct Shown {
     /// The saved run that is shown instead of the live cluster, if any. `past` is then a moment in
     /// that run.
     run: RwSignal<Option<Arc<Run>>>,
+    /// Whether anybody can see this tab.
+    pub is_visible: ReadSignal<bool>,
     /// What this kind of cluster offers.
     pub offers: Offers,
     /// Ids of all known nodes, ascending. A removed node stays known until it is wiped.
@@ -79,6 +82,7 @@ impl Shown {
             live,
             past,
             run,
+            is_visible: page_visible(),
             offers,
             ids: ids(|_| true),
             members: ids(|node| node.member),
@@ -133,9 +137,10 @@ impl Shown {
         })
     }
 
-    /// Whether a view should follow updates. While the cluster is busy, only visible views do.
+    /// Whether a view should follow updates. None does in a hidden tab, and while the cluster is
+    /// busy, only those in the window do.
     pub fn follows(self, seen: RwSignal<bool>) -> Memo<bool> {
-        Memo::new(move |_| seen.get() || !self.live.busy.get())
+        Memo::new(move |_| self.is_visible.get() && (seen.get() || !self.live.busy.get()))
     }
 
     /// What only this kind of cluster knows of a node, such as its name. It isn't recorded, so it
