@@ -106,7 +106,7 @@ export const damagedLog = {
       seen: (lab, status) => {
         const { state, problem, problemCode } = nodeOf(status, lab.victim.id);
         Object.assign(lab, { problem, problemCode });
-        return state === "failed" && `No. Node ${lab.victim.id} refuses to start: “${problem}”`;
+        return state === "failed" && `No. Node ${lab.victim.id} refuses to start${problemCode === "DAMAGED" ? ", because a record fails its checksum." : `: “${problem}”`}`;
       },
       wait: (lab, status) => {
         const { id, state } = nodeOf(status, lab.victim.id);

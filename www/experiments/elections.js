@@ -231,7 +231,7 @@ export const staleLeader = {
   nodes: 3,
   orMore: true,
   steps: [
-    put("part"),
+    put("first"),
     {
       title: "Cut off the leader",
       predict: "Can a leader that is cut off still commit a write?",
@@ -258,7 +258,7 @@ export const staleLeader = {
           return;
         }
         // At once, because it steps down soon.
-        lab.asked ??= lab.refusal(tabraft.put(lab.part.key, "alone", { node: id, timeoutMs: CUT_OFF_MS }));
+        lab.asked ??= lab.refusal(tabraft.put(lab.first.key, "alone", { node: id, timeoutMs: CUT_OFF_MS }));
         lab.next = status.nodes.find((it) => it.role === "leader" && it.id !== id && it.term > term);
         if (!lab.next) return;
         lab.write = await lab.asked;
@@ -277,7 +277,7 @@ export const staleLeader = {
         why: "The connected nodes are a majority, so the write is committed.",
         terms: ["commit"],
       },
-      { again: "part", broken: notAlone },
+      { again: "first", broken: notAlone },
     ),
     {
       title: "Read from the lone node",
@@ -291,8 +291,8 @@ export const staleLeader = {
         const found = await notAlone(lab, await lab.status());
         if (found) throw new Error(found);
         const alone = { node: lab.old.id, timeoutMs: CUT_OFF_MS };
-        lab.read = await lab.refusal(tabraft.get(lab.part.key, alone));
-        lab.stale = await tabraft.get(lab.part.key, { node: lab.old.id, consistency: "stale" });
+        lab.read = await lab.refusal(tabraft.get(lab.first.key, alone));
+        lab.stale = await tabraft.get(lab.first.key, { node: lab.old.id, consistency: "stale" });
         const isNew = lab.read === "acknowledged" || lab.stale === lab.later.value;
         return `${isNew ? "Yes" : "No"}. The linearizable read ${ending(lab.read)}. The stale read returned “${lab.stale}”.`;
       },
@@ -314,7 +314,7 @@ export const staleLeader = {
     ),
   ],
   outcome: async (lab) => {
-    const now = await tabraft.get(lab.part.key);
+    const now = await tabraft.get(lab.first.key);
     return [
       {
         theory: "Without a majority, no write is committed.",
@@ -324,7 +324,7 @@ export const staleLeader = {
       {
         theory: "Without a majority, no linearizable read is answered.",
         seen: `The read ${ending(lab.read)}.`,
-        holds: ["TIMEOUT", "NO_LEADER"].includes(lab.read) && lab.stale === lab.part.value,
+        holds: ["TIMEOUT", "NO_LEADER"].includes(lab.read) && lab.stale === lab.first.value,
       },
       {
         theory: "What the majority committed is kept.",

@@ -100,7 +100,7 @@ export const compaction = {
         if (nodes.some(({ firstIndex }) => firstIndex <= lab.old.index)) return;
         lab.folded = nodes;
         lab.length = leader.lastIndex - leader.firstIndex + 1;
-        return `Entry ${lab.old.index} is gone. The leader's log now begins at entry ${leader.firstIndex}.`;
+        return `The leader's log now begins at entry ${leader.firstIndex}. Entry ${lab.old.index} is gone.`;
       },
     ),
     {

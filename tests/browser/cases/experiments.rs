@@ -7,6 +7,18 @@ use crate::steady;
 /// The time limit for one experiment on a busy machine.
 pub const WHOLE: Duration = Duration::from_secs(45);
 
+/// Words of the guide, and what the page must show with them.
+const SHOWN: [(&str, &str); 2] = [
+    (
+        "log now begins at entry",
+        "!!document.querySelector('.outline .named, .track .committed')",
+    ),
+    (
+        "alone, and nobody leads",
+        "!document.querySelector('.map').textContent.includes('voted')",
+    ),
+];
+
 #[derive(Debug, Deserialize)]
 struct Listed {
     id: String,
@@ -73,6 +85,9 @@ async fn step_by_step(tab: &Tab, it: &Listed, problems: &mut Vec<String>) -> Res
             bail!("it ended early: {}", tab.text("experiment-told").await?);
         }
         problems.append(&mut steady::problems(tab, &format!("{}-{pause}", it.id)).await?);
+        for (_, condition) in SHOWN.iter().filter(|(words, _)| text.contains(words)) {
+            tab.until(condition).await?;
+        }
         if waits == "next-experiment" {
             ensure!(pause > it.steps.len(), "it ended after {pause} pauses");
             break;

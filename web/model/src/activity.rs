@@ -4,8 +4,9 @@
 use serde::{Deserialize, Serialize};
 use tabraft::node::{Election, Node};
 
-/// After at most this many ticks, a follower of a leader that works hears from it.
-const HEARD_TICKS: u32 = 3;
+/// After at most this many ticks, a follower of a leader that works hears from it. An idle leader
+/// sends a heartbeat every four ticks.
+const HEARD_TICKS: u32 = 5;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Activity {
@@ -15,7 +16,7 @@ pub struct Activity {
 }
 
 impl Activity {
-    /// While heartbeats arrive, a timer moves by a tick or two and starts again. Then it counts as
+    /// While heartbeats arrive, a timer moves by a few ticks and starts again. Then it counts as
     /// full, so that a healthy node has nothing new to report.
     pub fn new(node: &Node) -> Self {
         let mut election = node.election();

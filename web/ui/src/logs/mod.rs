@@ -53,7 +53,14 @@ pub fn Logs(
         Some(scene) => scene.write.map(|it| it.index),
         None => named.get().filter(|_| !shown.viewing.get()),
     });
+    // The guide may name an entry before the logs have it.
+    let is_there = Memo::new(move |_| {
+        named
+            .get()
+            .is_some_and(|index| index <= scroll.kept.get().last)
+    });
     Effect::new(move |before: Option<Option<u64>>| {
+        is_there.track();
         match (named.get(), before.flatten()) {
             (Some(index), _) => scroll.reveal(index),
             (None, Some(_)) => scroll.to_end(),

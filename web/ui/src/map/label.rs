@@ -29,7 +29,14 @@ pub fn NodeLabel(
     let side = Memo::new(move |_| choice.is_open().then(|| choice.side(id).words()));
     let is_election = Memo::new(move |_| match shown.scene() {
         Some(scene) => !scene.votes.is_empty(),
-        None => shown.status(|status| status.leader == 0),
+        None => shown.status(|status| {
+            // A term that has an entry had a leader, so its election is over.
+            let was_led = status
+                .nodes
+                .iter()
+                .any(|node| node.term_at(node.last_index) == Some(status.term));
+            status.leader == 0 && !was_led
+        }),
     });
     let below = Memo::new(move |_| {
         node.with(|it| match (it.state, it.term) {

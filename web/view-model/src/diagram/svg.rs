@@ -190,7 +190,7 @@ impl<'a> Painter<'a> {
             let mut state = before
                 .nodes
                 .iter()
-                .find(|node| node.id == id && !is_new)
+                .find(|node| node.id == id && !is_new && node.term > 0)
                 .map(state_of);
             let mut since = NAMES;
             let mut is_gap = id != CLIENT && self.view.history.points.is_in_gap(id, start_ms);

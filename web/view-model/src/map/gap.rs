@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use super::ring::{Area, Point, Ring};
 use super::ways::Ways;
 use model::FaultyLink;
 
@@ -28,31 +27,6 @@ pub fn pairs(ids: &[u64], faults: &[FaultyLink]) -> BTreeSet<(u64, u64)> {
         );
     }
     apart
-}
-
-/// Half the width and half the height of the gap's label, with some room around it.
-const LABEL: (f64, f64) = (58.0, 12.0);
-
-/// The middle of the label: between these links, or nearer to the map's middle if a card is there.
-pub fn label_place(ring: &Ring, pairs: &BTreeSet<(u64, u64)>) -> Option<Point> {
-    let middles = || pairs.iter().map(|(a, b)| ring.link(*a, *b).at(0.5));
-    let mean = |of: fn(Point) -> f64| middles().map(of).sum::<f64>() / pairs.len() as f64;
-    let (x, y) = (mean(|it| it.x), mean(|it| it.y));
-    let places = (0..=10).map(|n| f64::from(n) / 10.0).map(|part| Point {
-        x: x + (ring.width / 2.0 - x) * part,
-        y: y + (ring.height / 2.0 - y) * part,
-    });
-    let is_free = |at: &Point| {
-        let label = Area {
-            left: at.x - LABEL.0,
-            top: at.y - LABEL.1,
-            right: at.x + LABEL.0,
-            bottom: at.y + LABEL.1,
-        };
-        ring.ids().all(|id| !ring.body(id).touches(label))
-    };
-    pairs.first()?;
-    places.into_iter().find(is_free).or(Some(Point { x, y }))
 }
 
 #[test]

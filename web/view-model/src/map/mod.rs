@@ -3,6 +3,7 @@
 pub mod frames;
 pub mod gap;
 pub mod impairment;
+pub mod labels;
 pub mod link_filter;
 pub mod picture;
 pub mod ring;

@@ -18,6 +18,16 @@ pub struct Ways {
     pub back: LinkFault,
 }
 
+/// A part of a link's line. Positions go from 0 to 1.
+pub struct Stretch {
+    pub part: (f64, f64),
+    /// Where its cross and its text belong.
+    pub mark: f64,
+    pub fault: LinkFault,
+    /// Sender and receiver, unless it stands for both directions.
+    pub direction: Option<(u64, u64)>,
+}
+
 impl Ways {
     pub fn new((a, b): (u64, u64), faults: &[FaultyLink]) -> Self {
         let find = |from: u64, to: u64| {
@@ -36,6 +46,24 @@ impl Ways {
 
     fn alike(self) -> bool {
         self.there == self.back
+    }
+
+    /// If both directions are in the same state, they share the line. Otherwise, the half next to
+    /// each end shows the messages that arrive there.
+    pub fn stretches(self, (a, b): (u64, u64)) -> Vec<Stretch> {
+        let stretch = |part, mark, fault, direction| Stretch {
+            part,
+            mark,
+            fault,
+            direction,
+        };
+        if self.alike() {
+            return vec![stretch((0.0, 1.0), 0.5, self.there, None)];
+        }
+        vec![
+            stretch((0.0, 0.5), 0.22, self.back, Some((b, a))),
+            stretch((0.5, 1.0), 0.78, self.there, Some((a, b))),
+        ]
     }
 
     /// What the button along the line will do.

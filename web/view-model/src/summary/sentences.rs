@@ -167,7 +167,7 @@ impl Facts<'_> {
             let left = match spare {
                 0 => "One more loss stops writes.".to_owned(),
                 1 => "One more may fail.".to_owned(),
-                n => format!("{n} more may fail."),
+                n => format!("Up to {n} more may fail."),
             };
             let text = format!("{leads}.{} {left}", self.down_words());
             let help = self.revive();
