@@ -24,7 +24,7 @@ const CALM: Tempo = Tempo {
     events_ms: 250.0,
 };
 const STEADY: Tempo = Tempo {
-    status_ms: 250.0,
+    status_ms: 500.0,
     points_ms: 1_000.0,
     events_ms: 250.0,
 };
@@ -40,6 +40,9 @@ const BUSY_FROM: f64 = 1_000.0;
 const CALM_BELOW: f64 = 500.0;
 /// From this rate on, nobody can follow single entries.
 const STEADY_FROM: f64 = 40.0;
+/// This many entries at that rate count at once. The first frames of a load cost most, because
+/// its messages are still recorded.
+const STEADY_ENTRIES: f64 = 8.0;
 /// The rate is measured over at least this many milliseconds.
 const RATE_OVER_MS: f64 = 500.0;
 
@@ -57,10 +60,12 @@ impl Effort {
         let commit = status.nodes.iter().map(|n| n.commit).max().unwrap_or(0);
         let (at_ms, before) = *self.last.get_or_insert((now_ms, commit));
         let over_ms = now_ms - at_ms;
+        let entries = commit.saturating_sub(before) as f64;
+        let rate = entries * 1_000.0 / over_ms;
         if over_ms < RATE_OVER_MS {
+            self.is_steady |= entries >= STEADY_ENTRIES && rate >= STEADY_FROM;
             return;
         }
-        let rate = commit.saturating_sub(before) as f64 * 1_000.0 / over_ms;
         self.busy = rate >= if self.busy { CALM_BELOW } else { BUSY_FROM };
         self.is_steady = rate >= STEADY_FROM;
         self.last = Some((now_ms, commit));
@@ -106,6 +111,8 @@ impl Due {
             Update::Status => self.status = true,
             Update::Died => {
                 self.rests_until = self.rests_until.max(now + DEATH_REST_MS);
+                // After that, the death is shown however busy the cluster is.
+                (self.status_at, self.points_at) = (f64::MIN, f64::MIN);
                 return false;
             }
             Update::Faults => self.faults = true,
@@ -185,6 +192,8 @@ impl Due {
         if is_due {
             (self.points, self.points_at) = (false, now);
         }
+        // A simulation that stands still sends no later ones.
+        self.status |= self.points;
         is_due
     }
 
@@ -255,7 +264,23 @@ mod tests {
             };
             (10_000..15_000).filter(is_shown).count()
         };
-        assert_eq!([10, 100, 5_000].map(shown), [50, 20, 5]);
+        assert_eq!([10, 100, 5_000].map(shown), [50, 10, 5]);
+    }
+
+    #[test]
+    fn a_load_is_noticed_at_once_and_its_last_points_are_drawn() {
+        let mut due = Due::default();
+        for (now, commit, draws_points) in [(5_000.0, 0, true), (5_100.0, 20, false)] {
+            due.note(&Update::Points(Vec::new()), now);
+            assert!(due.take_turn(now).0);
+            due.effort.look(now, &committed(commit));
+            assert_eq!(due.take_points(now), draws_points);
+        }
+        assert_eq!(due.wait_ms(5_100.0), STEADY.status_ms);
+        due.note(&Update::Died, 5_100.0);
+        assert_eq!(due.wait_ms(5_100.0), DEATH_REST_MS);
+        assert!(due.take_turn(5_220.0).0 && due.take_points(5_220.0));
+        assert!(!due.left());
     }
 
     #[test]
