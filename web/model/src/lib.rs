@@ -52,6 +52,7 @@ pub mod membership;
 pub mod merged;
 pub mod message;
 pub mod names;
+mod packed_points;
 pub mod point;
 pub mod protocol;
 pub mod report;

@@ -148,7 +148,7 @@ pub enum TabMessage {
     /// From a worker: the status of its node. `from` is the tab that hosts it.
     Status(Box<NodeStatus>, Activity),
     /// From a worker: what has happened since the last of these.
-    Points(Vec<Point>),
+    Points(#[serde(with = "crate::packed_points")] Vec<Point>),
     /// From a worker: an event.
     Event {
         node: u64,
