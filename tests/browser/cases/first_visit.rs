@@ -10,13 +10,21 @@ pub async fn first_visit(case: &Case) -> Result<()> {
 
     tab.press_put().await?;
     let first = began.elapsed();
-    // The fields contain an example. Typing replaces it.
+    // The fields contain an example. Typing replaces it, even if the page is too busy to draw a frame.
+    let hold_frames = "const [request, held] = [requestAnimationFrame, []];
+        window.requestAnimationFrame = (draw) => -held.push(draw);
+        harness.releaseFrames = () => {
+            window.requestAnimationFrame = request;
+            held.forEach((draw) => request(draw));
+        }";
+    tab.execute(hold_frames).await?;
     for (field, text) in [("key", "mine"), ("value", "1")] {
         tab.press(field).await?;
         tab.type_keys(text).await?;
         let typed: String = tab.property(field, "value").await?;
         ensure!(typed == text, "{field}: {typed}");
     }
+    tab.execute("harness.releaseFrames()").await?;
 
     let began = Instant::now();
     let leader = tab.healthy(3).await?;

@@ -60,6 +60,7 @@ fn submit_by_enter(event: KeyboardEvent) {
 struct Example {
     text: &'static str,
     entered: StoredValue<bool>,
+    will_select: StoredValue<bool>,
 }
 
 impl Example {
@@ -67,6 +68,7 @@ impl Example {
         Self {
             text,
             entered: StoredValue::new(false),
+            will_select: StoredValue::new(false),
         }
     }
 
@@ -80,7 +82,15 @@ impl Example {
         self.entered.set_value(false);
         if entered && text == self.text {
             // If the text was selected before, the browser sets the caret only after this event.
-            request_animation_frame(select);
+            self.will_select.set_value(true);
+            request_animation_frame(move || self.finish_click(select));
+        }
+    }
+
+    /// Call this before each key, too. On a busy page, a key may come before the next frame.
+    fn finish_click(self, select: impl FnOnce()) {
+        if self.will_select.try_update_value(std::mem::take) == Some(true) {
+            select();
         }
     }
 }
@@ -184,6 +194,7 @@ pub fn Write(
                     <input class="data" data-testid="key" aria-label="Key" placeholder="key" bind:value=key
                         data-unchosen=is_unchosen on:beforeinput=move |_| is_unchosen.set(false)
                         on:blur=move |_| is_unchosen.set(false) on:focus=move |_| a_key.enter()
+                        on:keydown:target=move |event| a_key.finish_click(|| event.target().select())
                         on:click:target=move |event| {
                             let field = event.target();
                             is_unchosen.set(false);
@@ -193,6 +204,7 @@ pub fn Write(
 
                     <textarea class="data" rows="1" data-testid="value" aria-label="Value" placeholder="value"
                         title="Shift and Enter begin a new line" bind:value=value on:keydown=submit_by_enter
+                        on:keydown:target=move |event| a_value.finish_click(|| event.target().select())
                         on:focus=move |_| a_value.enter()
                         on:click:target=move |event| {
                             let field = event.target();
