@@ -24,10 +24,11 @@ const sharing = (status) => {
 
 /** The node that gets the next tab; nothing if each has its own. @param {Tabraft.Status} status */
 const nextToMove = (status) => {
-  // A tab doesn't give up the node that it was opened for.
+  // The node that this tab was opened for stays here, or is still on its way here.
   const own = Number(new URLSearchParams(location.search).get("host"));
   const followers = sharing(status).filter(({ id }) => id !== status.leader);
-  return (homeless(status)[0] ?? followers.find(({ id, here }) => !here || id !== own) ?? followers[0])?.id;
+  const ids = idsOf([...homeless(status), ...followers]);
+  return ids.find((id) => id !== own) ?? ids[0];
 };
 
 /** @type {Tabraft.Step} */

@@ -21,6 +21,13 @@ const FIRST_SCREEN: &str = "
     }
     return [controls.map((it) => it.dataset.testid), words]";
 
+/// The node that this tab was opened for, and the one that would get the next tab with the status in `args`.
+const OWN_AND_NEXT: &str = "
+    const { closeTab } = await import(new URL('experiments/tabs.js', document.baseURI));
+    const lab = {};
+    closeTab.steps[1].seen(lab, args);
+    return [Number(new URLSearchParams(location.search).get('host')), lab.moving]";
+
 /// The first screen is quiet. Six presses later, each node has a tab, the leader's is really closed, and the page has shown
 /// who took over and that the write is still there. The experiment goes on in each new tab.
 pub async fn close_the_leaders_tab(case: &Case) -> Result<()> {
@@ -44,7 +51,11 @@ pub async fn close_the_leaders_tab(case: &Case) -> Result<()> {
     first.press("put").await?;
     first.says("guide-now", "Why? ").await?;
     first.press("next-it").await?;
+    let unmoved = first.call("status", json!([])).await?;
     let second = open_tab(case, &first).await?;
+    // A quick user presses again before the new tab's node has arrived.
+    let (own, next): (u64, u64) = second.eval(OWN_AND_NEXT, unmoved).await?;
+    ensure!(own != next, "node {own} would get a second tab");
     let tab = open_tab(case, &second).await?;
     tab.says("guide-now", "leads, and runs in").await?;
     tab.says("own-tab", "If you close it").await?;
