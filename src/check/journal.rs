@@ -16,7 +16,7 @@
 //! - **A write with an unknown outcome is kept as long as there is room.** If it has to be dropped,
 //!   its key is left out from then on.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet, VecDeque};
 use std::fmt;
 
 use bytes::Bytes;
@@ -78,7 +78,8 @@ pub struct Journal {
     room: usize,
     noted: BTreeMap<u64, Noted>,
     next: u64,
-    keys: HashMap<String, BTreeSet<u64>>,
+    /// The numbers of each key's operations, in order.
+    keys: HashMap<String, VecDeque<u64>>,
     /// Keys with operations that have not been checked yet.
     news: BTreeSet<String>,
     /// Operations that had returned by this time are forgotten.
@@ -135,7 +136,10 @@ impl Journal {
             invoked: at,
             returned: None,
         };
-        self.keys.entry(key.to_owned()).or_default().insert(number);
+        self.keys
+            .entry(key.to_owned())
+            .or_default()
+            .push_back(number);
         let noted = Noted {
             operation,
             counted: false,
@@ -255,7 +259,7 @@ impl Journal {
         }
         if fit_in_order(self.answers(key), Initial::Unknown) {
             self.count(key, true);
-            return self.keys.get(key).map_or(1, BTreeSet::len);
+            return self.keys.get(key).map_or(1, VecDeque::len);
         }
         let window = self.window(key);
         match check(&window, Initial::Unknown, WORK_MAX) {
@@ -365,8 +369,10 @@ impl Journal {
             return;
         };
         let key = noted.operation.key;
-        if let Some(numbers) = self.keys.get_mut(&key) {
-            numbers.remove(&number);
+        if let Some(numbers) = self.keys.get_mut(&key)
+            && let Ok(at) = numbers.binary_search(&number)
+        {
+            numbers.remove(at);
             if numbers.is_empty() {
                 self.keys.remove(&key);
                 self.news.remove(&key);
@@ -426,6 +432,26 @@ fn short(value: Bytes) -> Bytes {
         // The value may be a slice of a large message. Copying it lets the message be freed.
         return Bytes::copy_from_slice(&value);
     }
-    let (bytes, hash) = (value.len(), xxh3_128(&value));
-    Bytes::from(format!("{bytes} bytes, xxh3 {hash:032x}"))
+    // Every long put comes here, and formatting 128 bits takes longer than hashing.
+    let digits = xxh3_128(&value)
+        .to_be_bytes()
+        .map(|byte| [byte >> 4, byte & 15].map(|digit| b"0123456789abcdef"[usize::from(digit)]));
+    let length = value.len().to_string();
+    [length.as_bytes(), b" bytes, xxh3 ", digits.as_flattened()]
+        .concat()
+        .into()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_long_value_becomes_its_length_and_hash() {
+        for length in VALUE_BYTES_MAX + 1..300 {
+            let value = Bytes::from(vec![7; length]);
+            let expected = format!("{length} bytes, xxh3 {:032x}", xxh3_128(&value));
+            assert_eq!(short(value), expected);
+        }
+    }
 }

@@ -114,8 +114,6 @@ impl Store {
 
     fn insert(&mut self, key: String, value: Bytes) {
         let added = hash(&key, &value);
-        // The value may be a slice of a large message. Copying it lets the message be freed.
-        let value = Bytes::copy_from_slice(&value);
         self.bytes += value.len() as u64;
         let removed = match self.pairs.get_mut(&key) {
             Some(old) => {

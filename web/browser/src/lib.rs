@@ -1,5 +1,6 @@
 //! Wrappers around browser APIs that pages and workers both use.
 //!
+//! - [`ascii`]: long strings as bytes
 //! - [`channel`]: `BroadcastChannel`; [`lock`]: Web Locks, which allow at most one live host per node
 //! - [`clock`]: the time; [`deadline`]: time limits; [`random`]: random numbers
 //! - [`deflate`]: making bytes smaller
@@ -10,6 +11,7 @@
 //! - [`persistence`]: asking the browser not to delete the site's data
 //! - [`web_storage`]: the storage for small texts
 
+pub mod ascii;
 pub mod channel;
 pub mod clock;
 pub mod deadline;

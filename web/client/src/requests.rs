@@ -68,14 +68,14 @@ impl Requests {
         timeout_ms: f64,
     ) -> Result<Answer, Error> {
         self.last_call.update(|id| id + 1);
-        let (id, deadline_ms) = (self.last_call.get(), cluster_ms() + timeout_ms);
+        let (id, now_ms) = (self.last_call.get(), cluster_ms());
         let (sender, receiver) = oneshot::channel();
-        self.callers.borrow_mut().insert(id, (sender, cluster_ms()));
+        self.callers.borrow_mut().insert(id, (sender, now_ms));
         self.handle(Input::Call(Call {
             id,
             operation,
             node,
-            deadline_ms,
+            deadline_ms: now_ms + timeout_ms,
         }));
         receiver.await.unwrap_or(Err(Error::Cancelled))
     }

@@ -13,6 +13,7 @@ use js_sys::{Array, ArrayBuffer, Function, JsString, Reflect, Uint8Array};
 use wasm_bindgen::{JsCast, JsValue};
 
 pub use self::options::{Options, READ, SCAN, TIMED, WRITE};
+use browser::ascii;
 use model::ApiError;
 
 /// The longest time a call may take, in milliseconds.
@@ -32,7 +33,8 @@ impl Arguments {
         let told = String::from(text);
         // Half of a surrogate pair is converted to this character, but the text may also contain it
         // legitimately.
-        if told.contains(char::REPLACEMENT_CHARACTER) && !text.is_valid_utf16() {
+        let is_replaced = !told.is_ascii() && told.contains(char::REPLACEMENT_CHARACTER);
+        if is_replaced && !text.is_valid_utf16() {
             return Err(ApiError::bad_argument(format!(
                 "{name} contains half of a surrogate pair, so it cannot be written as UTF-8."
             )));
@@ -43,8 +45,11 @@ impl Arguments {
     /// A value: a string or bytes.
     pub fn bytes(&self, at: u32, name: &str) -> Result<Bytes, ApiError> {
         let value = self.0.get(at);
-        if value.is_string() {
-            return Ok(self.text(at, name)?.into());
+        if let Some(text) = value.dyn_ref::<JsString>() {
+            return Ok(match ascii::bytes_of(text) {
+                Some(bytes) => bytes.into(),
+                None => self.text(at, name)?.into(),
+            });
         }
         // An array from another frame isn't an instance of this frame's Uint8Array.
         let width = Reflect::get(&value, &"BYTES_PER_ELEMENT".into());
