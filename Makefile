@@ -94,7 +94,8 @@ test-native:
 .PHONY: test-all
 test-all: ## Test everything: also lints, all browsers, a release build and its installation
 	$(call stage,tools)
-	@web/setup.sh test-all
+	@web/setup.sh serve --no-wasm-bindgen
+	@$(call both,web/setup.sh test-all --no-wasm-bindgen,web/setup.sh serve)
 	$(call stage,release build; meanwhile native tests and unit tests in Chromium)
 	@# Otherwise the program's build script would read the old page while Trunk replaces it.
 	@rm -rf dist
@@ -103,7 +104,8 @@ test-all: ## Test everything: also lints, all browsers, a release build and its 
 	@$(call both,$(TOOL) split,$(MAKE) lint-page)
 	@$(TOOL) package target/package
 	$(call stage,browser tests; meanwhile other lints and the installation)
-	@$(call both,$(MAIN_CASES) && $(BROWSER_TESTS) -- --rest,$(MAKE) lint-native test-builds)
+	@# Clippy comes last, because it holds Cargo's lock, which the browser tests need to start.
+	@$(call both,$(MAIN_CASES) && $(BROWSER_TESTS) -- --rest,$(MAKE) test-builds lint-native)
 	$(call stage,the installed programs)
 	@cargo test --test install -- --skip builds
 	$(call stage,make test-all passed)

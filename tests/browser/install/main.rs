@@ -208,6 +208,8 @@ fn install_from(source: &str, mut install: Command, scratch: &Path) -> Result<()
             "--config=profile.release.package.{name}.opt-level=0"
         ));
     }
+    // It compresses the page.
+    install.arg("--config=profile.release.package.miniz_oxide.opt-level=2");
     install
         .args(["--quiet", "--force", "--root"])
         .arg(root(source));
