@@ -39,13 +39,11 @@ pub async fn diagram_of_a_live_cluster(case: &Case) -> Result<()> {
     let many = "await Promise.all([0, 1, 2, 3].map(async () => { for (let n = 0; n < 150; n++) await tabraft.put('k', 'v') }))";
     tab.execute(many).await?;
     tab.says("diagram-note", "too many messages").await?;
-    eventually("a write after the gap", SOON, async || {
-        tab.says("diagram-list", "records its messages again")
-            .await?;
-        tab.put("later", "1").await?;
-        tab.says("diagram-list", "“put later”").await
-    })
-    .await?;
+    // Each node ends its own gap.
+    let again = format!("Node {} records its messages again", tab.healthy(3).await?);
+    tab.says("diagram-list", &again).await?;
+    tab.put("later", "1").await?;
+    tab.says("diagram-list", "“put later”").await?;
 
     // Go to the first messages, zoom out, and return.
     tab.focus("diagram-cursor").await?;

@@ -43,7 +43,7 @@ pub async fn experiment_by_keys(case: &Case) -> Result<()> {
         tab.until_focused(next).await?;
     }
     // The third step only looks.
-    for acts in [true, true, false, true] {
+    for (n, acts) in [true, true, false, true].into_iter().enumerate() {
         if acts {
             tab.until("the('help-it') && the('help-it').ariaDisabled !== 'true'")
                 .await?;
@@ -53,6 +53,8 @@ pub async fn experiment_by_keys(case: &Case) -> Result<()> {
             tab.until_focused("help-it").await?;
             tab.press_key(Key::Enter).await?;
         }
+        tab.until(&format!("the('step-{n}').matches('.done')"))
+            .await?;
         tab.until("the('next-it').ariaDisabled !== 'true'").await?;
         tab.type_keys("x").await?;
         tab.until_focused("next-it").await?;

@@ -6,11 +6,11 @@ use tabraft_browser_tests::prelude::*;
 
 /// Records the labels of all messages that appear. Those of heartbeats are empty.
 const WATCH: &str = "
-    const sky = document.querySelector('.flights.sampled');
+    const stage = document.querySelector('.map .stage');
     harness.labels = [];
     new MutationObserver(() => {
-        for (const { className, textContent } of sky.children) harness.labels.push(`${textContent} ${className}`.trim());
-    }).observe(sky, { childList: true });";
+        for (const { className, textContent } of stage.querySelectorAll('.flights.sampled > b')) harness.labels.push(`${textContent} ${className}`.trim());
+    }).observe(stage, { childList: true, subtree: true });";
 
 /// The map shows the entries of a write with their labels, and which are lost. Heartbeats appear only on request. A partition is
 /// one gap.
@@ -58,11 +58,15 @@ pub async fn replay_of_an_election(case: &Case) -> Result<()> {
     let (second, _) = tab.leader_other_than(&[first]).await?;
     tab.shows("replay", "the election", |it| !it.is_empty())
         .await?;
-    // This scene stays.
-    tab.press("mark-after").await?;
-    tab.until(&format!(
-        "the('map-vote-{second}').textContent === 'voted for {second}'"
-    ))
+    // This scene stays. Another campaign may come before it.
+    eventually("the winner's own vote", SOON, async || {
+        tab.press("mark-after").await?;
+        let vote: String = tab
+            .property(&format!("map-vote-{second}"), "textContent")
+            .await?;
+        ensure!(vote == format!("voted for {second}"), "{vote:?}");
+        Ok(())
+    })
     .await?;
     tab.call("crash", json!([second])).await?;
     tab.shows("replay", "no replay", str::is_empty).await?;
@@ -159,17 +163,18 @@ async fn is_hosted(tab: &Tab, id: u64, host: &str, own: &str) -> Result<()> {
 
 /// Waits until the map shows the terms of the status, and no votes, because the election is over.
 async fn votes(tab: &Tab) -> Result<()> {
-    let status = tab.status().await?;
-    for id in 1..=3 {
-        shows(
-            tab,
-            &format!("map-term-{id}"),
-            &format!("term {}", status.term),
-        )
-        .await?;
-        shows(tab, &format!("map-vote-{id}"), "").await?;
-    }
-    Ok(())
+    eventually("the terms on the map", SOON, async || {
+        let term = format!("term {}", tab.status().await?.term);
+        for id in 1..=3 {
+            for (part, wanted) in [("term", term.as_str()), ("vote", "")] {
+                let name = format!("map-{part}-{id}");
+                let shown: String = tab.property(&name, "textContent").await?;
+                ensure!(shown == wanted, "`{name}` has {shown:?}, not {wanted:?}");
+            }
+        }
+        Ok(())
+    })
+    .await
 }
 
 /// Waits until an element has exactly this text, even if it isn't visible.

@@ -240,7 +240,6 @@ async fn forced_colours(tab: &Tab) -> Result<()> {
     tab.cdp("Emulation.setEmulatedMedia", media).await?;
     let look = "
         const pairs = [
-            
             ['.time .leads', '.time'],
             ['.zooms [aria-pressed=true]', '.zooms [aria-pressed=false]'],
             ['[data-testid=guide-me]', '[data-testid=put]'],
@@ -248,6 +247,7 @@ async fn forced_colours(tab: &Tab) -> Result<()> {
         ];
         const colour = (part) => getComputedStyle(document.querySelector(part)).backgroundColor;
         return pairs.filter(([one, other]) => colour(one) === colour(other))";
+    tab.until("document.querySelector('.time .leads')").await?;
     let same: Vec<Vec<String>> = tab.query(look).await?;
     ensure!(same.is_empty(), "these look the same: {same:?}");
     Ok(())
