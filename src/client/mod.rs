@@ -175,8 +175,8 @@ struct InFlight {
     ask: Ask,
     pinned_node: Option<NodeId>,
     deadline_ms: f64,
-    /// Its share of the window.
     kind: RequestKind,
+    /// Its share of the window.
     bytes: usize,
     attempts: u32,
     first_sent_ms: f64,

@@ -30,7 +30,7 @@ impl Client {
                 request.retry_at(now_ms + 2.0 * RETRY_MS);
             }
             Answer::Refused(Refusal::SessionExpired) => self.on_session_expired(id),
-            Answer::Refused(refusal) => self.finish(id, Err(Error::Refused(refusal))),
+            Answer::Refused(refusal) => self.finish_request(id, Err(Error::Refused(refusal))),
             answer => {
                 // The answer to a retry could belong to any attempt (Karn's algorithm).
                 if request.attempts == 1 && request.kind != RequestKind::Control {
@@ -40,7 +40,7 @@ impl Client {
                     self.window
                         .on_value(value.as_ref().map_or(0, |value| value.len()));
                 }
-                self.finish(id, Ok(answer));
+                self.finish_request(id, Ok(answer));
             }
         }
     }
@@ -70,7 +70,7 @@ impl Client {
                     },
                 );
             }
-            (Purpose::Call(call), _) => self.done(call, Err(Error::SessionExpired)),
+            (Purpose::Call(call), _) => self.finish_call(call, Err(Error::SessionExpired)),
             (Purpose::OpenSession, _) => self.session.close(),
         }
     }
@@ -82,7 +82,7 @@ impl Client {
             let mut queue = std::mem::take(&mut self.queues[kind as usize]);
             queue.retain(|call| {
                 if call.deadline_ms <= until_ms {
-                    self.done(
+                    self.finish_call(
                         call.id,
                         Err(error.unwrap_or_else(|| self.why_not_sent(call))),
                     );
@@ -101,7 +101,7 @@ impl Client {
             if planted::is_in_client(ClientBug::TimeoutMeansNotSent) {
                 error = Error::NoLeader;
             }
-            self.finish(id, Err(error));
+            self.finish_request(id, Err(error));
         }
     }
 
@@ -122,10 +122,10 @@ impl Client {
         }
     }
 
-    fn finish(&mut self, id: u64, result: Result<Answer, Error>) {
+    fn finish_request(&mut self, id: u64, result: Result<Answer, Error>) {
         match (self.remove(id).map(|request| request.purpose), result) {
             (None, _) => {}
-            (Some(Purpose::Call(call)), result) => self.done(call, result),
+            (Some(Purpose::Call(call)), result) => self.finish_call(call, result),
             // A session's id is the index of the entry that opened it.
             (Some(Purpose::OpenSession), Ok(Answer::Applied(applied))) => {
                 self.session.open(applied.index)
@@ -143,7 +143,7 @@ impl Client {
         Some(request)
     }
 
-    pub(super) fn done(&mut self, call: u64, result: Result<Answer, Error>) {
+    pub(super) fn finish_call(&mut self, call: u64, result: Result<Answer, Error>) {
         self.outputs.push_back(Output::Done { call, result });
     }
 }

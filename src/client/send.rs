@@ -31,8 +31,8 @@ impl Client {
     /// Makes the first attempt of a call. Returns it if it must wait for a node to ask, for room in
     /// the window or for a session.
     fn begin(&mut self, now_ms: f64, call: Call, batch: &mut Batch) -> Option<Call> {
-        if matches!(&call.operation, Operation::Write(op) if self.overfills(op)) {
-            self.done(call.id, Err(Error::ClusterFull));
+        if matches!(&call.operation, Operation::Write(op) if self.exceeds_data_limit(op)) {
+            self.finish_call(call.id, Err(Error::ClusterFull));
             return None;
         }
         let kind = call.operation.kind();
@@ -52,7 +52,7 @@ impl Client {
                 None => {
                     if self.session.begin_opening() {
                         let open = InFlight::new(Ask::OpenSession, RequestKind::Control, now_ms);
-                        self.add(now_ms, open, batch);
+                        self.start_request(now_ms, open, batch);
                     }
                     let operation = Operation::Write(op);
                     return Some(Call { operation, ..call });
@@ -66,12 +66,12 @@ impl Client {
             bytes,
             ..InFlight::new(ask, kind, now_ms)
         };
-        self.add(now_ms, request, batch);
+        self.start_request(now_ms, request, batch);
         None
     }
 
     /// The size is the leader's last report, so about a second of writes may exceed the limit.
-    fn overfills(&self, op: &Op) -> bool {
+    fn exceeds_data_limit(&self, op: &Op) -> bool {
         match op {
             Op::Put { key, value } | Op::Cas { key, value, .. } => {
                 self.data_bytes
@@ -82,7 +82,7 @@ impl Client {
         }
     }
 
-    fn add(&mut self, now_ms: f64, request: InFlight, batch: &mut Batch) {
+    fn start_request(&mut self, now_ms: f64, request: InFlight, batch: &mut Batch) {
         let id = self.next_request;
         self.next_request += 1;
         self.window.add(request.kind, request.bytes);

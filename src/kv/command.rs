@@ -17,8 +17,8 @@ pub enum Command {
         /// The write's sequence number. A session's first write has 1, and each further one has the
         /// next number.
         seq: u64,
-        /// The client has received the answers to all writes below this sequence number. They can
-        /// be discarded.
+        /// The client will never repeat a write below this sequence number. Their answers can be
+        /// discarded.
         answered_below: u64,
         op: Op,
     },

@@ -404,7 +404,7 @@ impl Node {
         }
         self.expire_requests();
         self.watch_transfers();
-        self.age_succession();
+        self.tick_succession();
         self.give_up_on_silent();
         self.give_way_if_disk_hangs();
         self.look_for_leader();

@@ -53,6 +53,7 @@ pub(super) struct Waiters(BTreeMap<u64, Waiter>);
 struct Waiter {
     term: u64,
     client: ClientId,
+    /// The id of the client's request.
     id: u64,
 }
 
@@ -62,9 +63,9 @@ impl Node {
         let mut writes = Vec::new();
         for request in requests {
             match self.triage(client, request) {
-                Triage::Waits => {}
+                Triage::ReadQueued => {}
                 Triage::Answered(reply) => replies.push(reply),
-                Triage::Write(request) => writes.push(request),
+                Triage::Proposal(request) => writes.push(request),
             }
         }
         let leader = self.raw.raft.leader_id;
@@ -100,7 +101,7 @@ impl Node {
         }
         match &request.ask {
             Ask::OpenSession | Ask::Write { .. } | Ask::ChangeMembership(_) => {
-                Triage::Write(request)
+                Triage::Proposal(request)
             }
             // Only linearizable reads are left.
             _ if planted::is(Bug::LeaseRead) && self.is_leader() => {
@@ -109,7 +110,7 @@ impl Node {
             _ if self.reads.len() >= READS_MAX => answered(Answer::Refused(Refusal::Busy)),
             _ => {
                 self.reads.push(client, request, self.tick);
-                Triage::Waits
+                Triage::ReadQueued
             }
         }
     }
@@ -421,9 +422,9 @@ fn answer_bytes(answer: &Answer) -> usize {
 }
 
 enum Triage {
-    Waits,
+    ReadQueued,
     Answered(Reply),
-    Write(Request),
+    Proposal(Request),
 }
 
 fn command(ask: Ask) -> Option<Command> {

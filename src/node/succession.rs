@@ -86,8 +86,8 @@ impl Node {
     /// Campaigns to replace a leader that is known to be dead.
     pub(super) fn on_succeed(&mut self, leader: NodeId) {
         let raft = &self.raw.raft;
-        let leads_no_more = raft.leader_id != leader && raft.leader_id != raft::INVALID_ID;
-        if leads_no_more || !raft.promotable() {
+        let has_other_leader = raft.leader_id != leader && raft.leader_id != raft::INVALID_ID;
+        if has_other_leader || !raft.promotable() {
             return;
         }
         self.succession = Some(Succession {
@@ -186,7 +186,7 @@ impl Node {
         false
     }
 
-    pub(super) fn age_succession(&mut self) {
+    pub(super) fn tick_succession(&mut self) {
         if let Some(succession) = &mut self.succession {
             succession.ticks += 1;
         }

@@ -107,6 +107,7 @@ pub struct Request {
     pub ask: Ask,
 }
 
+/// The body of a [`Request`]: what the client wants the node to do.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Ask {
     OpenSession,

@@ -49,7 +49,7 @@ impl Deaths {
             .page
             .updates
             .publish(Update::Points(vec![Point::ended(unix_ms(), id)]));
-        peers.notify(revival::Input::Died(id));
+        peers.notify_revival(revival::Input::Died(id));
         peers.on_state_changed();
     }
 

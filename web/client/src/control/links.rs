@@ -90,7 +90,7 @@ impl Links {
     fn apply(self, links: merged::Links) -> bool {
         let before = self.peers.state().links.faults();
         self.peers.state.borrow_mut().links.merge(links);
-        self.peers.notify(revival::Input::Changed);
+        self.peers.notify_revival(revival::Input::Changed);
         self.peers.page.updates.publish(Update::Faults);
         before != self.peers.state().links.faults()
     }

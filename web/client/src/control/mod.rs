@@ -99,7 +99,7 @@ impl Control {
         local
             .workers
             .listen(Box::new(|id, event| control.on_worker_event(id, event)));
-        peers.listen(Box::new(|input| control.reviver.on_peers(input)));
+        peers.set_revival_listener(Box::new(|input| control.reviver.on_peers(input)));
         control
     }
 

@@ -28,7 +28,7 @@ use storage::registry;
 /// How long to wait for a node's status before using the last known one, in milliseconds.
 const STATUS_TIMEOUT_MS: f64 = 300.0;
 
-type Listener = Box<dyn Fn(revival::Input)>;
+type RevivalListener = Box<dyn Fn(revival::Input)>;
 
 pub(crate) struct Peers {
     pub page: &'static PageState,
@@ -37,12 +37,13 @@ pub(crate) struct Peers {
     /// After a change, call [`Peers::on_state_changed`].
     pub state: RefCell<ClusterState>,
     connection: OnceCell<Connection>,
-    listener: OnceCell<Listener>,
+    revival: OnceCell<RevivalListener>,
     pub wants_heartbeats: Cell<bool>,
 }
 
 /// What exists once the page has joined the cluster.
 pub(crate) struct Connection {
+    /// The cluster's id, which tells it from an earlier cluster of the same name.
     pub identity: u64,
     pub tabs: Tabs,
     pub requests: &'static Requests,
@@ -60,13 +61,13 @@ impl Peers {
             backend,
             state: RefCell::default(),
             connection: OnceCell::new(),
-            listener: OnceCell::new(),
+            revival: OnceCell::new(),
             wants_heartbeats: Cell::new(false),
         }
     }
 
-    pub(super) fn listen(&self, listener: Listener) {
-        self.listener.get_or_init(|| listener);
+    pub(super) fn set_revival_listener(&self, listener: RevivalListener) {
+        self.revival.get_or_init(|| listener);
     }
 
     pub(super) fn connect(&self, connection: Connection) {
@@ -89,7 +90,7 @@ impl Peers {
 
     /// Passes a change of the state on to revival, to the requests and to the views.
     pub fn on_state_changed(&self) {
-        self.notify(revival::Input::Changed);
+        self.notify_revival(revival::Input::Changed);
         self.retarget_and_publish();
     }
     /// Tells the client whom to ask now, which makes it retry at a new leader. Then tells the views.
@@ -102,8 +103,8 @@ impl Peers {
         self.page.updates.publish(Update::Status);
     }
 
-    pub(super) fn notify(&self, input: revival::Input) {
-        self.listener.get().inspect(|listener| listener(input));
+    pub(super) fn notify_revival(&self, input: revival::Input) {
+        self.revival.get().inspect(|listener| listener(input));
     }
 
     /// Sends a message to all other tabs.
@@ -220,7 +221,7 @@ impl Peers {
                 ));
             }
         }
-        self.notify(revival::Input::LocksQueried);
+        self.notify_revival(revival::Input::LocksQueried);
     }
 
     pub fn set_running(&self, running: BTreeSet<u64>) {
