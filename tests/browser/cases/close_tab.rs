@@ -25,7 +25,7 @@ const FIRST_SCREEN: &str = "
 const OWN_AND_NEXT: &str = "
     const { closeTab } = await import(new URL('experiments/tabs.js', document.baseURI));
     const lab = {};
-    closeTab.steps[1].seen(lab, args);
+    closeTab.steps[1].seen(lab, { ...args, nodes: args.nodes.map((it) => ({ ...it, here: false })) });
     return [Number(new URLSearchParams(location.search).get('host')), lab.moving]";
 
 /// The first screen is quiet. Six presses later, each node has a tab, the leader's is really closed, and the page has shown
