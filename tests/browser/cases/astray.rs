@@ -30,9 +30,11 @@ async fn not_begun(tab: &Tab) -> Result<()> {
 /// If the leader is resumed before the others have a new value, its old value isn't stale yet.
 async fn woken_too_early(tab: &Tab) -> Result<()> {
     begin(tab, "paused-leader").await?;
+    tab.says("guide-now", "No key written").await?;
     tab.press("put").await?;
     done(tab, 0).await?;
     let old = tab.status().await?.leader;
+    tab.says("guide-now", "is not paused").await?;
     tab.press(&format!("pause-{old}")).await?;
     done(tab, 1).await?;
     tab.press(&format!("resume-{old}")).await?;
@@ -41,18 +43,22 @@ async fn woken_too_early(tab: &Tab) -> Result<()> {
 
 async fn crashed_not_cut_off(tab: &Tab) -> Result<()> {
     begin(tab, "stale-leader").await?;
+    tab.says("guide-now", "No key written").await?;
     tab.press("put").await?;
     done(tab, 0).await?;
     let old = tab.status().await?.leader;
+    tab.says("guide-now", "is not cut off").await?;
     tab.press(&format!("crash-{old}")).await?;
     ends(tab, &format!("Node {old} does not run on")).await
 }
 
 async fn cut_off_no_more(tab: &Tab) -> Result<()> {
     begin(tab, "stale-leader").await?;
+    tab.says("guide-now", "No key written").await?;
     tab.press("put").await?;
     done(tab, 0).await?;
     let old = tab.status().await?.leader;
+    tab.says("guide-now", "is not cut off").await?;
     cut_off(tab, old).await?;
     done(tab, 1).await?;
     tab.press("heal").await?;

@@ -8,9 +8,10 @@ use tabraft_browser_tests::server::Server;
 /// hosts all replicas, and in three tabs with one replica each.
 pub async fn open_write_read(case: &Case) -> Result<()> {
     let tab = case.open("one", "&nodes=3&host=auto").await?;
-    let leader = tab.healthy(3).await?;
+    tab.healthy(3).await?;
     data_calls(&tab).await?;
     form(&tab, "by hand", "typed in").await?;
+    let leader = tab.healthy(3).await?;
 
     let status = tab.status().await?;
     ensure!(status.quorum == 2, "quorum {} of 3", status.quorum);

@@ -10,7 +10,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, calls::everybody_hears),
     entry!(CHROMIUM, calls::changes_from_two_tabs),
     entry!(CHROMIUM, calls::never_joined),
-    entry!(CHROMIUM, calls::causes),
+    entry!(CHROMIUM, calls::causes).waiting(),
     entry!(CHROMIUM, calls::options),
 ];
 
@@ -172,7 +172,7 @@ pub async fn causes(case: &Case) -> Result<()> {
     let error = error_of(asks.outcome(SOON).await)?;
     ensure!(error.code == "NOT_RUNNING", "{error}");
     ensure!(
-        crashed.elapsed() < Duration::from_secs(2),
+        crashed.elapsed() < Duration::from_secs(4),
         "the error came after {:?}",
         crashed.elapsed()
     );

@@ -6,6 +6,8 @@ use tabraft_browser_tests::prelude::*;
 /// that messages weren't recorded, and records again afterwards. It scrolls, zooms and is saved with a run.
 pub async fn diagram_of_a_live_cluster(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "&revive=manual&tick_ms=100").await?;
+    // A follower that is behind would get several entries in one message.
+    tab.agreement(3).await?;
     let leader = tab.healthy(3).await?;
     let follower = others(leader, 3)[0];
     let index = tab.put("<b>", "1").await?["index"].clone();

@@ -136,9 +136,11 @@ async fn every_kind(tab: &Tab) -> Result<()> {
 async fn disagreed(tab: &Tab) -> Result<()> {
     let leader = tab.healthy(4).await?;
     let index = last(tab).await? + 1;
-    tab.isolate(leader, 4).await?;
-    let alone = json!(["who", "alone", { "node": leader, "timeoutMs": 300 }]);
-    tab.refuses("put", alone, "TIMEOUT").await?;
+    // In one script, because the leader steps down soon.
+    let alone = "await tabraft.partition([[args[0]], args[1]]);
+        return tabraft.put('who', 'alone', { node: args[0], timeoutMs: 300 })";
+    let code = code_of(tab.run(alone, json!([leader, others(leader, 4)])).await)?;
+    ensure!(code == "TIMEOUT", "a write without a majority: {code}");
     let (next, term) = tab.leader_other_than(&[leader]).await?;
     tab.call("put", json!(["who", "others", { "node": next }]))
         .await?;

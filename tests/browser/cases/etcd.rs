@@ -251,7 +251,14 @@ pub async fn etcd_member_killed(case: &Case) -> Result<()> {
 
 /// A member without the others answers stale reads, but no writes and no linearizable reads.
 async fn left_alone(tab: &Tab, trio: &mut Trio) -> Result<()> {
-    tab.put("alone", "known").await?;
+    // A follower applies a write some time after it was answered, and never if the others die first. A linearizable read
+    // waits for that. The member may also have just been started, or etcd may hold an election.
+    eventually("the first member to have a value", SOON, async || {
+        tab.put("alone", "known").await?;
+        ensure!(tab.call("get", json!(["alone", { "node": 1 }])).await? == "known");
+        Ok(())
+    })
+    .await?;
     trio.kill(1).await?;
     trio.kill(2).await?;
     eventually("a stale read from the first member", SOON, async || {

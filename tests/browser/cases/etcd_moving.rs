@@ -162,7 +162,9 @@ pub async fn etcd_export_killed(case: &Case) -> Result<()> {
     let start = "window.told = 0;\
                  tabraft.exportTo({ ...args, onProgress: (done) => {\
                      window.told = done;\
-                     if (done >= 3000) location.replace('about:blank');\
+                     if (done < 3000) return;\
+                     window.fetch = () => new Promise(() => {});\
+                     location.replace('about:blank');\
                  } }).catch(() => {})";
     mover.run(start, options.clone()).await?;
     eventually("the tab to leave halfway", SOON, async || {
@@ -209,9 +211,9 @@ pub async fn etcd_nothing_half_done(case: &Case) -> Result<()> {
     let trio = Trio::of(1, &["--cors=*"]).await?;
     trio.healthy().await?;
     let tab = case.open("main", "&nodes=1&host=auto").await?;
-    for n in 0..300 {
-        tab.put(&format!("p/{n:03}"), "ours").await?;
-    }
+    let fill = "await Promise.all(Array.from({ length: 300 }, (_, n) =>\
+                    tabraft.put(`p/${String(n).padStart(3, '0')}`, 'ours', { timeoutMs: 60000 })))";
+    tab.execute(fill).await?;
     let options = json!({ "endpoints": trio.urls(), "prefix": "p/" });
     let refused = async |call: &str, options: &Value, code: &str, words: &str| -> Result<()> {
         let error = error_of(moved(&tab, call, options.clone()).await)?;
@@ -294,12 +296,13 @@ pub async fn etcd_large_values(case: &Case) -> Result<()> {
         trio.put_bytes(format!("p/b{n:02}").as_bytes(), &value)
             .await?;
     }
-    let page = super::etcd::open(case, &trio.urls()).await?;
+    // The table of keys would read all the large values again and again.
+    let page = super::etcd::open(case, &format!("{}&view=none", trio.urls())).await?;
     // Return only the number of pairs, in case this succeeds.
-    let all = "return (await tabraft.scan('p/', { limit: 1000 })).length";
+    let all = "return (await tabraft.scan('p/', { limit: 1000, timeoutMs: 60000 })).length";
     let error = error_of(page.execute(all).await)?;
     ensure!(error.code == "ANSWER_TOO_LARGE", "{error}");
-    let some = "return (await tabraft.scan('p/b', { limit: 3 })).map(([, it]) => it.length)";
+    let some = "return (await tabraft.scan('p/b', { limit: 3, timeoutMs: 60000 })).map(([, it]) => it.length)";
     let some = page.execute(some).await?;
     ensure!(some == json!([1 << 20, 1 << 20, 1 << 20]), "{some}");
     super::etcd::leave(case, &[&page]).await?;

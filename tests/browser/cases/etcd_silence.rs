@@ -133,7 +133,8 @@ pub async fn etcd_answers_lost(case: &Case) -> Result<()> {
 
     const PAIRS: u64 = 350;
     let tabs = case.open("main", "&nodes=1&host=auto").await?;
-    let fill = "for (let n = 0; n < args; n++) await tabraft.put(`p/${n}`, `value ${n}`)";
+    let fill = "await Promise.all(Array.from({ length: args }, (_, n) =>\
+                    tabraft.put(`p/${n}`, `value ${n}`, { timeoutMs: 60000 })))";
     tabs.run(fill, json!(PAIRS)).await?;
     let options = json!([{ "endpoints": middle.url, "prefix": "p/" }]);
     middle.lose("/v3/kv/txn", 3);

@@ -127,8 +127,16 @@ async fn etcd_tokens_lost(case: &Case) -> Result<()> {
         tab.put("k", "2").await?;
     }
 
-    etcd.revoke("guest");
-    ensure!(code_of(tab.get("k").await)? == "DENIED");
+    // Only the first request is told why, and that may be one of the page's own.
+    eventually("a call to be the first that is refused", SOON, async || {
+        etcd.enable_auth("secret", &[("guest", "guest", "k")]);
+        tab.call("signIn", json!(["guest", "guest"])).await?;
+        etcd.revoke("guest");
+        let code = code_of(tab.get("k").await)?;
+        ensure!(code == "DENIED", "{code}");
+        Ok(())
+    })
+    .await?;
     ensure!(code_of(tab.get("k").await)? == "SIGN_IN");
     let refused = authenticated();
     ensure!(code_of(tab.put("k", "3").await)? == "SIGN_IN");

@@ -3,7 +3,7 @@
 use tabraft_browser_tests::prelude::*;
 
 /// This is slow enough that no election timeout passes while a leader is cut off.
-const TICK_MS: u64 = 200;
+const TICK_MS: u64 = 300;
 /// The shortest election timeout: 10 ticks.
 const TIMEOUT_MS: f64 = 10.0 * TICK_MS as f64;
 
@@ -58,7 +58,10 @@ async fn cut_off_and_crash(case: &Case, query: &str) -> Result<Tab> {
             .then(() => "acknowledged", (error) => error.code);
         const codes = await Promise.all([write("e4"), write("e5")]);
         const find = async (wanted) => (await tabraft.status()).nodes.find(wanted);
-        const node = await find((it) => it.id === leader);
+        // Only what has reached the leader's disk can be salvaged.
+        let node;
+        do node = await find((it) => it.id === leader);
+        while (node.progress.find((it) => it.id === leader)?.match < node.commit + 2);
         const began = performance.now();
         const took = () => performance.now() - began;
         await tabraft.crash(leader);
@@ -119,7 +122,9 @@ async fn all_started(tab: &Tab, expected: Option<&str>) -> Result<()> {
 /// The leader dies when its commit index is far ahead of its followers'. No acknowledged write is lost, and
 /// no follower's applied index ever goes back.
 pub async fn commit_lag(case: &Case) -> Result<()> {
-    let (tab, client) = case.open_with_client().await?;
+    // With long ticks, the slow links cause no election.
+    let tab = case.open_healthy(3, "&tick_ms=200").await?;
+    let client = case.open("main", "&nodes=3&host=none&tick_ms=200").await?;
     let leader = client.healthy(3).await?;
     let followers = others(leader, 3);
     for to in &followers {

@@ -258,7 +258,9 @@ async fn digest(tab: &Tab, id: u64) -> Result<String> {
 
 /// A copy of a real cluster continues with its data and members, and changes nothing there.
 pub async fn slow_motion(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&nodes=3&snapshot_entries=5").await?;
+    // With long ticks, a busy machine causes no election.
+    let query = "&nodes=3&snapshot_entries=5&tick_ms=200";
+    let tab = case.open("main", query).await?;
     tab.healthy(3).await?;
     for n in 0..20 {
         tab.put("k", &n.to_string()).await?;
@@ -271,7 +273,7 @@ pub async fn slow_motion(case: &Case) -> Result<()> {
     let copy = case.open_at(&link).await?;
     let slow = time(&copy, json!({})).await?;
     ensure!(slow.plays && slow.ms < 1_000.0, "{slow:?}");
-    time(&copy, json!({ "speed": 1 })).await?;
+    time(&copy, json!({ "speed": 4 })).await?;
     copy.agreement(4).await?;
     let there = copy.status().await?;
     ensure!(there.node(added)?.term > before.node(added)?.term);

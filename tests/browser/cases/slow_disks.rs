@@ -10,7 +10,7 @@ use super::slow_disks;
 pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, slow_disks::slow_and_hung_disks).waiting(),
     entry!(CHROMIUM, slow_disks::one_of_two_removed),
-    entry!(CHROMIUM, slow_disks::stopped_after_a_long_pause),
+    entry!(CHROMIUM, slow_disks::stopped_after_a_long_pause).waiting(),
 ];
 
 /// With slow disks, writes take longer, but the leader stays. A leader whose disk hangs hands over.

@@ -140,6 +140,10 @@ pub async fn two_hosts(case: &Case) -> Result<()> {
         })
     })
     .await?;
+    // A page is ready before its worker has asked for the lock.
+    waiter
+        .sees("it to wait", |it| Ok(!it.node(2)?.problem.is_empty()))
+        .await?;
     let status = base.status().await?;
     let epoch = status.node(2)?.epoch;
     let lock = format!("tabraft:{}:node:2", status.cluster);

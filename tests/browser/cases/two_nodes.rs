@@ -62,12 +62,12 @@ pub async fn two_one_dies(case: &Case) -> Result<()> {
         victim.kill_renderer().await?;
 
         let survivors_tab = pair.of(survivor);
-        let status = survivors_tab
-            .sees("it to run in the survivor's tab", |status| {
-                Ok(status.node(dies)?.here && status.is_running(dies))
+        survivors_tab
+            .sees("it to be opened again in the survivor's tab", |status| {
+                let node = status.node(dies)?;
+                Ok(node.here && node.state == "running" && node.epoch > epoch)
             })
             .await?;
-        ensure!(status.node(dies)?.epoch > epoch, "it wasn't opened again");
         load.goes_on(&case.server, 100).await?;
 
         victim.close().await?;
@@ -126,7 +126,13 @@ pub async fn newcomer_without_storage(case: &Case) -> Result<()> {
     let first = first.node(first.leader)?.first_index;
     ensure!(first > 500, "the log still begins at {first}");
 
-    let load = Load::start(&tab, "during", Shape::default()).await?;
+    // If a snapshot is replaced before the newcomer has read it, the leader rightly sends one.
+    let calm = Shape {
+        in_flight: 4,
+        pause_ms: 50,
+        ..Shape::default()
+    };
+    let load = Load::start(&tab, "during", calm).await?;
     load.goes_on(&case.server, 20).await?;
     // The names of its channels are known before it exists.
     let listen = r#"
@@ -201,6 +207,8 @@ pub async fn stopped_is_not_revived(case: &Case) -> Result<()> {
     client.put("before", "1").await?;
     let follower = client.status().await?.followers()[0];
     client.call("stop", json!([follower])).await?;
+    // A spare worker that learns of the stop late holds the lock for a moment.
+    client.sees_state(follower, "stopped").await?;
     all_along("it stays stopped", Duration::from_secs(3), async || {
         let status = client.status().await?;
         let node = status.node(follower)?;
