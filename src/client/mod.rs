@@ -111,7 +111,7 @@ pub enum Error {
     Timeout(RequestKind),
     /// The nodes have dropped the session. An earlier attempt of the write may have been applied.
     SessionExpired,
-    /// The outcome is unknown.
+    /// The host gave the call up. If it had been sent, its outcome is unknown.
     Cancelled,
     Refused(Refusal),
     /// Not sent: no node could be asked in time.

@@ -136,6 +136,7 @@ impl Client {
             ..
         } = &mut request.ask
         {
+            // A deliberate bug. Only tests switch it on, to see that the simulator finds it.
             if planted::is_in_client(ClientBug::NewSequenceForRetry) && request.attempts > 0 {
                 self.session.finish_write(*session, *seq);
                 (*session, *seq) = self.session.next_write().unwrap_or((*session, *seq));

@@ -35,7 +35,7 @@ impl Replica {
     fn perform(&self, call: u64, command: NodeCommand) {
         let result = match command {
             NodeCommand::Configure(live) => {
-                self.0.live.set(live);
+                self.0.settings.set(live);
                 self.input(Input::Configure(live.limits));
                 self.watch_leader();
                 CommandResult::Nothing

@@ -48,7 +48,7 @@ pub struct Replica(pub(super) Rc<Host>);
 pub(super) struct Host {
     pub(super) cluster: String,
     pub(super) tick_ms: u32,
-    pub(super) live: Cell<Live>,
+    pub(super) settings: Cell<Live>,
     pub(super) node: RefCell<Node>,
     pub(super) disk: Disk,
     pub(super) net: Net,
@@ -86,7 +86,7 @@ pub(super) struct Succession {
     pub(super) watched: Option<Watched>,
     /// The last leader that died, and the term that it led. Nobody leads that term again, so waiting for the
     /// same death once more would end at once.
-    pub(super) ended: Option<(u64, u64)>,
+    pub(super) dead_leader: Option<(u64, u64)>,
     pub(super) held: Option<Held>,
 }
 
@@ -107,7 +107,7 @@ impl Replica {
         Self(Rc::new(Host {
             cluster: assignment.cluster.clone(),
             tick_ms: assignment.tick_ms,
-            live: Cell::new(assignment.live),
+            settings: Cell::new(assignment.live),
             node: RefCell::new(node),
             disk,
             net,
@@ -271,7 +271,8 @@ impl Replica {
                     match event {
                         Event::Removed { index } => removed = Some(index),
                         Event::SnapshotTaken { .. } => {
-                            let limits = stretched(self.0.live.get().limits, node.report().keys);
+                            let limits =
+                                stretched(self.0.settings.get().limits, node.report().keys);
                             node.handle(Input::Configure(limits));
                         }
                         _ => {}
@@ -397,7 +398,7 @@ impl Replica {
     }
 
     /// Tells all tabs that another node has just ended.
-    pub(super) fn tell_ended(&self, id: u64) {
+    pub(super) fn publish_death(&self, id: u64) {
         self.0
             .publisher
             .borrow()

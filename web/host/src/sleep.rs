@@ -12,12 +12,17 @@ impl Replica {
     /// was so long that the node has ended and must be reopened from its disk.
     pub(super) fn wake(&self) -> bool {
         let slept_ms = self.slept_ms();
-        let live = self.0.live.get();
+        let settings = self.0.settings.get();
         let ticks = self.ticks_in(slept_ms);
-        if ticks < live.limits.sit_out_ticks.min(live.limits.step_down_ticks) {
+        if ticks
+            < settings
+                .limits
+                .sit_out_ticks
+                .min(settings.limits.step_down_ticks)
+        {
             return true;
         }
-        if ticks >= live.reopen_ticks {
+        if ticks >= settings.reopen_ticks {
             self.end();
             self.0.disk.close();
             send(&FromWorker::Overslept { ms: slept_ms });
@@ -36,7 +41,7 @@ impl Replica {
 
     /// Whether the node slept so long that it must be reopened from its disk.
     pub(super) fn has_overslept(&self) -> bool {
-        self.ticks_in(self.slept_ms()) >= self.0.live.get().reopen_ticks
+        self.ticks_in(self.slept_ms()) >= self.0.settings.get().reopen_ticks
     }
 
     /// Milliseconds since the node last got its ticks, apart from what an idle node waits on purpose.

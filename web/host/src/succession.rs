@@ -38,13 +38,13 @@ impl Replica {
         };
         let mut succession = self.0.succession.borrow_mut();
         let follows = !matches!(role, Role::Leader | Role::Learner);
-        let live = self.0.live.get();
-        if !follows || !(live.succession || live.salvage) {
+        let settings = self.0.settings.get();
+        if !follows || !(settings.succession || settings.salvage) {
             succession.watched = None;
             return;
         }
         let known = succession.watched.as_ref().map(|watched| watched.leader);
-        let is_over = succession.ended == Some((leader, term));
+        let is_over = succession.dead_leader == Some((leader, term));
         if leader == 0 || leader == id || known == Some(leader) || is_over {
             return;
         }
@@ -74,7 +74,7 @@ impl Replica {
     /// Opens the leader's log in advance, in case it must be read.
     fn open_log_soon(&self, leader: u64) -> oneshot::Receiver<Peek> {
         let (mut opened, log) = oneshot::channel();
-        if !self.0.live.get().salvage {
+        if !self.0.settings.get().salvage {
             return log;
         }
         let me = self.clone();
@@ -94,6 +94,7 @@ impl Replica {
         log
     }
 
+    /// This node has got the dead leader's lock, and so is its successor.
     async fn on_death(&self, leader: u64, held: Held, log: Option<Peek>) {
         self.forget_watch(leader);
         let (known, term) = {
@@ -103,20 +104,20 @@ impl Replica {
         if (known != leader && known != 0) || !self.lives() {
             return;
         }
-        self.0.succession.borrow_mut().ended = Some((leader, term));
-        let live = self.0.live.get();
-        self.tell_ended(leader);
+        self.0.succession.borrow_mut().dead_leader = Some((leader, term));
+        let settings = self.0.settings.get();
+        self.publish_death(leader);
         self.tell(Occurrence::LeaderEnded {
             leader,
-            succeeds: live.succession,
+            succeeds: settings.succession,
         });
-        if live.salvage
+        if settings.salvage
             && let Err(error) = self.salvage(leader, log).await
         {
             let sentence = format!("Node {leader}'s log could not be read. {error}");
             self.tell(Occurrence::Problem(sentence));
         }
-        if !live.succession {
+        if !settings.succession {
             return;
         }
         self.0.succession.borrow_mut().held = Some(held);
@@ -131,6 +132,8 @@ impl Replica {
             .take_if(|watched| watched.leader == leader);
     }
 
+    /// Passes the end of a dead leader's log to the node, because it may have entries that no follower got. Reads further
+    /// back until those records connect to the node's own log.
     async fn salvage(&self, leader: u64, log: Option<Peek>) -> Result<(), DiskError> {
         let log = match log.filter(Peek::is_open) {
             Some(log) => Some(log),

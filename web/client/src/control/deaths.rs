@@ -44,11 +44,11 @@ impl Deaths {
         if workers.phase(id) != Some(Phase::Running) {
             peers.state.borrow_mut().on_ended(id, None);
         }
+        // The views draw the death as a point on the node's line of time.
+        let point = Point::ended(unix_ms(), id);
         peers.page.updates.publish(Update::Died);
-        peers
-            .page
-            .updates
-            .publish(Update::Points(vec![Point::ended(unix_ms(), id)]));
+        peers.page.updates.publish(Update::Points(vec![point]));
+        // Revival decides whether this tab restarts the node.
         peers.notify_revival(revival::Input::Died(id));
         peers.on_state_changed();
     }
