@@ -42,11 +42,10 @@ pub async fn nothing_jumps(case: &Case) -> Result<()> {
         println!("  {}: {most:.4} at {screen}", case.name);
         ensure!(most <= SHIFT_MAX, "{most} at {screen}: {seen:#?}");
         // Check that a real jump is measured.
-        let jump = "document.querySelector('main').style.paddingTop = '120px';
-            await new Promise((done) => setTimeout(done, 500));
-            return harness.shifts.length";
-        let after: usize = tab.query(jump).await?;
-        ensure!(after > seen.len(), "a jump wasn't measured");
+        tab.execute("document.querySelector('main').style.paddingTop = '120px'")
+            .await?;
+        tab.until(&format!("harness.shifts.length > {}", seen.len()))
+            .await?;
     }
     Ok(())
 }

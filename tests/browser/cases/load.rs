@@ -80,11 +80,14 @@ pub async fn load_of_a_mix(case: &Case) -> Result<()> {
     );
 
     let wish = json!([{ "rate": 100_000, "inFlight": 1, "seconds": 1 }]);
-    let told: Figures = serde_json::from_value(tab.call("load", wish).await?)?;
-    ensure!(
-        told.acknowledged > 10 && told.per_second < 10_000.0,
-        "{told:?}"
-    );
+    // A disk that stalls can take up the whole second.
+    eventually("more than ten operations in a second", SOON, async || {
+        let told: Figures = serde_json::from_value(tab.call("load", wish.clone()).await?)?;
+        ensure_kept!(told.per_second < 10_000.0, "{told:?}");
+        ensure!(told.acknowledged > 10, "{told:?}");
+        Ok(())
+    })
+    .await?;
 
     for wrong in [
         json!([{ "rate": 0 }]),

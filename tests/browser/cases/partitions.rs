@@ -62,21 +62,13 @@ pub async fn leader_cut_off(case: &Case) -> Result<()> {
     );
     ensure!(tab.get_stale("k", old).await?.as_deref() == Some("before"));
     // The page draws uncommitted entries as outlines.
-    let drawn: usize = tab
-        .eval(
-            "return document.querySelectorAll(`[data-testid=log-${args}] .open`).length",
-            json!(old),
-        )
+    // The tab was hidden, and draws only now.
+    tab.until(&format!("the('log-{old}').querySelector('.open')"))
         .await?;
-    ensure!(
-        drawn > 0,
-        "the page shows no uncommitted entries on node {old}"
-    );
-    let role = tab.text(&format!("node-{new}/role")).await?;
-    ensure!(
-        role.to_lowercase().contains("leader"),
-        "the page shows the new leader as {role:?}"
-    );
+    tab.shows(&format!("node-{new}/role"), "the new leader", |it| {
+        it.to_lowercase().contains("leader")
+    })
+    .await?;
 
     client.call("heal", json!([])).await?;
     client.agreement(3).await?;

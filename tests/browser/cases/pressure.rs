@@ -81,16 +81,19 @@ pub async fn large_values_and_heartbeats(case: &Case) -> Result<()> {
     let query = "&nodes=3&host=auto&snapshot_entries=400&catchup_entries=100";
     let tab = case.open("main", query).await?;
     tab.healthy(3).await?;
-    let follower = tab.status().await?.followers()[0];
     let shape = Shape {
         in_flight: 256,
         value_bytes: 64 << 10,
         ring: 256,
+        timeout_ms: 60_000,
         ..Shape::default()
     };
     let load = Load::start(&tab, "large", shape).await?;
     load.reaches(200).await?;
-    let term = tab.status().await?.term;
+    let before = tab
+        .sees("a leader", |it| Ok(it.ensure_healthy(3).is_ok()))
+        .await?;
+    let (follower, term) = (before.followers()[0], before.term);
     tab.call("crash", json!([follower])).await?;
     // The follower's last status may be old, but it has no more than its leader.
     let status = tab.status().await?;
