@@ -96,16 +96,17 @@ test-all: ## Test everything: also lints, all browsers, a release build and its 
 	$(call stage,tools)
 	@web/setup.sh serve --no-wasm-bindgen
 	@$(call both,web/setup.sh test-all --no-wasm-bindgen,web/setup.sh serve)
-	$(call stage,release build; meanwhile native tests and unit tests in Chromium)
+	$(call stage,release build and unit tests in Chromium; meanwhile native tests)
 	@# Otherwise the program's build script would read the old page while Trunk replaces it.
-	@rm -rf dist
-	@$(call both,$(release),$(MAKE) START=$(START) test-native test-programs test-wasm,5)
+	@rm -rf dist target/browser-failures.txt
+	@$(call both,$(release) && $(MAKE) test-wasm,$(MAKE) START=$(START) test-native test-programs,2)
 	$(call stage,splitting the release; meanwhile lints of the page)
 	@$(call both,$(TOOL) split,$(MAKE) lint-page)
 	@$(TOOL) package target/package
 	$(call stage,browser tests; meanwhile other lints and the installation)
 	@# Clippy comes last, because it holds Cargo's lock, which the browser tests need to start.
-	@$(call both,$(MAIN_CASES) && $(BROWSER_TESTS) -- --rest,$(MAKE) test-builds lint-native)
+	@$(call both,$(MAIN_CASES) && $(BROWSER_TESTS) -- --rest,$(MAKE) test-builds lint-native) || \
+	  { cat target/browser-failures.txt; exit 1; }
 	$(call stage,the installed programs)
 	@cargo test --test install -- --skip builds
 	$(call stage,make test-all passed)

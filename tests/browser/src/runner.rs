@@ -30,7 +30,7 @@ use libtest_mimic::{Arguments, Completion, Failed, Trial};
 use tokio::runtime::Runtime;
 
 use crate::browser::{Kind, Purpose};
-use crate::case::{Case, Home};
+use crate::case::{Case, Home, workspace};
 use crate::{cores, processes};
 
 /// The default time limit for a test. `CASE_SECONDS` overrides it. Tests wait for conditions, which have limits of
@@ -212,8 +212,14 @@ pub fn run(main: &'static [Entry], rest: &[&'static [Entry]]) -> ExitCode {
     if options.libtest.list {
         return ExitCode::SUCCESS;
     }
-    // Often, only the end of a long output is kept.
+    // Often, only the end of a long output is kept. `make test-all` prints the file after what ran beside the tests.
     print!("{}", failures());
+    if let Err(error) = std::fs::write(
+        workspace().join("target/browser-failures.txt"),
+        &*failures(),
+    ) {
+        eprintln!("saving the reasons: {error}");
+    }
     // Other programs may read this line, so nothing else is on it.
     println!("{passed} passed, {failed} failed");
     ExitCode::from(u8::from(failed > 0 || passed == 0))
