@@ -8,7 +8,7 @@ use super::columns::{Columns, Placed};
 use super::labels::Labels;
 use super::{Drawing, LISTED_MAX, NAMES, View, words};
 use crate::history::marks::Ending;
-use crate::history::points::state_of;
+use crate::history::points::{FAR, state_of};
 use crate::logs::segments::LOOKS;
 use crate::text::figures::{duration, short_id};
 use crate::text::markup::escaped;
@@ -93,6 +93,9 @@ pub fn draw(view: &View<'_>, columns: &Columns<'_>) -> Drawing {
         painter.ticks(in_view());
     } else {
         painter.arrows();
+        if let Some(first) = in_view().next() {
+            painter.earlier_ends(first.point);
+        }
         in_view().for_each(|placed| painter.mark(*placed));
         drawing.coming = painter.coming();
     }
@@ -419,6 +422,40 @@ impl<'a> Painter<'a> {
         Some(at(0.5))
     }
 
+    /// The end of a node that has done nothing from then until just before a moment.
+    fn end_before(&self, node: u64, at_ms: f64) -> Option<&'a Point> {
+        let before = self.view.history.points.until(at_ms).take(FAR);
+        before
+            .filter(|it| it.at_ms < at_ms)
+            .find(|it| it.node == node && it.message().is_none_or(|it| it.from == node))
+            .filter(|it| it.what == What::Ended)
+    }
+
+    fn ending(&self, end: &Point) -> &'static str {
+        match self.view.history.marks.ending(end.node, end.at_ms) {
+            Ending::Crashed => "crashed",
+            Ending::TabClosed => "tab closed",
+            Ending::Stopped => "down",
+        }
+    }
+
+    /// Says why a lane is empty if its node ended before the first point in view.
+    fn earlier_ends(&mut self, first: &Point) {
+        for &id in self.view.lanes {
+            let end = self.end_before(id, first.at_ms);
+            if let (Some(end), Some(y)) = (end.filter(|it| !self.is_hidden(it)), self.y(id)) {
+                let text = self.ending(end);
+                let x = NAMES + Labels::half_width(text);
+                self.labels.push(Label {
+                    rank: 0,
+                    text: text.to_owned(),
+                    class: format!("strong wrong{}", self.emphasis(end)),
+                    places: vec![(x, y), (x, y - 12.0), (x, y + 12.0)],
+                });
+            }
+        }
+    }
+
     fn mark(&mut self, placed: Placed<'_>) {
         let (point, history) = (placed.point, self.view.history);
         let (x, y) = (
@@ -465,18 +502,10 @@ impl<'a> Painter<'a> {
                 (cell, if *replaces { "wrong" } else { "" })
             }
             What::Ended => {
-                let is_again = history.points.until(point.at_ms).skip(1).find(|it| {
-                    it.node == point.node && it.message().is_none_or(|it| it.from == point.node)
-                });
-                if is_again.is_some_and(|it| it.what == What::Ended) {
+                if self.end_before(point.node, point.at_ms).is_some() {
                     return;
                 }
-                let text = match history.marks.ending(point.node, point.at_ms) {
-                    Ending::Crashed => "crashed",
-                    Ending::TabClosed => "tab closed",
-                    Ending::Stopped => "down",
-                };
-                label = Some((0, text.to_owned()));
+                label = Some((0, self.ending(point).to_owned()));
                 (cross((x, y), "end", 4.5), "wrong")
             }
             What::Note(text) if point.node == CLIENT => {

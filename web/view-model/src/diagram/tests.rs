@@ -100,6 +100,24 @@ fn what_is_lost_has_a_cross_and_what_was_not_recorded_a_remark() {
 }
 
 #[test]
+fn a_lane_says_once_why_it_is_empty_wherever_its_end_is() {
+    let mut script = Script::new();
+    // The node's own tab and this page both report it.
+    for _ in 0..2 {
+        script.add(3, What::Ended, |_| {});
+        script.add(2, What::Stored, |_| {});
+    }
+    for later in 0..100 {
+        let texts = read(&view(&script)).1;
+        assert_eq!(count(&texts, "down"), 1, "{later} points later");
+        script.add(2, What::Stored, |_| {});
+    }
+    script.add(3, What::Started, |_| {});
+    (0..100).for_each(|_| script.add(2, What::Stored, |_| {}));
+    assert_eq!(count(&read(&view(&script)).1, "down"), 0);
+}
+
+#[test]
 fn heartbeats_are_shown_only_on_request() {
     let mut script = Script::new();
     script.send(&message(1, 2, MessageKind::Heartbeat, None, "heartbeat"));

@@ -14,7 +14,7 @@ const LATE_MS: f64 = 250.0;
 /// How many points are searched for the other end of a message.
 const NEAR: usize = 256;
 /// How many points are searched for the state of a node.
-const FAR: usize = 4_096;
+pub const FAR: usize = 4_096;
 
 /// In order of time. No two have the same time.
 #[derive(Debug, Default)]
