@@ -22,11 +22,19 @@ impl History {
         let mut status = sample.status(cluster);
         let ids: Vec<u64> = status.nodes.iter().map(|node| node.id).collect();
         let states = self.points.states(at_ms, &ids);
-        if self.infers_points || states.is_empty() {
+        // Of a node that was idle since this page opened, the end is the only point.
+        let has_just_ended = |id: u64| {
+            let ended_ms = self.points.ended_ms(id, at_ms);
+            ended_ms.is_some_and(|ms| sample.at_ms < ms + LAG_MS)
+        };
+        if self.infers_points || states.is_empty() && !ids.iter().copied().any(has_just_ended) {
             return Some(status);
         }
         for node in &mut status.nodes {
             let Some((since_ms, state)) = states.get(&node.id) else {
+                if node.state == State::Running && has_just_ended(node.id) {
+                    node.state = State::Stopped;
+                }
                 continue;
             };
             // The page knows more about nodes that have failed or fallen asleep.

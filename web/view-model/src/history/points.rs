@@ -169,6 +169,12 @@ impl Points {
         found
     }
 
+    /// When a node ended, if that is its last point up to a moment.
+    pub fn ended_ms(&self, node: u64, at_ms: f64) -> Option<f64> {
+        let last = self.until(at_ms).take(FAR).find(|it| it.node == node)?;
+        (last.what == What::Ended).then_some(last.at_ms)
+    }
+
     /// Whether a node wasn't recording just before a moment.
     pub fn is_in_gap(&self, node: u64, at_ms: f64) -> bool {
         let place = self.0.partition_point(|point| point.at_ms < at_ms);

@@ -235,6 +235,19 @@ fn an_election_begins_with_its_cause() {
 }
 
 #[test]
+fn an_idle_leader_ends_without_earlier_points() {
+    let mut script = Script::new();
+    script.history.points.rewind(0.0);
+    script.end_leader(&Occurrence::TabClosed("A".to_owned()));
+    let status = script.history.status_at(script.now_ms, "").unwrap();
+    assert_eq!((status.leader, status.nodes[0].state), (0, State::Stopped));
+    script.elect(3);
+    let scenes = election::scenes(&script.history);
+    let cause = words(&scenes)[0];
+    assert!(cause.contains("has ended with its tab"), "{cause}");
+}
+
+#[test]
 fn a_leader_that_runs_has_handed_over() {
     let mut script = Script::new();
     script.elect(3);
