@@ -128,7 +128,43 @@ impl Replay {
             }
             now
         });
+        let closed_tab = Memo::new(move |_| {
+            let events = live.events.read();
+            Some(events.iter().find(|it| it.code == "tab-closed")?.seq)
+        });
+        Effect::new(move |_| {
+            if closed_tab.get().is_some() {
+                untrack(|| replay.update_cause());
+            }
+        });
         replay
+    }
+
+    /// Renews the first scene of the last election. A tab may end a while after its node, when the
+    /// replay has begun.
+    #[inline(never)]
+    fn update_cause(self) {
+        let scenes = election::scenes(&self.live.history.read_value());
+        let Some(cause) = scenes.into_iter().next().map(Arc::new) else {
+            return;
+        };
+        let is_outdated = |scene: &Scene| {
+            scene.write.is_none() && scene.at_ms == cause.at_ms && scene.words != cause.words
+        };
+        let update = |tape: &mut Tape| {
+            if let Some(first) = tape.scenes.first_mut().filter(|it| is_outdated(it)) {
+                *first = cause.clone();
+            }
+        };
+        if let Some(tape) = &mut *self.latest.write() {
+            update(tape);
+        }
+        if let Some((tape, _)) = &mut *self.shown.write() {
+            update(tape);
+        }
+        if self.player.shown.scene().is_some_and(|it| is_outdated(&it)) {
+            self.show();
+        }
     }
 
     /// Calls `f` once the nodes have reported what has just happened, and the page's whole program
