@@ -52,7 +52,7 @@ pub fn get() -> u8 {
 }
 
 /// Whether this thread repeats a run from before a change.
-pub(crate) fn is_before(change: Change) -> bool {
+pub(crate) fn replays_without(change: Change) -> bool {
     match change {
         Change::RealClient => get() < 3,
         _ => get() < 2,

@@ -46,6 +46,7 @@ impl Client {
                 Some((session, seq)) => Ask::Write {
                     session,
                     seq,
+                    // `attempt` sets this each time that it sends the write.
                     answered_below: 0,
                     op,
                 },

@@ -28,7 +28,7 @@ pub struct Disk {
     pub vote: NodeId,
     pub commit: u64,
     pub in_flight: Option<InFlight>,
-    pub next: Gathered,
+    pub next: NextBatch,
     pub pace: Pace,
 }
 
@@ -47,9 +47,9 @@ pub struct InFlight {
 
 /// The next batch, still being collected.
 #[derive(Default)]
-pub struct Gathered {
+pub struct NextBatch {
     /// Whether messages wait for this batch. If so, it is written as soon as the disk is free.
-    pub sync: bool,
+    pub is_due: bool,
     /// Whether there is anything to write. A new commit index alone can wait for the next tick.
     pub dirty: bool,
     pub entries: Vec<LogEntry>,
@@ -82,7 +82,7 @@ impl Disk {
             vote: recovered.hard_state.vote,
             commit: recovered.hard_state.commit,
             in_flight: None,
-            next: Gathered::default(),
+            next: NextBatch::default(),
             pace: Pace::default(),
         }
     }
@@ -102,12 +102,12 @@ impl Disk {
 
     /// Whether everything that messages could depend on is durable.
     pub fn is_settled(&self) -> bool {
-        self.in_flight.is_none() && !self.next.sync
+        self.in_flight.is_none() && !self.next.is_due
     }
 
     /// Writes out a commit index that has no other batch to go with, if the disk is idle.
     pub fn flush_lazily(&mut self) {
-        self.next.sync |= self.next.dirty && self.in_flight.is_none();
+        self.next.is_due |= self.next.dirty && self.in_flight.is_none();
     }
 
     /// Returns whether it is durable that `index` is committed. If it isn't, makes sure that it
@@ -115,7 +115,7 @@ impl Disk {
     pub fn makes_commit_durable(&mut self, index: u64) -> bool {
         let under_way = |batch: &InFlight| batch.hard_state.commit >= index;
         let durable = self.commit >= index;
-        self.next.sync |= !durable && !self.in_flight.as_ref().is_some_and(under_way);
+        self.next.is_due |= !durable && !self.in_flight.as_ref().is_some_and(under_way);
         durable
     }
 
@@ -133,7 +133,7 @@ impl Disk {
         self.next.entries.truncate(keep);
         let entries = entries.iter().cloned().map(LogEntry::from);
         self.next.entries.extend(entries);
-        self.next.sync = true;
+        self.next.is_due = true;
     }
 
     pub fn install(&mut self, snapshot: Snapshot, body: Vec<u8>) {
@@ -144,7 +144,7 @@ impl Disk {
         };
         self.next.snapshot = Some((metadata, body));
         self.next.installs = Some(snapshot);
-        self.next.sync = true;
+        self.next.is_due = true;
     }
 
     /// Whether a snapshot is being written, or is in the next batch.
@@ -155,7 +155,7 @@ impl Disk {
 
     pub fn add_snapshot(&mut self, at: (u64, u64), membership: Membership, body: Vec<u8>) {
         self.next.snapshot = Some((SnapshotMetadata { at, membership }, body));
-        self.next.sync = true;
+        self.next.is_due = true;
     }
 }
 
@@ -170,7 +170,7 @@ impl Disk {
 
     /// What can be deleted when `next` is durable: records with a sequence number below the first
     /// result, and snapshots with an index below the second. `None` if `next` has no snapshot.
-    pub fn obsolete_below(&self, next: &Gathered) -> (Option<u64>, Option<u64>) {
+    pub fn obsolete_below(&self, next: &NextBatch) -> (Option<u64>, Option<u64>) {
         match (&next.installs, &next.snapshot) {
             // A leader's snapshot makes everything before it obsolete.
             (Some(snapshot), _) => (Some(self.last_seq + 1), Some(snapshot.index)),

@@ -1,7 +1,7 @@
 //! Writes batches to disk, and compacts the log once a snapshot is durable.
 //!
 //! The host writes one batch at a time. While it does, the next batch collects everything that has
-//! to be written (`Gathered` in `disk.rs`).
+//! to be written (`NextBatch` in `disk.rs`).
 
 use super::disk::{InFlight, SnapshotMetadata};
 use super::{Event, Node, Output};
@@ -10,7 +10,7 @@ use crate::wal::{HardState, Record, Snapshot, WriteBatch};
 impl Node {
     /// Passes the next batch to the host, if it has to be written now and the disk is free.
     pub(super) fn start_persist(&mut self) {
-        if !self.disk.next.sync || self.disk.in_flight.is_some() {
+        if !self.disk.next.is_due || self.disk.in_flight.is_some() {
             return;
         }
         let next = std::mem::take(&mut self.disk.next);

@@ -39,7 +39,7 @@ impl LastAppend {
 impl Node {
     /// Does everything that raft-rs wants done now, until nothing is left.
     pub(super) fn settle(&mut self) {
-        if edition::is_before(Change::SuccessionInSameTurn) {
+        if edition::replays_without(Change::SuccessionInSameTurn) {
             return self.settle_in_first_edition();
         }
         let mut may_apply = self.begin_turn();
@@ -103,7 +103,7 @@ impl Node {
         if let Some(hard_state) = ready.hs() {
             self.raw.mut_store().hard_state = hard_state.clone();
             self.disk.next.dirty = true;
-            self.disk.next.sync |= ready.must_sync();
+            self.disk.next.is_due |= ready.must_sync();
         }
         self.answer_heartbeats(&mut messages);
         self.ask_read_index_early(&mut messages);
@@ -119,7 +119,7 @@ impl Node {
 
     /// A follower's question about the commit index promises nothing, so it skips the disk.
     fn ask_read_index_early(&mut self, messages: &mut Vec<RaftMessage>) {
-        if !edition::is_before(Change::ReadIndexSkipsDisk) {
+        if !edition::replays_without(Change::ReadIndexSkipsDisk) {
             let is_question = |message: &mut RaftMessage| message.kind == RaftKind::ReadIndex;
             self.unsent.extend(messages.extract_if(.., is_question));
         }

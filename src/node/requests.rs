@@ -246,7 +246,7 @@ impl Node {
         let proposed = self.raw.propose_conf_change(context, change).is_ok();
         // raft-rs notes the change before it finds that too many bytes are uncommitted. The next one
         // would then look accepted.
-        if !proposed && !edition::is_before(Change::DroppedProposal) {
+        if !proposed && !edition::replays_without(Change::DroppedProposal) {
             self.raw.raft.pending_conf_index = pending;
         }
         // raft-rs appends an empty entry in place of a change that isn't possible now.

@@ -20,7 +20,7 @@ impl Node {
 
     /// Sends followers no more entries if they have been silent for an election timeout.
     pub(super) fn give_up_on_silent(&mut self) {
-        if !self.is_leader() || edition::is_before(Change::SilentFollowers) {
+        if !self.is_leader() || edition::replays_without(Change::SilentFollowers) {
             return;
         }
         let (me, term, tick) = (self.config.id, self.raw.raft.term, self.tick);

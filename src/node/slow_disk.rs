@@ -62,7 +62,9 @@ impl Node {
     /// begins then. If there is a leader already, its messages restart it.
     pub(super) fn begin_election_timeout(&mut self) {
         let knows_leader = self.raw.raft.leader_id != raft::INVALID_ID;
-        if !self.is_leader() && (!knows_leader || edition::is_before(Change::TimerKeepsRunning)) {
+        if !self.is_leader()
+            && (!knows_leader || edition::replays_without(Change::TimerKeepsRunning))
+        {
             self.raw.raft.election_elapsed = 0;
         }
     }

@@ -152,7 +152,8 @@ impl Node {
     pub(super) fn keeps_vote(&mut self, message: &RaftMessage) -> bool {
         let raft = &self.raw.raft;
         // An answer to an earlier campaign would replace that to this one.
-        let is_current = message.term == raft.term || edition::is_before(Change::EarlyVotesOfTerm);
+        let is_current =
+            message.term == raft.term || edition::replays_without(Change::EarlyVotesOfTerm);
         let early = message.kind == RaftKind::RequestVoteResponse
             && is_current
             && raft.state == StateRole::Candidate
@@ -294,7 +295,7 @@ impl Node {
             raft.become_follower(raft.term, raft::INVALID_ID);
             self.emit(Event::SteppedDown { ticks });
         } else if ticks >= limits.sit_out_ticks && raft.state != StateRole::Leader {
-            if edition::is_before(Change::VoteAfterSleep) {
+            if edition::replays_without(Change::VoteAfterSleep) {
                 raft.election_elapsed = 0;
                 return;
             }

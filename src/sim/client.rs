@@ -84,7 +84,7 @@ impl Client {
     /// A user of the real client. Only a [`World`](super::World) can tell it who leads.
     pub fn real(cluster: ClusterId, id: ClientId, seed: u64, plan: Plan) -> Self {
         let mut client = Self::new(id, seed, plan);
-        if !edition::is_before(Change::RealClient) {
+        if !edition::replays_without(Change::RealClient) {
             client.logic = Logic::Real(Box::new(Real::new(cluster, id)));
         }
         client

@@ -39,8 +39,8 @@ impl Cluster {
             Err(error) => (Settings::default(), vec![error.message]),
         };
         settings.cluster = without_full_stop(settings.cluster);
-        let offers = kinds::prepare(&mut settings);
-        let page = leak(PageState::new(settings, offers));
+        let capabilities = kinds::prepare(&mut settings);
+        let page = leak(PageState::new(settings, capabilities));
         notices
             .into_iter()
             .for_each(|notice| page.notices.add(notice));
@@ -51,7 +51,7 @@ impl Cluster {
         let reset = leak(Reset::new(page, kind, load));
         end_when_left(kind);
         spawn_local(async move {
-            if offers.reset {
+            if capabilities.reset {
                 reset.join().await;
             }
             let result = kind.join().await;

@@ -192,7 +192,8 @@ impl Reset {
     /// `TABS_SILENT`: a tab didn't answer, and nothing was deleted. `RESET_INCOMPLETE`: names what
     /// is left. `NO_LOCKS`. `RESET`: a reset had already been started.
     pub async fn delete_all(&self) -> Result<Deleted, ApiError> {
-        self.page.check_offered(self.page.offers.reset, "A reset")?;
+        self.page
+            .check_offered(self.page.capabilities.reset, "A reset")?;
         if self.stage().is_some() {
             return Err(ApiError::new(
                 Code::Reset,

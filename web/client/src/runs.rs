@@ -68,7 +68,7 @@ impl Runs {
     /// `BROWSER`; `CLOSED`: the page doesn't show anything yet; `TOO_LARGE`: the simulated run is
     /// too long.
     pub async fn export(&self) -> Result<Download, ApiError> {
-        let bytes = match self.page.offers.time {
+        let bytes = match self.page.capabilities.time {
             true => self.time.save().await?,
             false => self.recorder()?.export(files::build()).into(),
         };

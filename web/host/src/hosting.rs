@@ -18,14 +18,14 @@ use model::event::Occurrence;
 use model::names;
 use model::protocol::{Assignment, FromWorker};
 use model::{ApiError, Code};
-use storage::disk::{self, Disk, Opened, Peek};
+use storage::disk::{self, Disk, DiskReader, Opened};
 
 /// What the next host of a node starts with.
 pub struct Took {
     pub assignment: Assignment,
     pub lock: Held,
     /// The node's database, if it is already open.
-    pub peek: Option<Rc<Peek>>,
+    pub reader: Option<Rc<DiskReader>>,
 }
 
 /// Runs a node whose lock is held. Opens its database unless that is open already.
@@ -36,7 +36,7 @@ pub async fn host(took: Took) -> Result<Replica, ApiError> {
     let Took {
         assignment,
         lock,
-        peek,
+        reader,
     } = took;
     let cluster = assignment.cluster.as_str();
     let identity = u64::from_str_radix(&assignment.identity, 16)
@@ -45,7 +45,7 @@ pub async fn host(took: Took) -> Result<Replica, ApiError> {
     // Successors and tabs that revive nodes wait for the other two locks. This host steals them, because any
     // host or successor that still holds one is out of date.
     let life_locks = take_life_locks(cluster, assignment.node);
-    let (life_locks, found) = join(life_locks, find(identity, &assignment, peek)).await;
+    let (life_locks, found) = join(life_locks, find(identity, &assignment, reader)).await;
     let (life_locks, found) = (life_locks?, found?);
     let Found {
         recovered,
@@ -91,11 +91,11 @@ struct Found {
 async fn find(
     identity: u64,
     assignment: &Assignment,
-    peek: Option<Rc<Peek>>,
+    reader: Option<Rc<DiskReader>>,
 ) -> Result<Found, ApiError> {
     let began_ms = clock::ticking_ms();
     let node = assignment.node;
-    let opened = disk::take_over(peek, &assignment.cluster, node, assignment.durability).await;
+    let opened = disk::take_over(reader, &assignment.cluster, node, assignment.durability).await;
     let Opened {
         disk,
         mut tables,
@@ -158,8 +158,8 @@ async fn take_life_locks(cluster: &str, node: u64) -> Result<[Held; 2], ApiError
             )
         })
     };
-    let alive = take(names::alive_lock(cluster, node));
-    let watch = take(names::watch_lock(cluster, node));
-    let (alive, watch) = join(alive, watch).await;
-    Ok([alive?, watch?])
+    let for_followers = take(names::alive_lock_for_followers(cluster, node));
+    let for_pages = take(names::alive_lock_for_pages(cluster, node));
+    let (for_followers, for_pages) = join(for_followers, for_pages).await;
+    Ok([for_followers?, for_pages?])
 }

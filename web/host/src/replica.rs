@@ -247,7 +247,7 @@ impl Replica {
     fn act_after(&self, has_stored: bool) {
         let turn_ms = self.0.turn_ms.get();
         let mut recorder = self.0.recorder.borrow_mut();
-        let mut told = false;
+        let mut had_event = false;
         let mut removed = None;
         let mut again = false;
         let mut node = self.0.node.borrow_mut();
@@ -278,7 +278,7 @@ impl Replica {
                         _ => {}
                     }
                     self.0.publisher.borrow().report(&event, turn_ms);
-                    told = true;
+                    had_event = true;
                 }
             }
         }
@@ -288,7 +288,7 @@ impl Replica {
         self.0.steps.borrow_mut().note(turn_ms, leads, marks);
         self.end_succession();
         self.answer_snapshots();
-        if told {
+        if had_event {
             self.watch_leader();
             self.publish_now();
         }

@@ -13,7 +13,7 @@ use super::hosting::{self, Took};
 use browser::lock::{self, Held, Mode};
 use model::names;
 use model::protocol::{Assignment, Order};
-use storage::disk::Peek;
+use storage::disk::DiskReader;
 
 /// How often to read what the hosts have written, in milliseconds. When one of them dies, at most this much
 /// is left to read.
@@ -35,7 +35,7 @@ struct Standby {
     orders: BTreeMap<u64, Order>,
     /// The nodes whose hosts' deaths it is waiting for.
     awaited: BTreeSet<u64>,
-    peeks: BTreeMap<u64, Rc<Peek>>,
+    readers: BTreeMap<u64, Rc<DiskReader>>,
     reads_ahead: bool,
 }
 
@@ -59,7 +59,7 @@ impl Spare {
             .collect();
         let orders = &standby.orders;
         let is_read = |node: &u64| orders.get(node).is_some_and(|it| it.read_ahead);
-        standby.peeks.retain(|node, _| is_read(node));
+        standby.readers.retain(|node, _| is_read(node));
         self.watch(standby);
         if !std::mem::replace(&mut standby.reads_ahead, true) {
             let me = self.clone();
@@ -77,7 +77,7 @@ impl Spare {
         for (node, order) in &standby.orders {
             if standby.awaited.insert(*node) {
                 let (me, node) = (self.clone(), *node);
-                let name = names::watch_lock(&order.assignment.cluster, node);
+                let name = names::alive_lock_for_pages(&order.assignment.cluster, node);
                 spawn_local(async move { me.await_death(node, &name).await });
             }
         }
@@ -128,7 +128,7 @@ impl Spare {
             (self.take)(Took {
                 assignment: order.assignment,
                 lock,
-                peek: standby.peeks.remove(&node),
+                reader: standby.readers.remove(&node),
             });
         }
     }
@@ -147,9 +147,9 @@ impl Spare {
             for order in orders {
                 // Skip an invalid identity here. The host will report it.
                 if let Ok(identity) = u64::from_str_radix(&order.identity, 16)
-                    && let Some(peek) = self.peek(&order).await
+                    && let Some(reader) = self.reader(&order).await
                     // Not fatal: the database is read again when needed, and an error is reported then.
-                    && let Err(error) = peek.read_ahead(identity).await
+                    && let Err(error) = reader.read_ahead(identity).await
                 {
                     warn(&error);
                 }
@@ -159,18 +159,18 @@ impl Spare {
     }
 
     /// Returns a node's database, and opens it if necessary.
-    async fn peek(&self, order: &Assignment) -> Option<Rc<Peek>> {
-        if let Some(peek) = self.standby.borrow().as_ref()?.peeks.get(&order.node) {
-            return Some(peek.clone());
+    async fn reader(&self, order: &Assignment) -> Option<Rc<DiskReader>> {
+        if let Some(reader) = self.standby.borrow().as_ref()?.readers.get(&order.node) {
+            return Some(reader.clone());
         }
-        match Peek::open(&order.cluster, order.node).await {
+        match DiskReader::open(&order.cluster, order.node).await {
             Ok(opened) => {
-                let peek = Rc::new(opened?);
+                let reader = Rc::new(opened?);
                 let mut standby = self.standby.borrow_mut();
                 let standby = standby.as_mut()?;
                 standby.orders.get(&order.node)?;
-                standby.peeks.insert(order.node, peek.clone());
-                Some(peek)
+                standby.readers.insert(order.node, reader.clone());
+                Some(reader)
             }
             // Not fatal: the database is opened again when needed, and an error is reported then.
             Err(error) => {

@@ -17,7 +17,7 @@ use browser::lock::{self, Held, Mode};
 use model::event::Occurrence;
 use model::names;
 use storage::disk::DiskError;
-use storage::disk::peek::{Peek, Tail};
+use storage::disk::reader::{DiskReader, Tail};
 
 /// How many sequence numbers of a dead leader's log to read at first. This is multiplied by four until the
 /// records reach back to what this node knows to be committed. Followers usually lack only the last few.
@@ -56,7 +56,7 @@ impl Replica {
         drop(succession);
         let me = self.clone();
         spawn_local(async move {
-            let name = names::alive_lock(&me.0.cluster, leader);
+            let name = names::alive_lock_for_followers(&me.0.cluster, leader);
             let mut log = me.open_log_soon(leader);
             let death = Box::pin(lock::acquire(&name, Mode::Wait));
             match select(death, cancelled).await {
@@ -72,7 +72,7 @@ impl Replica {
     }
 
     /// Opens the leader's log in advance, in case it must be read.
-    fn open_log_soon(&self, leader: u64) -> oneshot::Receiver<Peek> {
+    fn open_log_soon(&self, leader: u64) -> oneshot::Receiver<DiskReader> {
         let (mut opened, log) = oneshot::channel();
         if !self.0.settings.get().salvage {
             return log;
@@ -83,7 +83,7 @@ impl Replica {
             if let Either::Right(_) = select(wait, opened.cancellation()).await {
                 return;
             }
-            match Peek::open(&me.0.cluster, leader).await {
+            match DiskReader::open(&me.0.cluster, leader).await {
                 // If nobody is waiting any more, this closes the log again.
                 Ok(Some(log)) => drop(opened.send(log)),
                 Ok(None) => {}
@@ -95,7 +95,7 @@ impl Replica {
     }
 
     /// This node has got the dead leader's lock, and so is its successor.
-    async fn on_death(&self, leader: u64, held: Held, log: Option<Peek>) {
+    async fn on_death(&self, leader: u64, held: Held, log: Option<DiskReader>) {
         self.forget_watch(leader);
         let (known, term) = {
             let node = self.0.node.borrow();
@@ -134,10 +134,10 @@ impl Replica {
 
     /// Passes the end of a dead leader's log to the node, because it may have entries that no follower got. Reads further
     /// back until those records connect to the node's own log.
-    async fn salvage(&self, leader: u64, log: Option<Peek>) -> Result<(), DiskError> {
-        let log = match log.filter(Peek::is_open) {
+    async fn salvage(&self, leader: u64, log: Option<DiskReader>) -> Result<(), DiskError> {
+        let log = match log.filter(DiskReader::is_open) {
             Some(log) => Some(log),
-            None => Peek::open(&self.0.cluster, leader).await?,
+            None => DiskReader::open(&self.0.cluster, leader).await?,
         };
         let mut many = TAIL_RECORDS;
         loop {

@@ -65,7 +65,7 @@ async fn begin(assignment: Assignment, slot: &Slot) {
             let took = Took {
                 assignment,
                 lock,
-                peek: None,
+                reader: None,
             };
             host(took, slot).await;
         }

@@ -19,14 +19,14 @@ pub enum Consistency {
 
 /// Options of a read or write.
 #[derive(Clone, Copy, Debug)]
-pub struct Call {
+pub struct CallOptions {
     pub timeout_ms: f64,
     /// The node to ask instead of the leader.
     pub node: Option<u64>,
     pub consistency: Consistency,
 }
 
-impl Default for Call {
+impl Default for CallOptions {
     fn default() -> Self {
         Self {
             timeout_ms: 5000.0,

@@ -64,7 +64,7 @@ pub mod speed;
 pub mod status;
 pub mod update;
 
-pub use self::calls::{Call, Consistency, Written};
+pub use self::calls::{CallOptions, Consistency, Written};
 pub use self::change::Change;
 pub use self::code::Code;
 pub use self::entry::{EntryAt, Step};

@@ -80,14 +80,14 @@ pub fn node_lock(cluster: &str, node: u64) -> String {
 
 /// Held by a node's host for as long as it lives. Followers queue for it, and the first in the
 /// queue becomes the successor.
-pub fn alive_lock(cluster: &str, node: u64) -> String {
+pub fn alive_lock_for_followers(cluster: &str, node: u64) -> String {
     format!("tabraft:{cluster}:alive:{node}")
 }
 
 /// Held by a node's host for as long as it lives. Pages request it in shared mode, so each of them
 /// learns when the host ends. This also keeps the browser from freezing pages with nodes to save
 /// energy.
-pub fn watch_lock(cluster: &str, node: u64) -> String {
+pub fn alive_lock_for_pages(cluster: &str, node: u64) -> String {
     format!("tabraft:{cluster}:watch:{node}")
 }
 

@@ -108,7 +108,7 @@ fn mount(cluster: Cluster) {
 
 #[component]
 fn App(client: Client) -> impl IntoView {
-    let (cluster, offers) = (client.cluster(), client.offers());
+    let (cluster, capabilities) = (client.cluster(), client.capabilities());
     // Whether the tools are open.
     let tools = RwSignal::new(false);
     // Whether hidden views are drawn, too. Their code is in the part of the program that is loaded
@@ -117,7 +117,7 @@ fn App(client: Client) -> impl IntoView {
 
     let (live, reports) = (Live::new(&cluster), Reports::new(&cluster));
     let (virtual_time, settings) = (live.virtual_time, reports.settings);
-    let shown = Shown::new(live, offers);
+    let shown = Shown::new(live, capabilities);
     let player = Player::new(client, shown, tools);
     let controls = Controls::new(client, live);
     let guide = GuideState::default();
@@ -154,19 +154,19 @@ fn App(client: Client) -> impl IntoView {
     let all = move || draws_all.get();
     view! {
         <Bar shown controls summary tab_name tools is_guided=guide.runs>
-            {offers.control.then(|| view! { <LibraryButton guide /> })}
+            {capabilities.control.then(|| view! { <LibraryButton guide /> })}
         </Bar>
         <Notices client notices=reports.notices />
         {room.map(|room| view! { <RoomBar shown room tools /> })}
         <RunBar player />
-        <main class="lab" class:machines=!offers.control class:foreign=shown.foreign class:messages=has_diagram
+        <main class="lab" class:machines=!capabilities.control class:foreign=shown.foreign class:messages=has_diagram
             on:pointerover=move |event| {
                 if program::is_whole() {
                     mark_node(&event);
                 }
             }>
             <Map shown controls replay selected details />
-            {offers.logs.then(|| view! {
+            {capabilities.logs.then(|| view! {
                 <Logs shown selection named=guide.entry details>
                     <button class="quiet swap-view" type="button" data-testid="show-diagram" aria-controls="diagram"
                         aria-expanded=move || has_diagram.get().to_string() on:click=move |_| has_diagram.update(|it| *it = !*it)>
@@ -175,12 +175,12 @@ fn App(client: Client) -> impl IntoView {
                     <DetailsButton details />
                 </Logs>
             })}
-            <Later or=move || offers.time || shown.viewing.get() || has_diagram.get() || details.get() until=EmptyDiagram>
+            <Later or=move || capabilities.time || shown.viewing.get() || has_diagram.get() || details.get() until=EmptyDiagram>
                 <Diagram player client selection selected details />
             </Later>
             <div class="column">
                 <Show when=move || shown.foreign.get()><Findings player selection /></Show>
-                {offers.control.then(|| view! { <Guide guide client controls player virtual_time summary /> })}
+                {capabilities.control.then(|| view! { <Guide guide client controls player virtual_time summary /> })}
                 <div class="data-panel">
                     <Write client shown controls typed=keys.typed replay show_steps=move |index| selection.ask(index) />
                     <RecentKeys shown source=keys />

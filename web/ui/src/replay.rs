@@ -56,7 +56,7 @@ pub struct Replay {
     timer: StoredValue<u64>,
     /// What has been replayed without a request.
     seen: StoredValue<Vec<What>>,
-    /// Number of calls to [`Replay::give_way`].
+    /// Number of calls to [`Replay::dismiss`].
     requests: StoredValue<u64>,
 }
 
@@ -188,7 +188,7 @@ impl Replay {
 
     /// A person reads or writes a key, and wants to see the result. An earlier write isn't replayed
     /// by itself any more.
-    pub fn give_way(self) {
+    pub fn dismiss(self) {
         self.requests.update_value(|count| *count += 1);
         self.end();
     }
@@ -196,7 +196,7 @@ impl Replay {
     /// Follows a write that this page has just made, to the entry at this index.
     pub fn follow(self, index: u64) {
         let live = self.live;
-        if !self.client.offers().logs || live.busy.get_untracked() {
+        if !self.client.capabilities().logs || live.busy.get_untracked() {
             return;
         }
         let requests = self.requests.get_value();

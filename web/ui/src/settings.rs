@@ -37,7 +37,7 @@ pub fn SettingsPanel(client: Client, settings: RwSignal<Settings>) -> impl IntoV
             return action.say("Nothing has changed.".to_owned());
         }
         let cluster = client.cluster();
-        action.take(async move {
+        action.run(async move {
             cluster.control()?.settings.configure(change).await?;
             set_if_changed(settings, cluster.page.settings());
             // Keep what was typed in the meantime.

@@ -34,8 +34,11 @@ impl Deaths {
     }
 
     async fn await_death(&self, peers: &Peers, workers: &Workers, id: u64) {
-        if let Err(error) =
-            lock::acquire(&names::watch_lock(&peers.page.name, id), Mode::Shared).await
+        if let Err(error) = lock::acquire(
+            &names::alive_lock_for_pages(&peers.page.name, id),
+            Mode::Shared,
+        )
+        .await
         {
             return peers.page.notices.add(error.to_string());
         }

@@ -40,7 +40,7 @@ impl LocalNodes {
 
     /// Hosts a node, unless another tab does. It is `pinned` if this tab was opened for it.
     pub async fn start(&'static self, id: u64, pinned: bool) -> Result<(), ApiError> {
-        if self.peers.page.offers.time {
+        if self.peers.page.capabilities.time {
             self.peers
                 .connected()
                 .await?
@@ -81,7 +81,7 @@ impl LocalNodes {
             tick_ms: settings.tick_ms as u32,
             live: settings.live(),
             cluster: settings.cluster,
-            shared_store: self.peers.page.offers.disks,
+            shared_store: self.peers.page.capabilities.disks,
             faults: self.peers.state().links.faults(),
             wait: false,
         })

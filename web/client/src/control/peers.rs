@@ -158,7 +158,7 @@ impl Peers {
     /// Asks every running node for its status.
     pub async fn refresh(&'static self) -> Result<(), ApiError> {
         self.connected().await?;
-        if self.page.offers.time {
+        if self.page.capabilities.time {
             // Nodes that answered through the network would need time to pass.
             self.time.send(&ToSimulation::Report)?;
             return self.time.settled().await.map(drop);
@@ -205,7 +205,7 @@ impl Peers {
         };
         self.state.borrow_mut().awaited = nodes(LockState::Pending);
         self.set_running(nodes(LockState::Held));
-        if self.page.offers.disks {
+        if self.page.capabilities.disks {
             let is_open = |name: &str| {
                 locks
                     .iter()

@@ -32,7 +32,7 @@ impl Reviver {
     }
 
     pub fn on_peers(&'static self, input: Input) {
-        if input == Input::Changed && self.peers.page.offers.disks {
+        if input == Input::Changed && self.peers.page.capabilities.disks {
             self.local.deaths.watch(self.peers, &self.local.workers);
         }
         self.handle(input);

@@ -118,7 +118,7 @@ impl LiveSettings {
     fn store(self) {
         let page = self.peers.page;
         // A cluster in this browser may have the same name as one that isn't.
-        let storage = web_storage::local().filter(|_| page.offers.disks && !page.is_closed());
+        let storage = web_storage::local().filter(|_| page.capabilities.disks && !page.is_closed());
         let (Some(storage), Some(connection)) = (storage, self.peers.connection()) else {
             return;
         };

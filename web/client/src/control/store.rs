@@ -12,7 +12,7 @@ use tabraft::wire::{Answer, Ask, Read};
 use super::peers::Peers;
 use crate::data::store::{Pair, Store, StoreFuture, Watch};
 use crate::state::updates::Subscriber;
-use model::{ApiError, Call, Consistency, Update, Written};
+use model::{ApiError, CallOptions, Consistency, Update, Written};
 
 pub struct NodeStore(pub &'static Peers);
 
@@ -21,24 +21,26 @@ impl NodeStore {
     fn call<T: 'static>(
         &self,
         operation: Operation,
-        call: Call,
+        options: CallOptions,
         result: fn(Answer) -> Option<T>,
     ) -> StoreFuture<T> {
         let peers = self.0;
         Box::pin(async move {
-            if let Some(id) = call.node.filter(|id| !peers.state().is_running(*id)) {
+            if let Some(id) = options.node.filter(|id| !peers.state().is_running(*id)) {
                 peers.state().check_listed(id)?;
                 return Err(ApiError::not_running(id));
             }
-            let answer = peers.request(operation, call.node, call.timeout_ms).await?;
+            let answer = peers
+                .request(operation, options.node, options.timeout_ms)
+                .await?;
             result(answer).ok_or_else(ApiError::wrong_answer)
         })
     }
 }
 
 impl Store for NodeStore {
-    fn write(&self, op: Op, call: Call) -> StoreFuture<Written> {
-        self.call(Operation::Write(op), call, |answer| match answer {
+    fn write(&self, op: Op, options: CallOptions) -> StoreFuture<Written> {
+        self.call(Operation::Write(op), options, |answer| match answer {
             Answer::Applied(applied) => Some(Written {
                 index: applied.index,
                 term: applied.term,
@@ -51,11 +53,11 @@ impl Store for NodeStore {
         })
     }
 
-    fn get(&self, key: &str, call: Call) -> StoreFuture<Option<Bytes>> {
-        let (key, read) = (key.into(), read(call));
+    fn get(&self, key: &str, options: CallOptions) -> StoreFuture<Option<Bytes>> {
+        let (key, read) = (key.into(), read(options));
         self.call(
             Operation::Other(Ask::Get { key, read }),
-            call,
+            options,
             |answer| match answer {
                 Answer::Value(value) => Some(value),
                 _ => None,
@@ -63,15 +65,15 @@ impl Store for NodeStore {
         )
     }
 
-    fn scan(&self, prefix: &str, limit: u32, call: Call) -> StoreFuture<Vec<Pair>> {
-        let (prefix, read) = (prefix.into(), read(call));
+    fn scan(&self, prefix: &str, limit: u32, options: CallOptions) -> StoreFuture<Vec<Pair>> {
+        let (prefix, read) = (prefix.into(), read(options));
         self.call(
             Operation::Other(Ask::Scan {
                 prefix,
                 limit,
                 read,
             }),
-            call,
+            options,
             |answer| match answer {
                 Answer::Pairs(pairs) => Some(
                     pairs
@@ -108,8 +110,8 @@ impl Store for NodeStore {
     }
 }
 
-fn read(call: Call) -> Read {
-    match call.consistency {
+fn read(options: CallOptions) -> Read {
+    match options.consistency {
         Consistency::Linearizable => Read::Linearizable,
         Consistency::Stale => Read::Stale,
     }

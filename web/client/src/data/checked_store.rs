@@ -10,7 +10,7 @@ use tabraft::kv::command::check_key;
 use super::checker::Checker;
 use super::store::{Pair, Store, StoreFuture, Watch};
 use browser::clock::ticking_ms;
-use model::{Call, Consistency, Written};
+use model::{CallOptions, Consistency, Written};
 
 /// Called for every call that was answered, with whether it was a write and how long it took, in
 /// milliseconds.
@@ -45,7 +45,7 @@ impl CheckedStore {
 }
 
 impl Store for CheckedStore {
-    fn write(&self, op: Op, call: Call) -> StoreFuture<Written> {
+    fn write(&self, op: Op, options: CallOptions) -> StoreFuture<Written> {
         let me = self.clone();
         Box::pin(async move {
             op.check()?;
@@ -55,7 +55,7 @@ impl Store for CheckedStore {
                 Op::Delete { .. } => |existed| Return::Deleted { existed },
                 Op::Cas { .. } => Return::Swapped,
             };
-            let result = me.timed(true, me.store.write(op, call)).await;
+            let result = me.timed(true, me.store.write(op, options)).await;
             match &result {
                 Ok(written) => {
                     let answer = answer_of(written.effect);
@@ -70,13 +70,13 @@ impl Store for CheckedStore {
         })
     }
 
-    fn get(&self, key: &str, call: Call) -> StoreFuture<Option<Bytes>> {
+    fn get(&self, key: &str, options: CallOptions) -> StoreFuture<Option<Bytes>> {
         let (me, key) = (self.clone(), key.to_owned());
         Box::pin(async move {
             check_key(&key)?;
-            let is_checked = call.consistency == Consistency::Linearizable;
+            let is_checked = options.consistency == Consistency::Linearizable;
             let invocation = is_checked.then(|| me.checker.invoked(&key, linear::Call::Get));
-            let result = me.timed(false, me.store.get(&key, call)).await;
+            let result = me.timed(false, me.store.get(&key, options)).await;
             if let Some(invocation) = invocation {
                 match &result {
                     Ok(value) => {
@@ -90,8 +90,8 @@ impl Store for CheckedStore {
         })
     }
 
-    fn scan(&self, prefix: &str, limit: u32, call: Call) -> StoreFuture<Vec<Pair>> {
-        self.timed(false, self.store.scan(prefix, limit, call))
+    fn scan(&self, prefix: &str, limit: u32, options: CallOptions) -> StoreFuture<Vec<Pair>> {
+        self.timed(false, self.store.scan(prefix, limit, options))
     }
 
     fn watch(&self, changed: Rc<dyn Fn()>) -> Watch {

@@ -21,7 +21,7 @@ use self::checker::Checker;
 use self::store::{Pair, Store, Watch};
 use crate::state::PageState;
 use browser::persistence;
-use model::{ApiError, Call, Update, Written};
+use model::{ApiError, CallOptions, Update, Written};
 
 /// How often to check new operations, in milliseconds.
 const CHECK_EVERY_MS: u32 = 2_000;
@@ -72,8 +72,13 @@ impl Data {
         self.store.get().map(|store| &*store.checker)
     }
 
-    pub async fn put(&self, key: &str, value: Bytes, call: Call) -> Result<Written, ApiError> {
-        let written = self.store().await?.put(key, value, call).await?;
+    pub async fn put(
+        &self,
+        key: &str,
+        value: Bytes,
+        options: CallOptions,
+    ) -> Result<Written, ApiError> {
+        let written = self.store().await?.put(key, value, options).await?;
         self.on_written(key);
         Ok(written)
     }
@@ -83,23 +88,32 @@ impl Data {
         key: &str,
         expected: Option<Bytes>,
         value: Bytes,
-        call: Call,
+        options: CallOptions,
     ) -> Result<Written, ApiError> {
-        let written = self.store().await?.cas(key, expected, value, call).await?;
+        let written = self
+            .store()
+            .await?
+            .cas(key, expected, value, options)
+            .await?;
         self.on_written(key);
         Ok(written)
     }
 
-    pub async fn delete(&self, key: &str, call: Call) -> Result<Written, ApiError> {
-        self.store().await?.delete(key, call).await
+    pub async fn delete(&self, key: &str, options: CallOptions) -> Result<Written, ApiError> {
+        self.store().await?.delete(key, options).await
     }
 
-    pub async fn get(&self, key: &str, call: Call) -> Result<Option<Bytes>, ApiError> {
-        self.store().await?.get(key, call).await
+    pub async fn get(&self, key: &str, options: CallOptions) -> Result<Option<Bytes>, ApiError> {
+        self.store().await?.get(key, options).await
     }
 
-    pub async fn scan(&self, prefix: &str, limit: u32, call: Call) -> Result<Vec<Pair>, ApiError> {
-        self.store().await?.scan(prefix, limit, call).await
+    pub async fn scan(
+        &self,
+        prefix: &str,
+        limit: u32,
+        options: CallOptions,
+    ) -> Result<Vec<Pair>, ApiError> {
+        self.store().await?.scan(prefix, limit, options).await
     }
 
     /// Calls `changed` when the data may have changed, until the watch is dropped. Fails with
@@ -118,7 +132,7 @@ impl Data {
     /// Also asks the browser to keep the data, once there is something to lose.
     fn on_written(&self, key: &str) {
         key.clone_into(&mut self.last_written.borrow_mut());
-        if self.page.offers.disks && persistence::is_due(key) {
+        if self.page.capabilities.disks && persistence::is_due(key) {
             let updates = self.page.updates;
             spawn_local(async {
                 if persistence::ask().await {

@@ -10,7 +10,7 @@ use bytes::Bytes;
 use tabraft::check::linear::Position;
 use tabraft::kv::Op;
 
-use model::{ApiError, Call, Written};
+use model::{ApiError, CallOptions, Written};
 
 /// The future result of a call.
 pub type StoreFuture<T> = Pin<Box<dyn Future<Output = Result<T, ApiError>>>>;
@@ -25,12 +25,12 @@ pub type Pair = (Bytes, Bytes);
 /// still take effect.
 pub trait Store {
     /// Makes a put, delete or compare-and-swap. It takes effect once or not at all.
-    fn write(&self, op: Op, call: Call) -> StoreFuture<Written>;
+    fn write(&self, op: Op, options: CallOptions) -> StoreFuture<Written>;
 
-    fn get(&self, key: &str, call: Call) -> StoreFuture<Option<Bytes>>;
+    fn get(&self, key: &str, options: CallOptions) -> StoreFuture<Option<Bytes>>;
 
     /// Up to `limit` pairs whose keys start with `prefix`, sorted by key.
-    fn scan(&self, prefix: &str, limit: u32, call: Call) -> StoreFuture<Vec<Pair>>;
+    fn scan(&self, prefix: &str, limit: u32, options: CallOptions) -> StoreFuture<Vec<Pair>>;
 
     /// Calls `changed` soon after the data may have changed, until the watch is dropped. Several
     /// changes in quick succession may share a call.
@@ -47,13 +47,13 @@ pub trait Store {
     /// The log position of a write that was answered, if the checker should hold the cluster to it.
     fn position(&self, written: &Written) -> Option<Position>;
 
-    fn put(&self, key: &str, value: Bytes, call: Call) -> StoreFuture<Written> {
+    fn put(&self, key: &str, value: Bytes, options: CallOptions) -> StoreFuture<Written> {
         let key = key.to_owned();
-        self.write(Op::Put { key, value }, call)
+        self.write(Op::Put { key, value }, options)
     }
 
-    fn delete(&self, key: &str, call: Call) -> StoreFuture<Written> {
-        self.write(Op::Delete { key: key.into() }, call)
+    fn delete(&self, key: &str, options: CallOptions) -> StoreFuture<Written> {
+        self.write(Op::Delete { key: key.into() }, options)
     }
 
     /// Writes `value` if the key has the value `expected` or, with `None`, if it doesn't exist.
@@ -62,7 +62,7 @@ pub trait Store {
         key: &str,
         expected: Option<Bytes>,
         value: Bytes,
-        call: Call,
+        options: CallOptions,
     ) -> StoreFuture<Written> {
         let key = key.to_owned();
         let op = Op::Cas {
@@ -70,7 +70,7 @@ pub trait Store {
             expected,
             value,
         };
-        self.write(op, call)
+        self.write(op, options)
     }
 }
 

@@ -21,13 +21,13 @@ use crate::data::checker::Checker;
 use crate::data::store::{Pair, Store, StoreFuture, Watch};
 use crate::page::address;
 use crate::state::PageState;
+use crate::state::capabilities::{Capabilities, Words};
 use crate::state::notices::Cause;
-use crate::state::offers::{Offers, Words};
 use browser::clock::wall_ms;
 use browser::deadline::Deadline;
 use browser::random::random_number;
 use model::event::Occurrence;
-use model::{ApiError, Call, Code, Event, Role, Status, Update, Written};
+use model::{ApiError, CallOptions, Code, Event, Role, Status, Update, Written};
 
 /// Timeout for signing in, in milliseconds.
 const SIGN_IN_MS: f64 = 5_000.0;
@@ -41,7 +41,7 @@ const SIGN_IN: &str =
 const NO_ENDPOINTS: &str = "Which etcd? Name its endpoints below, or in the address: \
     ?engine=etcd&endpoints=http://127.0.0.1:2379.";
 
-pub const OFFERS: Offers = Offers {
+pub const CAPABILITIES: Capabilities = Capabilities {
     control: false,
     logs: false,
     details: false,
@@ -186,19 +186,19 @@ impl EtcdCluster {
 }
 
 impl Store for Etcd {
-    fn write(&self, op: Op, call: Call) -> StoreFuture<Written> {
+    fn write(&self, op: Op, options: CallOptions) -> StoreFuture<Written> {
         let etcd = self.clone();
-        Box::pin(async move { etcd.apply(&op, call).await })
+        Box::pin(async move { etcd.apply(&op, options).await })
     }
 
-    fn get(&self, key: &str, call: Call) -> StoreFuture<Option<Bytes>> {
+    fn get(&self, key: &str, options: CallOptions) -> StoreFuture<Option<Bytes>> {
         let (etcd, key) = (self.clone(), key.to_owned());
-        Box::pin(async move { etcd.read(key, call).await })
+        Box::pin(async move { etcd.read(key, options).await })
     }
 
-    fn scan(&self, prefix: &str, limit: u32, call: Call) -> StoreFuture<Vec<Pair>> {
+    fn scan(&self, prefix: &str, limit: u32, options: CallOptions) -> StoreFuture<Vec<Pair>> {
         let (etcd, keys) = (self.clone(), Keys::under(prefix.as_bytes()));
-        Box::pin(async move { Ok(etcd.range(&keys, limit, None, call).await?.pairs) })
+        Box::pin(async move { Ok(etcd.range(&keys, limit, None, options).await?.pairs) })
     }
 
     fn check_watch(&self) -> StoreFuture<()> {

@@ -1,5 +1,5 @@
 //! The kinds of cluster. Each has a type that implements [`ClusterKind`], and says what it
-//! [`Offers`].
+//! [`Capabilities`].
 //!
 //! - `tabs`: nodes in the tabs of this browser
 //! - [`room`]: nodes on the devices that `tabraft --share` connects
@@ -19,7 +19,7 @@ use crate::control::Control;
 use crate::data::Data;
 use crate::leak;
 use crate::state::PageState;
-use crate::state::offers::Offers;
+use crate::state::capabilities::Capabilities;
 use crate::time::Time;
 use model::settings::{Engine, Settings};
 use model::{ApiError, Code, FaultyLink, Status};
@@ -78,12 +78,12 @@ pub trait ClusterKind {
 }
 
 /// Lets the kind overrule the settings of the URL, and returns what it offers.
-pub(crate) fn prepare(settings: &mut Settings) -> Offers {
+pub(crate) fn prepare(settings: &mut Settings) -> Capabilities {
     match settings.engine {
         Engine::Tabs => tabs::prepare(settings),
         Engine::Room => room::prepare(settings),
-        Engine::Simulated => simulated::OFFERS,
-        Engine::Etcd => etcd::OFFERS,
+        Engine::Simulated => simulated::CAPABILITIES,
+        Engine::Etcd => etcd::CAPABILITIES,
     }
 }
 

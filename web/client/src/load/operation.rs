@@ -4,7 +4,7 @@
 use crate::data::store::Store;
 use model::load::OperationKind;
 use model::load::plan::Operation;
-use model::{ApiError, Call, Consistency};
+use model::{ApiError, CallOptions, Consistency};
 
 /// Runs the operation. Returns whether a write had an effect.
 pub async fn perform(
@@ -22,18 +22,18 @@ pub async fn perform(
         OperationKind::StaleGet => Consistency::Stale,
         _ => Consistency::Linearizable,
     };
-    let call = Call {
+    let options = CallOptions {
         timeout_ms,
         consistency,
-        ..Call::default()
+        ..CallOptions::default()
     };
     let written = match kind {
         OperationKind::Get | OperationKind::StaleGet => {
-            return store.get(&key, call).await.map(|_| false);
+            return store.get(&key, options).await.map(|_| false);
         }
-        OperationKind::Put => store.put(&key, value, call).await,
-        OperationKind::Cas => store.cas(&key, expected, value, call).await,
-        OperationKind::Delete => store.delete(&key, call).await,
+        OperationKind::Put => store.put(&key, value, options).await,
+        OperationKind::Cas => store.cas(&key, expected, value, options).await,
+        OperationKind::Delete => store.delete(&key, options).await,
     };
     written.map(|written| written.effect)
 }

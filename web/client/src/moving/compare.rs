@@ -17,7 +17,7 @@ use browser::random::random_number;
 use model::load::plan::{Operations, Plan};
 use model::load::{Mix, OperationKind};
 use model::speed::Figures;
-use model::{ApiError, Call, Code};
+use model::{ApiError, CallOptions, Code};
 
 /// How many keys it uses. They are deleted at the end.
 const KEYS: u64 = 64;
@@ -103,13 +103,13 @@ impl Moving {
             ..error
         };
         let measured = measured.map_err(left)?;
-        let call = Call {
+        let options = CallOptions {
             timeout_ms: TIMEOUT_MS,
-            ..Call::default()
+            ..CallOptions::default()
         };
         for n in 0..KEYS {
             let key = format!("{prefix}{n}");
-            store.delete(&key, call).await.map_err(left)?;
+            store.delete(&key, options).await.map_err(left)?;
         }
         Ok(measured)
     }

@@ -4,7 +4,7 @@ use super::{REQUEST_MS, retry};
 use crate::data::store::Pair;
 use etcd::{Etcd, Keys};
 use gloo_timers::future::TimeoutFuture;
-use model::{ApiError, Call, Code};
+use model::{ApiError, CallOptions, Code};
 
 /// The maximum number of pairs in the first answer, and in any other.
 const PAGE_FIRST: u32 = 8;
@@ -40,15 +40,15 @@ pub async fn read(etcd: &Etcd, prefix: &str) -> Result<(Vec<Pair>, u64), ApiErro
 }
 
 async fn read_once(etcd: &Etcd, prefix: &str) -> Result<(Vec<Pair>, u64), ApiError> {
-    let call = Call {
+    let options = CallOptions {
         timeout_ms: REQUEST_MS,
-        ..Call::default()
+        ..CallOptions::default()
     };
     let mut keys = Keys::under(prefix.as_bytes());
     let (mut pairs, mut revision, mut limit) = (Vec::new(), None, PAGE_FIRST);
     let mut page_bytes = PAGE_BYTES;
     loop {
-        let read = async || etcd.range(&keys, limit, revision, call).await;
+        let read = async || etcd.range(&keys, limit, revision, options).await;
         let page = match read().await {
             Ok(page) => page,
             // These pairs are larger than the previous ones, or the network is slow.

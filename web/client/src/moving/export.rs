@@ -10,7 +10,7 @@ use crate::data::store::Pair;
 use browser::deadline::Deadline;
 use etcd::{Etcd, Keys, Txn};
 use model::difference::{Due, batches, conflict, difference};
-use model::{ApiError, Call, Code};
+use model::{ApiError, CallOptions, Code};
 
 /// How many transactions are in flight.
 const IN_FLIGHT: usize = 8;
@@ -99,13 +99,13 @@ async fn write_at_once(etcd: &Etcd, batch: &[Due]) -> Result<(), ApiError> {
 }
 
 async fn check(etcd: &Etcd, batch: &[Due]) -> Result<(), ApiError> {
-    let call = Call {
+    let options = CallOptions {
         timeout_ms: REQUEST_MS,
-        ..Call::default()
+        ..CallOptions::default()
     };
     for one in batch {
         let keys = Keys::one(&one.key);
-        let found = retry(async || etcd.range(&keys, 1, None, call).await).await?;
+        let found = retry(async || etcd.range(&keys, 1, None, options).await).await?;
         if found.pairs.first().map(|(_, value)| value) != Some(&one.value) {
             let why = "somebody else changed it at the destination during the copy.";
             return Err(conflict(&one.key, why));

@@ -11,7 +11,7 @@ use super::{Move, Moved, etcd_pairs, retry, stopped, tally, verified};
 use crate::data::store::{Pair, Store};
 use etcd::Etcd;
 use model::difference::{Due, conflict, difference};
-use model::{ApiError, Call, Code};
+use model::{ApiError, CallOptions, Code};
 
 /// The maximum number of writes in flight, and of bytes in their values.
 const IN_FLIGHT: usize = 256;
@@ -74,19 +74,19 @@ impl Moving {
     async fn take(&self, one: &Due) -> Result<(), ApiError> {
         let store = self.data.store().await?;
         let key = text(&one.key)?;
-        let call = Call {
+        let options = CallOptions {
             timeout_ms: WRITE_MS,
-            ..Call::default()
+            ..CallOptions::default()
         };
         let cas = async || {
             let (before, value) = (one.before.clone(), one.value.clone());
-            store.cas(key, before, value, call).await
+            store.cas(key, before, value, options).await
         };
         if retry(cas).await?.effect {
             return Ok(());
         }
         // An earlier attempt may have succeeded although its answer was lost.
-        let found = retry(async || store.get(key, call).await).await?;
+        let found = retry(async || store.get(key, options).await).await?;
         if found.as_ref() == Some(&one.value) {
             return Ok(());
         }

@@ -104,7 +104,7 @@ impl Moving {
     /// before anything was written.
     pub async fn copy(&self, way: Way, it: &Move, timeout_ms: f64) -> Result<Moved, ApiError> {
         self.page
-            .check_offered(self.page.offers.disks, "Copying to and from etcd")?;
+            .check_offered(self.page.capabilities.disks, "Copying to and from etcd")?;
         let _work = self.page.progress.begin("Asking etcd");
         let etcd = self.open_etcd(it, Deadline::after(timeout_ms)).await?;
         match way {

@@ -1,8 +1,8 @@
 //! What a page knows about any kind of cluster, besides its status. Nothing here acts on a cluster.
 
+pub mod capabilities;
 pub mod events;
 pub mod notices;
-pub mod offers;
 pub mod progress;
 pub mod updates;
 
@@ -10,9 +10,9 @@ use std::cell::RefCell;
 
 use futures_channel::oneshot;
 
+use self::capabilities::Capabilities;
 use self::events::Events;
 use self::notices::Notices;
-use self::offers::Offers;
 use self::progress::Progress;
 use self::updates::Updates;
 use crate::leak;
@@ -24,7 +24,7 @@ type Ready = Result<(), ApiError>;
 pub struct PageState {
     /// The cluster's name.
     pub name: String,
-    pub offers: Offers,
+    pub capabilities: Capabilities,
     pub updates: &'static Updates,
     pub notices: Notices,
     pub events: Events,
@@ -36,11 +36,11 @@ pub struct PageState {
 }
 
 impl PageState {
-    pub(crate) fn new(settings: Settings, offers: Offers) -> Self {
+    pub(crate) fn new(settings: Settings, capabilities: Capabilities) -> Self {
         let updates = leak(Updates::default());
         Self {
             name: settings.cluster.clone(),
-            offers,
+            capabilities,
             updates,
             notices: Notices::new(updates),
             events: Events::new(updates),
@@ -92,7 +92,7 @@ impl PageState {
     pub(crate) fn unsupported(&self, what: &str) -> ApiError {
         ApiError::new(
             Code::Unsupported,
-            format!("{what} {}", self.offers.words.refusal),
+            format!("{what} {}", self.capabilities.words.refusal),
         )
     }
 }

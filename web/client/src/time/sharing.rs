@@ -65,7 +65,7 @@ impl Time {
 
     /// Whether the page was opened to look at a certain simulated run.
     pub fn opens_a_run(&self) -> bool {
-        self.page.offers.time
+        self.page.capabilities.time
             && (self.page.settings().simulation.scenario.is_some() || address::run().is_some())
     }
 
@@ -101,7 +101,7 @@ impl Time {
     /// # Errors
     /// Those of [`saved_file::read`].
     pub(crate) async fn open_file(&self, file: &Blob) -> Result<bool, ApiError> {
-        if !self.page.offers.time || !saved_file::is_of(file, Kind::Simulation).await? {
+        if !self.page.capabilities.time || !saved_file::is_of(file, Kind::Simulation).await? {
             return Ok(false);
         }
         let bytes = saved_file::read(file, Kind::Simulation, async |_| {}).await?;

@@ -2,7 +2,7 @@
 //! gets the next one.
 
 use bytes::Bytes;
-use model::{ApiError, Call, Code, Consistency, Written};
+use model::{ApiError, CallOptions, Code, Consistency, Written};
 use tabraft::kv::Op;
 
 use super::Etcd;
@@ -18,9 +18,9 @@ pub struct Range {
 }
 
 impl Etcd {
-    pub async fn read(&self, key: String, call: Call) -> Result<Option<Bytes>, ApiError> {
+    pub async fn read(&self, key: String, options: CallOptions) -> Result<Option<Bytes>, ApiError> {
         let keys = Keys::one(key.as_bytes());
-        let response = self.send_range(&keys, 1, None, call).await?;
+        let response = self.send_range(&keys, 1, None, options).await?;
         let Some(found) = response.kvs.first() else {
             return Ok(None);
         };
@@ -41,9 +41,9 @@ impl Etcd {
         keys: &Keys,
         limit: u32,
         revision: Option<u64>,
-        call: Call,
+        options: CallOptions,
     ) -> Result<Range, ApiError> {
-        let response = self.send_range(keys, limit, revision, call).await?;
+        let response = self.send_range(keys, limit, revision, options).await?;
         let pair = |found: &KeyValue| Ok((decode(&found.key)?, decode(&found.value)?));
         let pairs: Result<_, ApiError> = response.kvs.iter().map(pair).collect();
         Ok(Range {
@@ -58,16 +58,16 @@ impl Etcd {
         keys: &Keys,
         limit: u32,
         revision: Option<u64>,
-        call: Call,
+        options: CallOptions,
     ) -> Result<Response, ApiError> {
         let request = Request::Range {
             keys,
             limit: Int(limit.into()),
             revision: Int(revision.unwrap_or(0)),
             keys_only: false,
-            serializable: call.consistency == Consistency::Stale,
+            serializable: options.consistency == Consistency::Stale,
         };
-        self.send(&request, call.node, call.timeout_ms).await
+        self.send(&request, options.node, options.timeout_ms).await
     }
 
     /// Returns whether all conditions held, so that the transaction took effect.
@@ -77,10 +77,10 @@ impl Etcd {
     }
 
     /// Makes a put, delete or compare-and-swap.
-    pub async fn apply(&self, op: &Op, call: Call) -> Result<Written, ApiError> {
+    pub async fn apply(&self, op: &Op, options: CallOptions) -> Result<Written, ApiError> {
         op.check()?;
         self.0.own_writes.borrow_mut().begin(op.key());
-        let result = self.send_write(op, call).await.map(|response| Written {
+        let result = self.send_write(op, options).await.map(|response| Written {
             index: response.header.revision.0,
             term: response.header.raft_term.0,
             effect: match op {
@@ -93,10 +93,11 @@ impl Etcd {
         result
     }
 
-    async fn send_write(&self, op: &Op, call: Call) -> Result<Response, ApiError> {
+    async fn send_write(&self, op: &Op, options: CallOptions) -> Result<Response, ApiError> {
         let key = op.key().as_bytes();
-        let send =
-            async |request: Request<'_>| self.send(&request, call.node, call.timeout_ms).await;
+        let send = async |request: Request<'_>| {
+            self.send(&request, options.node, options.timeout_ms).await
+        };
         let value = match op {
             Op::Put { value, .. } => value,
             Op::Delete { .. } => return send(Request::DeleteRange(Keys::one(key))).await,

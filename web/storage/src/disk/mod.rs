@@ -10,7 +10,7 @@
 //!
 //! - this module: the disk as its host uses it
 //! - [`read_ahead`]: reads it before it is taken over
-//! - [`peek`]: reads it while its host keeps running
+//! - [`reader`]: reads it while its host keeps running
 //! - [`tools`]: wipes and damages it
 //! - `rows`: keys and values of the tables
 //!
@@ -40,13 +40,13 @@ use indexed_db_futures::transaction::{Transaction, TransactionRef};
 use indexed_db_futures::typed_array::Uint8ArraySlice;
 use tabraft::wal::{Replay, Tables, WriteBatch};
 
-pub mod peek;
 pub mod read_ahead;
+pub mod reader;
 mod rows;
 pub mod tools;
 
-pub use peek::{Peek, read_snapshot, read_tables};
 use read_ahead::{Known, Stamp};
+pub use reader::{DiskReader, read_snapshot, read_tables};
 use rows::{key, whole};
 pub use tools::{corrupt, destroy, wipe};
 
@@ -104,13 +104,13 @@ pub async fn open(cluster: &str, node: u64, durability: Durability) -> Result<Op
 /// # Errors
 /// As [`open`].
 pub async fn take_over(
-    peek: Option<Rc<Peek>>,
+    reader: Option<Rc<DiskReader>>,
     cluster: &str,
     node: u64,
     durability: Durability,
 ) -> Result<Opened, DiskError> {
-    match peek.filter(|peek| peek.is_open()) {
-        Some(peek) => own(peek.connection(), peek.take_known().await, durability).await,
+    match reader.filter(|reader| reader.is_open()) {
+        Some(reader) => own(reader.connection(), reader.take_known().await, durability).await,
         None => open(cluster, node, durability).await,
     }
 }
@@ -186,7 +186,7 @@ impl Disk {
     /// # Errors
     /// The browser's.
     pub async fn tables(&self) -> Result<Tables, DiskError> {
-        peek::tables_of(&self.connection).await
+        reader::tables_of(&self.connection).await
     }
 
     /// Makes this disk fail or slow down from the next transaction on. `DiskFault::default()` ends that.

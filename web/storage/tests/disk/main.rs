@@ -7,7 +7,7 @@
 //! - [`failing`]: aborted writes, a full disk, a database deleted under its owner
 //! - [`faults`]: a disk that fails on purpose, and writes that are tried again
 //! - [`damage`]: rows that are damaged or missing
-//! - [`peek`]: reading a disk without its host
+//! - [`reader`]: reading a disk without its host
 //! - [`tools`]: wiping and damaging a disk on purpose
 
 use wasm_bindgen_test::wasm_bindgen_test_configure;
@@ -17,7 +17,7 @@ mod failing;
 mod faults;
 mod fencing;
 mod hand;
-mod peek;
+mod reader;
 mod script;
 mod tools;
 mod writing;

@@ -172,7 +172,10 @@ fn only_the_lock_of_a_host_says_which_replica_it_is_for() {
     let of = |lock: String| names::node_of_lock("demo", &lock);
     assert_eq!(of(names::node_lock("demo", 12)), Some(12));
     assert_eq!(of(names::node_lock("demo2", 12)), None);
-    assert_eq!(of(names::alive_lock("demo", 12)), None);
-    assert_eq!(of(names::watch_lock("demo", 12)), None);
-    assert_ne!(names::alive_lock("demo", 12), names::watch_lock("demo", 12));
+    assert_eq!(of(names::alive_lock_for_followers("demo", 12)), None);
+    assert_eq!(of(names::alive_lock_for_pages("demo", 12)), None);
+    assert_ne!(
+        names::alive_lock_for_followers("demo", 12),
+        names::alive_lock_for_pages("demo", 12)
+    );
 }

@@ -51,7 +51,7 @@ pub fn Bar(
         if shown.foreign.get() {
             return String::new();
         }
-        match (shown.offers.words.place, &*tab_name.get()) {
+        match (shown.capabilities.words.place, &*tab_name.get()) {
             ("", "") => String::new(),
             ("", name) => format!(" · tab {name}"),
             (place, _) => format!(" · {place}"),

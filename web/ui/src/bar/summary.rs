@@ -18,7 +18,7 @@ pub fn describe(shown: Shown, is_offline: bool) -> Summary {
     if is_offline && !shown.is_past() {
         return summary::offline();
     }
-    if !shown.offers.control {
+    if !shown.capabilities.control {
         return shown.status(summary::machines::sentence);
     }
     shown.status(|status| {

@@ -7,7 +7,7 @@ use crate::parts::action::{ActionMessage, ActionStatus};
 
 fn add(controls: Controls, action: ActionStatus, learner: bool) {
     let cluster = controls.client.cluster();
-    action.take(async move {
+    action.run(async move {
         let id = cluster
             .control()?
             .members

@@ -16,7 +16,7 @@ pub fn CloseTab(
 ) -> impl IntoView {
     let close = move |_| {
         let cluster = controls.client.cluster();
-        action.take(async move {
+        action.run(async move {
             cluster.control()?.nodes.close_tab(id).await?;
             Ok(String::new())
         });

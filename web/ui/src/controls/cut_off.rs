@@ -50,9 +50,9 @@ pub fn CutOffButton(
         let ids = controls.live.members.get_untracked();
         let apart = apart.get_untracked();
         if cut.get_untracked() {
-            actions.take(reconnect(controls, id, ids, apart));
+            actions.run(reconnect(controls, id, ids, apart));
         } else {
-            actions.take(cut_off(controls, id, ids, apart));
+            actions.run(cut_off(controls, id, ids, apart));
         }
     };
     view! {

@@ -88,7 +88,7 @@ fn LinkButton(
         current.set(i);
         // A click by keyboard or by a screen reader counts no presses of a mouse button.
         match event.detail() {
-            0 => action.take(set(controls, link.pair(), !ways.get_untracked().is_cut())),
+            0 => action.run(set(controls, link.pair(), !ways.get_untracked().is_cut())),
             _ => selected.toggle(Selection::Link(link.a, link.b)),
         }
     };
@@ -109,7 +109,7 @@ pub fn LinkMenu(controls: Controls, pair: (u64, u64), actions: Actions) -> impl 
     let is_cut = move || ways.get().is_cut();
     let act = move |_| {
         let cut = !ways.get_untracked().is_cut();
-        actions.take(set(controls, pair, cut));
+        actions.run(set(controls, pair, cut));
     };
     view! {
         <button class="primary" type="button" data-testid="cut-link" on:click=act>

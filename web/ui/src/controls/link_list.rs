@@ -279,8 +279,8 @@ pub(super) fn Editor(
                     Ok(said)
                 };
                 match menu {
-                    Some(menu) => menu.take(change),
-                    None => action.take(change),
+                    Some(menu) => menu.run(change),
+                    None => action.run(change),
                 }
             }
             Err(wanted) => action.refuse(wanted),

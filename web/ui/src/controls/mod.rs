@@ -67,7 +67,7 @@ impl Controls {
     /// Does what helps the cluster, and shows the result at `action`.
     pub fn help(self, action: ActionStatus, help: Help) {
         let cluster = self.client.cluster();
-        action.take(async move {
+        action.run(async move {
             let control = cluster.control()?;
             let done = match help {
                 Help::Start(id) => return verb::run(Verb::Start, cluster, id).await,
@@ -118,6 +118,6 @@ impl NodeControls {
 
     /// Runs a verb, and shows the result at `action`.
     fn order(self, action: ActionStatus, verb: Verb) {
-        action.take(async move { Ok(action.about_node(self.id, self.run(verb).await?)) });
+        action.run(async move { Ok(action.about_node(self.id, self.run(verb).await?)) });
     }
 }

@@ -153,7 +153,7 @@ pub fn PartitionForm(controls: Controls, choice: Choice, told: ActionStatus) -> 
             return told.refuse("All nodes are on one side. Put at least one on another.");
         }
         let cluster = controls.client.cluster();
-        actions.take(async move {
+        actions.run(async move {
             let groups: Vec<Vec<u64>> = groups.into_iter().map(|(_, ids)| ids).collect();
             let said = format!("Network split: {}.", in_words(&groups));
             cluster.control()?.links.partition(groups).await?;

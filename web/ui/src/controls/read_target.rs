@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use super::Controls;
-use model::{Call, Consistency};
+use model::{CallOptions, Consistency};
 
 /// A person's choice, as signals.
 #[derive(Clone, Copy)]
@@ -27,11 +27,11 @@ impl Choice {
         self.consistency.set(Consistency::Linearizable);
     }
 
-    pub fn call(&self) -> Call {
-        Call {
+    pub fn options(&self) -> CallOptions {
+        CallOptions {
             node: self.node.get_untracked(),
             consistency: self.consistency.get_untracked(),
-            ..Call::default()
+            ..CallOptions::default()
         }
     }
 }

@@ -121,10 +121,10 @@ pub struct Actions {
 }
 
 impl Actions {
-    pub fn take(self, action: impl Future<Output = Result<String, ApiError>> + 'static) {
+    pub fn run(self, action: impl Future<Output = Result<String, ApiError>> + 'static) {
         let selected = self.selected.0;
         let began = selected.get_untracked();
-        self.inside.take(async move {
+        self.inside.run(async move {
             let done = action.await;
             let is_open = began.is_some() && selected.get_untracked() == began;
             match &done {

@@ -136,7 +136,7 @@ fn VerbItem(node: NodeControls, verb: Signal<Verb>, actions: Actions) -> impl In
             return actions.inside.say(format!("Node {id} {why}."));
         }
         let verb = verb.get_untracked();
-        actions.take(async move {
+        actions.run(async move {
             let said = node.run(verb).await?;
             Ok(done(verb, id).unwrap_or(said))
         });

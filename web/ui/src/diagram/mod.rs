@@ -48,7 +48,7 @@ pub fn Diagram(
     };
     let save = move |_| {
         let file = as_file(&drawing.read_untracked(), size.get_untracked());
-        action.take_anyway(async move { save_picture(&file) });
+        action.run_anyway(async move { save_picture(&file) });
     };
     let note = Memo::new(move |_| {
         let is_unknown = window
@@ -57,7 +57,7 @@ pub fn Diagram(
         match () {
             () if is_unknown => "This entry's messages weren't recorded",
             () if drawing.with(|it| it.has_gap) => "Dotted: too many messages to record",
-            () if !shown.offers.control && !shown.viewing.get() => {
+            () if !shown.capabilities.control && !shown.viewing.get() => {
                 "etcd doesn't report its messages"
             }
             () if heartbeats.get() || details.get() => "",
@@ -134,7 +134,7 @@ pub fn Diagram(
                 <ol class="unseen" aria-label="The diagram as a list" data-testid="diagram-list">
                     {move || list.get().into_iter().map(|it| view! { <li>{it}</li> }).collect_view()}
                 </ol>
-                {shown.offers.time.then(|| view! {
+                {shown.capabilities.time.then(|| view! {
                     <div class="coming" data-testid="coming">
                         <For each=move || coming.get() key=|it| it.0 let:it>{button(it.0, it.1)}</For>
                     </div>

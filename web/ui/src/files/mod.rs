@@ -33,7 +33,7 @@ pub fn ClusterFiles(client: Client, work: RwSignal<Option<Work>>) -> impl IntoVi
             <p class="hint">"Saves all keys and values as a file, confirmed by a majority."</p>
             <div class="acts">
                 <button type="button" data-testid="export" aria-disabled=move || action.disabled()
-                    on:click=move |_| action.take(save::save(client.cluster(), None))>
+                    on:click=move |_| action.run(save::save(client.cluster(), None))>
                     "Save snapshot"
                 </button>
             </div>
@@ -52,7 +52,7 @@ pub fn ClusterFiles(client: Client, work: RwSignal<Option<Work>>) -> impl IntoVi
 pub fn Runs(client: Client, history: StoredValue<History>) -> impl IntoView {
     let action = ActionStatus::keeping();
     let file = NodeRef::<html::Input>::new();
-    let save = move |_| action.take(async move { save::save_run(&client.cluster()).await });
+    let save = move |_| action.run(async move { save::save_run(&client.cluster()).await });
     let choose = move |_| {
         if let Some(input) = file.get_untracked() {
             // So that the same file can be chosen again.
@@ -68,7 +68,7 @@ pub fn Runs(client: Client, history: StoredValue<History>) -> impl IntoView {
             return;
         }
         let cluster = client.cluster();
-        action.take_anyway(async move {
+        action.run_anyway(async move {
             open::open(&cluster, &chosen).await?;
             Ok(Said::from("The run is shown.".to_owned()))
         });

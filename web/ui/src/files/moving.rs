@@ -32,7 +32,7 @@ pub fn Moving(client: Client, work: RwSignal<Option<Work>>) -> impl IntoView {
         address::for_etcd(&endpoints).ok()
     });
     // This page may itself be a client of etcd.
-    let signs_in = client.offers().users;
+    let signs_in = client.capabilities().users;
     let open_words = if signs_in {
         "Open"
     } else {
@@ -130,7 +130,7 @@ fn SignIn(client: Client, user: RwSignal<String>, password: RwSignal<String>) ->
         let (cluster, name) = (client.cluster(), user.get_untracked());
         let secret = password.get_untracked();
         password.set(String::new());
-        action.take(async move {
+        action.run(async move {
             cluster.kind.sign_in(&name, &secret).await?;
             Ok(format!("Signed in as {name} until you close this page."))
         });
@@ -189,7 +189,7 @@ fn Copying(
             return;
         };
         busy.set(true);
-        action.take(async move {
+        action.run(async move {
             let measured = moving.beside(&wanted, OPS, IN_FLIGHT, VALUE_BYTES).await;
             busy.try_set(false);
             sides.try_set(Some(measured?));
@@ -204,7 +204,7 @@ fn Copying(
             return;
         };
         busy.set(true);
-        action.take(async move {
+        action.run(async move {
             let moved = moving.copy(way, &wanted, TIMEOUT_MS).await;
             // The panel may be gone by now.
             busy.try_set(false);

@@ -22,7 +22,7 @@ pub fn Reset(client: Client) -> impl IntoView {
             return asked.set(None);
         }
         let cluster = client.cluster();
-        action.take_anyway(async move {
+        action.run_anyway(async move {
             let kept = cluster.reset.kept().await?;
             asked.try_set(Some(kept));
             Ok(String::new())
@@ -64,7 +64,7 @@ fn Question(
         close();
         let cluster = client.cluster();
         // Each tab shows the result on its own reset screen.
-        action.take_anyway(async move { cluster.reset.delete_all().await.map(|_| String::new()) });
+        action.run_anyway(async move { cluster.reset.delete_all().await.map(|_| String::new()) });
     };
     let escape = on_escape(close);
     let lines = lines(&kept);

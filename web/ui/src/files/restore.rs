@@ -37,7 +37,7 @@ pub fn Restore(client: Client) -> impl IntoView {
             ));
         };
         let cluster = client.cluster();
-        action.take(async move {
+        action.run(async move {
             let restored = cluster
                 .control()?
                 .snapshots

@@ -136,7 +136,7 @@ fn after(all: &[Experiment], id: &str) -> Option<Experiment> {
 
 #[component]
 fn Welcome(guide: GuideState, shown: Shown, summary: Memo<Summary>) -> impl IntoView {
-    let (first, label) = FIRST[usize::from(!shown.offers.disks)];
+    let (first, label) = FIRST[usize::from(!shown.capabilities.disks)];
     // In a healthy cluster, the button is the next thing to try.
     let hint = Memo::new(move |_| {
         summary.with(|it| {
@@ -150,7 +150,7 @@ fn Welcome(guide: GuideState, shown: Shown, summary: Memo<Summary>) -> impl Into
         <div class="welcome">
             <div class="page">
                 <h2>"A Raft cluster in your browser"</h2>
-                <p>{shown.offers.words.nodes}" The leader copies every write to the others."</p>
+                <p>{shown.capabilities.words.nodes}" The leader copies every write to the others."</p>
                 <p class="hint" data-testid="hint">{hint}</p>
             </div>
             <div class="acts">

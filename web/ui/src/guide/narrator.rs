@@ -35,7 +35,7 @@ pub fn Narrator(player: Player) -> impl IntoView {
             </div>
             <div class="acts"><button class="primary" type="button" data-testid="replay-skip" on:click=skip>"Skip"</button></div>
         </div>
-        {shown.offers.time.then(|| view! { <Simulated player /> })}
+        {shown.capabilities.time.then(|| view! { <Simulated player /> })}
     }
 }
 

@@ -44,7 +44,7 @@ pub fn Keys(shown: Shown, controls: Controls, source: KeySource) -> impl IntoVie
         })
     });
     let count = move || match total.get() {
-        _ if !shown.offers.details => String::new(),
+        _ if !shown.capabilities.details => String::new(),
         Some(n) => figures::count(n, "key", "keys"),
         None => String::new(),
     };
@@ -64,7 +64,7 @@ pub fn Keys(shown: Shown, controls: Controls, source: KeySource) -> impl IntoVie
                 </label>
                 <ReplicaChooser controls choice of="keys" idle=looks_back />
             </div>
-            {shown.offers.details.then(|| view! { <Comparison source /> })}
+            {shown.capabilities.details.then(|| view! { <Comparison source /> })}
             <div class="scroll" tabindex="0" role="group" aria-labelledby="keys-title">
                 <table data-testid="keys" class:outdated=move || source.is_outdated()>
                     <thead>
@@ -175,7 +175,7 @@ pub fn OtherAddress(shown: Shown) -> impl IntoView {
     let is_empty = move || {
         !shown.is_past() && shown.status(|status| status.nodes.iter().all(|node| node.keys == 0))
     };
-    let other = client::page::address::other_name().filter(|_| shown.offers.disks);
+    let other = client::page::address::other_name().filter(|_| shown.capabilities.disks);
     other.map(|it| view! {
     <p class="hint" data-testid="other-address" hidden=move || !is_empty()>
         {format!("Keys that you wrote at {it} are only there. Browsers keep the two addresses apart.")}

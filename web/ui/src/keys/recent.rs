@@ -29,7 +29,7 @@ pub fn RecentKeys(shown: Shown, source: KeySource) -> impl IntoView {
                 <span class="count">
                     {move || match count.get() {
                         // The count isn't known for each scene of a replay.
-                        _ if !shown.offers.details || shown.scene().is_some() => String::new(),
+                        _ if !shown.capabilities.details || shown.scene().is_some() => String::new(),
                         n if source.has_more() => {
                             format!("{} in total, some shown", figures::grouped(n))
                         }

@@ -15,7 +15,7 @@ use tabraft::node::Election;
 use browser::clock;
 use client::Cluster;
 use client::kinds::facts::NodeFacts;
-use client::state::offers::Offers;
+use client::state::capabilities::Capabilities;
 use model::message::Message;
 use model::reset::Stage;
 use model::settings::Settings;
@@ -40,8 +40,8 @@ impl Client {
     }
 
     /// What this kind of cluster offers.
-    pub fn offers(self) -> Offers {
-        self.cluster().page.offers
+    pub fn capabilities(self) -> Capabilities {
+        self.cluster().page.capabilities
     }
 
     /// Sends a command to a simulated cluster. It only fails if the simulation has ended, and then
@@ -116,8 +116,8 @@ impl Live {
             entries_in_view: StoredValue::default(),
             elected: RwSignal::default(),
         };
-        live.history.write_value().is_fine = cluster.page.offers.time;
-        live.history.write_value().infers_points = !cluster.page.offers.control;
+        live.history.write_value().is_fine = cluster.page.capabilities.time;
+        live.history.write_value().infers_points = !cluster.page.capabilities.control;
         live.add_events(cluster.page.events.since(0));
         live
     }

@@ -92,7 +92,7 @@ pub fn Load(client: Client) -> impl IntoView {
             Err(error) => return action.refuse(error.message),
         };
         let cluster = client.cluster();
-        action.take(async move {
+        action.run(async move {
             cluster.load.start(plan).await?;
             figures.try_set(cluster.load.figures());
             Ok("It runs until you stop it.".to_owned())

@@ -36,7 +36,7 @@ pub fn Speed(client: Client, measured: RwSignal<Option<(Load, Figures)>>) -> imp
         };
         let cluster = client.cluster();
         busy.set(true);
-        action.take(async move {
+        action.run(async move {
             let figures = cluster.load.bench(load, true).await;
             // The panel may be gone by now.
             busy.try_set(false);
@@ -66,7 +66,7 @@ pub fn Speed(client: Client, measured: RwSignal<Option<(Load, Figures)>>) -> imp
                 "Measures this cluster from this tab for a few seconds, with keys "<code translate="no">"bench/…"</code>
                 ", and compares it with what this browser does without a cluster."
             </p>
-            {move || measured.get().map(|(load, figures)| view! { <Bars load figures name=client.offers().words.measured /> })}
+            {move || measured.get().map(|(load, figures)| view! { <Bars load figures name=client.capabilities().words.measured /> })}
             <ActionMessage action hook="speed-told" />
         </div>
     }

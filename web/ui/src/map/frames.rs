@@ -22,7 +22,7 @@ pub fn Frames(
     let draw = move |Frame { home, nodes, area }: Frame, is_alone: bool| {
         let around = if nodes.len() > 1 { AROUND } else { 0.0 };
         // The last tab would take the page with it.
-        let can_close = shown.offers.disks && !home.is_closed && !is_alone;
+        let can_close = shown.capabilities.disks && !home.is_closed && !is_alone;
         let (first, name) = (nodes[0], home.name());
         let state = if home.is_closed {
             " closed"

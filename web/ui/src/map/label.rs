@@ -41,7 +41,7 @@ pub fn NodeLabel(
     let below = Memo::new(move |_| {
         node.with(|it| match (it.state, it.term) {
             (_, 0) => String::new(),
-            (State::Stopped, _) if shown.offers.control && !shown.foreign.get() => {
+            (State::Stopped, _) if shown.capabilities.control && !shown.foreign.get() => {
                 "log is kept".to_owned()
             }
             (_, term) => format!("term {term}"),

@@ -137,8 +137,8 @@ fn NodeMenu(
     };
     view! {
         <div class="verbs">
-            <MenuVerbs node=controls.node(id) actions has_tabs=shown.offers.disks />
-            {shown.offers.time.then(|| view! { <ExpireTimer controls id then=move || actions.selected.close() /> })}
+            <MenuVerbs node=controls.node(id) actions has_tabs=shown.capabilities.disks />
+            {shown.capabilities.time.then(|| view! { <ExpireTimer controls id then=move || actions.selected.close() /> })}
         </div>
         <div class="acts">
             <CutOffButton controls id actions words=true />

@@ -54,7 +54,7 @@ pub fn Map(
     let follows = shown.follows(in_sight(stage));
     let size = size_of(stage);
     let note = Memo::new(move |_| {
-        (shown.offers.disks && !shown.is_past())
+        (shown.capabilities.disks && !shown.is_past())
             .then(|| shown.status(own_tab))
             .flatten()
     });
@@ -85,14 +85,14 @@ pub fn Map(
                 <svg viewBox=view_box translate="no" aria-hidden="true">
                     {ids.iter().map(|&id| view! { <MapNode shown id ring follows choice /> }).collect_view()}
                 </svg>
-                {shown.offers.control.then(|| view! {
+                {shown.capabilities.control.then(|| view! {
                     <div hidden=move || shown.viewing.get()>
                         <Later><LinkButtons controls links=ring.read_value().links() action selected /></Later>
                         <NodeButtons shown ring selected choice />
                     </div>
                 })}
                 <Messages shown ring follows />
-                {shown.offers.time.then(|| view! { <InFlight shown ring selected /> })}
+                {shown.capabilities.time.then(|| view! { <InFlight shown ring selected /> })}
             </div>
         })
     };
@@ -100,7 +100,7 @@ pub fn Map(
         <section class="map" aria-labelledby="map-title">
             <h2 class="unseen" id="map-title">"Cluster"</h2>
             <div class="stage" node_ref=stage>{ring}</div>
-            {shown.offers.control.then(|| view! {
+            {shown.capabilities.control.then(|| view! {
                 <div class="corner">
                     <AddNode controls action />
                     <Heal controls action />
@@ -146,7 +146,7 @@ fn SavePicture(shown: Shown, replay: Replay, action: ActionStatus) -> impl IntoV
             });
         }
         let drawn = draw(&pictures);
-        action.take_anyway(async move { save_picture(&drawn) });
+        action.run_anyway(async move { save_picture(&drawn) });
     };
     view! {
         <button class="quiet" type="button" data-testid="save-picture" on:click=save

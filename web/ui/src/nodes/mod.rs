@@ -20,10 +20,10 @@ use crate::shown::Shown;
 
 #[component]
 pub fn Nodes(shown: Shown, controls: Controls) -> impl IntoView {
-    let inside = match shown.offers.control {
+    let inside = match shown.capabilities.control {
         true => view! { <Table shown controls /> }.into_any(),
         false => view! {
-            <p class="hint">{shown.offers.words.nodes}</p>
+            <p class="hint">{shown.capabilities.words.nodes}</p>
             <div class="cards">
                 <For each=move || shown.ids.get() key=|id| *id let:id>
                     <Machine shown id />

@@ -93,9 +93,9 @@ impl ActionStatus {
 
     /// Runs an action, unless a saved run is shown. `action` resolves to the sentence that says
     /// what it did.
-    pub fn take<S: Into<Said>>(self, action: impl Future<Output = Result<S, ApiError>> + 'static) {
+    pub fn run<S: Into<Said>>(self, action: impl Future<Output = Result<S, ApiError>> + 'static) {
         if self.may_act() {
-            self.take_anyway(action);
+            self.run_anyway(action);
         }
     }
 
@@ -128,7 +128,7 @@ impl ActionStatus {
     }
 
     /// Runs an action that doesn't change the cluster, even while a saved run is shown.
-    pub fn take_anyway<S: Into<Said>>(
+    pub fn run_anyway<S: Into<Said>>(
         self,
         action: impl Future<Output = Result<S, ApiError>> + 'static,
     ) {

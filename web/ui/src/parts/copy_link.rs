@@ -21,7 +21,7 @@ pub fn about_link(client: Client) -> String {
         address::other_name().map(|_| " It only opens on this machine, while this server runs.");
     format!(
         "{}{}",
-        client.offers().words.link,
+        client.capabilities().words.link,
         local.unwrap_or_default()
     )
 }
@@ -41,7 +41,7 @@ pub fn CopyLink(
     let copy = move |_| {
         let experiment = experiment.get_untracked();
         let cluster = client.cluster();
-        action.take_anyway(async move {
+        action.run_anyway(async move {
             let link = cluster.kind.link(experiment.as_deref()).await?;
             let copied = match write_text(&link) {
                 Ok(copying) => JsFuture::from(copying).await.is_ok(),

@@ -58,7 +58,7 @@ pub fn Devices(client: Client, shown: Shown, room: Memo<Room>) -> impl IntoView 
     };
     let failed = StoredValue::new(Vec::new());
     let spread = move |_| {
-        action.take(async move {
+        action.run(async move {
             let (teacher, mut skipped) = (client.cluster().teacher()?, Vec::new());
             let voters = teacher
                 .spread_votes(&failed.get_value(), &mut skipped)
@@ -137,7 +137,7 @@ fn Row(
     };
     let add = move |learner| {
         let name = device.get_untracked().name;
-        action.take(async move {
+        action.run(async move {
             let id = client.cluster().teacher()?.add_on(&name, learner).await?;
             Ok(format!("Device {name} runs node {id}."))
         });
@@ -145,7 +145,7 @@ fn Row(
     let seat = move |seat: Seat| {
         let id = seat.id;
         let promote = move |_| {
-            action.take(async move {
+            action.run(async move {
                 client
                     .cluster()
                     .control()?
@@ -156,7 +156,7 @@ fn Row(
             });
         };
         let remove = move |_| {
-            action.take(async move {
+            action.run(async move {
                 client.cluster().teacher()?.take_away(id).await?;
                 Ok(format!("Node {id} was removed."))
             });

@@ -80,7 +80,7 @@ pub fn RoomReset(client: Client) -> impl IntoView {
     let is_sure = RwSignal::new(false);
     let reset = move |_| match is_sure.get_untracked() {
         false => action.refuse("Tick the box first."),
-        true => action.take(async move {
+        true => action.run(async move {
             client.cluster().teacher()?.reset_room().await?;
             Ok("The room begins again.".to_owned())
         }),

@@ -63,7 +63,7 @@ impl EntrySelection {
             self.entry.set(Some((index, None)));
             return self.action.clear();
         };
-        self.action.take(async move {
+        self.action.run(async move {
             let told = control.nodes.entry(index).await;
             // Otherwise, another entry or none has been chosen in the meantime.
             if self.cursor.try_get_untracked().flatten() == Some(index) {

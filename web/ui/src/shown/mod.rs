@@ -18,7 +18,7 @@ use tabraft::node::Election;
 use crate::live::{Live, sorted_ids};
 use crate::parts::visibility::page_visible;
 use client::kinds::facts::NodeFacts;
-use client::state::offers::Offers;
+use client::state::capabilities::Capabilities;
 use model::State;
 use model::message::Message;
 use model::point::What;
@@ -56,7 +56,7 @@ pub struct Shown {
     /// Whether anybody can see this tab.
     pub is_visible: ReadSignal<bool>,
     /// What this kind of cluster offers.
-    pub offers: Offers,
+    pub capabilities: Capabilities,
     /// Ids of all known nodes, ascending. A removed node stays known until it is wiped.
     pub ids: Memo<Vec<u64>>,
     /// Ids of the members, ascending. Changes only with the membership.
@@ -70,7 +70,7 @@ pub struct Shown {
 }
 
 impl Shown {
-    pub fn new(live: Live, offers: Offers) -> Self {
+    pub fn new(live: Live, capabilities: Capabilities) -> Self {
         let (past, run) = (RwSignal::new(None::<Past>), RwSignal::new(None::<Arc<Run>>));
         let ids = |wanted: fn(&NodeStatus) -> bool| {
             Memo::new(move |_| match &*past.read() {
@@ -83,7 +83,7 @@ impl Shown {
             past,
             run,
             is_visible: page_visible(),
-            offers,
+            capabilities,
             ids: ids(|_| true),
             members: ids(|node| node.member),
             coming: Memo::new(move |_| {

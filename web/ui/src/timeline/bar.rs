@@ -91,7 +91,7 @@ pub fn TimeBar(
                 <Later or=is_past>{leaders}{ends}<Scrub player picture summary /></Later>
             </div>
             <p data-testid="past-moment">{moment}</p>
-            <Show when=move || player.shown.offers.time && !player.shown.viewing.get()>
+            <Show when=move || player.shown.capabilities.time && !player.shown.viewing.get()>
                 <RunChoice client virtual_time />
                 <ContinueHere player client />
             </Show>

@@ -55,7 +55,7 @@ pub fn Transport(
     let time = Memo::new(move |_| match () {
         () if replay.is_on() => Time::Replay,
         () if shown.foreign.get() => Time::Lines,
-        () if shown.offers.time && !shown.viewing.get() => Time::Simulated,
+        () if shown.capabilities.time && !shown.viewing.get() => Time::Simulated,
         () if shown.is_past() => Time::Past,
         () => Time::Present,
     });

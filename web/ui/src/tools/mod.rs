@@ -94,7 +94,7 @@ pub fn Tools(
     history: StoredValue<history::History>,
     experiment: RwSignal<Option<String>>,
 ) -> impl IntoView {
-    let (shown, offers) = (player.shown, client.offers());
+    let (shown, capabilities) = (player.shown, client.capabilities());
     let has_room = client.cluster().room().is_some();
     let front = RwSignal::new(if has_room { Tool::Room } else { Tool::Nodes });
     let first = NodeRef::<html::Button>::new();
@@ -126,8 +126,8 @@ pub fn Tools(
     let offered = ALL
         .into_iter()
         .filter(|(tool, ..)| has_room || *tool != Tool::Room)
-        .filter(|(tool, ..)| offers.disks || offers.time || *tool != Tool::Simulation)
-        .filter(|(tool, ..)| offers.control || !tool.needs_control());
+        .filter(|(tool, ..)| capabilities.disks || capabilities.time || *tool != Tool::Simulation)
+        .filter(|(tool, ..)| capabilities.control || !tool.needs_control());
     let buttons = offered.clone().map(|(tool, id, label)| {
         view! {
             <button type="button" aria-controls=id data-testid=format!("open-{id}")
@@ -144,7 +144,7 @@ pub fn Tools(
             Tool::Timeline => view! { <Timeline player time /> }.into_any(),
             Tool::Events => view! { <Events player client /> }.into_any(),
             Tool::Load => view! { <crate::load::Load client /> }.into_any(),
-            Tool::Simulation if offers.time => {
+            Tool::Simulation if capabilities.time => {
                 view! { <BreakRaft client virtual_time replay close /> }.into_any()
             }
             Tool::Simulation => view! { <SlowMotion client settings /> }.into_any(),
@@ -156,7 +156,7 @@ pub fn Tools(
             Tool::Speed => view! { <Speed client measured /> }.into_any(),
             Tool::Files => view! {
                 <div class="list">
-                    {client.offers().control.then(|| view! { <ClusterFiles client work /> })}
+                    {client.capabilities().control.then(|| view! { <ClusterFiles client work /> })}
                     <Runs client history />
                     <Link client experiment />
                     <History client />

@@ -24,7 +24,7 @@ pub fn Verdict(verdict: RwSignal<Standing>) -> impl IntoView {
 #[component]
 pub fn History(client: Client) -> impl IntoView {
     let action = ActionStatus::keeping();
-    let save = move |_| action.take_anyway(save::save_history(client.cluster()));
+    let save = move |_| action.run_anyway(save::save_history(client.cluster()));
     view! {
         <div class="item" role="group" aria-labelledby="history-title">
             <h3 id="history-title">"Operations"</h3>

@@ -136,22 +136,25 @@ pub fn Write(
     let put = move |event: SubmitEvent| {
         event.prevent_default();
         let (cluster, key, value) = (client.cluster(), key.get_untracked(), value.get_untracked());
-        replay.give_way();
+        replay.dismiss();
         typed.set_value(key.clone());
 
-        action.take(timed(async move {
-            let w = cluster.data.put(&key, value.into(), choice.call()).await?;
+        action.run(timed(async move {
+            let w = cluster
+                .data
+                .put(&key, value.into(), choice.options())
+                .await?;
             replay.follow(w.index);
             Ok(written(client, "Written", w))
         }));
     };
     let get = move |_| {
-        replay.give_way();
+        replay.dismiss();
         let (cluster, key) = (client.cluster(), key.get_untracked());
-        let call = choice.call();
-        action.take(timed(async move {
-            let found = cluster.data.get(&key, call).await?;
-            let how = word(call.consistency);
+        let options = choice.options();
+        action.run(timed(async move {
+            let found = cluster.data.get(&key, options).await?;
+            let how = word(options.consistency);
             let sentence = match found {
                 Some(value) => format!("“{key}” is {}, {how}", quoted(&value)),
                 None => format!("“{key}” does not exist, {how}"),
@@ -160,10 +163,10 @@ pub fn Write(
         }));
     };
     let delete = move |_| {
-        replay.give_way();
+        replay.dismiss();
         let (cluster, key) = (client.cluster(), key.get_untracked());
-        action.take(timed(async move {
-            let w = cluster.data.delete(&key, choice.call()).await?;
+        action.run(timed(async move {
+            let w = cluster.data.delete(&key, choice.options()).await?;
             let what = if w.effect {
                 "Deleted"
             } else {
@@ -179,7 +182,7 @@ pub fn Write(
             |index| shown.status(|status| status.nodes.iter().all(|node| node.commit < index));
         shown.is_past()
             && !shown.viewing.get()
-            && shown.offers.logs
+            && shown.capabilities.logs
             && action.entry().is_some_and(is_open)
     });
     view! {
@@ -223,7 +226,7 @@ pub fn Write(
 
                     <p class="waits" hidden=move || !is_early.get()>"On its way…"</p>
                     <ActionMessage action hook="result" />
-                    {client.offers().logs.then(|| view! {
+                    {client.capabilities().logs.then(|| view! {
                         <button class="quiet" type="button" data-testid="steps-open" hidden=move || action.entry().is_none()
                             title="Shows when each node received, stored and applied it"
                             on:click=move |_| {
@@ -299,17 +302,17 @@ fn CompareAndSwap(
     let expected = RwSignal::new(String::new());
     let absent = RwSignal::new(false);
     let swap = move |_| {
-        replay.give_way();
+        replay.dismiss();
         let (cluster, key, value) = (client.cluster(), key.get_untracked(), value.get_untracked());
         let expected = (!absent.get_untracked()).then(|| expected.get_untracked());
-        action.take(timed(async move {
+        action.run(timed(async move {
             let w = cluster
                 .data
                 .cas(
                     &key,
                     expected.clone().map(Into::into),
                     value.into(),
-                    choice.call(),
+                    choice.options(),
                 )
                 .await?;
             let what = match (w.effect, expected) {
@@ -339,7 +342,7 @@ fn CompareAndSwap(
 
 /// "Written at index 812 in term 5". Some clusters number their writes in another way.
 fn written(client: Client, what: &str, w: Written) -> Said {
-    let position = client.offers().words.position;
+    let position = client.capabilities().words.position;
     Said {
         sentence: format!("{what} at {position} {} in term {}", w.index, w.term),
         link: None,

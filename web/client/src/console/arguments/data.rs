@@ -4,36 +4,36 @@ use wasm_bindgen::prelude::*;
 
 use super::options::{Options, option_count};
 use super::{Arguments, TIMEOUT_MS_MAX, WHOLE_MAX, unreadable, whole};
-use model::{ApiError, Call, Consistency};
+use model::{ApiError, CallOptions, Consistency};
 
 #[wasm_bindgen]
 extern "C" {
     /// The options of calls for data. These getters avoid making a JavaScript string for each name,
     /// because there may be tens of thousands of such calls a second.
-    type CallOptions;
+    type JsOptions;
 
     #[wasm_bindgen(method, getter, structural, catch, js_name = timeoutMs)]
-    fn timeout_ms(this: &CallOptions) -> Result<JsValue, JsValue>;
+    fn timeout_ms(this: &JsOptions) -> Result<JsValue, JsValue>;
 
     #[wasm_bindgen(method, getter, structural, catch)]
-    fn node(this: &CallOptions) -> Result<JsValue, JsValue>;
+    fn node(this: &JsOptions) -> Result<JsValue, JsValue>;
 
     #[wasm_bindgen(method, getter, structural, catch)]
-    fn consistency(this: &CallOptions) -> Result<JsValue, JsValue>;
+    fn consistency(this: &JsOptions) -> Result<JsValue, JsValue>;
 
     #[wasm_bindgen(method, getter, structural, catch)]
-    fn bytes(this: &CallOptions) -> Result<JsValue, JsValue>;
+    fn bytes(this: &JsOptions) -> Result<JsValue, JsValue>;
 }
 
 impl Arguments {
     /// The options of a call for data.
-    pub fn call(&self, at: u32, known: &Options) -> Result<Call, ApiError> {
-        let mut call = Call::default();
+    pub fn call(&self, at: u32, known: &Options) -> Result<CallOptions, ApiError> {
+        let mut call = CallOptions::default();
         let Some(given) = self.options(at)? else {
             return Ok(call);
         };
         let count = option_count(&given);
-        let options: CallOptions = given.unchecked_into();
+        let options: JsOptions = given.unchecked_into();
         let timeout_ms = options.timeout_ms().map_err(unreadable)?;
         if !timeout_ms.is_undefined() {
             call.timeout_ms = whole(&timeout_ms, "timeoutMs", 1.0, TIMEOUT_MS_MAX)?;
@@ -65,7 +65,7 @@ impl Arguments {
         let Some(options) = self.options(at)? else {
             return Ok(false);
         };
-        let options: CallOptions = options.unchecked_into();
+        let options: JsOptions = options.unchecked_into();
         let bytes = options.bytes().map_err(unreadable)?;
         match bytes.as_bool() {
             None if bytes.is_undefined() => Ok(false),

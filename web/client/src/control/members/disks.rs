@@ -20,7 +20,7 @@ impl Members {
     /// Gives a node that is to join an empty disk, and starts it in this tab.
     pub(super) async fn create(&self, id: u64) -> Result<(), ApiError> {
         let (peers, cluster) = (self.peers, &self.peers.page.name);
-        if peers.page.offers.time {
+        if peers.page.capabilities.time {
             registry::admit(cluster, id).await?;
             peers.read_record().await;
             return self.local.start(id, false).await;

@@ -86,7 +86,7 @@ impl Nodes {
     /// sent to the other tabs before.
     pub(in crate::control) async fn update_all(&self) -> Result<(), ApiError> {
         let peers = self.peers;
-        if peers.page.offers.time {
+        if peers.page.capabilities.time {
             let (live, faults) = (peers.page.settings().live(), peers.state().links.faults());
             return peers.time.send(&ToSimulation::Inform(live, faults));
         }

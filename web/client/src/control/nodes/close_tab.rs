@@ -20,7 +20,7 @@ impl Nodes {
         let peers = self.peers;
         peers
             .page
-            .check_offered(peers.page.offers.disks, "Closing a tab")?;
+            .check_offered(peers.page.capabilities.disks, "Closing a tab")?;
         let own = &peers.connected().await?.tabs.tab;
         peers.state().check_listed(id)?;
         let tab = peers.state().tab_of(id).cloned();

@@ -23,7 +23,7 @@ impl Nodes {
     /// waiting for it; `POPUP_BLOCKED` if there is no such tab.
     pub async fn open_tab(&self, id: u64) -> Result<(), ApiError> {
         let page = self.peers.page;
-        page.check_offered(page.offers.disks, "Moving a node to a new tab")?;
+        page.check_offered(page.capabilities.disks, "Moving a node to a new tab")?;
         self.peers.connected().await?;
         self.peers.state().check_listed(id)?;
         self.check_joined(id)?;

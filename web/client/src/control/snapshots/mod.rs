@@ -45,7 +45,7 @@ impl Snapshots {
     /// Fails with `NO_QUORUM`, `NOTHING_STORED`, `DAMAGED` or `TIMEOUT`.
     pub async fn export(self, node: Option<u64>, timeout_ms: f64) -> Result<Backup, ApiError> {
         let (page, deadline) = (self.peers.page, Deadline::after(timeout_ms));
-        page.check_offered(page.offers.disks, "Saving a snapshot")?;
+        page.check_offered(page.capabilities.disks, "Saving a snapshot")?;
         let _work = page.progress.begin("Taking a snapshot");
         self.peers.refresh().await?;
         let state = match node {

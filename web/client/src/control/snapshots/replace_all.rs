@@ -18,7 +18,7 @@ impl Snapshots {
     /// `NOT_LOST`: enough nodes have their data to continue without this. `STORAGE_ERROR`, `BUSY`.
     pub async fn continue_with_rest(self) -> Result<Continued, ApiError> {
         let (peers, page) = (self.peers, self.peers.page);
-        page.check_offered(page.offers.disks, "Replacing all nodes")?;
+        page.check_offered(page.capabilities.disks, "Replacing all nodes")?;
         peers.refresh().await?;
         if !peers.state().has_lost_majority() {
             let why = "Enough nodes still have their data to form a majority. Start them instead.";

@@ -25,7 +25,7 @@ impl Snapshots {
         nodes: Option<u64>,
     ) -> Result<Restored, ApiError> {
         let page = self.peers.page;
-        page.check_offered(page.offers.disks, "Restoring a cluster")?;
+        page.check_offered(page.capabilities.disks, "Restoring a cluster")?;
         let cluster = cluster_name(cluster).map_err(|wanted| {
             ApiError::bad_argument(format!("The new cluster's name must be {wanted}."))
         })?;

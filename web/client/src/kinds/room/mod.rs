@@ -26,8 +26,8 @@ use crate::data::Data;
 use crate::leak;
 use crate::page::window;
 use crate::state::PageState;
+use crate::state::capabilities::{Capabilities, Words};
 use crate::state::notices::Cause;
-use crate::state::offers::{Offers, Words};
 use crate::time::Time;
 use crate::workers::WorkerEvent;
 use model::settings::Settings;
@@ -40,16 +40,16 @@ const BEGUN_LOOK_MS: u32 = 100;
 /// With more in flight, a slow network would drop some of it.
 const WINDOW_BYTES: usize = 256 << 10;
 
-const OFFERS: Offers = Offers {
+const CAPABILITIES: Capabilities = Capabilities {
     disks: false,
     reset: false,
     words: Words {
         nodes: "Each node is a real database replica that runs on a device in this room.",
         link: "It lets another device in the same network join this room.",
         refusal: "is not possible in a room, where each node's disk is on its own device.",
-        ..tabs::OFFERS.words
+        ..tabs::CAPABILITIES.words
     },
-    ..tabs::OFFERS
+    ..tabs::CAPABILITIES
 };
 
 pub(super) struct RoomCluster {
@@ -59,14 +59,14 @@ pub(super) struct RoomCluster {
 }
 
 #[inline(never)]
-pub(super) fn prepare(settings: &mut Settings) -> Offers {
+pub(super) fn prepare(settings: &mut Settings) -> Capabilities {
     server::read_room();
     let room = server::room().unwrap_or_default();
     settings.cluster.clone_from(&room.cluster);
     settings.tick_ms = room.tick_ms;
     settings.salvage = false;
     registry::remote::keep_at(Rc::new(Server));
-    OFFERS
+    CAPABILITIES
 }
 
 impl RoomCluster {

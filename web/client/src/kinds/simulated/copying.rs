@@ -7,7 +7,7 @@ use crate::page::address;
 use model::settings::Settings;
 use model::simulated::{CopiedDisk, SLOW};
 use model::{ApiError, Code};
-use storage::disk::peek::read_tables;
+use storage::disk::reader::read_tables;
 use storage::registry::record;
 
 /// The most data that a copied cluster may have, in bytes. Every jump in time reads all of it

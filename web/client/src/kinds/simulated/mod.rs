@@ -13,14 +13,14 @@ use crate::control::Control;
 use crate::control::backend::Backend;
 use crate::data::Data;
 use crate::state::PageState;
-use crate::state::offers::{Offers, Words};
+use crate::state::capabilities::{Capabilities, Words};
 use crate::time::Time;
 use model::cluster::ClusterRecord;
 use model::simulated::{IDENTITY, Moment, Start};
 use model::{ApiError, Code, FaultyLink, LinkFault};
 use storage::registry::record::keep_unstored;
 
-pub const OFFERS: Offers = Offers {
+pub const CAPABILITIES: Capabilities = Capabilities {
     disks: false,
     time: true,
     reset: false,
@@ -30,9 +30,9 @@ pub const OFFERS: Offers = Offers {
         link: "Opens this run at the same moment in any browser. It contains everything you did here. If you \
                copied a real cluster, it also contains its data, even deleted values.",
         refusal: "needs real tabs. This cluster is simulated, and nothing of it is stored.",
-        ..tabs::OFFERS.words
+        ..tabs::CAPABILITIES.words
     },
-    ..tabs::OFFERS
+    ..tabs::CAPABILITIES
 };
 
 pub(super) struct SimulatedCluster {

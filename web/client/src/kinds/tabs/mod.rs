@@ -15,7 +15,7 @@ use crate::data::Data;
 use crate::error::warn_if_failed;
 use crate::page::{address, lost_cluster, reload};
 use crate::state::PageState;
-use crate::state::offers::{Offers, Words};
+use crate::state::capabilities::{Capabilities, Words};
 use crate::tabs::tab_name;
 use crate::time::Time;
 use crate::workers;
@@ -29,7 +29,7 @@ const ROTATION_AFTER_MS: u32 = 300;
 /// How much of this cluster's name the name of a similar one begins with.
 const NAME_KEPT_MAX: usize = 58;
 
-pub const OFFERS: Offers = Offers {
+pub const CAPABILITIES: Capabilities = Capabilities {
     control: true,
     logs: true,
     details: true,
@@ -57,11 +57,11 @@ struct TabBackend;
 
 impl Backend for TabBackend {}
 
-pub fn prepare(settings: &Settings) -> Offers {
+pub fn prepare(settings: &Settings) -> Capabilities {
     if settings.host != Hosting::None {
         workers::load_program();
     }
-    OFFERS
+    CAPABILITIES
 }
 
 impl ClusterKind for TabCluster {

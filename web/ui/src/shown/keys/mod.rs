@@ -24,7 +24,7 @@ use crate::controls::read_target::Choice;
 use crate::live::Client;
 use crate::signal::set_if_changed;
 use browser::clock;
-use model::{ApiError, Call, Consistency, NodeStatus, State, Status};
+use model::{ApiError, CallOptions, Consistency, NodeStatus, State, Status};
 use view_model::history::readings::{Pair, ROWS_MAX, Source};
 use view_model::keys::cells::pair;
 use view_model::keys::compare::{self, Compared, Held, Stand, Stands, Versions};
@@ -220,18 +220,18 @@ impl KeySource {
         }
         let cluster = self.client.cluster();
         // Looking at keys must not change a simulated run, as linearizable reads would.
-        let (node, consistency) = match self.shown.offers.time {
+        let (node, consistency) = match self.shown.capabilities.time {
             true => (Some(ask.replica), Consistency::Stale),
             false => (ask.node, ask.consistency),
         };
-        let call = Call {
+        let options = CallOptions {
             node,
             consistency,
-            ..Call::default()
+            ..CallOptions::default()
         };
         let found = cluster
             .data
-            .scan(&ask.prefix, ROWS_MAX as u32 + 1, call)
+            .scan(&ask.prefix, ROWS_MAX as u32 + 1, options)
             .await;
         let failed = found.is_err();
         let next = match found {
@@ -254,7 +254,7 @@ impl KeySource {
                     newest: newest.await,
                     own: self
                         .own
-                        .read(&cluster, self.typed.get_value(), call, is_left_out)
+                        .read(&cluster, self.typed.get_value(), options, is_left_out)
                         .await,
                     rows: pairs.iter().take(ROWS_MAX).map(pair).collect(),
                     more: pairs.len() > ROWS_MAX,
@@ -335,14 +335,14 @@ impl KeySource {
         if !unread.is_empty() {
             let cluster = self.client.cluster();
             let answers = unread.into_iter().map(async |(digest, id)| {
-                let call = Call {
+                let options = CallOptions {
                     node: Some(id),
                     consistency: Consistency::Stale,
-                    ..Call::default()
+                    ..CallOptions::default()
                 };
                 let found = cluster
                     .data
-                    .scan(&ask.prefix, ROWS_MAX as u32 + 1, call)
+                    .scan(&ask.prefix, ROWS_MAX as u32 + 1, options)
                     .await;
                 (digest, id, found)
             });
@@ -400,7 +400,7 @@ fn asked(shown: Shown, prefix: RwSignal<String>, choice: Choice) -> Ask {
         let id = match node {
             Some(id) => id,
             // Any member can forward to the leader, even to one that this page can't reach.
-            None if !shown.offers.control => {
+            None if !shown.capabilities.control => {
                 let running = status.nodes.iter().filter(|n| n.state == State::Running);
                 let furthest = running.max_by_key(|n| n.applied);
                 furthest.map_or(status.leader, |n| n.id)

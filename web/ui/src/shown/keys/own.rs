@@ -8,7 +8,7 @@ use futures_util::future::join_all;
 use leptos::prelude::*;
 
 use client::Cluster;
-use model::Call;
+use model::CallOptions;
 use view_model::history::readings::Pair;
 use view_model::keys::cells::pair;
 
@@ -25,7 +25,7 @@ impl OwnKeys {
         self,
         cluster: &Cluster,
         typed: String,
-        call: Call,
+        options: CallOptions,
         wanted: impl Fn(&str) -> bool,
     ) -> Vec<Arc<Pair>> {
         let mut keys = self.0.get_value();
@@ -39,7 +39,7 @@ impl OwnKeys {
         self.0.set_value(keys.clone());
         // Unlike a get, a scan doesn't count as one of the user's operations.
         let found = keys.iter().map(async |key| {
-            let first = cluster.data.scan(key, 1, call).await.ok()?.pop()?;
+            let first = cluster.data.scan(key, 1, options).await.ok()?.pop()?;
             (first.0 == key.as_bytes()).then(|| pair(&first))
         });
         join_all(found).await.into_iter().flatten().collect()

@@ -100,7 +100,11 @@ impl Player {
     /// moments before now are hard to tell from the present, so they show the present.
     pub fn look_back(self, at_ms: f64) {
         // If time can be stopped, its last milliseconds matter.
-        let now_ms = if self.shown.offers.time { 0.0 } else { NOW_MS };
+        let now_ms = if self.shown.capabilities.time {
+            0.0
+        } else {
+            NOW_MS
+        };
         let is_now = at_ms >= self.latest_ms() - now_ms;
         // A saved run has no present. Its end is a moment like any other.
         if is_now && !self.shown.viewing.get_untracked() {
@@ -130,7 +134,7 @@ impl Player {
     /// Shows the moment just after an event.
     pub fn look_at_event(self, event: &Event) {
         // The points of a simulated millisecond come after its events.
-        let is_simulated = self.shown.offers.time && !self.shown.viewing.get_untracked();
+        let is_simulated = self.shown.capabilities.time && !self.shown.viewing.get_untracked();
         self.look_at_point(event.at_ms + if is_simulated { 0.4 } else { 0.0 });
     }
 

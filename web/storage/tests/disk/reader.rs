@@ -2,8 +2,8 @@
 
 use futures_util::future::join;
 use model::{Place, Stored};
-use storage::disk::peek::Tail;
-use storage::disk::{self, DiskError, Durability, Peek, corrupt, read_snapshot, wipe};
+use storage::disk::reader::Tail;
+use storage::disk::{self, DiskError, DiskReader, Durability, corrupt, read_snapshot, wipe};
 use storage::idb;
 use tabraft::wal::{Recovered, Replay, WriteBatch, replay};
 use wasm_bindgen_test::wasm_bindgen_test;
@@ -14,8 +14,11 @@ use crate::hand::{
 use crate::script::Counted;
 
 async fn read_tail(cluster: &str, numbers: u32) -> Tail {
-    match Peek::open(cluster, NODE).await.expect("can't open it") {
-        Some(peek) => peek.tail(numbers).await.expect("can't read"),
+    match DiskReader::open(cluster, NODE)
+        .await
+        .expect("can't open it")
+    {
+        Some(reader) => reader.tail(numbers).await.expect("can't read"),
         None => Tail::of_nothing(),
     }
 }
@@ -172,7 +175,7 @@ async fn a_tail_read_beside_a_busy_host_is_of_one_moment() {
 async fn a_database_kept_open_is_taken_over_or_let_go() {
     let cluster = fresh("kept-open");
     let disk = filled(&cluster, 3).await;
-    let (ahead, other) = (peek(&cluster).await, peek(&cluster).await);
+    let (ahead, other) = (reader(&cluster).await, reader(&cluster).await);
     assert_eq!(disk.write(&batch(4)).await, Ok(()), "the host is blocked");
     let strict = disk::Durability::Strict;
     let opened = disk::take_over(Some(ahead.into()), &cluster, NODE, strict).await;
@@ -197,7 +200,7 @@ const BEYOND: u32 = 2;
 
 /// Takes over a disk that was read ahead. Checks that this gives what is stored, and returns how many reads
 /// of rows it took.
-async fn taken_over(cluster: &str, ahead: Peek, reads: &Counted) -> u32 {
+async fn taken_over(cluster: &str, ahead: DiskReader, reads: &Counted) -> u32 {
     let stored = stored(cluster).await;
     reads.take();
     let opened = disk::take_over(Some(ahead.into()), cluster, NODE, Durability::Strict).await;
@@ -211,10 +214,10 @@ async fn taken_over(cluster: &str, ahead: Peek, reads: &Counted) -> u32 {
     reads
 }
 
-async fn read_ahead(cluster: &str) -> Peek {
-    let peek = peek(cluster).await;
-    peek.read_ahead(CLUSTER).await.expect("can't read");
-    peek
+async fn read_ahead(cluster: &str) -> DiskReader {
+    let reader = reader(cluster).await;
+    reader.read_ahead(CLUSTER).await.expect("can't read");
+    reader
 }
 
 #[wasm_bindgen_test]
@@ -303,7 +306,9 @@ async fn what_was_read_ahead_is_never_stale() {
     assert_eq!(taken_over(&cluster, ahead, &reads).await, BEYOND + 2);
 }
 
-async fn peek(cluster: &str) -> Peek {
-    let peek = Peek::open(cluster, NODE).await.expect("can't open it");
-    peek.expect("no database")
+async fn reader(cluster: &str) -> DiskReader {
+    let reader = DiskReader::open(cluster, NODE)
+        .await
+        .expect("can't open it");
+    reader.expect("no database")
 }

@@ -1,7 +1,7 @@
 //! What a kind of cluster offers, and what the page says about it.
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Offers {
+pub struct Capabilities {
     /// Nodes that this page can start, stop, cut off, add and remove, and whose settings it can
     /// change.
     pub control: bool,

@@ -2,7 +2,7 @@
 //! while the disk is being read. A missing database isn't created.
 //!
 //! Opening a database takes longer than reading the end of a log. So anyone who may have to read one quickly
-//! keeps it open as a [`Peek`].
+//! keeps it open as a [`DiskReader`].
 
 use std::cell::Cell;
 use std::future::ready;
@@ -42,7 +42,7 @@ impl Tail {
 }
 
 /// A node's database, kept open by a worker or page that isn't its host, but may become it.
-pub struct Peek {
+pub struct DiskReader {
     connection: Rc<Connection>,
     node: u64,
     /// Locked while the database is being read.
@@ -51,7 +51,7 @@ pub struct Peek {
     given_up: Cell<bool>,
 }
 
-impl Peek {
+impl DiskReader {
     /// Opens a node's database, if it has one.
     ///
     /// # Errors
@@ -155,8 +155,8 @@ impl Peek {
 /// # Errors
 /// As [`open`](super::open).
 pub async fn read_tables(cluster: &str, node: u64) -> Result<Tables, DiskError> {
-    match Peek::open(cluster, node).await? {
-        Some(peek) => peek.tables().await,
+    match DiskReader::open(cluster, node).await? {
+        Some(reader) => reader.tables().await,
         None => Ok(Tables::default()),
     }
 }
@@ -170,8 +170,8 @@ pub async fn read_snapshot(
     node: u64,
     index: u64,
 ) -> Result<Option<Vec<u8>>, DiskError> {
-    match Peek::open(cluster, node).await? {
-        Some(peek) => peek.snapshot(index).await,
+    match DiskReader::open(cluster, node).await? {
+        Some(reader) => reader.snapshot(index).await,
         None => Ok(None),
     }
 }
