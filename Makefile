@@ -35,9 +35,9 @@ define compile
 	@$(call both,cargo build $(WASM) -p ui --bin app || true,web/setup.sh serve)
 endef
 
-# A release build of the page. Optimizing a program keeps one core busy, so the two largest are built at once. Trunk would
+# A release build of the page. Optimizing a program keeps one core busy, so all three are built at once. Trunk would
 # build them in turn.
-release = cargo build --quiet --release $(WASM) -p ui -p host --bin app --bin worker && trunk build --release
+release = cargo build --quiet --release $(WASM) -p ui -p host -p simulation --bins && trunk build --release
 
 # Splits and packages that build.
 TOOL := cargo run --quiet --bin tabraft-release --
@@ -122,7 +122,7 @@ test-builds:
 	@cargo test --test install -- builds
 
 # The test runner comes with wasm-bindgen-cli and reads web/webdriver.json. The profile is that of the page, whose crates
-# are then there already. The simulated cluster has other features, so it is tested by itself.
+# are then there already. The simulated cluster's unit tests run natively.
 .PHONY: test-wasm
 test-wasm:
 	@export CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER=wasm-bindgen-test-runner \

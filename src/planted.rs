@@ -1,6 +1,6 @@
 //! Deliberate bugs, planted one at a time to test that the checks catch each of them (`make
-//! sim-mutants`). They need the feature `planted`. Without it, [`is`] is always `false`, and the
-//! compiler removes the code that depends on it.
+//! sim-mutants`). Only `plant` of the feature `planted` switches one on. In a program that never
+//! calls it, [`is`] is always `false`, and a release build removes the code that depends on it.
 //!
 //! Most are mistakes of the simulated host (`src/sim/sabotage.rs`). Only those that a host can't
 //! make are in a node's own code.
