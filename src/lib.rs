@@ -100,3 +100,4 @@ pub mod planted;
 pub mod sim;
 pub mod wal;
 pub mod wire;
+mod words;

@@ -10,6 +10,7 @@ use std::collections::{HashMap, HashSet};
 
 use crate::kv::Op;
 use crate::wire::{Answer, Ask, ClientId};
+use crate::words;
 
 use super::Model;
 
@@ -101,7 +102,8 @@ impl History {
             if let Some(left) = unused.get_mut(op) {
                 *left = left.checked_sub(1).ok_or_else(|| {
                     format!(
-                        "{op:?} was applied once too often, at index {}",
+                        "the write “{}” was applied once too often, at index {}",
+                        words::operation(op),
                         applied.index
                     )
                 })?;
@@ -127,8 +129,8 @@ impl History {
             let before = floors.iter().filter(|(at, _)| *at < request.at);
             let floor = before.map(|(_, index)| *index).max().unwrap_or(0);
             let index = took_effect_at(&request.ask, answered, floor, model).map_err(|what| {
-                let (ask, answer) = (&request.ask, &answered.answer);
-                format!("{ask:?} -> {answer:?}: {what}")
+                let (ask, answer) = (words::ask(&request.ask), words::answer(&answered.answer));
+                format!("“{ask}” was answered with “{answer}”, but {what}")
             })?;
             if matches!(request.ask, Ask::Write { .. }) && !answered_entries.insert(index) {
                 return Err(format!("two writes were answered with entry {index}"));
@@ -153,9 +155,14 @@ fn took_effect_at(
         (Ask::Write { op, .. }, Answer::Applied(applied)) => {
             let effect = model.writes.get(&applied.index);
             if effect.is_none_or(|effect| (&effect.0, &effect.1) != (op, applied)) {
-                return Err(format!(
-                    "the log gives this write a different result: {effect:?}"
-                ));
+                return Err(match effect {
+                    Some((op, applied)) => format!(
+                        "the log has “{}” there, with the result “{}”",
+                        words::operation(op),
+                        words::result(applied)
+                    ),
+                    None => format!("the log has no write at index {}", applied.index),
+                });
             }
             // An earlier attempt may have been committed long before the answer, but never before
             // the request was sent.
@@ -178,8 +185,13 @@ fn took_effect_at(
                 .find(|((_, known), end)| known == value && *end > floor)
                 .map(|((index, _), _)| index.max(floor))
                 .ok_or_else(|| {
+                    let then = versions.iter().rfind(|(index, _)| *index <= floor);
+                    let had = match then.and_then(|(_, value)| value.as_ref()) {
+                        Some(value) => format!("was “{}”", words::text(value)),
+                        None => "did not exist".to_owned(),
+                    };
                     format!(
-                        "the key did not have this value at index {floor} or later: {versions:?}"
+                        "the key {had} at index {floor}, and no later write explains the answer"
                     )
                 })
         }

@@ -363,7 +363,8 @@ fn unsettled(world: &World) -> Option<String> {
     };
     let members = leader.membership();
     if !members.voters_outgoing.is_empty() {
-        return Some(format!("the joint membership has not ended: {members:?}"));
+        let members = crate::words::membership(&members);
+        return Some(format!("the joint membership has not ended: {members}"));
     }
     let last = world.replicas.newest();
     if leader.log().last() != last {

@@ -21,6 +21,17 @@ pub enum Burden {
     Removal,
 }
 
+impl Burden {
+    fn cause(self) -> &'static str {
+        match self {
+            Self::SlowDisks => "the disks became slow",
+            Self::SlowElection => "the leader crashed while the disks were slow",
+            Self::HungLeader => "the leader's disk began to hang",
+            Self::Removal => "a voter was removed and the others crashed",
+        }
+    }
+}
+
 /// The id of the client that writes during this time.
 const WRITER: ClientId = 900;
 const WRITES: Plan = Plan {
@@ -84,16 +95,22 @@ impl World {
             self.is_sound()?;
             let passed = self.agenda.now() - begun;
             let now = leader(self).map(|node| (node.id(), node.term()));
+            let who_leads = || match now {
+                Some((id, term)) => format!("node {id} leads term {term}"),
+                None => "there is no leader".to_owned(),
+            };
             if burden == Burden::SlowDisks && now != Some((id, term)) {
                 return Err(format!(
                     "node {id} led term {term} and lost its leadership after {passed} ms of slow \
-                     disks; now the leader and term are {now:?}"
+                     disks; now {}",
+                    who_leads()
                 ));
             }
             if passed > ANSWERED_MS {
                 return Err(format!(
-                    "{burden:?}: writes are still unanswered after {passed} ms; the leader and \
-                     term are {now:?}"
+                    "writes are still unanswered {passed} ms after {}; {}",
+                    burden.cause(),
+                    who_leads()
                 ));
             }
             self.run(LOOK_MS);

@@ -127,9 +127,12 @@ impl World {
                 && last == durable.last_index
         });
         if !is_sound && !self.spoiled.contains(&id) {
-            self.replicas.violated(format!(
-                "node {id} lost more than its newest writes: {found:?}"
-            ));
+            let why = match found {
+                Ok(_) => format!("its disk should have {durable}"),
+                Err(damage) => damage.to_string(),
+            };
+            self.replicas
+                .violated(format!("node {id} lost more than its newest writes: {why}"));
         }
     }
 

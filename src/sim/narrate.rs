@@ -1,13 +1,15 @@
 //! Describes messages, writes and events in text, for transcripts.
 
-use crate::kv::{Command, Op, Outcome};
+use crate::kv::Command;
 use crate::node::Event;
 use crate::node::admit::decode_changes;
 use crate::wal::{Record, WriteBatch};
 use crate::wire::{
-    Address, Answer, Ask, Body, EntryKind, Envelope, LogEntry, Membership, NodeId, Part, RaftKind,
-    RaftMessage, Reply, Request,
+    Address, Body, EntryKind, Envelope, LogEntry, NodeId, Part, RaftKind, RaftMessage, Reply,
+    Request, SnapshotAnswer,
 };
+use crate::words;
+pub use crate::words::membership;
 
 /// Adds one line for each message in an envelope.
 pub fn sent(envelope: &Envelope, to: Address, lines: &mut Vec<String>) {
@@ -41,9 +43,13 @@ pub fn sent(envelope: &Envelope, to: Address, lines: &mut Vec<String>) {
             lines.push(format!("{way}  {}, {part}", raft_message(message)));
         }
         Body::SnapshotAnswer { index, answer } => {
-            lines.push(format!(
-                "{way}  SnapshotAnswer for index {index}: {answer:?}"
-            ));
+            let answer = match answer {
+                SnapshotAnswer::Have(bytes) => &format!("has {bytes} bytes"),
+                SnapshotAnswer::NotFound => "not found",
+                SnapshotAnswer::Damaged => "damaged",
+                SnapshotAnswer::Installed => "installed",
+            };
+            lines.push(format!("{way}  SnapshotAnswer for index {index}: {answer}"));
         }
         Body::NotMember { applied } => {
             lines.push(format!("{way}  not a member as of {applied}"));
@@ -130,72 +136,20 @@ pub fn contents(entry: &LogEntry) -> String {
         EntryKind::Normal if entry.data.is_empty() => "empty".to_owned(),
         EntryKind::Normal => match Command::decode(&entry.data) {
             Some(Command::Open) => "open session".to_owned(),
-            Some(Command::Write { op, .. }) => operation(&op),
+            Some(Command::Write { op, .. }) => words::operation(&op),
             None => "malformed".to_owned(),
         },
         _ if entry.context.is_empty() => "leave joint membership".to_owned(),
-        _ => format!("{:?}", decode_changes(&entry.context).unwrap_or_default()),
-    }
-}
-
-fn operation(op: &Op) -> String {
-    match op {
-        Op::Put { key, value } => format!("{key}={}", text(value)),
-        Op::Delete { key } => format!("delete {key}"),
-        Op::Cas {
-            key,
-            expected,
-            value,
-        } => {
-            let expected = expected.as_ref().map_or("nothing".to_owned(), |e| text(e));
-            format!("{key}: {expected} to {}", text(value))
-        }
-    }
-}
-
-/// A value as text, or its size if it is long.
-fn text(bytes: &[u8]) -> String {
-    match bytes.len() {
-        0..=40 => String::from_utf8_lossy(bytes).into_owned(),
-        many => format!("({many} bytes)"),
+        _ => words::member_changes(&decode_changes(&entry.context).unwrap_or_default()),
     }
 }
 
 fn request(request: &Request) -> String {
-    let ask = match &request.ask {
-        Ask::OpenSession => "open session".to_owned(),
-        Ask::Write { seq, op, .. } => format!("write {seq}: {}", operation(op)),
-        Ask::Get { key, read } => format!("{read:?} read of {key}").to_lowercase(),
-        Ask::Scan { prefix, .. } => format!("scan of {prefix}"),
-        Ask::Status => "status".to_owned(),
-        Ask::ChangeMembership(changes) => format!("{changes:?}"),
-    };
-    format!("#{} {ask}", request.id)
+    format!("#{} {}", request.id, words::ask(&request.ask))
 }
 
 fn reply(reply: &Reply) -> String {
-    let answer = match &reply.answer {
-        Answer::Applied(applied) => {
-            let outcome = match applied.outcome {
-                Outcome::Opened => "session opened".to_owned(),
-                other => format!("{other:?}"),
-            };
-            format!("{outcome} at {}@{}", applied.index, applied.term)
-        }
-        Answer::Value(Some(value)) => format!("value {}", text(value)),
-        Answer::Value(None) => "no such key".to_owned(),
-        Answer::Pairs(pairs) => {
-            let pairs: Vec<_> = pairs
-                .iter()
-                .map(|(k, v)| format!("{k}={}", text(v)))
-                .collect();
-            format!("pairs {}", pairs.join(" "))
-        }
-        Answer::Status(report) => format!("status of {}", report.id),
-        Answer::Retry => "retry".to_owned(),
-        Answer::Refused(refusal) => format!("refused: {refusal}"),
-    };
-    format!("#{} {answer}", reply.id)
+    format!("#{} {}", reply.id, words::answer(&reply.answer))
 }
 
 /// Describes what a batch writes.
@@ -254,19 +208,4 @@ pub fn event(id: NodeId, event: &Event) -> String {
         }
         Event::SteppedDown { ticks } => format!("{id} slept for {ticks} ticks and steps down"),
     }
-}
-
-pub fn membership(membership: &Membership) -> String {
-    let mut text = format!("voters {:?}", membership.voters);
-    let more = [
-        ("learners", &membership.learners),
-        ("outgoing", &membership.voters_outgoing),
-        ("learners next", &membership.learners_next),
-    ];
-    for (name, ids) in more {
-        if !ids.is_empty() {
-            text += &format!(" {name} {ids:?}");
-        }
-    }
-    text
 }

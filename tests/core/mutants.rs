@@ -1,7 +1,7 @@
 //! Tests the checks: plants one bug of [`tabraft::planted`] at a time, and simulates the cluster of
 //! its lesson, in which a check must fail. `make sim-mutants` runs this.
 //!
-//! It fails if a bug isn't found, or if a check fails without any bug.
+//! It fails if a bug isn't found, if a check fails without any bug, or if a violation isn't in words.
 
 use std::process::ExitCode;
 use std::sync::Mutex;
@@ -35,8 +35,10 @@ fn main() -> ExitCode {
             let found = seek(*bug);
             let seed = found.as_ref().map(|(seed, _)| *seed);
             let is_right = seed == bug.map(|bug| bug.lesson().seed);
+            let is_readable = is_readable(found.as_ref());
             println!("{}", row(*bug, found, is_right));
-            *wrong.lock().unwrap_or_else(|it| it.into_inner()) += u32::from(!is_right);
+            *wrong.lock().unwrap_or_else(|it| it.into_inner()) +=
+                u32::from(!is_right || !is_readable);
         }
     };
     std::thread::scope(|scope| {
@@ -53,7 +55,8 @@ fn main() -> ExitCode {
         } else {
             "  <- NOT FOUND"
         };
-        *wrong.lock().unwrap_or_else(|it| it.into_inner()) += u32::from(found.is_none());
+        *wrong.lock().unwrap_or_else(|it| it.into_inner()) +=
+            u32::from(found.is_none() || !is_readable(found.as_ref()));
         println!("{}{mark}", columns(&format!("{bug:?}"), found));
     }
     match wrong.into_inner().unwrap_or_else(|it| it.into_inner()) {
@@ -79,6 +82,20 @@ fn seek(bug: Option<Bug>) -> Option<(u64, String)> {
         .find_map(|seed| Some((seed, run(seed).violation?)));
     plant(None);
     found
+}
+
+/// The page shows violations, so they must not contain Rust's notation for values.
+fn is_readable(found: Option<&(u64, String)>) -> bool {
+    let Some((_, violation)) = found else {
+        return true;
+    };
+    let is_rust = ["Some(", "None", "Ok(", "Err(", " { ", "(b\""]
+        .iter()
+        .any(|notation| violation.contains(notation));
+    if is_rust {
+        println!("{violation}  <- NOT IN WORDS");
+    }
+    !is_rust
 }
 
 fn row(bug: Option<Bug>, found: Option<(u64, String)>, is_right: bool) -> String {

@@ -76,8 +76,8 @@ impl Replicas {
         let known = known.map(|(_, membership)| membership);
         if node.log().first() <= applied + 1 && known != Some(&node.membership()) {
             self.violated(format!(
-                "node {id} has a different membership at index {applied} than others: {:?}",
-                node.membership()
+                "node {id} has a different membership at index {applied} than others: {}",
+                crate::words::membership(&node.membership())
             ));
         }
     }

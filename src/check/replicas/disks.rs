@@ -108,8 +108,9 @@ impl Replicas {
             known.1 = known.1.or(found.1);
             if !agree {
                 self.violated(format!(
-                    "node {id} wrote an entry at (index, term) {place:?}, but another disk has \
-                     different contents there, or a different entry before it"
+                    "node {id} wrote entry {} of term {}, but another disk has \
+                     different contents there, or a different entry before it",
+                    entry.index, entry.term
                 ));
             }
             before = place;

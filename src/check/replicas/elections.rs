@@ -46,9 +46,12 @@ impl Replicas {
         let compacted = entry.index + 1 < log.first();
         if !compacted && log.term_at(entry.index) != Some(entry.term) {
             let (index, of) = (entry.index, entry.term);
-            let has = log.term_at(index);
+            let has = match log.term_at(index) {
+                Some(term) => format!("an entry of term {term}"),
+                None => "no entry".to_owned(),
+            };
             self.violated(format!(
-                "node {id} leads term {term}, but its log has term {has:?} at index {index}, where \
+                "node {id} leads term {term}, but its log has {has} at index {index}, where \
                  an entry of term {of} was committed"
             ));
         }

@@ -78,7 +78,10 @@ impl Real {
                         Some((position, true)),
                         Err(Error::NoLeader | Error::NoSession(_) | Error::SendWindowFull),
                     ) => history.not_sent(position),
-                    (_, result) => history.fail(format!("call {call} ended with {result:?}")),
+                    (None, _) => history.fail(format!("call {call} ended twice, or never began")),
+                    (Some(_), Err(error)) => {
+                        history.fail(format!("call {call} {}", crate::words::failure(&error)))
+                    }
                 },
             }
         }

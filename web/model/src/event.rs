@@ -231,8 +231,9 @@ impl Occurrence {
                 voters,
                 learners,
             } => format!(
-                "Node {node} applied a membership change at index {index}: voters {voters:?}, \
-                 learners {learners:?}."
+                "Node {node} applied a membership change at index {index}: {}; {}.",
+                members("voter", voters),
+                members("learner", learners)
             ),
             Self::Removed { index } => {
                 format!("Node {node} was removed from the cluster at index {index}.")
@@ -347,6 +348,17 @@ fn count(many: u64, one: &str, more: &str) -> String {
     match many {
         1 => format!("1 {one}"),
         _ => format!("{many} {more}"),
+    }
+}
+
+/// "voters 1, 2, 3", "learner 4", "no learners".
+fn members(kind: &str, ids: &[u64]) -> String {
+    match ids {
+        [] => format!("no {kind}s"),
+        [id] => format!("{kind} {id}"),
+        [first, rest @ ..] => rest.iter().fold(format!("{kind}s {first}"), |list, id| {
+            format!("{list}, {id}")
+        }),
     }
 }
 
