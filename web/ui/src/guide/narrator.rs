@@ -2,6 +2,7 @@
 //! simulation. While a replay speaks, the rest of the guide is silent.
 
 use leptos::prelude::*;
+use view_model::text::bidi::isolated;
 
 use super::terms::Terms;
 use crate::parts::focus::focus_first;
@@ -43,14 +44,15 @@ pub fn Narrator(player: Player) -> impl IntoView {
 #[component]
 fn Simulated(player: Player) -> impl IntoView {
     let shown = player.shown;
-    let step = Memo::new(move |_| shown.simulation(|moment| moment.step.clone()));
+    let step = Memo::new(move |_| shown.simulation(|moment| isolated(&moment.step)));
     let broken = Memo::new(move |_| {
         shown.simulation(|moment| {
             let promise = moment
                 .bug
                 .as_ref()
                 .map(|it| format!("Broken promise: {} ", it.promise));
-            (!moment.violation.is_empty()).then(|| promise.unwrap_or_default() + &moment.violation)
+            (!moment.violation.is_empty())
+                .then(|| promise.unwrap_or_default() + &isolated(&moment.violation))
         })
     });
     view! {

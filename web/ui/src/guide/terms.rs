@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 
+use view_model::text::bidi::isolated;
 use view_model::text::glossary::{meaning, split};
 
 /// The term whose definition is shown.
@@ -30,7 +31,7 @@ impl Terms {
             .into_any(),
         }
         };
-        split(text, terms)
+        split(&isolated(text), terms)
             .into_iter()
             .map(part)
             .collect_view()

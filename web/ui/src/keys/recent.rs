@@ -6,6 +6,7 @@ use crate::parts::reveal::open_tool;
 use crate::parts::visible_text;
 use crate::shown::Shown;
 use crate::shown::keys::KeySource;
+use view_model::text::bidi::isolated;
 use view_model::text::{figures, invisible};
 
 /// How many keys are listed.
@@ -43,7 +44,7 @@ pub fn RecentKeys(shown: Shown, source: KeySource) -> impl IntoView {
             <ul data-testid="recent-keys" tabindex="0" aria-labelledby="recent-title">
                 {move || newest.get().into_iter().take(LISTED).map(|row| view! {
                     <li translate="no"
-                        title=format!("{} = {}", invisible::plain(&row.key), invisible::plain(&row.value))>
+                        title=isolated(&format!("{} = {}", invisible::plain(&row.key), invisible::plain(&row.value)))>
                         <b>{visible_text::data(&row.key)}</b>" = "{visible_text::data(&row.value)}
                     </li>
                 }).collect_view()}

@@ -9,6 +9,7 @@ use view_model::history::commands::without_path;
 use view_model::logs::segments::{LOOKS, Segment, SegmentKind, known_words, segments, words};
 use view_model::logs::window::Window;
 use view_model::nodes::progress;
+use view_model::text::bidi::isolated;
 use view_model::text::figures::{grouped, short_id};
 use view_model::text::invisible;
 
@@ -99,11 +100,11 @@ fn draw((segment, command): Part) -> impl IntoView {
         "Term {term}, {title}{}",
         command
             .as_ref()
-            .map_or(String::new(), |it| format!(": {it}"))
+            .map_or(String::new(), |it| format!(": {}", isolated(it)))
     );
     view! {
     <b class=format!("{class} term-{}", term % LOOKS) title=title style:left=left style:width=width>
-        {command.map(|it| view! { <span class="command">{invisible::plain(&without_path(&it))}</span> })}
+        {command.map(|it| view! { <span class="command">{isolated(&invisible::plain(&without_path(&it)))}</span> })}
         <i>{format!("t{term}")}</i>
     </b>
 }.into_any()

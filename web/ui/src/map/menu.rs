@@ -16,6 +16,7 @@ use crate::parts::input::on_escape;
 use crate::parts::reveal::open_tool;
 use crate::shown::Shown;
 use model::simulated::Coming;
+use view_model::text::bidi::isolated;
 use view_model::text::node_names::name;
 
 /// The menu that is open, if any. It closes when an action has succeeded, and `below` says what was done.
@@ -117,8 +118,8 @@ fn EventMenu(shown: Shown, controls: Controls, event: Coming, selected: Selected
     });
     let then = Callback::new(move |()| selected.close());
     view! {
-        <p>{event.what.clone()}</p>
-        <p class="hint">{event.exactly.clone()}</p>
+        <p>{isolated(&event.what)}</p>
+        <p class="hint">{isolated(&event.exactly)}</p>
         <EventActions controls id is_message=event.is_message then />
     }
 }

@@ -1,9 +1,11 @@
 //! Makes the addresses of this site in the page's sentences clickable.
 
 use leptos::prelude::*;
+use view_model::text::bidi::isolated;
 
 /// A sentence in which URLs of this site become links. Each opens a new tab.
 pub fn linked(sentence: &str) -> AnyView {
+    let sentence = &isolated(sentence);
     let origin = window().location().origin().unwrap_or_default();
     if origin.is_empty() || !sentence.contains(&origin) {
         return sentence.to_owned().into_any();

@@ -3,9 +3,10 @@
 
 use leptos::prelude::*;
 
+use view_model::text::bidi::isolated;
 use view_model::text::invisible::{Part, parts};
 
-/// A key or a value.
+/// A key or a value. Its direction doesn't affect the text around it.
 pub fn data(text: &str) -> AnyView {
     if text.is_empty() {
         return signed(Part {
@@ -13,11 +14,7 @@ pub fn data(text: &str) -> AnyView {
             sign: Some("empty".to_owned()),
         });
     }
-    let mut parts = parts(text);
-    match parts.len() {
-        1 => parts.pop().map_or_else(|| ().into_any(), signed),
-        _ => parts.into_iter().map(signed).collect_view().into_any(),
-    }
+    view! { <bdi>{parts(text).into_iter().map(signed).collect_view()}</bdi> }.into_any()
 }
 
 fn signed(part: Part) -> AnyView {
@@ -39,12 +36,12 @@ pub fn sentence(text: &str) -> AnyView {
             "" => ().into_any(),
             quoted => data(quoted),
         };
-        let words = format!("{words}“");
+        let words = isolated(words) + "“";
         views.push(view! { {words}<span translate="no">{quoted}</span>"”" });
         rest = after;
     }
     match views.is_empty() {
-        true => text.to_owned().into_any(),
-        false => view! { {views} {rest.to_owned()} }.into_any(),
+        true => isolated(text).into_any(),
+        false => view! { {views} {isolated(rest)} }.into_any(),
     }
 }

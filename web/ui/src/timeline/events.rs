@@ -13,6 +13,7 @@ use crate::shown::player::Player;
 use browser::clock;
 use model::Event;
 use view_model::history::events::EVENTS_MAX;
+use view_model::text::bidi::isolated;
 use view_model::text::figures;
 use view_model::text::node_names::name;
 
@@ -129,7 +130,7 @@ fn Row(player: Player, client: Client, event: Arc<Event>, now: RwSignal<f64>) ->
             </button>
             <span class="from">{who}</span>
             <span class="kind">{event.kind.clone()}</span>
-            <span class="text">{event.text.clone()}</span>
+            <span class="text">{isolated(&event.text)}</span>
         </li>
     }
 }

@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use crate::shown::entry::EntrySelection;
 use crate::shown::player::Player;
 use view_model::run::trace::{Found, Verdict};
+use view_model::text::bidi::isolated;
 use view_model::text::node_names::name;
 
 /// How many broken promises are listed.
@@ -32,7 +33,7 @@ pub fn Findings(player: Player, selection: EntrySelection) -> impl IntoView {
         player.events(|events| {
             events
                 .next()
-                .map(|it| format!("Node {}, {}", name(it.node), it.text))
+                .map(|it| format!("Node {}, {}", name(it.node), isolated(&it.text)))
         })
     };
     let chosen = RwSignal::new(None);
@@ -161,5 +162,5 @@ fn headline(verdict: &Verdict) -> String {
 fn capital(sentence: &str) -> String {
     let mut letters = sentence.chars();
     let first = letters.next().map(|it| it.to_uppercase().to_string());
-    first.unwrap_or_default() + letters.as_str()
+    isolated(&(first.unwrap_or_default() + letters.as_str()))
 }

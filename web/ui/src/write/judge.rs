@@ -7,6 +7,7 @@ use crate::live::Client;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::save;
 use view_model::linearizability::sentence;
+use view_model::text::bidi::isolated;
 
 /// The verdict on this tab's operations, once there are any.
 #[component]
@@ -15,7 +16,7 @@ pub fn Verdict(verdict: RwSignal<Standing>) -> impl IntoView {
     view! {
         <p class="judged" class:bad=broken hidden=move || verdict.with(|it| it.operations + it.left_out == 0) && !broken() data-testid="verdict" aria-live="polite"
             title="This tab's puts, gets, deletes and compare-and-swaps">
-            {move || verdict.with(sentence)}
+            {move || isolated(&verdict.with(sentence))}
         </p>
     }
 }

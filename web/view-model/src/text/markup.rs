@@ -1,8 +1,8 @@
 //! Puts text into SVG.
 
-/// Text for an element's content. Control characters would make the file invalid.
+/// Text for an element's content, with its right-to-left parts isolated. Control characters would make the file invalid.
 pub fn escaped(text: &str) -> String {
-    let text = text.replace(
+    let text = super::bidi::isolated(text).replace(
         |it: char| it.is_control() || matches!(it, '\u{fffe}' | '\u{ffff}'),
         "\u{fffd}",
     );

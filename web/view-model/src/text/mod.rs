@@ -1,5 +1,6 @@
 //! Words and numbers, as people read and type them.
 
+pub mod bidi;
 pub mod figures;
 pub mod glossary;
 pub mod invisible;
