@@ -78,7 +78,7 @@ fn in_chunks_that_are_lost_and_repeated() {
             ..Weather::FAIR
         };
         let lines = cluster.until_told("3 installed the snapshot");
-        let damaged = lines.iter().filter(|line| line.contains("Damaged"));
+        let damaged = lines.iter().filter(|line| line.contains(": damaged"));
         assert_eq!(damaged.count(), 0, "{lines:#?}");
         cluster.world.network.weather = Weather::FAIR;
         caught_up(&mut cluster);

@@ -45,12 +45,12 @@ fn falls_back(why: &str, body: impl Fn(&[u8]) -> Option<Vec<u8>>) {
 
 #[test]
 fn a_stored_snapshot_is_gone() {
-    falls_back("NotFound", |_| None);
+    falls_back("not found", |_| None);
 }
 
 #[test]
 fn a_stored_snapshot_is_damaged() {
-    falls_back("Damaged", |stored| {
+    falls_back("damaged", |stored| {
         let mut bytes = stored.to_vec();
         let middle = bytes.len() / 2;
         bytes[middle] ^= 1;
@@ -69,7 +69,7 @@ fn a_stored_snapshot_is_a_different_one() {
         |snapshot| snapshot.cluster += 1,
     ];
     for other in others {
-        falls_back("Damaged", |stored| {
+        falls_back("damaged", |stored| {
             let mut snapshot = Snapshot::decode(stored).expect("damaged snapshot");
             snapshot.store = tabraft::kv::Store::default();
             other(&mut snapshot);
@@ -137,7 +137,7 @@ fn a_damaged_body_is_refused_and_sent_again() {
         .world
         .input(3, tabraft::node::Input::Receive(forged));
     let lines = cluster.until_told("3 installed the snapshot");
-    let refused = lines.iter().position(|line| line.contains("Damaged"));
+    let refused = lines.iter().position(|line| line.contains(": damaged"));
     let again = lines.iter().rposition(|line| line.contains("bytes 0.."));
     assert!(refused.is_some() && refused < again, "{lines:#?}");
     assert!(installed(&cluster.world, 3));
