@@ -85,14 +85,23 @@ async fn remove(tab: &Tab, id: u64) -> Result<()> {
     Ok(())
 }
 
-/// Without a quorum, members can't be added or removed. The calls fail at once and change nothing.
+/// Members change only if there is a quorum before and after. Otherwise the calls fail and change nothing.
 pub async fn members_without_quorum(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "&revive=manual").await?;
     let leader = tab.healthy(3).await?;
     tab.put("k", "v").await?;
     let others = others(leader, 3);
-    tab.call_each("crash", others.clone()).await?;
     let before = storage::databases(&tab).await?;
+    tab.isolate(others[0], 3).await?;
+    tab.refuses("replace", json!([others[1]]), "NO_QUORUM")
+        .await?;
+    tab.call("crash", json!([others[0]])).await?;
+    tab.call("heal", json!([])).await?;
+    tab.refuses("removeNode", json!([others[1]]), "NO_QUORUM")
+        .await?;
+    tab.put("k", "v").await?;
+
+    tab.call("crash", json!([others[1]])).await?;
     let asked = Instant::now();
     for (call, args) in [("addNode", json!([])), ("removeNode", json!([others[0]]))] {
         let error = error_of(tab.call(call, args).await).context(call)?;

@@ -9,8 +9,10 @@
 //! quorum has confirmed, and proposes the difference until there is none. After a timeout, the same
 //! call does what is left (`unfinished.rs`).
 //!
-//! `plan.rs` lists the steps for each goal, and `steps.rs` has those that repeat.
+//! `plan.rs` lists the steps for each goal, and `steps.rs` has those that repeat. `majority.rs`
+//! refuses changes that would leave no majority.
 
+mod majority;
 mod plan;
 mod steps;
 #[cfg(test)]
@@ -57,6 +59,7 @@ pub enum Input {
     Ok,
     Failed(ApiError),
     Confirmed(Box<Report>),
+    Reached(Vec<u64>),
     Reserved(u64),
 }
 
@@ -80,6 +83,13 @@ pub enum Output {
     /// Make a linearizable read at this node, then get its status. Returns [`Input::Confirmed`].
     Confirm {
         leader: u64,
+        timeout_ms: f64,
+    },
+    /// Make a linearizable read at all these nodes at once, until `needed` of them have answered or
+    /// the time is up. Returns [`Input::Reached`] with those that have.
+    Probe {
+        nodes: Vec<u64>,
+        needed: usize,
         timeout_ms: f64,
     },
     Propose {
@@ -128,6 +138,8 @@ pub struct Change {
     node: u64,
     /// The leader's status from the last confirmation.
     report: Option<Box<Report>>,
+    /// The voters that answered the last probe.
+    reached: Vec<u64>,
     /// Why the last proposal failed or had to wait. It is the error if the time runs out.
     refusal: Option<ApiError>,
     /// Set once a failure would leave something half done.
@@ -145,6 +157,7 @@ impl Change {
             awaited: None,
             node: 0,
             report: None,
+            reached: Vec::new(),
             refusal: None,
             begun: None,
             may_retry_reservation: true,
@@ -167,6 +180,7 @@ impl Change {
     fn on_input(&mut self, input: Input) -> Result<(), ApiError> {
         match (self.awaited.take(), input) {
             (_, Input::Confirmed(report)) => self.report = Some(report),
+            (_, Input::Reached(nodes)) => self.reached = nodes,
             (_, Input::Reserved(id)) => self.node = id,
             (Some(Output::Confirm { .. }), _) => self.prepend(vec![Step::RetryConfirm]),
             (Some(Output::Propose { .. }), Input::Failed(error)) => self.refusal = Some(error),

@@ -4,6 +4,7 @@
 use tabraft::node::Report;
 use tabraft::wire::MemberChange::{AddLearner, Remove};
 
+use super::majority::VoterChange;
 use super::steps::Step::{self, Do};
 use super::unfinished::Begun;
 use super::{Change, Context, Goal, Output};
@@ -73,7 +74,10 @@ impl Change {
                 }
             }
             Goal::Promote(id) => cluster.check_listed(id)?,
-            _ => {}
+            Goal::Add { .. }
+            | Goal::TransferLeader(_)
+            | Goal::RecordRemoval(_)
+            | Goal::ConfirmLeader => {}
         }
         cluster.check_quorum("to change the membership")?;
         Ok(vec![])
@@ -103,36 +107,22 @@ impl Change {
                 );
                 Err(ApiError::new(Code::LastVoter, sentence))
             }
-            Goal::Remove(id) => {
-                self.begun = Some(Begun::Remove(id));
-                let mut steps = vec![
-                    Step::HandOver(id),
-                    Step::Reach(vec![Remove(id)]),
-                    Step::RecordRemoved(id),
-                ];
-                if !members.has(id) && context.cluster.record.unconfirmed.contains(&id) {
-                    // It never joined, so no node will tell it, and its disk has nothing to keep.
-                    steps.extend([Do(Output::Stop(id)), Do(Output::Wipe(id))]);
-                } else {
-                    steps.push(Step::AwaitEnd { id, since_ms: None });
-                }
-                Ok(steps)
-            }
+            Goal::Remove(id) => Ok(after_hand_over(id, &[Step::Remove(id)])),
             Goal::Replace(old) => match self.begun {
                 Some(Begun::Replace { new, votes, .. }) => {
                     self.node = new;
-                    Ok(vec![Step::Replace { old, votes }])
+                    Ok(after_hand_over(old, &[Step::Replace { old, votes }]))
                 }
                 _ if members.has(old) => {
                     let votes = members.voters.contains(&old);
-                    Ok(vec![
-                        Do(Output::Reserve(None)),
-                        Step::Replace { old, votes },
-                    ])
+                    Ok(after_hand_over(
+                        old,
+                        &[Do(Output::Reserve(None)), Step::Replace { old, votes }],
+                    ))
                 }
                 _ => Err(ApiError::not_member(old)),
             },
-            _ => {
+            Goal::TransferLeader(_) | Goal::RecordRemoval(_) | Goal::ConfirmLeader => {
                 self.node = report.id;
                 Ok(vec![])
             }
@@ -170,6 +160,19 @@ impl Change {
         Ok(vec![Do(Output::Reserve(Some(id))), add])
     }
 
+    /// The steps once the cluster can do without this node.
+    pub(super) fn remove(&mut self, context: &Context, id: u64) -> Steps {
+        self.begun = Some(Begun::Remove(id));
+        let mut steps = vec![Step::Reach(vec![Remove(id)]), Step::RecordRemoved(id)];
+        if !self.is_member(id)? && context.cluster.record.unconfirmed.contains(&id) {
+            // It never joined, so no node will tell it, and its disk has nothing to keep.
+            steps.extend([Do(Output::Stop(id)), Do(Output::Wipe(id))]);
+        } else {
+            steps.push(Step::AwaitEnd { id, since_ms: None });
+        }
+        Ok(steps)
+    }
+
     /// The steps once the new node has an id.
     pub(super) fn add(&mut self, learner: bool) -> Vec<Step> {
         let id = self.node;
@@ -189,7 +192,6 @@ impl Change {
         let new = self.node;
         self.begun = Some(Begun::Replace { old, new, votes });
         let mut steps = vec![
-            Step::HandOver(old),
             Step::Run(new),
             Step::Reach(vec![Remove(old), AddLearner(new)]),
             Do(Output::RecordJoined(new)),
@@ -203,6 +205,12 @@ impl Change {
         steps.extend(votes.then_some(Step::Promote));
         steps
     }
+}
+
+/// Puts in front of `rest` what must succeed before a node leaves.
+fn after_hand_over(id: u64, rest: &[Step]) -> Vec<Step> {
+    let check = Step::CheckMajority(VoterChange::Remove(id));
+    [&[check, Step::HandOver(id)], rest].concat()
 }
 
 fn already_member(id: u64, role: &str) -> ApiError {

@@ -5,6 +5,7 @@ use tabraft::node::Report;
 use tabraft::wire::{MemberChange, Membership};
 
 use self::Step::Do;
+use super::majority::{NewVoters, VoterChange};
 use super::{Change, Context, Output};
 use crate::{ApiError, Code};
 
@@ -30,6 +31,10 @@ pub(super) enum Step {
     Confirm,
     RetryConfirm,
     Decide,
+    /// Fails unless a majority of the voters after this change can be reached.
+    CheckMajority(VoterChange),
+    CountReached(NewVoters),
+    Remove(u64),
     Add {
         learner: bool,
     },
@@ -46,7 +51,7 @@ pub(super) enum Step {
     /// Waits until the learner has caught up, and makes it a voter.
     Promote,
     CheckLag,
-    /// If this node leads, it hands over to the voter that has most of the log.
+    /// If this node leads, it hands over to the reached voter that has most of the log.
     HandOver(u64),
     BeginTransfer(u64),
     Transfer {
@@ -73,6 +78,7 @@ impl Change {
         Ok(match step {
             Do(_) => vec![step],
             Step::Check => self.check(context)?,
+            Step::Remove(id) => self.remove(context, id)?,
             Step::Add { learner } => self.add(learner),
             Step::Replace { old, votes } => self.replace(old, votes),
             Step::Lock(purpose) => vec![Do(Output::Lock {
@@ -136,7 +142,7 @@ impl Change {
                         retry_at_ms: now_ms + TRANSFER_MS,
                     },
                 ],
-                _ => vec![
+                Some(_) | None => vec![
                     POLL,
                     Do(Output::Refresh),
                     Step::Transfer {
@@ -163,84 +169,89 @@ impl Change {
                 Some(_) => vec![POLL, Do(Output::QueryLocks), step],
             },
 
-            step => {
-                let report = self.report.clone().ok_or_else(ApiError::wrong_answer)?;
-                self.expand_confirmed(context, step, &report)?
-            }
-        })
-    }
+            Step::Decide => self.decide(context, &self.confirmed()?.clone())?,
+            Step::CheckMajority(change) => self.check_majority(context, change)?,
+            Step::CountReached(new) => self.count_reached(now_ms, &new)?,
 
-    /// Expands the steps that come after a confirmation.
-    fn expand_confirmed(
-        &mut self,
-        context: &mut Context,
-        step: Step,
-        report: &Report,
-    ) -> Result<Vec<Step>, ApiError> {
-        let (members, cluster) = (&report.membership, context.cluster);
-        let left_ms = self.deadline_ms - context.now_ms;
-        Ok(match step {
-            Step::Decide => self.decide(context, report)?,
             // A removed node's lock may be held for another moment. Then the new one doesn't run.
             Step::Run(id)
                 if cluster.is_running(id)
-                    && (members.has(id) || cluster.record.members.contains(&id)) =>
+                    && (self.is_member(id)? || cluster.record.members.contains(&id)) =>
             {
                 vec![]
             }
-            Step::Run(id) if members.has(id) => vec![Do(Output::Start(id))],
+            Step::Run(id) if self.is_member(id)? => vec![Do(Output::Start(id))],
             Step::Run(id) => vec![Do(Output::Create(id))],
 
-            Step::Compare(changes) if !members.voters_outgoing.is_empty() => {
-                vec![Step::RetryProposal(changes)]
-            }
-            Step::Compare(changes) => {
-                let missing = changes
-                    .iter()
-                    .copied()
-                    .filter(|change| !is_in_effect(*change, members));
-                let missing: Vec<MemberChange> = missing.collect();
-                let refusal = self.refusal.take();
-                if missing.is_empty() {
-                    return Ok(vec![]);
-                }
-                refusal.filter(is_final).map_or(Ok(()), Err)?;
-                let timeout_ms = left_ms.clamp(1.0, REQUEST_MS);
-                let propose = Output::Propose {
-                    leader: report.id,
-                    changes: missing,
-                    timeout_ms,
-                };
-                vec![Do(propose), Step::RetryProposal(changes)]
-            }
-
-            Step::CheckLag => {
-                let (id, runs) = (self.node, cluster.is_running(self.node));
-                match matched(report, id) {
-                    has if has > 0 && has + LAG_MAX >= report.commit => {
-                        vec![Step::Reach(vec![MemberChange::AddVoter(id)])]
-                    }
-                    _ if !members.has(id) => return Err(ApiError::not_member(id)),
-                    _ if runs && left_ms > 0.0 => {
-                        self.refusal = Some(behind(id, report, runs));
-                        vec![POLL, Step::Promote]
-                    }
-                    _ => return Err(behind(id, report, runs)),
-                }
-            }
-
-            Step::HandOver(id) if report.id == id && cluster.leader() == Some(id) => {
-                let others = members.voters.iter().copied().filter(|voter| *voter != id);
-                let able = others.filter(|voter| cluster.check_responds(*voter).is_ok());
-                let next = able.max_by_key(|voter| (matched(report, *voter), u64::MAX - voter));
-                Vec::from_iter(next.map(Step::BeginTransfer))
-            }
-            Step::RecordRemoved(id) if !members.has(id) => vec![Do(Output::RecordRemoved {
+            Step::Compare(changes) => self.compare(changes, left_ms)?,
+            Step::CheckLag => self.check_lag(cluster.is_running(self.node), is_late)?,
+            Step::HandOver(id) if cluster.leader() == Some(id) => self.hand_over(id)?,
+            Step::HandOver(_) => vec![],
+            Step::RecordRemoved(id) if self.is_member(id)? => vec![],
+            Step::RecordRemoved(id) => vec![Do(Output::RecordRemoved {
                 id,
-                index: report.applied,
+                index: self.confirmed()?.applied,
             })],
-            _ => vec![],
         })
+    }
+
+    /// The leader's status, for the steps that come after a confirmation.
+    pub(super) fn confirmed(&self) -> Result<&Report, ApiError> {
+        self.report.as_deref().ok_or_else(ApiError::wrong_answer)
+    }
+
+    pub(super) fn is_member(&self, id: u64) -> Result<bool, ApiError> {
+        Ok(self.confirmed()?.membership.has(id))
+    }
+
+    /// Proposes those of the changes that aren't in effect.
+    fn compare(&mut self, changes: Vec<MemberChange>, left_ms: f64) -> Result<Vec<Step>, ApiError> {
+        let members = &self.confirmed()?.membership;
+        if !members.voters_outgoing.is_empty() {
+            return Ok(vec![Step::RetryProposal(changes)]);
+        }
+        let mut missing = changes.clone();
+        missing.retain(|change| !is_in_effect(*change, members));
+        let refusal = self.refusal.take();
+        if missing.is_empty() {
+            return Ok(vec![]);
+        }
+        refusal.filter(is_final).map_or(Ok(()), Err)?;
+        let propose = Output::Propose {
+            leader: self.confirmed()?.id,
+            changes: missing,
+            timeout_ms: left_ms.min(REQUEST_MS),
+        };
+        Ok(vec![Do(propose), Step::RetryProposal(changes)])
+    }
+
+    fn check_lag(&mut self, runs: bool, is_late: bool) -> Result<Vec<Step>, ApiError> {
+        let (id, report) = (self.node, self.confirmed()?);
+        let stored = matched(report, id);
+        if stored > 0 && stored + LAG_MAX >= report.commit {
+            Ok(vec![
+                Step::CheckMajority(VoterChange::Add(id)),
+                Step::Reach(vec![MemberChange::AddVoter(id)]),
+            ])
+        } else if !report.membership.has(id) {
+            Err(ApiError::not_member(id))
+        } else if runs && !is_late {
+            self.refusal = Some(behind(id, report, runs));
+            Ok(vec![POLL, Step::Promote])
+        } else {
+            Err(behind(id, report, runs))
+        }
+    }
+
+    fn hand_over(&self, id: u64) -> Result<Vec<Step>, ApiError> {
+        let report = self.confirmed()?;
+        let able = self.reached.iter().copied();
+        let next = able.max_by_key(|voter| (matched(report, *voter), u64::MAX - voter));
+        // The new leader may reach fewer voters than the old one.
+        let check = Step::CheckMajority(VoterChange::Remove(id));
+        Ok(next.map_or_else(Vec::new, |to| {
+            vec![Step::BeginTransfer(to), Step::Confirm, check]
+        }))
     }
 
     fn why_not_changed(&self) -> ApiError {
@@ -259,7 +270,7 @@ impl Change {
     }
 
     /// "`what` within 15 s.`rest`"
-    fn late(&self, code: Code, what: &str, rest: &str) -> ApiError {
+    pub(super) fn late(&self, code: Code, what: &str, rest: &str) -> ApiError {
         let limit = match self.timeout_ms {
             ms if ms < 1_000.0 => format!("{} ms", ms.round()),
             ms => format!("{} s", (ms / 100.0).round() / 10.0),

@@ -98,22 +98,55 @@ impl Tab {
         Err(ApiError::late(to))
     }
 
+    fn read(&mut self, node: u64, timeout_ms: f64) -> Result<Answer, ApiError> {
+        let (key, read) = ("k".into(), Read::Linearizable);
+        self.ask(node, Ask::Get { key, read }, timeout_ms)
+    }
+
+    /// Stops a node, or cuts it off just now.
+    fn lose(&mut self, id: u64, is_cut_off: bool) {
+        if is_cut_off {
+            self.world.network.partition(&self.cluster.members(), &[id]);
+        } else {
+            self.perform(Output::Stop(id)).unwrap();
+        }
+    }
+
+    /// Checks that a change is refused, changes no member, and leaves a cluster that commits.
+    fn assert_keeps_majority(&mut self, goal: Goal) -> String {
+        let (members, record) = (
+            self.world.replicas.membership(),
+            self.cluster.record.clone(),
+        );
+        let error = self.change(goal, TIMEOUT_MS).unwrap_err();
+        self.wait(2_000);
+        assert_eq!(self.world.replicas.membership(), members, "{goal:?}");
+        assert_eq!(self.cluster.record, record, "{goal:?}");
+        assert_eq!(error.code, Code::NoQuorum, "{goal:?}: {error:?}");
+        let leader = self.cluster.leader().unwrap();
+        self.ask(leader, Ask::OpenSession, 1_000.0).unwrap();
+        error.message
+    }
+
     fn perform(&mut self, output: Output) -> Result<Input, ApiError> {
         let record = &mut self.cluster.record;
         match output {
             Output::Sleep { ms } => self.wait(ms.into()),
             Output::Confirm { leader, timeout_ms } => {
-                self.ask(
-                    leader,
-                    Ask::Get {
-                        key: "k".into(),
-                        read: Read::Linearizable,
-                    },
-                    timeout_ms,
-                )?;
+                self.read(leader, timeout_ms)?;
                 if let Answer::Status(report) = self.ask(leader, Ask::Status, timeout_ms)? {
                     return Ok(Input::Confirmed(report));
                 }
+            }
+            Output::Probe {
+                nodes,
+                needed,
+                timeout_ms,
+            } => {
+                let reached = nodes
+                    .into_iter()
+                    .filter(|id| self.read(*id, timeout_ms).is_ok());
+                return Ok(Input::Reached(reached.take(needed).collect()));
             }
             Output::Propose {
                 leader,
@@ -273,4 +306,59 @@ fn a_removed_node_that_is_cut_off_is_stopped() {
     assert_eq!(tab.change(Goal::Remove(id), TIMEOUT_MS), Ok(id));
     assert!(!tab.cluster.is_running(id));
     assert_eq!(tab.refusal(Goal::Remove(id)), Code::Removed);
+}
+
+#[test]
+fn a_voter_that_the_majority_needs_stays() {
+    for (nodes, is_cut_off) in [(3, false), (3, true), (5, false), (5, true)] {
+        let mut tab = Tab::new(1, nodes);
+        tab.change(Goal::TransferLeader(1), TIMEOUT_MS).unwrap();
+        (2..nodes)
+            .step_by(2)
+            .for_each(|id| tab.lose(id, is_cut_off));
+        for goal in [
+            Goal::Remove(3),
+            Goal::Replace(3),
+            Goal::Remove(1),
+            Goal::Replace(1),
+        ] {
+            let message = tab.assert_keeps_majority(goal);
+            assert!(message.contains("reconnect node 2"), "{message}");
+            assert_eq!(tab.cluster.leader(), Some(1));
+        }
+        assert_eq!(tab.change(Goal::Replace(2), TIMEOUT_MS), Ok(nodes + 1));
+        assert_eq!(tab.change(Goal::Remove(3), TIMEOUT_MS), Ok(3));
+    }
+}
+
+#[test]
+fn a_leader_that_alone_connects_the_others_stays() {
+    for goal in [Goal::Remove(1), Goal::Replace(1)] {
+        let mut tab = Tab::new(1, 3);
+        tab.change(Goal::TransferLeader(1), TIMEOUT_MS).unwrap();
+        tab.world.network.partition(&[2], &[3]);
+        tab.assert_keeps_majority(goal);
+    }
+}
+
+#[test]
+fn a_leader_hands_over_to_a_voter_that_it_reaches() {
+    let mut tab = Tab::new(1, 5);
+    tab.change(Goal::TransferLeader(1), TIMEOUT_MS).unwrap();
+    tab.wait(500);
+    tab.lose(2, true);
+    assert_eq!(tab.change(Goal::Remove(1), TIMEOUT_MS), Ok(1));
+}
+
+#[test]
+fn a_lost_learner_gets_no_vote_that_the_majority_would_need() {
+    for is_cut_off in [false, true] {
+        let mut tab = Tab::new(1, 1);
+        let (id, learner) = (None, true);
+        tab.change(Goal::Add { id, learner }, TIMEOUT_MS).unwrap();
+        tab.wait(1_000);
+        tab.lose(2, is_cut_off);
+        tab.assert_keeps_majority(Goal::Promote(2));
+        assert_eq!(tab.change(Goal::Remove(2), TIMEOUT_MS), Ok(2));
+    }
 }

@@ -7,6 +7,7 @@ mod lock;
 
 use std::cell::{Cell, RefCell};
 
+use futures_util::future::{FutureExt, select_all};
 use gloo_timers::future::TimeoutFuture;
 use tabraft::client::Operation;
 use tabraft::wire::{Answer, Ask, Read};
@@ -97,15 +98,26 @@ impl Members {
             }
             Output::Unlock | Output::Done(_) => *lock = None,
             Output::Confirm { leader, timeout_ms } => {
-                let nothing = Ask::Scan {
-                    prefix: String::new(),
-                    limit: 0,
-                    read: Read::Linearizable,
-                };
-                ask(leader, nothing, timeout_ms).await?;
+                ask(leader, empty_read(), timeout_ms).await?;
                 if let Answer::Status(report) = ask(leader, Ask::Status, timeout_ms).await? {
                     return Ok(Input::Confirmed(report));
                 }
+            }
+            Output::Probe {
+                nodes,
+                needed,
+                timeout_ms,
+            } => {
+                let read =
+                    |id| ask(id, empty_read(), timeout_ms).map(move |answer| answer.map(|_| id));
+                let mut reads: Vec<_> = nodes.into_iter().map(read).map(Box::pin).collect();
+                let mut reached = Vec::new();
+                while reached.len() < needed && !reads.is_empty() {
+                    let (answered, _, rest) = select_all(reads).await;
+                    reached.extend(answered);
+                    reads = rest;
+                }
+                return Ok(Input::Reached(reached));
             }
             Output::Propose {
                 leader,
@@ -175,5 +187,14 @@ impl Members {
         {
             self.peers.report(id, Occurrence::Problem(error.message));
         }
+    }
+}
+
+/// Only a node that is in contact with a leader and its majority answers this.
+fn empty_read() -> Ask {
+    Ask::Scan {
+        prefix: String::new(),
+        limit: 0,
+        read: Read::Linearizable,
     }
 }
