@@ -56,6 +56,11 @@ impl Deaths {
         peers.on_state_changed();
     }
 
+    /// Whether this tab waits for the death of any node.
+    pub fn is_watching(&self) -> bool {
+        !self.0.borrow().is_empty()
+    }
+
     /// Resolves when the current host of a node dies. `None` if this tab doesn't know of one.
     pub fn subscribe(&self, id: u64) -> Option<Death> {
         let mut watched = self.0.borrow_mut();

@@ -55,7 +55,7 @@ use model::protocol::TabMessage;
 use model::{ApiError, Status, Traffic};
 
 /// How often to ask the browser which nodes are hosted, in milliseconds. While all of them run, this is
-/// rarely needed, because `deaths` notices the next change.
+/// rarely needed, if `deaths` notices the next change. In a room, it doesn't.
 const LOCKS_EVERY_MS: u32 = 250;
 const LOCKS_WHILE_ALL_RUN_MS: f64 = 5_000.0;
 
@@ -149,8 +149,8 @@ impl Control {
             {
                 self.peers.retarget_and_publish();
             }
-            if !self.peers.state().all_run() || ticking_ms() - queried_ms >= LOCKS_WHILE_ALL_RUN_MS
-            {
+            let is_watched = self.local.deaths.is_watching() && self.peers.state().all_run();
+            if !is_watched || ticking_ms() - queried_ms >= LOCKS_WHILE_ALL_RUN_MS {
                 queried_ms = ticking_ms();
                 spawn_local(self.peers.query_locks());
             }
