@@ -174,6 +174,18 @@ mod tests {
     use super::*;
     use crate::stage::tests::{run, stage};
 
+    /// Loading repeats a run, and fails if a byte of it differs.
+    #[test]
+    fn later_released_runs_end_as_they_did() {
+        let files: [&[u8]; 2] = [
+            include_bytes!("../../../tests/released/b642cb9/simulated.tbrf"),
+            include_bytes!("../../../tests/released/da49d11/simulated.tbrf"),
+        ];
+        for file in files {
+            assert_eq!(stage().load(file), Ok(()));
+        }
+    }
+
     /// Nodes of that build behaved differently.
     #[test]
     fn a_released_run_ends_as_it_did() {
