@@ -74,7 +74,7 @@
 //! - [`check`]: the properties that every run must satisfy. The page also uses its linearizability
 //!   checker
 //! - [`sim`]: a simulated cluster with faults, in one thread, reproducible from a seed
-//! - [`planted`]: deliberate bugs that the checks must catch. Only compiled with the feature
+//! - [`planted`]: deliberate bugs that the checks must catch. Planting one needs the feature
 //!   `planted`
 //! - [`edition`]: the behaviour of earlier builds, to repeat their simulated runs
 //!

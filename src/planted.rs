@@ -1,6 +1,6 @@
 //! Deliberate bugs, planted one at a time to test that the checks catch each of them (`make
-//! sim-mutants`). Only `plant` of the feature `planted` switches one on. In a program that never
-//! calls it, [`is`] is always `false`, and a release build removes the code that depends on it.
+//! sim-mutants`). Only `plant` of the feature `planted` switches one on. Without the feature,
+//! [`is`] is the constant `false`. A release of the page or its nodes doesn't compile with it.
 //!
 //! Most are mistakes of the simulated host (`src/sim/sabotage.rs`). Only those that a host can't
 //! make are in a node's own code.
@@ -242,6 +242,9 @@ impl ClientBug {
     ];
 }
 
+/// Whether this build has the feature `planted`, and so can plant bugs and run earlier editions.
+pub const IS_ENABLED: bool = cfg!(feature = "planted");
+
 thread_local! {
     static PLANTED: Cell<Option<Bug>> = const { Cell::new(None) };
     static IN_CLIENT: Cell<Option<ClientBug>> = const { Cell::new(None) };
@@ -261,11 +264,16 @@ pub fn plant_in_client(bug: Option<ClientBug>) {
 
 /// Whether this bug is planted in this thread. Always `false` without the feature `planted`.
 pub fn is(bug: Bug) -> bool {
-    cfg!(feature = "planted") && PLANTED.get() == Some(bug)
+    IS_ENABLED && PLANTED.get() == Some(bug)
+}
+
+/// Whether any [`Bug`] is planted in this thread.
+pub(crate) fn is_any() -> bool {
+    IS_ENABLED && PLANTED.get().is_some()
 }
 
 pub(crate) fn is_in_client(bug: ClientBug) -> bool {
-    cfg!(feature = "planted") && IN_CLIENT.get() == Some(bug)
+    IS_ENABLED && IN_CLIENT.get() == Some(bug)
 }
 
 /// Chooses the first [`edition`] or the current one.

@@ -222,6 +222,20 @@ impl Client {
                 self.session.close();
             }
         }
+        self.assert_invariants();
+    }
+
+    /// Checks that the window and the session wait only for requests that are in flight. Otherwise
+    /// later calls could wait forever.
+    fn assert_invariants(&self) {
+        let requests = |kind| self.window.requests(kind);
+        debug_assert_eq!(
+            self.in_flight.len(),
+            RequestKind::ALL.into_iter().map(requests).sum::<usize>()
+        );
+        debug_assert!(requests(RequestKind::Write) <= window::REQUESTS_MAX);
+        debug_assert!(!self.session.is_opening() || requests(RequestKind::Control) > 0);
+        debug_assert!(!self.session.has_open_writes() || requests(RequestKind::Write) > 0);
     }
 
     pub fn poll(&mut self) -> Option<Output> {

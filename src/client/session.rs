@@ -38,7 +38,14 @@ impl Session {
         self.state == State::Opening
     }
 
+    /// Whether the call of any write in this session hasn't ended.
+    pub fn has_open_writes(&self) -> bool {
+        !self.finished.is_empty()
+    }
+
     pub fn open(&mut self, id: u64) {
+        debug_assert!(self.is_opening(), "no session was requested");
+        debug_assert!(!self.has_open_writes());
         self.state = State::Open(id);
         self.finished_below = 1;
         self.opened += 1;

@@ -34,6 +34,12 @@ impl Window {
         }
     }
 
+    /// How many requests of this kind are in flight.
+    pub fn requests(&self, kind: RequestKind) -> usize {
+        let (requests, _) = self.kinds[kind as usize];
+        requests
+    }
+
     pub fn has_room(&self, kind: RequestKind, cost: usize) -> bool {
         let (requests, bytes) = self.kinds[kind as usize];
         requests == 0 || (requests < REQUESTS_MAX && bytes + cost <= self.bytes_max)
@@ -47,6 +53,7 @@ impl Window {
     pub fn remove(&mut self, kind: RequestKind, cost: usize) {
         let (requests, bytes) = &mut self.kinds[kind as usize];
         (*requests, *bytes) = (*requests - 1, *bytes - cost);
+        debug_assert!(*requests > 0 || *bytes == 0, "the window has leaked");
     }
 
     /// A read has returned a value of this size.

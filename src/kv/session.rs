@@ -89,7 +89,10 @@ impl Sessions {
     /// Stores the answer to a write for which [`Sessions::admit`] returned [`Admission::New`].
     pub fn keep(&mut self, session: u64, seq: u64, applied: Applied) {
         if let Some(session) = self.0.get_mut(&session) {
-            session.answers.insert(seq, applied);
+            let earlier = session.answers.insert(seq, applied);
+            debug_assert_eq!(earlier, None, "write {seq} was applied twice");
+            debug_assert!(seq >= session.answered_below);
+            debug_assert!(session.answers.len() <= SESSION_WINDOW_MAX);
         }
     }
 }

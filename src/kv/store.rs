@@ -94,6 +94,7 @@ impl Store {
                     self.bytes -= (key.len() + value.len()) as u64;
                     self.pairs_digest = self.pairs_digest.wrapping_sub(hash(key, value));
                 }
+                debug_assert!(!self.is_empty() || (self.bytes, self.pairs_digest) == (0, 0));
                 Outcome::Deleted {
                     existed: removed.is_some(),
                 }
@@ -166,6 +167,21 @@ impl Store {
     }
 
     pub fn image(&self) -> StoreImage {
+        debug_assert_eq!(
+            self.bytes,
+            self.pairs
+                .iter()
+                .map(|(key, value)| (key.len() + value.len()) as u64)
+                .sum::<u64>()
+        );
+        debug_assert_eq!(
+            self.pairs_digest,
+            self.pairs
+                .iter()
+                .map(|(key, value)| hash(key, value))
+                .fold(0, u64::wrapping_add),
+            "this image couldn't be restored"
+        );
         StoreImage {
             pairs: self
                 .pairs

@@ -3,7 +3,7 @@
 use raft::eraftpb::{ConfChangeSingle, ConfChangeType, ConfChangeV2, Entry, EntryType};
 
 use super::admit::decode_changes;
-use super::{Event, Node, log};
+use super::{Event, Node, invariants, log};
 use crate::kv::{Applied, Outcome, Refusal};
 use crate::planted::{self, Bug};
 use crate::wal::snapshot;
@@ -17,6 +17,9 @@ impl Node {
         while *left > 0
             && let Some(entry) = self.committed.pop_front()
         {
+            if invariants::are_checked() {
+                debug_assert_eq!(entry.index, self.applied + 1, "applied out of order");
+            }
             // A crash must not take this node back to an older membership than the one it has
             // used. So it first makes the commit index that covers the change durable.
             let changes_membership = entry.get_entry_type() != EntryType::EntryNormal;

@@ -122,6 +122,20 @@ impl Log {
         }
         self.bytes += entries.iter().map(cost).sum::<u64>();
         self.entries.extend(entries.iter().cloned());
+        self.assert_invariants();
+    }
+
+    /// Checks that the base, the terms and the size agree with the entries at both ends.
+    fn assert_invariants(&self) {
+        if let (Some(first), Some(last)) = (self.entries.front(), self.entries.back()) {
+            debug_assert_eq!((first.index, last.index), (self.first(), self.last()));
+            debug_assert_eq!(self.terms.front(), Some(&(first.index, first.term)));
+            debug_assert_eq!(self.terms.back().map(|(_, term)| *term), Some(last.term));
+            debug_assert!(self.bytes >= self.entries.len() as u64 * ENTRY_OVERHEAD_BYTES);
+        } else {
+            debug_assert!(self.terms.is_empty());
+            debug_assert_eq!(self.bytes, 0);
+        }
     }
 
     /// Discards the entries up to `index`, except for the last `keep` of them. Discards more of
@@ -150,6 +164,7 @@ impl Log {
         }
         self.for_followers
             .retain(|_, snapshot| snapshot.get_metadata().index >= base);
+        self.assert_invariants();
     }
 
     /// Replaces the whole log with a snapshot from the leader.
@@ -162,6 +177,7 @@ impl Log {
         self.conf_state = metadata.get_conf_state().clone();
         self.hard_state.commit = self.hard_state.commit.max(metadata.index);
         self.for_followers.clear();
+        self.assert_invariants();
     }
 
     /// Takes the list of followers that raft-rs wanted a snapshot for when there was none.

@@ -52,6 +52,7 @@ pub mod entry;
 mod first_edition;
 mod fold;
 mod heartbeats;
+mod invariants;
 pub mod log;
 mod persist;
 pub mod reads;
@@ -306,6 +307,7 @@ impl Node {
 
     /// Processes one input. Call [`Node::poll`] for the outputs afterwards.
     pub fn handle(&mut self, input: Input) {
+        let before = self.monotonic_state();
         match input {
             Input::Tick => self.on_tick(),
             Input::Receive(envelope) => self.on_envelope(envelope),
@@ -326,6 +328,7 @@ impl Node {
             Input::Fetched { from, index, body } => self.on_fetched(from, index, body),
         }
         self.settle();
+        self.assert_invariants(&before);
     }
 
     /// Returns the next output for the host to carry out, or `None` if there are no more.

@@ -14,6 +14,17 @@ impl Node {
             return;
         }
         let next = std::mem::take(&mut self.disk.next);
+        debug_assert!(
+            next.entries
+                .is_sorted_by(|entry, next| entry.index + 1 == next.index),
+            "a record's entries leave a gap"
+        );
+        debug_assert!(
+            next.entries
+                .iter()
+                .all(|entry| entry.index > self.disk.commit),
+            "a record replaces committed entries"
+        );
         let seq = self.disk.last_seq + 1;
         let hard_state = self.hard_state();
         let (drop_records_below, drop_snapshots_below) = self.disk.obsolete_below(&next);

@@ -168,6 +168,9 @@ impl Node {
     /// differs between machines.
     pub(super) fn send_raft(&mut self) {
         let mut messages = std::mem::take(&mut self.unsent);
+        for message in &messages {
+            self.assert_promise_is_durable(message);
+        }
         messages.retain(|message| self.is_news(message));
         messages.sort_by_key(|message| message.to);
         for snapshot in messages.extract_if(.., |m| m.kind == RaftKind::Snapshot) {

@@ -260,6 +260,17 @@ impl Replay {
                 what: "it commits entries that the log does not have",
             });
         }
+        debug_assert!(base.0 <= state.snapshot.0, "the log begins after a gap");
+        debug_assert!(state.snapshot.0 <= state.applied);
+        debug_assert!(
+            entries
+                .iter()
+                .zip(1..)
+                .all(|(entry, offset)| entry.index == base.0 + offset),
+            "the recovered entries leave a gap"
+        );
+        debug_assert!(entries.is_sorted_by_key(|entry| entry.term));
+        debug_assert_eq!(extents.back().map(|extent| extent.seq), Some(last_seq));
         Ok(Recovered {
             cluster: self.cluster,
             snapshot: state.snapshot,

@@ -77,9 +77,12 @@ fn seek(bug: Option<Bug>) -> Option<(u64, String)> {
     plant(bug);
     let lesson = bug.map(|bug| bug.lesson().seed);
     let seeds = lesson.into_iter().chain(0..SEEDS);
-    let found = seeds
-        .into_iter()
-        .find_map(|seed| Some((seed, run(seed).violation?)));
+    let found = seeds.into_iter().find_map(|seed| {
+        let violation = run(seed).violation?;
+        // In the page, a panic would end the lesson without explaining the bug.
+        let is_masked = bug.is_some() && violation.starts_with("panic");
+        (!is_masked).then_some((seed, violation))
+    });
     plant(None);
     found
 }
