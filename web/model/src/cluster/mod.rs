@@ -45,6 +45,8 @@ pub struct ClusterState {
     recovered: BTreeSet<u64>,
     /// Running nodes that have been silent for too long. Their tab is probably frozen.
     asleep: BTreeSet<u64>,
+    /// Since when each running node is known that has never reported to this tab.
+    unheard_since_ms: BTreeMap<u64, f64>,
     checked_ms: f64,
 }
 
@@ -150,7 +152,11 @@ impl ClusterState {
             self.reports
                 .values_mut()
                 .for_each(|report| report.at_ms = now_ms);
+            self.unheard_since_ms.clear();
         }
+        let since_ms = |id| self.unheard_since_ms.get(&id).copied().unwrap_or(now_ms);
+        let unheard = self.running().filter(|id| !self.reports.contains_key(id));
+        self.unheard_since_ms = unheard.map(|id| (id, since_ms(id))).collect();
         let elsewhere = self.running().filter(|id| !here.contains(id));
         let asleep = elsewhere.filter(|id| self.is_silent_since(*id, now_ms - ASLEEP_MS));
         let asleep = asleep.collect();
@@ -219,8 +225,13 @@ impl ClusterState {
     }
 
     fn is_silent_since(&self, id: u64, since_ms: f64) -> bool {
-        let report = self.reports.get(&id);
-        report.is_some_and(|last| last.at_ms < since_ms && last.status.state == State::Running)
+        match self.reports.get(&id) {
+            Some(last) => last.at_ms < since_ms && last.status.state == State::Running,
+            None => self
+                .unheard_since_ms
+                .get(&id)
+                .is_some_and(|ms| *ms < since_ms),
+        }
     }
 
     fn newest_membership(&self) -> Option<&NodeStatus> {

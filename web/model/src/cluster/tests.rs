@@ -49,6 +49,19 @@ fn a_lost_quorum_is_told_in_numbers() {
 }
 
 #[test]
+fn a_tab_that_froze_before_this_one_opened_is_asleep() {
+    let mut cluster = cluster(3);
+    cluster.forget_node(2);
+    for second in 1..=8 {
+        assert_eq!(cluster.node(2).problem_code, None);
+        cluster.check_silence(f64::from(second) * 1_000.0, &[1, 3]);
+    }
+    assert_eq!(cluster.node(2).problem_code, Some(Code::TabAsleep));
+    report(&mut cluster, 8_000.0, 2, State::Running);
+    assert_eq!(cluster.node(2).state, State::Running);
+}
+
+#[test]
 fn disks_are_blamed_only_if_the_leader_keeps_reporting() {
     let mut cluster = cluster(3);
     let why =

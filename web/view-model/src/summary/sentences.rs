@@ -1,7 +1,7 @@
 //! Builds each kind of sentence from the facts.
 
 use super::facts::{Facts, failed, lost};
-use super::words::{have_crashed, have_failed, have_lost, were_closed};
+use super::words::{are_asleep, have_crashed, have_failed, have_lost, were_closed};
 use super::{Badge, Help, Summary};
 use crate::map::impairment::{ImpairmentKind, deed};
 use crate::text::node_names::{are, nodes, subject};
@@ -23,11 +23,16 @@ impl Facts<'_> {
         if !self.can_recover() {
             return self.lost_majority(text);
         }
-        if self.voters.iter().any(|n| is_asleep(n)) {
-            return Summary::new(
-                Badge::NoQuorum,
-                text + " Writes wait until that tab is shown.",
-            );
+        let asleep: Vec<_> = self.voters.iter().filter(|n| is_asleep(n)).collect();
+        if let [first, others @ ..] = &asleep[..] {
+            text += match others
+                .iter()
+                .all(|n| !n.tab.is_empty() && n.tab == first.tab)
+            {
+                true => " Writes wait until that tab is shown.",
+                false => " Writes wait until those tabs are shown.",
+            };
+            return Summary::new(Badge::NoQuorum, text);
         }
         let help = self.revive();
         text += &match (help, missing) {
@@ -103,7 +108,7 @@ impl Facts<'_> {
                 (_, false) => format!("{who} ask whether they could win an election."),
             }
         } else if let Some(node) = frozen {
-            help = Some(Help::Resume(node.id));
+            help = (!is_asleep(node)).then_some(Help::Resume(node.id));
             format!(
                 "Node {}, the leader of term {}, is paused.",
                 node.id, node.term
@@ -291,14 +296,15 @@ impl Facts<'_> {
                     say(stopped, &|ids| are(ids, "stopped"));
                 }
                 State::Paused => {
-                    let asleep = nodes.iter().find(|n| is_asleep(n));
-                    let tab = match asleep.map_or("", |n| &n.tab) {
-                        "" => "in a tab that does not answer".to_owned(),
-                        name => format!("in tab {name}, which does not answer"),
+                    let tabs = || {
+                        nodes
+                            .iter()
+                            .filter(|n| is_asleep(n))
+                            .map(|n| n.tab.as_str())
                     };
                     let is_of_tab = |id: &u64| nodes.iter().any(|n| n.id == *id && is_asleep(n));
                     let (asleep, paused) = ids.into_iter().partition(is_of_tab);
-                    say(asleep, &|ids| are(ids, &tab));
+                    say(asleep, &|ids| are_asleep(tabs().collect(), ids));
                     say(paused, &|ids| are(ids, "paused"));
                 }
                 State::Failed => {

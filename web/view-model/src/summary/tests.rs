@@ -149,6 +149,11 @@ fn no_quorum_because_a_tab_sleeps() {
     let text = "1 of 3 nodes is running. Nodes 1 and 2 are in tab B, which does not answer. \
                 Writes wait until that tab is shown.";
     check(&status, &[], Badge::NoQuorum, text, None);
+
+    status.nodes[0].tab = "A".into();
+    let text = "1 of 3 nodes is running. Nodes 1 and 2 are in tabs A and B, which do not answer. \
+                Writes wait until those tabs are shown.";
+    check(&status, &[], Badge::NoQuorum, text, None);
 }
 
 /// None of these nodes should be given up, and one click starts all of them.

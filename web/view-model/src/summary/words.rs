@@ -1,7 +1,6 @@
 //! Says in what state nodes are.
 
-use crate::text::node_names::nodes;
-use crate::text::node_names::subject;
+use crate::text::node_names::{are, nodes, subject};
 use std::collections::BTreeSet;
 
 /// "Node 1 has crashed", "Nodes 1 and 3 have crashed".
@@ -23,6 +22,23 @@ pub fn were_closed(tabs: BTreeSet<&String>, ids: &[u64]) -> String {
         names.join(", "),
         nodes(ids)
     )
+}
+
+/// "Node 2 is in tab B, which does not answer". A tab that has never answered has no name here.
+pub fn are_asleep(tabs: BTreeSet<&str>, ids: &[u64]) -> String {
+    let names: Vec<&str> = tabs.into_iter().collect();
+    match names[..] {
+        [""] if ids.len() == 1 => are(ids, "in a tab that does not answer"),
+        [] | ["", ..] => format!("No tab answers for {}", nodes(ids)),
+        [name] => are(ids, &format!("in tab {name}, which does not answer")),
+        [ref others @ .., last] => {
+            let others = others.join(", ");
+            are(
+                ids,
+                &format!("in tabs {others} and {last}, which do not answer"),
+            )
+        }
+    }
 }
 
 /// "Node 2 failed; see Tools. Its data is intact". The last part is there so that no one gives up a
