@@ -213,7 +213,9 @@ declare namespace Tabraft {
     obstacle(id: string, patienceMs?: number): Promise<Obstacle | undefined>;
     /** The id of the portable experiment that this tab should continue now, with a paced `run`. */
     waiting(): string | undefined;
-    /** Takes the step that waits for a person. */
+    /** The id of the portable experiment that is under way in any tab of the cluster. */
+    ongoing(): string | undefined;
+    /** Restores what the current step needs, and takes it if it waits for a person. */
     help(): void;
     /** Ends a pause. */
     next(): void;
@@ -236,12 +238,16 @@ declare namespace Tabraft {
     seen?(lab: Lab, status: Status): Awaitable<string | Nothing>; wait?(lab: Lab, status: Status): string | Nothing;
     broken?(lab: Lab, status: Status): Awaitable<string | Nothing>; title?: string; predict?: string; terms?: string[];
     why?: string | ((lab: Lab) => string); at?: string | ((lab: Lab, status: Status) => string);
-    button?: string; goesOn?: boolean;
+    button?: string; goesOn?: boolean; needs?: Need[];
   };
+  type Need = (lab: Lab, status: Status) => Awaitable<Lack | Nothing>;
+  type Lack = { words: string; at?: string; repair?(): unknown; passes?: boolean; back?: number | true };
   /** Whether no person takes part in a run, and whether it goes on in another tab if this one ends. */
   type How = { byItself: boolean; canMove: boolean };
   type Finding = { theory: string; seen: string; holds: boolean };
-  type Tell = (step: number, state: "now" | "done", sentence: string, more?: string) => void;
+  type Tell = (step: number, state: "now" | "done", sentence: string, more?: string, details?: Details) => void;
+  /** Why the run went back; whether the sentence is about a need; when a step was done, if that was in another tab. */
+  type Details = { notice?: string; isDetour?: boolean; atMs?: number };
   type Obstacle = { words: string; help: string; node?: number; isFinal?: boolean };
   type Listed = {
     id: string; title: string; about: string; link: string; basic: boolean; elsewhere: boolean; portable: boolean;
@@ -253,8 +259,8 @@ declare namespace Tabraft {
 
   /** What steps get. They can keep values of their own in it. */
   type Lab = Record<string, any> & {
-    /** The status, after asking every running node. */
-    status(): Promise<Status>;
+    /** The status, after asking every running node. Unless `isGuarded` is false, it fails if one of the step's `needs` isn't met. */
+    status(options?: { isGuarded?: boolean }): Promise<Status>;
     /** Reads the status until `wanted` returns something, and returns that. `what` says what is wrong until then. */
     until<T>(what: string, wanted: Wanted<T>, patienceMs?: number, pause?: () => unknown): Promise<T>;
     /** As `until`, but then calls `act`. A simulated cluster stands still meanwhile. */

@@ -11,7 +11,8 @@
 /**
  * @typedef {object} Progress How far a portable experiment is.
  * @property {string} id
- * @property {[string, string][]} done `seen` and `why` of the finished steps.
+ * @property {[seen: string, why: string, atMs?: number][]} done The finished steps.
+ * @property {string} [notice] Why the run has gone back, or what has failed.
  * @property {boolean} isPaused Whether the person has yet to go on from the last of them.
  * @property {boolean} hasBegun Whether `before` of the next step has run.
  * @property {object} data What the steps keep in the lab.
@@ -79,8 +80,11 @@ const portable = () => {
   return note?.progress && Date.now() - note.atMs < ABANDONED_MS ? note : undefined;
 };
 
+/** The id of the portable experiment that is under way in any tab. */
+export const ongoing = () => portable()?.progress?.id;
+
 /** Whether this page can take this experiment over. @param {string} id */
-export const canTake = (id) => canMove() && portable()?.progress?.id === id;
+export const canTake = (id) => canMove() && ongoing() === id;
 
 /** How many experiments run in this tab, or wait until the one before has restored the cluster. */
 let underWay = 0;

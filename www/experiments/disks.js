@@ -1,7 +1,14 @@
 // Disks: full, damaged, and shared by two nodes.
 
-import { crashLeader, ending, put, putAfter, settings, settingsBack, start, stopFollower } from "./hands.js";
-import { followersOf, leaderOf, ms, nodeOf, restore, restoreWithDisks } from "./lab.js";
+import { NO_PUT, addVoter, crashLeader, ending, logEnd, put, putAfter, settings, start, stopFollower } from "./hands.js";
+import { nothingLost, readKey } from "./keys.js";
+import { followersOf, leaderOf, membersOf, ms, nodeOf, restore, restoreWithDisks } from "./lab.js";
+import { HEALTHY, aLeader, diskEvent, notRestarted, settingsAre, working } from "./needs.js";
+
+const isOutOfRoom = ({ state, problemCode }) => state === "failed" && problemCode === "STORAGE_FULL";
+
+const staysFull = async ({ victim: { id } }, status) =>
+  !isOutOfRoom(nodeOf(status, id)) && (await diskEvent(id))?.code !== "disk-full" && { words: `The disk of node ${id} has room again.`, back: 0 };
 
 export const fullDisk = {
   id: "full-disk",
@@ -12,27 +19,25 @@ export const fullDisk = {
   steps: [
     {
       title: "Fill a disk",
+      needs: HEALTHY,
       ask: "Click a follower, then press More and Full disk.",
       at: (_, status) => {
         const [follower] = followersOf(status);
         return follower ? `more-${follower.id} full-disk-${follower.id}` : "";
       },
-      before: async (lab) => {
-        await lab.leader();
-        lab.since = (await tabraft.events({})).at(-1)?.seq ?? 0;
-      },
       act: async (lab) => tabraft.disk(followersOf(await lab.status())[0].id, { full: true }),
-      seen: async (lab) => {
-        const told = await tabraft.events({ since: lab.since });
-        const id = told.find(({ code }) => code === "disk-full")?.node;
-        lab.victim = id && { id };
-        return id && `Node ${id} will notice it at its next write.`;
+      seen: async (lab, status) => {
+        for (const { id } of membersOf(status)) {
+          lab.victim = { id };
+          if ((await diskEvent(id))?.code === "disk-full") return `Node ${id} will notice it at its next write.`;
+        }
       },
       why: "A node only needs its disk when there is something to store.",
       wait: () => "All disks have room.",
     },
     {
       title: "Write a key",
+      needs: [...working({ down: ({ victim }, node) => node.id === victim.id && isOutOfRoom(node) }), staysFull],
       predict: "One node can't store anything. Can the cluster still commit a write?",
       ask: "Press Put.",
       at: "put",
@@ -40,7 +45,7 @@ export const fullDisk = {
         `Node ${victim.id} couldn't store the entry. The others did, and they are a majority.`,
       terms: ["majority"],
       before: async (lab) => {
-        lab.from = (await lab.leading()).applied;
+        lab.from = await logEnd(lab);
         lab.wrote = undefined;
       },
       act: (lab) => lab.refusal(tabraft.put("experiment/full", "1")),
@@ -50,7 +55,7 @@ export const fullDisk = {
         Object.assign(lab, { problem, problemCode });
         return lab.wrote && state === "failed" && `Yes. The others committed the write as entry ${lab.wrote.index}. Node ${lab.victim.id} has failed.`;
       },
-      wait: (lab) => (lab.wrote ? `Node ${lab.victim.id} still runs.` : "No key written in this step yet."),
+      wait: (lab) => (lab.wrote ? `Node ${lab.victim.id} still runs.` : NO_PUT),
     },
     start(
       "victim",
@@ -81,6 +86,8 @@ export const fullDisk = {
   after: restoreWithDisks,
 };
 
+const isDamaged = ({ victim }, { id, problemCode }) => id === victim.id && problemCode === "DAMAGED";
+
 export const damagedLog = {
   id: "damaged-log",
   title: "A log is damaged",
@@ -94,42 +101,48 @@ export const damagedLog = {
     stopFollower("victim", { why: "A node reads its log when it starts. While it runs, it wouldn't notice the damage." }),
     {
       title: "Damage its log",
+      needs: working({ down: (lab, node) => isDamaged(lab, node) || (node.id === lab.victim.id && node.state === "stopped") }),
       predict: "Could the node just delete the damaged record?",
       ask: "Click it, press More and “Damage log, last”, and confirm. Then press Start.",
       at: ({ victim: { id } }) => `more-${id} damage-wal-${id} confirm-damage-wal-${id} start-${id}`,
       why: "The record could hold a vote, or an entry that the node has confirmed. Forgetting either could lose a write.",
       terms: ["log"],
       act: async (lab) => {
-        await tabraft.corrupt(lab.victim.id, { what: "wal", where: "last" });
-        await lab.refusal(tabraft.start(lab.victim.id));
+        const { id, state } = nodeOf(await lab.status(), lab.victim.id);
+        if (state === "running") await tabraft.stop(id);
+        // Flipping the same bit again would repair it.
+        const events = (await tabraft.events({})).filter(({ node, code }) => node === id && ["corrupted", "recovered"].includes(code));
+        if (events.at(-1)?.code !== "corrupted") await tabraft.corrupt(id, { what: "wal", where: "last" });
+        await lab.refusal(tabraft.start(id));
       },
       seen: (lab, status) => {
         const { state, problem, problemCode } = nodeOf(status, lab.victim.id);
         Object.assign(lab, { problem, problemCode });
-        return state === "failed" && `No. Node ${lab.victim.id} refuses to start${problemCode === "DAMAGED" ? ", because a record fails its checksum." : `: “${problem}”`}`;
+        return state === "failed" && `No. Node ${lab.victim.id} refuses to start, because a record fails its checksum.`;
       },
       wait: (lab, status) => {
         const { id, state } = nodeOf(status, lab.victim.id);
-        return state === "running" ? `Node ${id} runs with an undamaged log. Stop it, damage its log, and start it.` : `Node ${id} is stopped.`;
+        return state === "running" ? `Node ${id} runs. Stop it, damage its log, and start it.` : `Node ${id} is stopped.`;
       },
     },
     {
       title: "Replace the node",
-      ask: "Click it, press More and Replace, and confirm.",
+      needs: [...working({ joins: true, down: ({ victim }, { id }) => id === victim.id }), aLeader],
+      ask: "Click it, press More and Replace, and confirm. The page then writes a key.",
       at: ({ victim: { id } }) => `replace-${id} confirm-replace-${id}`,
       why: "The new node has a new id, so it can't contradict votes of the old one. It copies the data from the others.",
-      act: (lab) => tabraft.replace(lab.victim.id),
-      seen: (lab, status) => {
-        const leader = leaderOf(status);
-        lab.voters = leader?.voters ?? [];
-        const replaced = leader && !lab.voters.includes(lab.victim.id) && lab.voters.length === lab.victim.voters.length;
-        return replaced && `The members are now nodes ${lab.voters.join(", ")}.`;
+      act: async (lab) => ((await lab.leader()).voters.includes(lab.victim.id) ? tabraft.replace(lab.victim.id) : addVoter(lab)),
+      seen: async (lab, status) => {
+        lab.voters = leaderOf(status).voters;
+        if (lab.voters.includes(lab.victim.id) || lab.voters.length < lab.victim.voters.length) return;
+        lab.written = await tabraft.put("experiment/damaged", "1");
+        return `The members are now nodes ${lab.voters.join(", ")}.`;
       },
-      wait: (lab) => `Node ${lab.victim.id} is still a member.`,
+      wait: ({ voters, victim: { id } }) => `Node ${id} ${voters.includes(id) ? "is still a member" : "has left. A new voter must take its place"}.`,
     },
   ],
-  outcome: async (lab) => {
-    const write = await lab.refusal(tabraft.put("experiment/damaged", "1"));
+  outcome: (lab) => {
+    const { index } = lab.written;
     return [
       {
         theory: "The node notices the damage before it takes part again.",
@@ -139,12 +152,12 @@ export const damagedLog = {
       {
         theory: "A new node with a new id takes its place.",
         seen: `The members are now nodes ${lab.voters.join(", ")}.`,
-        holds: !lab.voters.includes(lab.victim.id) && lab.voters.length === lab.victim.voters.length,
+        holds: !lab.voters.includes(lab.victim.id) && lab.voters.some((id) => !lab.victim.voters.includes(id)),
       },
       {
         theory: "The cluster still accepts writes.",
-        seen: `A write ${ending(write)}.`,
-        holds: write === "acknowledged",
+        seen: `A write was committed as entry ${index}.`,
+        holds: index > lab.victim.commit,
       },
     ];
   },
@@ -173,6 +186,7 @@ export const twoNodes = {
     crashLeader(
       "old",
       {
+        needs: [settingsAre({ revive: "manual" }), notRestarted("old", true)],
         predict: "One of two nodes is left. Can it accept a write?",
         ask: `${CRASH_LEADER} The page then tries to write.`,
         why: "A majority of two nodes is both of them. One node alone can't win an election or commit a write.",
@@ -198,39 +212,28 @@ export const twoNodes = {
       "next",
       {
         title: "Crash it again",
+        needs: [settingsAre({ revive: "auto" })],
         predict: "Will writes stop again?",
         ask: `${CRASH_LEADER} The page then writes a key.`,
-        why: "A tab restarted the node at once, with the log, term and vote from its disk. To Raft, that is an ordinary restart.",
+        why: "A tab restarted the node, with the log, term and vote from its disk. To Raft, that is an ordinary restart.",
       },
       async (lab) => {
         lab.took = await lab.writes("experiment/after");
+        const status = await lab.status();
+        lab.revived = nodeOf(status, lab.next.id);
+        lab.kept = await readKey(status, lab.two, 4);
         return `No. Node ${lab.next.id} has crashed, and the next write took ${ms(lab.took)}.`;
       },
     ),
   ],
-  outcome: async (lab) => {
-    const kept = await tabraft.get(lab.two.key);
-    const timeout = 10 * (await tabraft.settings()).tickMs;
-    return [
-      {
-        theory: "One of two nodes is not a majority.",
-        seen: `With one node, a write ${ending(lab.alone)}.`,
-        holds: ["TIMEOUT", "NO_LEADER"].includes(lab.alone),
-      },
-      {
-        theory: `With revival, writes don't wait for an election timeout (${timeout} ms or more).`,
-        seen: `The write after the crash took ${ms(lab.took)}.`,
-        holds: lab.took < timeout,
-      },
-      {
-        theory: "No acknowledged write is lost.",
-        seen: `The write from before the crash is ${kept === lab.two.value ? "still there" : "gone"}.`,
-        holds: kept === lab.two.value,
-      },
-    ];
-  },
-  after: async (lab) => {
-    await settingsBack(lab);
-    await restore(lab);
-  },
+  outcome: ({ alone, next, revived, took, kept }) => [
+    { theory: "One of two nodes is not a majority.", seen: `With one node, a write ${ending(alone)}.`, holds: alone !== "acknowledged" },
+    {
+      theory: "With revival, the crashed node comes back, and writes go on.",
+      seen: `The write after the crash took ${ms(took)}.`,
+      holds: revived.epoch > next.epoch,
+    },
+    nothingLost(kept),
+  ],
+  after: restore,
 };

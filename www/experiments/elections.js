@@ -1,12 +1,14 @@
 // How a leader is elected, and what happens when it crashes, is cut off or sleeps.
 
-import { buttons, crashLeader, ending, hasEnded, heal, list, noMajority, put, runs, start, votersOf } from "./hands.js";
-import { followersOf, isCutOff, leaderOf, membersOf, ms, nodeOf, restore, termAt } from "./lab.js";
+import { buttons, crashLeader, ending, heal, list, put, runs, start, votersOf } from "./hands.js";
+import { nothingLost, putsOf, quoted, readKey, shortened } from "./keys.js";
+import { Astray, caughtUp, isCutOff, leaderOf, membersOf, ms, nodeOf, restore, termAt } from "./lab.js";
+import { ended, leadsUntil, notRestarted, working } from "./needs.js";
 
 const CUT_OFF_MS = 700;
 
 /** With these settings, nodes notice a leader's death only by their election timeout, as in the Raft paper. */
-const TIMEOUTS_ONLY = { succession: false, salvage: false };
+const TIMEOUTS_ONLY = { succession: false, salvage: false, revive: "manual" };
 
 const runningOf = (status) => membersOf(status).filter(({ state }) => state === "running");
 const idleOf = (status) => membersOf(status).filter(({ state }) => state !== "running");
@@ -15,6 +17,8 @@ const idleOf = (status) => membersOf(status).filter(({ state }) => state !== "ru
 const majorityOf = (status) => `${status.quorum} of ${membersOf(status).length}`;
 
 const startAll = (nodes) => Promise.all(nodes.map(({ id }) => tabraft.start(id)));
+
+const ANY_STOPPED = working({ down: (_, { state }) => state === "stopped" });
 
 export const firstElection = {
   id: "first-election",
@@ -26,6 +30,7 @@ export const firstElection = {
   steps: [
     {
       title: "Stop all nodes",
+      needs: ANY_STOPPED,
       ask: "Click each node, then press Stop.",
       at: (_, status) => buttons("stop", runningOf(status)),
       why: "Only running nodes can elect a leader. Stopped ones keep their data on disk.",
@@ -42,6 +47,7 @@ export const firstElection = {
     },
     {
       title: "Start one node",
+      needs: ANY_STOPPED,
       predict: "Can a single node become the leader?",
       ask: "Click one node, then press Start.",
       at: (_, status) => buttons(...(runningOf(status).length ? ["map-node", runningOf(status)] : ["start", idleOf(status)])),
@@ -51,32 +57,29 @@ export const firstElection = {
       act: async (lab) => {
         const status = await lab.status();
         if (!runningOf(status).length) await startAll(idleOf(status).slice(0, 1));
+        for (const { id } of runningOf(status).slice(1)) await tabraft.stop(id);
       },
       seen: (lab, status) => {
         const running = runningOf(status);
         lab.needed = majorityOf(status);
-        lab.alone = running.length < status.quorum && running.find(({ role }) => role === "precandidate");
+        lab.alone = running.length === 1 && running.find(({ role }) => role === "precandidate");
         return lab.alone && `No. Node ${lab.alone.id} is alone, and only a precandidate. It stays in term ${lab.alone.term}.`;
       },
       wait: (_, status) => {
         const running = runningOf(status);
-        if (running.length >= status.quorum) return `${running.length} nodes run, which is a majority. Stop all but one.`;
+        if (running.length > 1) return `${running.length} nodes run. Stop all but one.`;
         return running.length ? `Node ${running[0].id} waits for a leader.` : `${runs(0, membersOf(status).length)}.`;
       },
     },
     {
       title: "Start a majority",
+      needs: ANY_STOPPED,
       ask: "Start more nodes, until a majority runs.",
       at: (_, status) => buttons(...(runningOf(status).length < status.quorum ? ["start", idleOf(status)] : ["map-node", runningOf(status)])),
       why: ({ leader: { id, term } }) =>
         `As a candidate, node ${id} started term ${term} and asked for votes. A node votes once per term, and never for a log ` +
         "older than its own.",
       terms: ["candidate"],
-      before: async (lab) => {
-        const status = await lab.status();
-        const stillAlone = runningOf(status).length < status.quorum;
-        if (stillAlone) lab.alone = nodeOf(status, lab.alone.id);
-      },
       act: async (lab) => {
         const status = await lab.status();
         await startAll(idleOf(status).slice(0, Math.max(0, status.quorum - runningOf(status).length)));
@@ -95,13 +98,14 @@ export const firstElection = {
     },
     {
       title: "Start the rest",
+      needs: ANY_STOPPED,
       predict: "Will there be another election?",
       ask: "Click each stopped node, then press Start.",
       at: (_, status) => buttons("start", idleOf(status)),
       why: ({ leader, next }) =>
         next.term === leader.term
           ? `Node ${leader.id} sends heartbeats all the time. A node that gets them follows the leader and starts no election.`
-          : "A node got no heartbeat within its election timeout, so it started an election.",
+          : `Node ${leader.id} stopped leading in term ${leader.term}. A node that gets a leader's heartbeats starts no election by itself.`,
       terms: ["heartbeat", "election timeout"],
       act: async (lab) => startAll(idleOf(await lab.status())),
       seen: (lab, status) => {
@@ -157,6 +161,7 @@ export const leaderCrash = {
     crashLeader(
       "old",
       {
+        needs: [notRestarted("old", true)],
         predict: "Can the other nodes still accept writes?",
         ask: "Click the leader, then press Crash. The page then writes a key.",
         why: "A follower got no heartbeat within its election timeout, and started an election. The write waited for the new leader.",
@@ -164,12 +169,13 @@ export const leaderCrash = {
       },
       async (lab) => {
         lab.took = await lab.writes("experiment/after");
+        lab.successor = await lab.leader();
         return `Yes. Node ${lab.old.id} has crashed, and the next write took ${ms(lab.took)}.`;
       },
-      noMajority,
     ),
     {
       title: "See who leads now",
+      needs: working({ down: ended("old") }),
       at: (_, { leader }) => `map-node-${leader}`,
       why: ({ next }) =>
         `Node ${next.id} started term ${next.term} and got a majority of the votes. Each node votes once per term, so only one can win.`,
@@ -187,26 +193,24 @@ export const leaderCrash = {
       "old",
       {
         predict: "Will the crashed node lead again?",
-        why: "It follows the leader that it finds. Its log was still on disk, and the leader sent what it had missed.",
+        why: "A node starts as a follower, and leads only if it wins an election. Its log was still on disk, and the leader sent what it had missed.",
         terms: ["log"],
       },
-      (lab, _, { leader }) =>
-        `${leader === lab.old.id ? "Yes" : "No"}. Node ${leader} leads. Node ${lab.old.id} has the same data as the others again.`,
+      async (lab, { id }, status) => {
+        lab.kept = await readKey(status, lab.before, 0);
+        return `${status.leader === id ? "Yes" : "No"}. Node ${status.leader} leads. Node ${id} has the same data as the others again.`;
+      },
     ),
   ],
-  outcome: async (lab) => {
-    const kept = await tabraft.get(lab.before.key);
+  outcome: (lab) => {
+    const { old, successor } = lab;
     return [
       {
         theory: "The others elect a new leader in a later term.",
-        seen: `Node ${lab.old.id} led in term ${lab.old.term}, then node ${lab.next.id} in term ${lab.next.term}.`,
-        holds: lab.next.id !== lab.old.id && lab.next.term > lab.old.term,
+        seen: `Node ${old.id} led in term ${old.term}, then node ${successor.id} in term ${successor.term}.`,
+        holds: successor.id !== old.id && successor.term > old.term,
       },
-      {
-        theory: "No acknowledged write is lost.",
-        seen: `The write from before the crash is ${kept === lab.before.value ? "still there" : "gone"}.`,
-        holds: kept === lab.before.value,
-      },
+      nothingLost(lab.kept),
       {
         theory: "The restarted node gets the same data as the others.",
         seen: lab.equal ? "The hashes of their data are equal." : "The hashes of their data differ.",
@@ -217,11 +221,13 @@ export const leaderCrash = {
   after: restore,
 };
 
-/** Says why the old leader is no longer a running leader that is cut off; nothing if it still is one. */
-const notAlone = async ({ old }, status) => {
-  if (hasEnded(status, old)) return `Node ${old.id} does not run on. Cut it off, but don't stop or crash it. Start over.`;
-  if (!(await isCutOff(old.id, status))) return `Node ${old.id} is connected again. Start over.`;
+/** Once the page has written to the old leader, that must hear nothing of the others. */
+const staysCutOff = async ({ old, asked }, status) => {
+  if (!asked || ((await isCutOff(old.id, status)) && nodeOf(status, old.id).term === old.term)) return;
+  return { words: `Node ${old.id} was connected again too early.`, back: 1 };
 };
+
+const OLD_CUT_OFF = [...working({ cut: ({ old }, { id }) => id === old?.id }), notRestarted("old", 1), staysCutOff];
 
 export const staleLeader = {
   id: "stale-leader",
@@ -234,6 +240,7 @@ export const staleLeader = {
     put("first"),
     {
       title: "Cut off the leader",
+      needs: [...OLD_CUT_OFF, leadsUntil("old", (_, { id }, status) => isCutOff(id, status))],
       predict: "Can a leader that is cut off still commit a write?",
       ask: "Click the leader, then press Cut off. The page then writes a key to it.",
       at: ({ old: { id } }) => `map-node-${id} cut-off-${id}`,
@@ -246,25 +253,24 @@ export const staleLeader = {
         lab.old = await lab.leader();
       },
       act: async (lab) => {
-        const others = followersOf(await lab.status()).map(({ id }) => id);
+        const others = membersOf(await lab.status()).map(({ id }) => id).filter((id) => id !== lab.old.id);
         await tabraft.partition([[lab.old.id], others]);
       },
-      broken: (lab, status) => hasEnded(status, lab.old) && notAlone(lab, status),
       seen: async (lab, status) => {
         const { id, term } = lab.old;
         lab.isCutOff = await isCutOff(id, status);
-        if (!lab.isCutOff) {
-          lab.asked = undefined;
-          return;
-        }
+        if (!lab.isCutOff) return;
         // At once, because it steps down soon.
         lab.asked ??= lab.refusal(tabraft.put(lab.first.key, "alone", { node: id, timeoutMs: CUT_OFF_MS }));
         lab.next = status.nodes.find((it) => it.role === "leader" && it.id !== id && it.term > term);
         if (!lab.next) return;
         lab.write = await lab.asked;
         const old = nodeOf(await lab.status(), id);
-        lab.isLeft = old.lastIndex > old.commit;
-        lab.end = old.lastIndex;
+        lab.end = (await putsOf(id, old.commit, old.lastIndex)).find(({ value }) => value === "alone")?.index;
+        lab.isLeft = Boolean(lab.end);
+        // The next step needs another value than this node has.
+        const value = await tabraft.get(lab.first.key, { node: id, consistency: "stale" });
+        if (value !== null) lab.first = { ...lab.first, value: shortened(value) };
         const answer = lab.write === "acknowledged" ? "Yes" : "No";
         return `${answer}. The write ${ending(lab.write)}. Node ${lab.next.id} now leads the others, in term ${lab.next.term}.`;
       },
@@ -274,13 +280,15 @@ export const staleLeader = {
     put(
       "later",
       {
+        needs: OLD_CUT_OFF,
         why: "The connected nodes are a majority, so the write is committed.",
         terms: ["commit"],
       },
-      { again: "first", broken: notAlone },
+      { again: "first" },
     ),
     {
       title: "Read from the lone node",
+      needs: OLD_CUT_OFF,
       predict: "Will the node that is cut off return the new value?",
       page: "The page sends it two reads: a linearizable one and a stale one.",
       at: ({ old }) => `map-node-${old.id} log-${old.id}`,
@@ -288,13 +296,11 @@ export const staleLeader = {
         `A linearizable read must be up to date, so it needs a majority. A stale read asks only node ${old.id}, and may be old.`,
       terms: ["linearizable", "stale"],
       look: async (lab) => {
-        const found = await notAlone(lab, await lab.status());
-        if (found) throw new Error(found);
         const alone = { node: lab.old.id, timeoutMs: CUT_OFF_MS };
         lab.read = await lab.refusal(tabraft.get(lab.first.key, alone));
         lab.stale = await tabraft.get(lab.first.key, { node: lab.old.id, consistency: "stale" });
         const isNew = lab.read === "acknowledged" || lab.stale === lab.later.value;
-        return `${isNew ? "Yes" : "No"}. The linearizable read ${ending(lab.read)}. The stale read returned “${lab.stale}”.`;
+        return `${isNew ? "Yes" : "No"}. The linearizable read ${ending(lab.read)}. The stale read returned ${quoted(lab.stale)}.`;
       },
     },
     heal(
@@ -305,35 +311,28 @@ export const staleLeader = {
           (isLeft ? " That replaced its uncommitted entries, which were never acknowledged." : ""),
         terms: ["term"],
       },
-      (lab, status) => {
+      async (lab, status) => {
         const [leader, old] = [leaderOf(status), nodeOf(status, lab.old.id)];
-        if (!leader || old.term !== leader.term || old.digest !== leader.digest) return;
+        if (!leader || old.term !== leader.term || !caughtUp(status, old.id)) return;
+        lab.kept = await readKey(status, lab.later, 1);
         const isKept = lab.isLeft && termAt(old, lab.end) === lab.old.term;
         return `${isKept ? "Yes" : "No"}. Node ${old.id} is a ${old.role} in term ${leader.term}, with the same data as the others.`;
       },
     ),
   ],
-  outcome: async (lab) => {
-    const now = await tabraft.get(lab.first.key);
-    return [
-      {
-        theory: "Without a majority, no write is committed.",
-        seen: `The write ${ending(lab.write)}.`,
-        holds: ["TIMEOUT", "NO_LEADER"].includes(lab.write),
-      },
-      {
-        theory: "Without a majority, no linearizable read is answered.",
-        seen: `The read ${ending(lab.read)}.`,
-        holds: ["TIMEOUT", "NO_LEADER"].includes(lab.read) && lab.stale === lab.first.value,
-      },
-      {
-        theory: "What the majority committed is kept.",
-        seen: `The key is now “${now}”.`,
-        holds: now === lab.later.value,
-      },
-    ];
-  },
+  outcome: ({ write, read, kept }) => [
+    { theory: "Without a majority, no write is committed.", seen: `The write ${ending(write)}.`, holds: write !== "acknowledged" },
+    { theory: "Without a majority, no linearizable read is answered.", seen: `The read ${ending(read)}.`, holds: read !== "acknowledged" },
+    { ...nothingLost(kept), theory: "What the majority committed is kept." },
+  ],
   after: restore,
+};
+
+const OLD_PAUSED = [...working({ down: ({ old }, { id, state }) => id === old?.id && state === "paused" }), notRestarted("old", 1)];
+
+const staysPaused = ({ old }, status) => {
+  const { state, term } = nodeOf(status, old.id);
+  return (state !== "paused" || term !== old.term) && { words: `Node ${old.id} was woken before the key had a new value.`, back: 1 };
 };
 
 export const pausedLeader = {
@@ -348,6 +347,7 @@ export const pausedLeader = {
     put("sleep"),
     {
       title: "Pause the leader",
+      needs: [...OLD_PAUSED, leadsUntil("old", ({ old }, { state, term }) => state === "paused" && term === old.term)],
       predict: "Will the other nodes wait for it?",
       ask: "Click the leader, then press Pause.",
       at: ({ old: { id } }) => `pause-${id}`,
@@ -369,33 +369,33 @@ export const pausedLeader = {
         return state === "paused" ? `Node ${id} sleeps. The others have no leader yet.` : `Node ${id} is not paused.`;
       },
     },
-    put("woken", { why: "The nodes that are awake are a majority, so the new leader could commit the write." }, {
-      again: "sleep",
-      broken: (lab, status) =>
-        nodeOf(status, lab.old.id).state !== "paused" &&
-        `Node ${lab.old.id} was woken before the key had a new value. Start over.`,
-    }),
+    put(
+      "woken",
+      { needs: [...OLD_PAUSED, staysPaused], why: "The nodes that are awake are a majority, so the new leader could commit the write." },
+      { again: "sleep" },
+    ),
     {
       title: "Wake the old leader",
+      needs: OLD_PAUSED,
       predict: "Will the old leader return the old value?",
       ask: "Click the sleeping node, then press Resume. The page then asks it for the key.",
       at: ({ old: { id } }) => `resume-${id}`,
-      why: "Before a linearizable read, a majority must confirm that the leader still leads. The others were in a later term, and didn't.",
+      why: "Before a linearizable read, a majority must confirm that the leader still leads. The others are in a later term, so they never would.",
       terms: ["linearizable"],
       // Asked at the same moment, before it can have heard from the others.
       act: async (lab) => {
-        const woken = tabraft.resume(lab.old.id);
-        const asked = tabraft.get(lab.sleep.key, { node: lab.old.id });
-        await woken;
-        lab.answer = await asked.catch((error) => error.code);
+        const status = await lab.status();
+        [, lab.answer] = await Promise.all([tabraft.resume(lab.old.id), readKey(status, lab.woken, 1, { node: lab.old.id })]);
       },
       seen: async (lab, status) => {
         const [leader, old] = [leaderOf(status), nodeOf(status, lab.old.id)];
         if (old.state !== "running") return;
-        lab.answer ??= await tabraft.get(lab.sleep.key, { node: lab.old.id }).catch((error) => error.code);
-        if (!leader || old.leader !== leader.id) return;
+        lab.answer ??= await readKey(status, lab.woken, 1, { node: old.id });
+        if (!leader) return;
+        if (leader.id === old.id) throw new Astray(`Node ${old.id} was elected again.`, 1);
         lab.role = old.role;
-        return `${lab.answer === lab.sleep.value ? "Yes" : "No"}. Node ${lab.old.id} answered “${lab.answer}”, and now follows node ${leader.id}.`;
+        const { isRight, value } = lab.answer;
+        return `${isRight ? "No" : "Yes"}. Node ${old.id} answered with ${quoted(value)}, and now follows node ${leader.id}.`;
       },
       wait: (lab) => `Node ${lab.old.id} still sleeps, or doesn't follow the new leader yet.`,
     },
@@ -408,8 +408,8 @@ export const pausedLeader = {
     },
     {
       theory: "When it wakes, it doesn't answer with its old value.",
-      seen: `Its old value was “${lab.sleep.value}”. It answered “${lab.answer}”.`,
-      holds: lab.answer !== lab.sleep.value,
+      seen: `It answered that ${lab.answer.words}.`,
+      holds: lab.answer.isRight,
     },
     {
       theory: "It steps down when it hears of the later term.",

@@ -1,11 +1,14 @@
 // Figure 8 of the Raft paper: why a leader doesn't commit entries from earlier terms by counting copies.
 
-import { buttons, capitalized, ending, list, settings, settingsBack } from "./hands.js";
-import { isSimulated, nodeOf, restore, termAt } from "./lab.js";
+import { buttons, capitalized, ending, list, settings } from "./hands.js";
+import { quoted } from "./keys.js";
+import { Astray, followersOf, isSimulated, leaderOf, membersOf, nodeOf, orBack, restore, termAt } from "./lab.js";
+import { arrange, arranged, settingsAre, slowTime, working } from "./needs.js";
 
 const KEY = "experiment/x";
 /** An entry so large that it fills a message: the leader's next entry is sent separately. */
 const LARGE = 1 << 20;
+const newValue = () => "new".padEnd(LARGE, ".");
 /** Delay of messages on slow links, in ticks: enough to notice a message under way, and to stop the next. */
 const SLOW_TICKS = 1;
 /** The shortest tick with which the page can act between two events of a real cluster. */
@@ -13,7 +16,13 @@ const TICK_MS_MIN = 150;
 /** Shorter than a leader without a majority takes to step down. */
 const WRITE_TICKS = 7;
 
-const TOO_LATE = "This machine was too busy, so the page acted too late:";
+const TOO_LATE = "The page acted too late, or another write came between:";
+
+/** So that only election timeouts start elections, as in the paper. */
+const PAPER = { salvage: false, succession: false, revive: "manual" };
+
+/** Each of (a) to (d) builds on all that came before, so any failure leads back to (a). */
+const part = (step) => ({ ...step, needs: [settingsAre(PAPER), ...arranged(1), slowTime], look: (lab) => orBack(step.look(lab), 1) });
 
 /** Connects these nodes, and delays each message between them. */
 const slowly = async (lab, ids) => {
@@ -38,8 +47,7 @@ export const figure8 = {
   // an election.
   steps: [
     settings(
-      // So that only election timeouts start elections, as in the paper.
-      { salvage: false, succession: false, revive: "manual" },
+      PAPER,
       {
         title: "Rely on timeouts",
         ask: "In Tools, under Settings, turn Salvage and Succession off and set Revive to manual. Press Apply in all tabs.",
@@ -52,7 +60,7 @@ export const figure8 = {
         }
       },
     ),
-    {
+    part({
       title: "(a) Write to a minority",
       page: "The page cuts off the leader with one follower, and writes a key there.",
       at: "logs",
@@ -62,20 +70,21 @@ export const figure8 = {
         const { tickMs } = lab.now;
         Object.assign(lab, { tickMs, slowMs: SLOW_TICKS * tickMs });
         await tabraft.put(KEY, "old");
-        const old = await lab.leader();
-        const { nodes, leader: first } = await lab.settled();
-        const [other, ...others] = nodes.map(({ id }) => id).filter((id) => id !== first);
-        Object.assign(lab, { pair: [first, other], others, term: old.term, index: old.lastIndex + 1 });
-        await tabraft.partition([lab.pair]);
+        const status = await lab.settled();
+        const old = leaderOf(status);
+        const [other, ...others] = followersOf(status).map(({ id }) => id);
+        Object.assign(lab, { pair: [old.id, other], others, term: old.term, index: old.lastIndex + 1 });
+        await arrange(lab, () => tabraft.partition([lab.pair]));
         const [leader, second] = lab.pair;
         const timeoutMs = WRITE_TICKS * lab.tickMs;
-        lab.write = await lab.refusal(tabraft.put(KEY, "new".padEnd(LARGE, "."), { node: leader, timeoutMs }));
+        lab.write = await lab.refusal(tabraft.put(KEY, newValue(), { node: leader, timeoutMs }));
         await lab.until("the second node has no entry", (status) =>
           lab.pair.every((id) => termAt(nodeOf(status, id), lab.index) === lab.term));
+        if (nodeOf(await lab.status(), leader).commit >= lab.index) throw new Astray("Another write came between.");
         return `Only ${list([leader, second])} have entry ${lab.index} of term ${lab.term}. The write ${ending(lab.write)}.`;
       },
-    },
-    {
+    }),
+    part({
       title: "(b) Elect a rival",
       page: "The other three nodes elect a leader. The page crashes it before its first entry reaches another node.",
       at: ({ others, index }) => `${buttons("map-node", others.map((id) => ({ id })))} entry-${index}`,
@@ -83,7 +92,7 @@ export const figure8 = {
         `There are now two different entries ${index}: one from term ${term}, and one from term ${rivalTerm}. Neither is committed.`,
       terms: ["log"],
       look: async (lab) => {
-        await slowly(lab, lab.others);
+        await arrange(lab, () => slowly(lab, lab.others));
         const asks = ({ id, role }) => lab.others.includes(id) && role !== "follower";
         await lab.until("no node asked for votes", ({ nodes }) => nodes.some(asks));
         const withEntry = (status) => {
@@ -92,16 +101,16 @@ export const figure8 = {
           return leader?.progress.find(({ id }) => id === leader.id)?.match >= lab.index && leader;
         };
         // What it sent is still on slow links, and is lost with it.
-        const rival = await lab.atOnce("no leader was elected", withEntry, ({ id }) => tabraft.crash(id));
+        const rival = await lab.atOnce("no leader was elected", withEntry, ({ id }) => arrange(lab, () => tabraft.crash(id)));
         Object.assign(lab, { rival: rival.id, rivalTerm: rival.term });
         lab.voters = lab.others.filter((id) => id !== rival.id);
         const status = await lab.status();
         lab.alone = lab.voters.every((id) => nodeOf(status, id).lastIndex < lab.index);
-        if (!lab.alone) throw new Error(`${TOO_LATE} node ${rival.id} had already sent its entry when it crashed. Try again.`);
+        if (!lab.alone) throw new Astray(`${TOO_LATE} node ${rival.id} had already sent its entry when it crashed.`);
         return `Node ${rival.id} led in term ${rival.term}, stored its own entry ${lab.index} and crashed. No other node got it.`;
       },
-    },
-    {
+    }),
+    part({
       title: "(c) Reach a majority",
       predict: "Three of five nodes will have the entry from (a). Is it committed then?",
       page: "The page connects the first two nodes with a third. Their leader sends it the entry from (a), but nothing newer.",
@@ -112,28 +121,30 @@ export const figure8 = {
       terms: ["commit"],
       look: async (lab) => {
         lab.third = lab.voters[0];
-        await tabraft.partition([lab.pair]);
-        await slowly(lab, [...lab.pair, lab.third]);
+        await arrange(lab, () => tabraft.partition([lab.pair]));
+        await arrange(lab, () => slowly(lab, [...lab.pair, lab.third]));
         const leader = await lab.until("no leader was elected", (status) => newLeader(status, lab.pair, lab.rivalTerm));
         Object.assign(lab, { back: leader.id, backTerm: leader.term });
         // Once the third node has the old entry, it confirms it. The next entry must not reach it.
         const hasOld = (status) => nodeOf(status, lab.third).lastIndex >= lab.index;
-        await lab.atOnce("the third node gets no entry", hasOld, () => tabraft.link(lab.back, lab.third, { lossPct: 100 }));
+        const cut = () => tabraft.link(lab.back, lab.third, { lossPct: 100 });
+        await lab.atOnce("the third node gets no entry", hasOld, () => arrange(lab, cut));
         const confirmed = (status) => {
           const node = nodeOf(status, lab.back);
+          if (node.role !== "leader") throw new Astray(`Node ${node.id} no longer leads.`);
           const has = node.progress.filter(({ match }) => match >= lab.index).map(({ id }) => id);
           const { match } = node.progress.find(({ id }) => id === lab.third) ?? {};
-          return has.includes(lab.third) && { has, match, commit: node.commit, term: node.term };
+          return has.length >= 3 && { has, match, commit: node.commit, term: node.term };
         };
         const separate = () => tabraft.partition([...lab.pair, ...lab.others].map((id) => [id]));
-        lab.counted = await lab.atOnce("the leader does not hear of it", confirmed, separate);
-        if (lab.counted.match > lab.index) throw new Error(`${TOO_LATE} entry ${lab.index + 1} was sent together with the one before it. Try again.`);
+        lab.counted = await lab.atOnce("the leader does not hear of it", confirmed, () => arrange(lab, separate));
+        if (lab.counted.match > lab.index) throw new Astray(`${TOO_LATE} entry ${lab.index + 1} was sent together with the one before it.`);
         const { has, commit } = lab.counted;
         const answer = commit < lab.index ? "No" : "Yes";
         return `${answer}. ${capitalized(list(has))} have entry ${lab.index}. The leader, node ${lab.back}, has committed entries only up to ${commit}.`;
       },
-    },
-    {
+    }),
+    part({
       title: "(d) Replace the entry",
       page: "The page crashes this leader and cuts off its first follower. Then it restarts the leader from (b).",
       at: ({ rival, third, index }) => `log-${rival} log-${third} entry-${index}`,
@@ -142,34 +153,37 @@ export const figure8 = {
         `committed entry would now be gone from node ${third}.`,
       terms: ["term"],
       look: async (lab) => {
-        await tabraft.crash(lab.back);
+        await arrange(lab, () => tabraft.crash(lab.back));
         const rest = lab.pair.filter((id) => id !== lab.back);
-        await tabraft.partition([[...lab.others], rest]);
-        await tabraft.start(lab.rival);
+        await arrange(lab, () => tabraft.partition([[...lab.others], rest]));
+        await arrange(lab, () => tabraft.start(lab.rival));
         lab.last = await lab.until("no leader was elected", (status) => {
           const found = newLeader(status, lab.others, lab.backTerm);
-          return found && found.commit >= lab.index && termAt(nodeOf(status, lab.third), lab.index) === lab.rivalTerm && found;
+          return found && found.commit > lab.index && termAt(nodeOf(status, lab.third), lab.index) === lab.rivalTerm && found;
         });
         return `Node ${lab.last.id} leads in term ${lab.last.term}. It has replaced entry ${lab.index} on node ${lab.third} with its own.`;
       },
-    },
+    }),
     {
       title: "Connect all nodes",
+      needs: working({ cut: () => true, down: (_, { state }) => state === "stopped" }),
       ask: "Press Heal on the map. Click the crashed node, then press Start.",
       at: ({ index }, { nodes }) => `heal entry-${index} ${buttons("start", nodes.filter(({ state }) => state !== "running"))}`,
       why: ({ index }) =>
         `The leader committed an entry of its own term, and with it all entries before. So entry ${index} can't be replaced any more.`,
       act: (lab) => restore(lab),
-      seen: async (lab, { nodes }) => {
+      seen: async (lab, status) => {
+        const nodes = membersOf(status);
         const [one] = nodes;
         const equal = nodes.every(({ state, applied, digest }) => state === "running" && applied === one.applied && digest === one.digest);
         if (!equal || one.applied <= lab.index) return;
         lab.terms = new Set(nodes.map((node) => termAt(node, lab.index)));
+        if (nodes.some(({ firstIndex }) => firstIndex > lab.index)) throw new Astray(`A snapshot has replaced entry ${lab.index}.`, 1);
         lab.value = await tabraft.get(KEY);
         return `All nodes have the same log. Entry ${lab.index} is from term ${[...lab.terms].join(", ")}.`;
       },
-      wait: (lab, { nodes }) => {
-        const idle = nodes.filter(({ state }) => state !== "running").map(({ id }) => id);
+      wait: (_, status) => {
+        const idle = membersOf(status).filter(({ state }) => state !== "running").map(({ id }) => id);
         return idle.length ? `Not running: ${list(idle)}.` : "The logs still differ.";
       },
     },
@@ -192,12 +206,9 @@ export const figure8 = {
     },
     {
       theory: "The lost write was never acknowledged.",
-      seen: `It ${ending(lab.write)}, and the key has ${lab.value === "old" ? "its old value" : "another value"}.`,
-      holds: lab.write === "TIMEOUT" && lab.value === "old",
+      seen: `It ${ending(lab.write)}, and the key has ${lab.value === "old" ? "its old value" : quoted(lab.value)}.`,
+      holds: lab.write !== "acknowledged" && lab.value !== newValue(),
     },
   ],
-  after: async (lab) => {
-    await settingsBack(lab);
-    await restore(lab);
-  },
+  after: restore,
 };

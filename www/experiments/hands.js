@@ -3,10 +3,9 @@
 //
 // `texts` are a step's own fields: `title`, `why` and so on, as lab.js describes them. They replace the usual ones.
 
-import { caughtUp, followersOf, leaderOf, membersOf, nodeOf } from "./lab.js";
-
-/** How many of the newest entries are searched for a put. */
-const LOOKED_AT = 8;
+import { putsOf, quoted } from "./keys.js";
+import { Astray, EVERY_MS, caughtUp, followersOf, hasEnded, leaderOf, nodeOf, orBack, sleep } from "./lab.js";
+import { HEALTHY, aLeader, ended, leadsUntil, settingsAre, working, wrongSettings } from "./needs.js";
 
 /** "no node", "node 2", "nodes 1 and 3", "nodes 1, 2 and 3". */
 export const list = (ids) => {
@@ -22,8 +21,12 @@ export const capitalized = (words) => words[0].toUpperCase() + words.slice(1);
 export const runs = (running, all) => `${running} of ${all} nodes ${running === 1 ? "runs" : "run"}`;
 
 /** The nodes that voted for this leader in its term. */
-export const votersOf = ({ nodes }, { id, term }) =>
-  nodes.filter((it) => it.term === term && it.vote === id).map((it) => it.id);
+export const votersOf = ({ nodes, quorum }, { id, term }) => {
+  const voters = nodes.filter((node) => node.term === term && node.vote === id).map((node) => node.id);
+  const isUnknown = voters.length < quorum && nodes.some((node) => node.member && node.state !== "running");
+  if (isUnknown) throw new Astray("The votes of nodes that are down can't be counted.", 0);
+  return voters;
+};
 
 /** How a request ended, given what `lab.refusal` returned: "The write " + this. */
 export const ending = (code) =>
@@ -32,54 +35,40 @@ export const ending = (code) =>
 /** The test ids of a button of each of these nodes. */
 export const buttons = (name, nodes) => nodes.map(({ id }) => `${name}-${id}`).join(" ");
 
-/** The index and key of the newest put among the leader's entries after `from`; nothing if there is none. */
-export const putAfter = async (status, from) => {
+/** The newest put that the leader has applied after entry `from`, of any key or of this one; nothing if there is none. */
+export const putAfter = async (status, from, key) => {
   const leader = nodeOf(status, status.leader);
-  if (!leader) return;
-  for (let index = leader.applied; index > Math.max(from, leader.applied - LOOKED_AT); index--) {
-    const told = await tabraft.entry(index).catch(() => []);
-    const { kind, key } = told.find(({ node }) => node === leader.id) ?? {};
-    if (key !== undefined && kind !== "delete") return { index, key };
-  }
+  return leader && (await putsOf(leader.id, from, leader.applied)).find((found) => key === undefined || found.key === key);
 };
 
-/**
- * A step that puts a key, and stores its index, key and value in `lab[name]`. `again` names an earlier put whose
- * key must get another value. `broken` is as in any step.
- */
-export const put = (name, texts, { again, broken } = {}) => ({
+/** The leader's newest entry. Later ones are new writes. */
+export const logEnd = async (lab) => (await lab.leading()).lastIndex;
+
+export const NO_PUT = "No key written in this step yet.";
+
+/** A step that puts a key, and stores the entry in `lab[name]`. `again` names an earlier put whose key must get another value. */
+export const put = (name, texts, { again } = {}) => ({
+  needs: HEALTHY,
   title: again ? "Change the value" : "Write a key",
   ask: again ? "Change the value, then press Put." : "Press Put.",
   at: again ? "value put" : "put",
   why: "A majority has stored the entry. So it is committed: it can't be lost any more.",
   ...texts,
-  broken,
   before: async (lab) => {
-    lab.from = (await lab.leading()).applied;
+    lab.from = await logEnd(lab);
   },
   act: (lab) => {
     const time = new Date().toTimeString().slice(0, 8);
     return tabraft.put(again ? lab[again].key : `experiment/${name}`, `${name} at ${time}`);
   },
   seen: async (lab, status) => {
-    const found = await putAfter(status, lab.from);
-    if (!found || (again && found.key !== lab[again].key)) return;
-    const value = await tabraft.get(found.key, { node: status.leader, consistency: "stale" });
-    if (again && value === lab[again].value) return;
-    lab[name] = { ...found, value };
-    return `Entry ${found.index} of the log sets “${found.key}” to “${value}”.`;
+    const found = await putAfter(status, lab.from, lab[again]?.key);
+    if (!found || (again && found.value === lab[again].value)) return;
+    lab[name] = found;
+    return `Entry ${found.index} of the log sets ${quoted(found.key)} to “${found.value}”.`;
   },
-  wait: (lab) => (again ? `The key is ${lab[again].key}, and its value is still “${lab[again].value}”.` : "No key written in this step yet."),
+  wait: (lab) => (again ? `The key is ${lab[again].key}. It needs another value than “${lab[again].value}”.` : NO_PUT),
 });
-
-/** The page's labels of the settings that are changed here. */
-const LABELS = {
-  snapshotEntries: "Snapshot entries",
-  catchupEntries: "Catch-up entries",
-  salvage: "Salvage",
-  succession: "Succession",
-  revive: "Revive",
-};
 
 /** The test ids of these settings, and of what leads to them. */
 const fieldsOf = (wanted) => {
@@ -87,8 +76,9 @@ const fieldsOf = (wanted) => {
   return ["open-tool-settings", ...fields, "settings-apply"].join(" ");
 };
 
-/** A step that changes settings, until `settingsBack` restores them. `before` may refuse the current ones, `lab.now`. */
+/** A step that changes settings until the experiment ends. `before` may refuse the current ones, `lab.now`. */
 export const settings = (wanted, texts, before) => ({
+  needs: [],
   at: fieldsOf(wanted),
   ...texts,
   before: async (lab) => {
@@ -101,24 +91,18 @@ export const settings = (wanted, texts, before) => ({
   act: () => tabraft.configure(wanted),
   seen: async (lab) => {
     lab.now = await tabraft.settings();
-    return Object.entries(wanted).every(([name, value]) => lab.now[name] === value) && "The settings apply to all nodes.";
+    return !wrongSettings(wanted, lab.now) && "The settings apply to all nodes.";
   },
-  wait: (lab) => {
-    const wrong = Object.entries(wanted).filter(([name, value]) => lab.now[name] !== value);
-    const switched = (value) => (value === true ? "on" : value === false ? "off" : value);
-    return `${wrong.map(([name, value]) => `${LABELS[name]} is ${switched(lab.now[name])}, not ${switched(value)}`).join("; ")}.`;
-  },
+  wait: (lab) => `${wrongSettings(wanted, lab.now)}.`,
 });
-
-export const settingsBack = async (lab) => {
-  if (lab.settings) await tabraft.configure(lab.settings);
-};
 
 /** In the experiments on the log, nodes take a snapshot after this many entries. */
 export const ENTRIES = 200;
 
+const SHORT_LOG = { snapshotEntries: ENTRIES, catchupEntries: 50 };
+
 export const shortLog = settings(
-  { snapshotEntries: ENTRIES, catchupEntries: 50 },
+  SHORT_LOG,
   {
     title: "Shorten the log",
     ask: `In Tools, under Settings, set Snapshot entries to ${ENTRIES} and Catch-up entries to 50. Press Apply in all tabs.`,
@@ -137,16 +121,19 @@ const fill = async (prefix, count) => {
 const MANY = 5 * ENTRIES;
 
 /** A step that writes until `follows` returns a sentence about the effect. `missing` says what hasn't happened yet. */
-export const writeMany = (prefix, missing, texts, follows, broken) => ({
+export const writeMany = (prefix, missing, texts, follows) => ({
   title: `Write ${MANY.toLocaleString("en")} entries`,
   ask: "In Tools, under Load, press Start.",
   at: ({ enough }) => (enough ? "load-stop" : "load-start"),
   ...texts,
-  broken,
+  needs: [...texts.needs, settingsAre(SHORT_LOG)],
   before: async (lab) => {
     lab.mark = (await lab.leader()).lastIndex;
   },
-  act: () => fill(prefix, MANY),
+  act: async (lab) => {
+    if ((await tabraft.loadFigures())?.running) await tabraft.stopLoad();
+    if (!lab.enough) await fill(prefix, MANY);
+  },
   seen: async (lab, status) => {
     const leader = leaderOf(status);
     if (!leader) return;
@@ -163,18 +150,22 @@ export const writeMany = (prefix, missing, texts, follows, broken) => ({
   },
 });
 
+const stoppedFollower = (lab, { nodes }) => nodes.find(({ id, state }) => state === "stopped" && lab.followers?.includes(id));
+
 /** A step that stops a follower, `lab[name]`. */
 export const stopFollower = (name, texts) => ({
   title: "Stop a follower",
+  needs: [...working({ down: (lab, node, status) => node === stoppedFollower(lab, status) }), aLeader],
   ask: "Click a follower, then press Stop.",
   at: (_, status) => buttons("stop", followersOf(status)),
   ...texts,
-  act: async (lab) => {
-    await lab.leader();
-    await tabraft.stop(followersOf(await lab.status())[0].id);
+  before: async (lab) => {
+    lab.followers = followersOf(await lab.settled()).map(({ id }) => id);
   },
-  seen: (lab, { nodes }) => {
-    lab[name] = nodes.find(({ member, state }) => member && state === "stopped");
+  act: async (lab) => stoppedFollower(lab, await lab.status()) || tabraft.stop(lab.followers[0]),
+  seen: (lab, status) => {
+    lab[name] = stoppedFollower(lab, status);
+    if (!lab[name]) lab.followers = followersOf(status).map(({ id }) => id);
     return lab[name] && `Node ${lab[name].id} is stopped. Its log ends at entry ${lab[name].lastIndex}.`;
   },
   wait: () => "All nodes run.",
@@ -183,6 +174,7 @@ export const stopFollower = (name, texts) => ({
 /** A step that starts node `lab[name]`. `told` returns a sentence once the node has the leader's state. */
 export const start = (name, texts, told) => ({
   title: "Start the node",
+  needs: working({ down: ended(name) }),
   ask: "Click the crashed node, then press Start.",
   at: (lab, status) => {
     const { id, state } = nodeOf(status, lab[name].id);
@@ -204,35 +196,43 @@ export const start = (name, texts, told) => ({
   },
 });
 
-/** Whether this host of a node has ended: the node doesn't run, or has another host. */
-export const hasEnded = (status, { id, epoch }) => {
-  const node = nodeOf(status, id);
-  return node.state !== "running" || node.epoch !== epoch;
+/** The number of the newest event. */
+export const lastEvent = async () => (await tabraft.events({})).at(-1)?.seq ?? 0;
+
+/** Whether a node has had an event with one of these codes after event `lab.since`. */
+export const hasHad = async (lab, id, codes) =>
+  (await tabraft.events({ since: lab.since })).some(({ node, code }) => node === id && codes.includes(code));
+
+/** How long the report of a crash may take. */
+const REPORT_MS = 2_000;
+
+/** Goes back to step `back` unless the end of this node was a crash. */
+export const checkCrashed = async (lab, id, back) => {
+  const end = performance.now() + REPORT_MS;
+  while (!(await hasHad(lab, id, ["crashed", "tab-closed"]))) {
+    if (performance.now() > end) throw new Astray(`Node ${id} has ended, but this step needs Crash.`, back);
+    await sleep(EVERY_MS);
+  }
 };
 
-/** Says that too few nodes run for a majority; nothing if enough do. */
-export const noMajority = (_, status) => {
-  const members = membersOf(status);
-  const running = members.filter(({ state }) => state === "running").length;
-  return running < status.quorum && `Only ${runs(running, members.length)}, which isn't a majority. Start over.`;
-};
-
-/** A step that crashes the leader, `lab[name]`. From then on, `seen` and `broken` are as in any step. */
-export const crashLeader = (name, texts, seen, broken) => ({
+/** A step that crashes the leader, `lab[name]`. Then it calls `seen` once. `texts.needs` are added to the usual ones. */
+export const crashLeader = (name, texts, seen) => ({
   title: "Crash the leader",
   at: (lab, status) => (hasEnded(status, lab[name]) ? `map-node-${lab[name].id}` : `crash-${lab[name].id}`),
   ...texts,
-  broken,
+  needs: [...working({ down: ended(name) }), leadsUntil(name, (lab, _, status) => hasEnded(status, lab[name])), ...texts.needs],
   before: async (lab) => {
+    lab.since = await lastEvent();
     lab[name] = await lab.leader();
     lab.result = undefined;
   },
-  act: (lab) => tabraft.crash(lab[name].id),
-  seen: (lab, status) => {
+  act: async (lab) => hasEnded(await lab.status(), lab[name]) || tabraft.crash(lab[name].id),
+  seen: async (lab, status) => {
     if (!hasEnded(status, lab[name])) return;
+    if (!lab.result) await checkCrashed(lab, lab[name].id, true);
     // This may take a second. Until then, `wait` says that the node has crashed.
-    lab.result ??= Promise.resolve(seen(lab, status));
-    return Promise.race([lab.result, lab.sleep(0)]);
+    lab.result ??= orBack(seen(lab, status), true);
+    return Promise.race([lab.result, sleep(0)]);
   },
   wait: (lab, status) => {
     const { id } = lab[name];
@@ -240,9 +240,16 @@ export const crashLeader = (name, texts, seen, broken) => ({
   },
 });
 
+/** Adds a voter, or gives the vote to a node that has begun to join. */
+export const addVoter = async (lab) => {
+  const [learner] = (await lab.leader()).learners;
+  await (learner ? tabraft.promote(learner) : tabraft.addNode());
+};
+
 /** A step that heals all links. `seen` returns a sentence once the nodes agree again. */
 export const heal = (texts, seen) => ({
   title: "Heal the network",
+  needs: working({ cut: () => true }),
   ask: "Press Heal on the map.",
   at: "heal",
   ...texts,

@@ -1,7 +1,8 @@
 // Who may host a node: what happens if two hosts run the same one, or if a host loses its lock.
 
-import { buttons, ending, start } from "./hands.js";
+import { buttons, ending, hasHad, lastEvent, start } from "./hands.js";
 import { followersOf, nodeOf, restore } from "./lab.js";
+import { HEALTHY, notRestarted, working } from "./needs.js";
 
 const done = (request) =>
   new Promise((ok, fail) => {
@@ -37,6 +38,8 @@ const stored = async (cluster, id, claim) => {
 };
 
 const WRITES = 20;
+/** How long a host may take to notice that it must end. */
+const FAILING_MS = 10_000;
 
 const FAILED = "Click the failed node, then press Start.";
 
@@ -49,7 +52,22 @@ const failed = (lab, id, code) =>
   lab.until("its host does not end", (status) => {
     const { state, problem, problemCode } = nodeOf(status, id);
     return state === "failed" && problemCode === code && problem;
-  });
+  }, FAILING_MS);
+
+/** Only the page may end the host or touch its database. It sets `lab.failing` to the host before it does. */
+const UNDISTURBED = [
+  ...working({ down: ({ failing }, { id }) => id === failing?.id }),
+  notRestarted("failing", true),
+  async (lab) => lab.failing && (await hasHad(lab, lab.id, ["corrupted", "wiped"])) && { words: `The disk of node ${lab.id} was changed.`, back: true },
+];
+
+const beginFailing = async (lab) => {
+  lab.since = await lastEvent();
+  lab.failing = nodeOf(await lab.settled(), lab.id);
+};
+
+/** A second start of a node. The first call after a node has recovered by itself only reports that. */
+const startAgain = (id) => tabraft.start(id).then(() => tabraft.start(id));
 
 export const sameId = {
   id: "same-id",
@@ -63,6 +81,7 @@ export const sameId = {
   steps: [
     {
       title: "Start it twice",
+      needs: HEALTHY,
       predict: "Can a node run twice at the same time?",
       page: "The page tries to start a follower that already runs.",
       at: (_, status) => buttons("map-node", followersOf(status).slice(0, 1)),
@@ -71,7 +90,7 @@ export const sameId = {
         const { cluster } = await lab.settled();
         const { id, epoch } = followersOf(await lab.status())[0];
         Object.assign(lab, { cluster, id, epoch, host: { id } });
-        const error = await tabraft.start(id).then(() => ({ message: "It started." }), (it) => it);
+        const error = await startAgain(id).then(() => ({ message: "It started." }), (it) => it);
         lab.code = error.code ?? "acknowledged";
         const node = nodeOf(await lab.status(), id);
         lab.first = node.state === "running" && node.epoch === epoch;
@@ -80,28 +99,33 @@ export const sameId = {
     },
     {
       title: "Steal its lock",
+      needs: UNDISTURBED,
       predict: "Can the node go on without its lock?",
       page: `The page takes the lock away, as a browser might. Then it tries to start the node again, and makes ${WRITES} writes.`,
       at: ({ id }) => `map-node-${id}`,
       why: "Without its lock, a host can't know whether another one runs the node. So it gives up, and writes nothing more.",
       look: async (lab) => {
+        await beginFailing(lab);
+        let release;
         const name = `tabraft:${lab.cluster}:node:${lab.id}`;
         const taken = new Promise((ok, fail) => {
           const hold = () => {
             ok();
-            return new Promise((release) => { lab.release = release; });
+            return new Promise((end) => { release = end; });
           };
           // The request fails if another page steals the lock in turn, or if this page closes.
           navigator.locks.request(name, { steal: true }, hold).catch(fail);
         });
         await taken;
-        lab.lockLost = await failed(lab, lab.id, "LOCK_LOST");
-        lab.left = await stored(lab.cluster, lab.id);
-        lab.second = await lab.refusal(tabraft.start(lab.id));
-        await goOn();
-        lab.later = await stored(lab.cluster, lab.id);
-        lab.release();
-        delete lab.release;
+        try {
+          lab.lockLost = await failed(lab, lab.id, "LOCK_LOST");
+          lab.left = await stored(lab.cluster, lab.id);
+          lab.second = await lab.refusal(tabraft.start(lab.id));
+          await goOn();
+          lab.later = await stored(lab.cluster, lab.id);
+        } finally {
+          release();
+        }
         await lab.until("the lock is not free", async () => {
           const { held } = await navigator.locks.query();
           return held.every((it) => it.name !== name);
@@ -111,15 +135,18 @@ export const sameId = {
     },
     start("host", { ask: FAILED, why: "Each new host first raises the epoch, a counter in the node's database.", terms: ["epoch"] }, (lab, node) => {
       lab.next = node.epoch;
+      lab.failing = undefined;
       return `Node ${lab.id} runs again. Its epoch was ${lab.epoch} and is now ${node.epoch}.`;
     }),
     {
       title: "Raise the epoch",
+      needs: UNDISTURBED,
       predict: "The node still has its lock. Will it notice the new epoch?",
       page: `The page raises the epoch in the node's database, as a second host would. Then it makes ${2 * WRITES} writes.`,
       at: ({ id }) => `map-node-${id}`,
       why: "Every write to the database checks the epoch. The node's epoch was out of date, so its next write failed.",
       look: async (lab) => {
+        await beginFailing(lab);
         lab.before = await stored(lab.cluster, lab.id, true);
         await goOn();
         lab.fenced = await failed(lab, lab.id, "LOST_EPOCH");
@@ -155,8 +182,5 @@ export const sameId = {
       holds: lab.epoch < lab.next && lab.next + 1 < lab.last && lab.equal,
     },
   ],
-  after: async (lab) => {
-    lab.release?.();
-    await restore(lab);
-  },
+  after: restore,
 };

@@ -9,9 +9,10 @@ import { damagedLog, fullDisk, twoNodes } from "./disks.js";
 import { firstElection, leaderCrash, pausedLeader, staleLeader } from "./elections.js";
 import { figure8 } from "./figure8.js";
 import { sameId } from "./hosts.js";
-import { alone, busyWith, canMove, canTake, cutShort, hasTabs, isBusy, mend, waiting, watch } from "./changes.js";
-import { Guidance, Lab, OWN, isSimulated, obstacle, restoreWithDisks, run } from "./lab.js";
+import { alone, busyWith, canMove, canTake, cutShort, hasTabs, isBusy, mend, ongoing, waiting, watch } from "./changes.js";
+import { Guidance, Lab, OWN, isSimulated, obstacle, play, restoreWithDisks } from "./lab.js";
 import { lostQuorum, members } from "./members.js";
+import { run } from "./run.js";
 import { splitVote } from "./split.js";
 import { closeTab } from "./tabs.js";
 
@@ -49,7 +50,7 @@ const taker = ({ act, page }) => (act ? "person" : page ? "page" : "nobody");
 /** The fields of an experiment and of its steps. A misspelt one of the first list would change what happens. */
 const FIELDS = {
   experiment: [["id", "title", "about", "nodes", "orMore", "query", "destroys", "real", "speed", "steps", "outcome", "after", "settings"], ["salvages", "portable"]],
-  step: [["ask", "act", "seen", "page", "look", "broken"], ["wait", "before", "title", "predict", "why", "terms", "at", "button", "goesOn"]],
+  step: [["ask", "act", "seen", "page", "look", "broken"], ["wait", "before", "title", "predict", "why", "terms", "at", "button", "goesOn", "needs"]],
 };
 
 /** How many letters must be added, removed or changed to turn one word into the other. */
@@ -81,6 +82,9 @@ let running;
 let ended = Promise.resolve();
 
 const restore = () => restoreWithDisks(new Lab(new AbortController().signal));
+
+/** A step may be waiting for a call, which never ends while simulated time stands still. */
+const letTimePass = () => isBusy() && play().catch((error) => console.warn(`tabraftExperiments: ${error.message}`));
 
 globalThis.tabraftExperiments = {
   /** All experiments, as the page lists them. */
@@ -126,7 +130,7 @@ globalThis.tabraftExperiments = {
     dispatchEvent(new Event("tabraftexperiments"));
   },
 
-  /** Runs an experiment, after stopping the one before, or continues a portable one from another tab. See `run` in lab.js. */
+  /** Runs an experiment, after stopping the one before, or continues a portable one from another tab. See run.js. */
   run: async (id, byItself = true, tell = () => {}, paced = false) => {
     const experiment = tabraftExperiments.of(id);
     if (!experiment) throw new Error(`There is no experiment ${id}. Choose one of these: ${library.map((it) => it.id).join(", ")}.`);
@@ -157,8 +161,13 @@ globalThis.tabraftExperiments = {
   /** The id of the portable experiment that this tab should continue now. The event `tabraftexperiments` tells of changes. */
   waiting,
 
-  /** Takes the current step for a person. */
-  help: () => running?.help(),
+  ongoing,
+
+  /** Restores what the current step needs, and takes it for a person. */
+  help: () => {
+    running?.help();
+    letTimePass();
+  },
 
   /** Goes on to the next step of a paced experiment, or has the page take its own step. */
   next: () => running?.next(),
@@ -170,7 +179,10 @@ globalThis.tabraftExperiments = {
   mend: () => mend(restore),
 
   /** Stops the running experiment, which then restores the cluster. */
-  stop: () => running?.stop(),
+  stop: () => {
+    running?.stop();
+    letTimePass();
+  },
 };
 watch(restore);
 dispatchEvent(new Event("tabraftexperiments"));

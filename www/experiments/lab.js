@@ -1,5 +1,5 @@
 // @ts-nocheck -- it has no types, but a script with types imports it.
-// What experiments are made of, and what runs them.
+// What experiments are made of. run.js runs them.
 //
 // An experiment is an object:
 //
@@ -26,6 +26,13 @@
 //                                       and why; `look` does it and returns a sentence
 //                  { look(lab) }        the page only looks, and returns a sentence
 //                  `before(lab)` of any step runs first, and must change nothing
+//                  `needs` of any step is a list of functions of `lab` and `status`; needs.js has the usual ones. They are
+//                  checked before and during the step, and what it sees counts only while all return nothing. Else:
+//                    { words, at, repair() }  the guide shows `words`, and *Do it for me* calls `repair`
+//                    { words, passes: true }  it goes away by itself
+//                    { words, back }          a result is spoilt, so the run goes back to this step, counted from 0,
+//                                             or with `true` to the start of the current one. `lab` is as it was then
+//                  If a call of `tabraft` fails in a step with `needs`, the step can be tried again.
 //                Any step can also have these, for the guide on the page:
 //                  title     a few words for the list of steps: "Crash the leader"
 //                  predict   a question to think about before the step. What the step returns should begin with the
@@ -40,14 +47,14 @@
 //   outcome(lab) rows of { theory, seen, holds }: what should be true, what happened, and whether they agree
 //   after(lab)   restores what the experiment changed, however it ended
 
-import { Moved, hasTabs, isSimulated } from "./changes.js";
+import { hasTabs, isSimulated } from "./changes.js";
 
 export { isSimulated };
 
-const EVERY_MS = 60;
+export const EVERY_MS = 60;
 /** How often to look whether an experiment can start. */
 const LOOK_EVERY_MS = 250;
-const PATIENCE_MS = 30_000;
+export const PATIENCE_MS = 30_000;
 /** A node that is starting or being revived counts as stopped after this time. */
 const READY_MS = 2_000;
 
@@ -60,7 +67,7 @@ const speed = async () => (isSimulated() ? (await tabraft.time()).speed : 1);
 /** The time of this page's cluster, in milliseconds. */
 export const clock = async () => (isSimulated() ? (await tabraft.time()).ms : performance.now());
 
-const sleep = (ms) => new Promise((done) => setTimeout(done, ms));
+export const sleep = (ms) => new Promise((done) => setTimeout(done, ms));
 
 /** A person ended the experiment. */
 export class Stopped extends Error {
@@ -68,10 +75,45 @@ export class Stopped extends Error {
   code = "STOPPED";
 }
 
+/** A step can't go on as it has begun. `back` is as in a need. */
+export class Astray extends Error {
+  constructor(words, back) {
+    super(words);
+    this.back = back;
+  }
+}
+
+/** Whether an error comes from the state of the cluster, so that another try may succeed. */
+export const isSetback = (error) => error instanceof Astray || (Boolean(error?.code) && !(error instanceof Stopped));
+
+/** Goes back to step `back` if `work` fails because of the cluster. */
+export const orBack = (work, back, words) =>
+  work.catch((error) => {
+    throw isSetback(error) && error.back === undefined ? new Astray(words ?? error.message, back) : error;
+  });
+
+/** For each lab, a function of the status that throws if the current step lacks something. */
+export const guards = new WeakMap();
+
+/** At a lower speed, an election takes longer than people wait. */
+const SPEED_MIN = 0.2;
+
+/** Whether the page goes from one event to the next by itself. */
+let isStepping = false;
+
+/** Lets the time of a simulated cluster pass. */
+export const play = async () => {
+  if (!isSimulated() || isStepping) return;
+  const { plays, speed, violation } = await tabraft.time();
+  if (!violation && (!plays || speed < SPEED_MIN)) await tabraft.time({ plays: true, speed: Math.max(speed, SPEED_MIN) });
+};
+
 /** What a person can tell a running experiment: to stop, to go on, or to take the current step for them. */
 export class Guidance {
   #ending = new AbortController();
-  #asked = false;
+  /** Whether `help` and `next` were called. A step resets them. */
+  wantsHelp = false;
+  wantsNext = false;
   #goOn = () => {};
   /** If set, `help` calls it at once. */
   onHelp;
@@ -86,12 +128,13 @@ export class Guidance {
 
   /** Has the page take the current step. */
   help() {
-    this.#asked = true;
+    this.wantsHelp = true;
     this.onHelp?.();
   }
 
   /** Ends the current pause. */
   next() {
+    this.wantsNext = true;
     this.#goOn();
   }
 
@@ -105,13 +148,6 @@ export class Guidance {
       });
     }
     if (signal.aborted) throw new Stopped("The experiment was stopped.");
-  }
-
-  /** Whether help was asked for since the last call. */
-  wasAsked() {
-    const asked = this.#asked;
-    this.#asked = false;
-    return asked;
   }
 }
 
@@ -139,8 +175,8 @@ export class Lab {
     this.#signal = new AbortController().signal;
   }
 
-  /** The status, after asking every running node. */
-  async status() {
+  /** The status, after asking every running node. Unless `isGuarded` is false, it fails if the step lacks something. */
+  async status({ isGuarded = true } = {}) {
     if (this.#signal.aborted) throw new Stopped("The experiment was stopped.");
     const status = await tabraft.status();
     for (const { id, role, state, term } of status.nodes) {
@@ -148,6 +184,7 @@ export class Lab {
       if (!this.leaders.has(term)) this.leaders.set(term, new Set());
       this.leaders.get(term).add(id);
     }
+    if (isGuarded) await guards.get(this)?.(status);
     return status;
   }
 
@@ -156,11 +193,11 @@ export class Lab {
    * `pause` waits between two looks.
    */
   async until(what, wanted, patience = PATIENCE_MS, pause = () => sleep(EVERY_MS)) {
-    const end = performance.now() + patience / (await speed());
+    const end = (await clock()) + patience;
     for (;;) {
       const found = await wanted(await this.status());
       if (found) return found;
-      if (performance.now() > end) throw new Error(`Gave up after ${patience / 1000} s: ${what}.`);
+      if ((await clock()) > end) throw new Astray(`Gave up after ${patience / 1000} s: ${what}.`);
       await pause();
     }
   }
@@ -175,17 +212,19 @@ export class Lab {
       await act(found);
       return found;
     }
-    let { ms, speed } = await tabraft.time({ plays: false });
+    let { ms } = await tabraft.time({ plays: false });
     const step = async () => {
       const now = await tabraft.time({ step: true });
-      await sleep((now.ms - ms) / speed);
+      await sleep((now.ms - ms) / Math.max(now.speed, SPEED_MIN));
       ms = now.ms;
     };
+    isStepping = true;
     try {
       const found = await this.until(what, wanted, PATIENCE_MS, step);
       await act(found);
       return found;
     } finally {
+      isStepping = false;
       await tabraft.time({ plays: true });
     }
   }
@@ -275,31 +314,54 @@ export const ms = (time) => `${Math.max(1, Math.round(time)).toLocaleString("en"
 /** The codes of nodes whose data can't be used any more. */
 const LOST = ["DAMAGED", "FORGOTTEN"];
 
+export const isLost = ({ state, problemCode }) => state === "failed" && LOST.includes(problemCode);
+
+export const isAsleep = ({ problemCode }) => problemCode === "TAB_ASLEEP";
+
+/** Whether this host of a node has ended: the node doesn't run, or has another host. */
+export const hasEnded = (status, { id, epoch }) => {
+  const node = nodeOf(status, id);
+  return node.state !== "running" || node.epoch !== epoch;
+};
+
+/** Ends the experiment if nothing can repair its cluster. */
+export const checkMajorityHasData = (status) => {
+  if (membersOf(status).filter((node) => !isLost(node) && node.role !== "learner").length < status.quorum) {
+    throw new Error("Too few nodes have their data for a majority, so the experiment can't go on.");
+  }
+};
+
 /** Heals all links, starts all members that don't run, and replaces those whose data is lost. */
 export const restore = async (lab) => {
   await tabraft.heal();
   await lab.until("the nodes do not agree", async (status) => {
+    // People may go on pressing buttons meanwhile.
+    await play();
+    if ((await tabraft.links()).length) await tabraft.heal();
+    if (isSimulated() && (await tabraft.time()).violation) return true;
     let isNews = false;
-    for (const { id, member, state } of status.nodes) {
-      if (!member) continue;
+    for (const { id, state } of membersOf(status).filter((node) => !isAsleep(node))) {
       // A node that is being stopped still counts as running. `start` waits for its end.
       const code = await lab.refusal(state === "paused" ? tabraft.resume(id) : tabraft.start(id));
-      if (LOST.includes(code)) {
-        await tabraft.replace(id);
-        return false;
-      }
       // Another tab, or revival, may have started it first.
-      if (!["acknowledged", "ALREADY_RUNNING"].includes(code)) throw new Error(`Node ${id} doesn't start: ${code}.`);
-      isNews ||= code === "acknowledged";
+      isNews ||= code !== "ALREADY_RUNNING";
     }
-    return !isNews && isSettled(status);
+    // Only a person can wake a tab.
+    if (status.nodes.some(isAsleep)) return true;
+    const now = await lab.status();
+    const lost = membersOf(now).find(isLost);
+    if (lost) {
+      checkMajorityHasData(now);
+      await lab.refusal(tabraft.replace(lost.id));
+    }
+    return !isNews && (isSettled(status) || (await tabraft.loadFigures())?.running);
   });
 };
 
 /** As `restore`, after making all disks work again. A node that doesn't run gets a working one when it starts. */
 export const restoreWithDisks = async (lab) => {
   for (const { id, state } of (await lab.status()).nodes) {
-    if (state === "paused") await tabraft.resume(id);
+    if (state === "paused") await lab.refusal(tabraft.resume(id));
     if (["running", "paused"].includes(state)) await lab.refusal(tabraft.disk(id, {}));
   }
   await restore(lab);
@@ -327,8 +389,9 @@ const inTheWay = async ({ nodes: wanted, orMore = false, destroys = false, real 
   }
   const idle = members.find(({ state }) => state !== "running");
   if (idle) {
-    const { id, state, problemCode } = idle;
-    if (state === "failed" && LOST.includes(problemCode)) {
+    const { id, state, problem } = idle;
+    if (isAsleep(idle)) return { words: problem, help: "move" };
+    if (isLost(idle)) {
       return { words: `Node ${id} has lost its data. Click it, then press More and Replace.`, help: "move", isFinal: true };
     }
     if (state === "paused") return { words: `Node ${id} is paused. Resume it first.`, help: "resume", node: id };
@@ -352,141 +415,4 @@ export const obstacle = async (experiment, patienceMs = READY_MS, lab = new Lab(
 };
 
 /** Calls a field that may be a function. */
-const valueOf = (field, ...args) => (typeof field === "function" ? field(...args) : field) ?? "";
-
-/** Takes a step, or waits until a person has taken it or asked the page to. */
-const take = async (lab, step, how, guidance, tell) => {
-  if (how.byItself) await step.act(lab, how);
-  let told;
-  let pointed;
-  let acting;
-  const act = () => (acting ??= (async () => step.act(lab, how))());
-  // The next look reports a failure.
-  if (step.button && !how.byItself) guidance.onHelp = () => act().catch(() => {});
-  const look = async (status) => {
-    if (!how.byItself && guidance.wasAsked()) {
-      if (!step.button) tell("now", "The page takes this step.");
-      await act();
-      acting = undefined;
-      // Nor does asking again while the page acts.
-      guidance.wasAsked();
-      return;
-    }
-    const broken = await step.broken?.(lab, status);
-    if (broken) throw new Error(broken);
-    const seen = await step.seen(lab, status);
-    if (seen) return seen;
-    if (how.canMove) await lab.keep();
-    const missing = step.wait?.(lab, status) || "Not done yet.";
-    const at = valueOf(step.at, lab, status);
-    if (missing !== told || at !== pointed) tell("now", (told = missing), (pointed = at));
-  };
-  try {
-    return await lab.until("the step had no effect", look, how.byItself ? PATIENCE_MS : Infinity);
-  } finally {
-    guidance.onHelp = undefined;
-  }
-};
-
-/** Waits until an experiment can start, and notes the settings that it will change. */
-const prepare = async (experiment, lab) => {
-  const found = await obstacle(experiment, READY_MS, lab);
-  if (found) throw new Error(found.words);
-  await lab.settled();
-  if (experiment.settings) {
-    const now = await tabraft.settings();
-    lab.settings = Object.fromEntries(Object.keys(experiment.settings).map((name) => [name, now[name]]));
-  }
-  await lab.keep();
-};
-
-/** A lab that keeps its note in `turn`, with the progress that `progressOf` returns. It has what an earlier turn left. */
-const labOf = ({ id, title }, signal, turn, progressOf) => {
-  let kept;
-  const lab = new Lab(signal, () => {
-    const { settings, leaders, ...data } = lab;
-    const progress = progressOf() && { ...progressOf(), id, data, leaders: [...leaders].map(([term, ids]) => [term, [...ids]]) };
-    // Each change of the note wakes the other tabs.
-    const text = JSON.stringify({ title, settings, progress });
-    if (text !== kept) turn.note(JSON.parse((kept = text)));
-  });
-  if (!turn.taken) return lab;
-  const { settings, progress } = turn.taken;
-  return Object.assign(lab, progress.data, { settings, leaders: new Map(progress.leaders.map(([term, ids]) => [term, new Set(ids)])) });
-};
-
-/**
- * Runs an experiment, and returns the rows of its outcome. With `byItself` it takes all steps. Otherwise it waits for
- * a person to take each, or to ask for help by `guidance`. `report` is called with a step's number, "now" or "done", a
- * sentence about what is missing or what happened, and `at` or `why` of the step. With `paced`, the person also decides
- * when the page acts and when the next step begins. With `canMove`, other tabs may take it over: see changes.js, which
- * also describes `turn`.
- */
-export const run = async (experiment, { byItself, paced, canMove }, report, guidance, turn) => {
-  const { done = [], isPaused = false, hasBegun = false } = turn.taken?.progress ?? {};
-  const progress = { done, isPaused, hasBegun };
-  let isOffered = Boolean(turn.taken);
-  const lab = labOf(experiment, guidance.signal, turn, () => (isOffered ? progress : undefined));
-  const advance = (changes) => {
-    Object.assign(progress, changes);
-    return lab.keep();
-  };
-  const stay = () => {
-    if (turn.hasMoved()) throw new Moved();
-  };
-  const tell = (...what) => {
-    stay();
-    report(...what);
-  };
-  const pauseIfDue = async () => {
-    if (!progress.isPaused) return;
-    await guidance.pause();
-    await advance({ isPaused: false });
-  };
-  if (!turn.taken) {
-    tell(0, "now", "Waiting until all nodes run and have the same data.");
-    await prepare(experiment, lab);
-  }
-  try {
-    if (experiment.settings && !turn.taken) await tabraft.configure(experiment.settings);
-    isOffered = canMove;
-    done.forEach(([seen, why], n) => tell(n, "done", seen, why));
-    await pauseIfDue();
-    for (const [n, step] of [...experiment.steps.entries()].slice(done.length)) {
-      tell(n, "now", "", step.look ? valueOf(step.at, lab, await lab.status()) : "");
-      if (!progress.hasBegun) await step.before?.(lab);
-      await advance({ hasBegun: true });
-      if (paced && step.page) {
-        await guidance.pause();
-        tell(n, "now", "The page is doing it.", "");
-      }
-      const seen = step.look
-        ? await step.look(lab)
-        : await take(lab, step, { byItself, canMove }, guidance, (state, words, at) => tell(n, state, words, at));
-      // Asking for help again, after the step was taken, doesn't count for the next one.
-      guidance.wasAsked();
-      const why = valueOf(step.why, lab);
-      done.push([seen, why]);
-      await advance({ hasBegun: false, isPaused: paced && !step.goesOn });
-      // In slow motion, the picture stays while a person reads about it.
-      const holdsTime = paced && step.page && experiment.speed !== undefined && isSimulated();
-      if (holdsTime) await tabraft.time({ plays: false });
-      try {
-        tell(n, "done", seen, why);
-        await pauseIfDue();
-      } finally {
-        if (holdsTime) await tabraft.time({ plays: true });
-      }
-    }
-    return await experiment.outcome(lab);
-  } finally {
-    // However it ended here, the tab that has taken over restores the cluster.
-    stay();
-    isOffered = false;
-    await lab.keep();
-    lab.goOn();
-    if (lab.settings) await tabraft.configure(lab.settings);
-    await experiment.after?.(lab);
-    turn.note();
-  }
-};
+export const valueOf = (field, ...args) => (typeof field === "function" ? field(...args) : field) ?? "";

@@ -1,13 +1,18 @@
 // The log: how a write goes through it, how it is shortened, and what a crashed leader had in it.
 
-import { ENTRIES, buttons, ending, hasEnded, put, putAfter, settingsBack, shortLog, start, stopFollower, writeMany } from "./hands.js";
-import { caughtUp, followersOf, leaderOf, membersOf, nodeOf, restore } from "./lab.js";
+import { ENTRIES, NO_PUT, buttons, checkCrashed, ending, hasHad, lastEvent, logEnd, put, putAfter, shortLog, start, stopFollower, writeMany } from "./hands.js";
+import { putsOf, quoted, readKey } from "./keys.js";
+import { Astray, caughtUp, clock, followersOf, hasEnded, leaderOf, membersOf, nodeOf, orBack, restore, termAt } from "./lab.js";
+import { HEALTHY, aLeader, arrange, arranged, ended, notRestarted, working } from "./needs.js";
 
 /** The times since the write was proposed: "0.9 ms", "0.9, 1.4 and 2.0 ms". */
 const since = (lab, ...atMs) => {
   const times = atMs.map((it) => (it - lab.proposed).toFixed(1));
   return `${[times.slice(0, -1).join(", "), times.at(-1)].filter(Boolean).join(" and ")} ms`;
 };
+
+/** How long all nodes may take to apply a committed write. */
+const STEPS_MS = 3_000;
 
 export const aWrite = {
   id: "a-write",
@@ -18,37 +23,40 @@ export const aWrite = {
   steps: [
     {
       title: "Write a key",
+      needs: HEALTHY,
       ask: "Press Put.",
       at: "put",
       why: "The leader adds each write to its log, and sends it to the others. Earlier entries begin a term, or a session: a tab's series of writes.",
       terms: ["log", "session"],
       before: async (lab) => {
-        lab.leader = await lab.leader();
-        lab.from = lab.leader.applied;
+        lab.from = await logEnd(lab);
       },
       act: () => tabraft.put("experiment/way", "1"),
       seen: async (lab, status) => {
         lab.index = (await putAfter(status, lab.from))?.index;
         return lab.index && `Your write is entry ${lab.index} of the log.`;
       },
-      wait: () => "No key written in this step yet.",
+      wait: () => NO_PUT,
     },
     {
       title: "See it committed",
+      needs: HEALTHY,
       predict: "Must all nodes store the write before it counts?",
       page: "The page counts the nodes that had stored your write when it was committed.",
       at: ({ index }) => `diagram entry-${index}`,
       why: "No node without the entry can become the leader now, so it can't be lost. Each node then applies it: its key changes.",
       terms: ["majority", "applied"],
       look: async (lab) => {
-        lab.steps = await lab.until("steps are missing", async (status) => {
+        const complete = lab.until("steps are missing", async (status) => {
           const steps = await tabraft.events({ index: lab.index });
-          const applied = new Set(steps.filter(({ step }) => step === "applied").map(({ node }) => node));
-          return membersOf(status).every(({ id, state }) => state !== "running" || applied.has(id)) && steps;
-        });
-        const of = (name) => lab.steps.find(({ node, step }) => node === lab.leader.id && step === name)?.atMs;
-        [lab.proposed, lab.committed, lab.applied, lab.replied] = ["proposed", "committed", "applied", "replied"].map(of);
-        lab.size = new Set(lab.steps.map(({ node }) => node)).size;
+          const of = (id, name) => steps.find(({ node, step }) => node === id && step === name)?.atMs;
+          const leader = steps.find(({ step }) => step === "proposed")?.node;
+          const times = ["proposed", "committed", "applied", "replied"].map((name) => of(leader, name));
+          [lab.proposed, lab.committed, lab.applied, lab.replied] = times;
+          lab.size = membersOf(status).length;
+          return ![...times, ...membersOf(status).map(({ id }) => of(id, "persisted"))].includes(undefined) && steps;
+        }, STEPS_MS);
+        lab.steps = await orBack(complete, 0, "Not all nodes can tell when they stored that write.");
         // All clocks are on one machine, and are accurate to about a millisecond.
         lab.stored = lab.steps.filter(({ step, atMs }) => step === "persisted" && atMs <= lab.committed + 1).length;
         const stored = `${lab.stored} of ${lab.size} nodes had stored it`;
@@ -71,12 +79,6 @@ export const aWrite = {
   after: restore,
 };
 
-/** Restores what the experiments on the log changed. */
-const longLog = async (lab) => {
-  await settingsBack(lab);
-  await restore(lab);
-};
-
 export const compaction = {
   id: "compaction",
   title: "A snapshot shortens the log",
@@ -92,6 +94,7 @@ export const compaction = {
       "experiment/fold",
       "the key's entry is still in a log",
       {
+        needs: working({ load: true }),
         why: "Each node saved a snapshot of its keys, and deleted older entries. It keeps a few for slow followers.",
         terms: ["snapshot"],
       },
@@ -105,18 +108,18 @@ export const compaction = {
     ),
     {
       title: "Crash a node",
+      needs: working({ down: ({ hosts }, { state }) => hosts && state === "stopped" }),
       ask: "Click any node, then press Crash.",
       at: (_, status) => buttons("crash", membersOf(status)),
       why: "A crash loses whatever was only in memory. The node must rebuild its data from its disk.",
       before: async (lab) => {
+        lab.since = await lastEvent();
         lab.hosts = membersOf(await lab.settled());
       },
       act: async (lab) => tabraft.crash(followersOf(await lab.status())[0].id),
-      seen: (lab, status) => {
-        lab.crashed = lab.hosts.find(({ id, epoch }) => {
-          const now = nodeOf(status, id);
-          return now.state !== "running" || now.epoch !== epoch;
-        });
+      seen: async (lab, status) => {
+        lab.crashed = lab.hosts.find((host) => hasEnded(status, host));
+        if (lab.crashed) await checkCrashed(lab, lab.crashed.id, true);
         return lab.crashed && `Node ${lab.crashed.id} has crashed.`;
       },
       wait: () => "All nodes run.",
@@ -127,24 +130,23 @@ export const compaction = {
         predict: "The entry with your key is gone. Will the node still know the key?",
         why: "It loaded the snapshot, which has your key, and then applied the entries after it.",
       },
-      async (lab, node) => {
+      async (lab, node, status) => {
         lab.back = node;
-        const { key, value } = lab.old;
-        const kept = await tabraft.get(key, { node: node.id, consistency: "stale" });
-        return `${kept === value ? "Yes" : "No"}. Node ${node.id} has the value “${kept}”, and its log begins at entry ${node.firstIndex}.`;
+        lab.kept = await readKey(status, lab.old, 1, { node: node.id, consistency: "stale" });
+        const { isRight, isRewritten, value } = lab.kept;
+        if (isRight && isRewritten) throw new Astray("Your key was written again, so the log has an entry with it.", 1);
+        return `${isRight ? "Yes" : "No"}. Node ${node.id} has ${quoted(value)}, and its log begins at entry ${node.firstIndex}.`;
       },
     ),
   ],
-  outcome: async (lab) => {
-    const { id, firstIndex } = lab.back;
-    const { key, value, index } = lab.old;
-    const kept = await tabraft.get(key, { node: id, consistency: "stale" });
+  outcome: (lab) => {
+    const { back: { id, firstIndex }, old: { index }, kept } = lab;
     const isGone = [...lab.folded.map((node) => node.firstIndex), firstIndex].every((first) => first > index);
     return [
       {
         theory: "Data survives when its log entry is deleted.",
-        seen: `${isGone ? "No log has" : "A log still has"} entry ${index}. Node ${id} has the value “${kept}”.`,
-        holds: kept === value && isGone,
+        seen: `${isGone ? "No log has" : "A log still has"} entry ${index}. Node ${id} has ${quoted(kept.value)}.`,
+        holds: kept.isRight && isGone,
       },
       {
         theory: "The log stays short, however much you write.",
@@ -154,7 +156,7 @@ export const compaction = {
       },
     ];
   },
-  after: longLog,
+  after: restore,
 };
 
 export const farBehind = {
@@ -170,19 +172,18 @@ export const farBehind = {
     stopFollower("away", { why: "A stopped node gets no more entries. The others are a majority and continue." }),
     writeMany(
       "experiment/behind",
-      "the leader's log still has what the follower needs",
+      "a log still has what the follower needs",
       {
+        needs: [...working({ down: ended("away"), load: true }), notRestarted("away", 1)],
         predict: "Will the leader keep everything that the follower misses?",
         why: ({ away }) => `The leader has deleted entry ${away.lastIndex + 1}, which the follower needs next.`,
       },
-      (lab, _, leader) => {
+      (lab, status, leader) => {
         lab.first = leader.firstIndex;
-        return lab.first > lab.away.lastIndex + 1 && `No. The leader's log now begins at entry ${lab.first}.`;
+        // Any of them may lead when the follower returns.
+        const isGone = [leader, ...followersOf(status)].every(({ firstIndex }) => firstIndex > lab.away.lastIndex + 1);
+        return isGone && `No. The leader's log now begins at entry ${lab.first}.`;
       },
-      ({ away, first }, status) =>
-        nodeOf(status, away.id).state === "running" &&
-        !(first > away.lastIndex + 1) &&
-        `Node ${away.id} runs again, but should be stopped. Start over.`,
     ),
     start(
       "away",
@@ -197,8 +198,8 @@ export const farBehind = {
       },
     ),
   ],
-  outcome: async (lab) => {
-    const told = (await tabraft.events({})).some(({ node, code }) => node === lab.away.id && code === "snapshot-installed");
+  outcome: (lab) => {
+    const hasSnapshot = lab.back.snapshotIndex > lab.away.lastIndex;
     return [
       {
         theory: "The leader no longer has the entries that the follower needs.",
@@ -207,12 +208,12 @@ export const farBehind = {
       },
       {
         theory: "With a snapshot, the follower gets the same data.",
-        seen: told ? `It installed a snapshot, and has the leader's data.` : "It installed no snapshot.",
-        holds: told && lab.equal,
+        seen: hasSnapshot ? `It installed a snapshot, and has the leader's data.` : "It installed no snapshot.",
+        holds: hasSnapshot && lab.equal,
       },
     ];
   },
-  after: longLog,
+  after: restore,
 };
 
 const endings = ([e4, e5]) => (e4 === e5 ? `Both writes ${ending(e4)}.` : `One write ${ending(e4)}, the other ${ending(e5)}.`);
@@ -229,9 +230,11 @@ export const salvage = {
   nodes: 3,
   query: "&tick_ms=200",
   salvages: true,
+  settings: { revive: "manual" },
   steps: [
     {
       title: "Write e1, e2 and e3",
+      needs: HEALTHY,
       ask: "Under Data, put the keys e1, e2 and e3 with any values.",
       at: "key put",
       why: "The leader committed these entries, because a majority has stored them.",
@@ -259,50 +262,64 @@ export const salvage = {
     },
     {
       title: "Write e4 and e5",
+      needs: arranged(1),
       page: "The page cuts all links, and at once writes e4 and e5 to the leader.",
       at: (_, { leader }) => `log-${leader}`,
       why: "The leader can't reach a majority, so it can neither commit these entries nor acknowledge the writes.",
       terms: ["commit"],
       look: async (lab) => {
         lab.salvages = (await tabraft.settings()).salvage !== false;
-        lab.old = await lab.leader();
+        // Without a majority, this tab couldn't open its session.
+        if (!(await tabraft.traffic()).sessions) await tabraft.delete("e4");
+        const status = await lab.settled();
+        lab.old = leaderOf(status);
+        lab.since = await lastEvent();
         // An earlier run may have left other values.
         lab.value = `${Date.now()}`;
-        await tabraft.partition(membersOf(await lab.status()).map(({ id }) => [id]));
+        await arrange(lab, () => tabraft.partition(membersOf(status).map(({ id }) => [id])));
         const alone = { node: lab.old.id, timeoutMs: 300 };
         lab.codes = await Promise.all(["e4", "e5"].map((key) => lab.refusal(tabraft.put(key, lab.value, alone))));
         const { lastIndex, commit } = nodeOf(await lab.status(), lab.old.id);
-        Object.assign(lab, { ahead: lastIndex - commit, end: lastIndex });
-        return `Only node ${lab.old.id} has these ${lab.ahead} entries. ${endings(lab.codes)}`;
+        const puts = await putsOf(lab.old.id, commit, lastIndex);
+        lab.puts = ["e4", "e5"].map((key) => puts.findLast((entry) => entry.key === key && entry.value === lab.value));
+        if (lab.puts.includes(undefined)) throw new Astray(`Node ${lab.old.id} did not store both writes.`);
+        lab.end = lastIndex;
+        return `Only node ${lab.old.id} has these entries. ${endings(lab.codes)}`;
       },
     },
     {
       title: "Crash the leader",
+      needs: arranged(1, ended("old")),
       ask: "Click the node that has e4 and e5, then press Crash. The page then heals the links.",
       at: ({ old, crashed }) => (crashed ? `map-node-${old.id}` : `crash-${old.id}`),
-      why: ({ salvages }) =>
-        salvages
+      why: ({ salvages, isRead }) =>
+        isRead
           ? "Another node first read the crashed leader's log from its disk. This is called salvage. To Raft, it is a late message."
-          : "Salvage, which reads a crashed leader's disk, is off. So the new leader lacks e4 and e5.",
+          : `Salvage, which reads a crashed leader's disk, ${salvages ? "did not succeed" : "is off"}. So the new leader lacks e4 and e5.`,
       terms: ["salvage"],
-      act: (lab) => tabraft.crash(lab.old.id),
+      act: (lab) => lab.crashed || tabraft.crash(lab.old.id),
       seen: async (lab, status) => {
         const { id } = lab.old;
         if (!hasEnded(status, lab.old)) return;
-        lab.crashed ??= performance.now();
+        if (!lab.crashed) await checkCrashed(lab, id, 1);
+        if (await hasHad(lab, id, ["corrupted", "wiped"])) throw new Astray(`The disk of node ${id} was changed.`, 1);
+        lab.crashed ??= await clock();
         const rest = membersOf(status).filter((it) => it.id !== id);
         // The nodes are apart, so none can be elected before it had time to read the log.
-        if (!lab.healed && (rest.some(({ lastIndex }) => lastIndex >= lab.end) || performance.now() - lab.crashed > READ_MS)) {
+        if (!lab.healed && (rest.some(({ lastIndex }) => lastIndex >= lab.end) || (await clock()) - lab.crashed > READ_MS)) {
+          await arrange(lab, () => tabraft.heal());
           lab.healed = true;
-          await tabraft.heal();
         }
         lab.next = rest.find(({ role, state, term }) => role === "leader" && state === "running" && term > lab.old.term);
-        return lab.next && `Node ${lab.next.id} leads in term ${lab.next.term}.`;
+        if (!lab.next || termAt(lab.next, lab.next.commit) !== lab.next.term) return;
+        lab.isRead = termAt(lab.next, lab.end) === lab.old.term;
+        return `Node ${lab.next.id} leads in term ${lab.next.term}.`;
       },
       wait: (lab) => (lab.crashed ? "There is no new leader yet." : `Node ${lab.old.id} has them, and still runs.`),
     },
     {
       title: "Look for e4 and e5",
+      needs: [...working({ down: ended("old") }), aLeader],
       predict: "Are e4 and e5 lost?",
       page: "The page reads both keys from the new leader.",
       at: "recent-keys",
@@ -312,7 +329,10 @@ export const salvage = {
           : "No majority had stored them, so a new leader may not have them. Their writes were never acknowledged.",
       terms: ["log"],
       look: async (lab) => {
-        lab.found = await Promise.all(["e4", "e5"].map((key) => tabraft.get(key)));
+        const status = await lab.status();
+        const readings = await Promise.all(lab.puts.map((entry) => readKey(status, entry, 1)));
+        if (readings.some(({ isRewritten }) => isRewritten)) throw new Astray("e4 or e5 was written again.", 1);
+        lab.found = readings.map(({ value }) => value);
         const [e4, e5] = lab.found.map((value) => (value === lab.value ? "there" : "lost"));
         return `${e4 === "there" && e5 === "there" ? "No" : "Yes"}. e4 is ${e4}, and e5 is ${e5}.`;
       },
@@ -324,7 +344,7 @@ export const salvage = {
       {
         theory: "The writes of e4 and e5 were never acknowledged.",
         seen: endings(lab.codes),
-        holds: lab.codes.every((code) => code === "TIMEOUT"),
+        holds: lab.codes.every((code) => code !== "acknowledged"),
       },
       {
         theory: lab.salvages

@@ -1,9 +1,25 @@
 // Members: how nodes join and leave, and what happens when a majority is lost.
 
-import { buttons, ending, list, put } from "./hands.js";
-import { followersOf, leaderOf, nodeOf, restore } from "./lab.js";
+import { addVoter, buttons, ending, list, put } from "./hands.js";
+import { Astray, hasEnded, leaderOf, membersOf, nodeOf, restore } from "./lab.js";
+import { HEALTHY, aLeader, memberIds, working } from "./needs.js";
 
 const keys = (count) => (count === 1 ? "1 key" : `${count.toLocaleString("en")} keys`);
+
+const CHANGING = [...working({ joins: true }), aLeader];
+
+const nobodyLeaves = ({ voters }, status) => {
+  const gone = voters?.find((id) => !leaderOf(status).voters.includes(id));
+  return gone && { words: `Node ${gone} has left too early.`, back: 0 };
+};
+
+const onlyLeaderLeaves = ({ old, led }, status) => {
+  const { voters, learners } = leaderOf(status);
+  const gone = old.voters.filter((id) => !voters.includes(id));
+  const hasJoined = [...voters, ...learners].some((id) => !old.voters.includes(id));
+  if (hasJoined || gone.length > 1) return { words: "The members have changed.", back: 0 };
+  return gone.some((id) => !led?.has(id)) && { words: `Node ${gone[0]} has left, but not as this step's leader.`, back: 0 };
+};
 
 export const members = {
   id: "members",
@@ -14,6 +30,7 @@ export const members = {
   steps: [
     {
       title: "Add a node",
+      needs: [...CHANGING, nobodyLeaves],
       ask: "On the map, press “+ Add a node”.",
       at: "add-node",
       why: "It first copied the data as a learner, which has no vote and can't delay writes. Then it became a voter.",
@@ -21,13 +38,14 @@ export const members = {
       before: async (lab) => {
         lab.voters = (await lab.leader()).voters;
       },
-      act: async () => {
-        await tabraft.addNode();
-      },
+      act: addVoter,
       seen: (lab, status) => {
         const leader = leaderOf(status);
-        lab.joined = leader?.voters.find((id) => !lab.voters.includes(id));
-        lab.most = leader?.voters.length;
+        if (leader.learners.length) return;
+        lab.memberIds = memberIds(status);
+        lab.old = leader;
+        lab.joined = leader.voters.find((id) => !lab.voters.includes(id));
+        lab.most = leader.voters.length;
         lab.needed = status.quorum;
         return lab.joined && `Node ${lab.joined} has joined. A majority is now ${lab.needed} of ${lab.most} nodes.`;
       },
@@ -42,6 +60,7 @@ export const members = {
     }),
     {
       title: "Compare the data",
+      needs: HEALTHY,
       at: ({ joined, first }) => `log-${joined} entry-${first.index}`,
       why: "It first got a snapshot with all older data, and then the entries after that.",
       terms: ["snapshot"],
@@ -49,36 +68,34 @@ export const members = {
         const status = await lab.settled();
         const node = nodeOf(status, lab.joined);
         const leader = leaderOf(status);
-        lab.value = await tabraft.get(lab.first.key, { node: node.id, consistency: "stale" });
         lab.has = ["keys", "digest", "applied"].every((name) => node[name] === leader[name]);
         return `Node ${node.id} has ${keys(node.keys)}, and the leader has ${keys(leader.keys)}.`;
       },
     },
     {
       title: "Remove the leader",
+      needs: [...CHANGING, onlyLeaderLeaves],
       predict: "Can the cluster go on without its leader?",
       ask: "Click the leader, press More and Remove, and confirm.",
-      at: ({ old: { id } }) => `more-${id} remove-${id} confirm-remove-${id}`,
+      at: (_, { leader: id }) => `more-${id} remove-${id} confirm-remove-${id}`,
       why: "The leader handed over first. A change of members is an entry in the log, committed like a write.",
       terms: ["log"],
       before: async (lab) => {
         lab.old = await lab.leader();
         lab.led = new Set([lab.old.id]);
       },
-      act: (lab) => tabraft.removeNode(lab.old.id),
-      broken: (lab, status) => {
-        const leader = leaderOf(status);
-        const gone = leader ? lab.old.voters.filter((id) => !leader.voters.includes(id)) : [];
-        if (gone.length > 1) return "More than one node has left. Start over.";
-        // The leader may have changed meanwhile.
-        if (leader && !gone.length) lab.led.add(leader.id);
-        if (gone.some((id) => !lab.led.has(id))) return `Node ${gone[0]} has left, but it wasn't the leader. Start over.`;
-        if (gone.length) lab.old = { ...lab.old, id: gone[0] };
+      act: async (lab) => {
+        const { id, voters } = await lab.leader();
+        lab.led.add(id);
+        if (voters.length === lab.most) await tabraft.removeNode(id);
       },
       seen: (lab, status) => {
-        const leader = leaderOf(status);
-        lab.next = leader;
-        return leader && !leader.voters.includes(lab.old.id) && `Yes. Node ${lab.old.id} has left, and node ${leader.id} leads.`;
+        lab.next = leaderOf(status);
+        // The leader may change before it is removed.
+        lab.led.add(lab.next.id);
+        lab.gone = lab.old.voters.find((id) => !lab.next.voters.includes(id));
+        lab.memberIds = memberIds(status);
+        return lab.gone && lab.gone !== lab.next.id && `Yes. Node ${lab.gone} has left, and node ${lab.next.id} leads.`;
       },
       wait: (_, { leader }) => `Node ${leader} leads and is still a member.`,
     },
@@ -91,17 +108,17 @@ export const members = {
     {
       theory: "A new node gets all existing data.",
       seen: `Node ${lab.joined} ${lab.has ? "has" : "lacks"} what the leader has.`,
-      holds: lab.has && lab.value === lab.first.value,
+      holds: lab.has,
     },
     {
       theory: "Only current members count towards a majority.",
       seen: `There were ${lab.most} voters, and now there are ${lab.next.voters.length}.`,
-      holds: lab.most === lab.voters.length + 1 && lab.next.voters.length === lab.voters.length,
+      holds: lab.next.voters.length === lab.most - 1,
     },
     {
       theory: "Even the leader can leave, and writes continue.",
-      seen: `Node ${lab.next.id} leads, and the next write is entry ${lab.left.index}.`,
-      holds: lab.left.index > lab.first.index && lab.next.id !== lab.old.id,
+      seen: `Node ${lab.next.id} took over, and a later write is entry ${lab.left.index}.`,
+      holds: lab.left.index > lab.first.index && lab.next.id !== lab.gone,
     },
   ],
   after: restore,
@@ -114,6 +131,12 @@ const wiped = async (ids) => {
 };
 
 const refused = ({ state, problemCode }) => state === "failed" && problemCode === "FORGOTTEN";
+
+/** The nodes that are still to be wiped: those that are down first, and the leader last. */
+const toWipe = ({ lost = [] }, status) => {
+  const rank = ({ id, state }) => Number(state === "running") + Number(id === status.leader);
+  return membersOf(status).filter(({ id }) => !lost.includes(id)).sort((a, b) => rank(a) - rank(b)).slice(0, -1);
+};
 
 export const lostQuorum = {
   id: "lost-quorum",
@@ -128,6 +151,7 @@ export const lostQuorum = {
     put("kept", { terms: ["majority"] }),
     {
       title: "Save a snapshot",
+      needs: HEALTHY,
       page: "The page saves all data of the cluster as a file, like the button Save snapshot.",
       at: "recent-keys",
       why: "The file is a snapshot: it has all keys as of one log entry, and doesn't change any more.",
@@ -135,55 +159,53 @@ export const lostQuorum = {
       look: async (lab) => {
         const status = await lab.settled();
         const leader = leaderOf(status);
-        lab.lost = followersOf(status).map(({ id }) => id);
         lab.file = await tabraft.exportSnapshot();
+        if ((await lab.leader()).applied !== leader.applied) throw new Astray("The log grew while the file was saved.");
         lab.saved = { keys: leader.keys, index: leader.applied };
         return `The file has ${keys(leader.keys)}.`;
       },
     },
     {
       title: "Write a new key",
+      needs: HEALTHY,
       ask: "Under Data, enter a new key, then press Put.",
       at: "key put",
       why: "The cluster acknowledged this write, but the file is older and lacks it.",
       act: () => tabraft.put(`experiment/later-${Date.now()}`, "1"),
-      seen: async (lab) => {
-        const { nodes, leader } = await lab.settled();
-        lab.ended = nodeOf({ nodes }, leader);
+      seen: (lab, status) => {
+        lab.ended = leaderOf(status);
+        if (lab.ended.keys < lab.saved.keys) throw new Astray("A key of the file was deleted.", 1);
         return lab.ended.keys > lab.saved.keys && `The cluster has ${keys(lab.ended.keys)}, and the file ${keys(lab.saved.keys)}.`;
       },
       wait: (lab) => `The cluster still has ${keys(lab.saved.keys)}, like the file.`,
     },
     {
       title: "Wipe two nodes",
+      needs: working({ down: (_, { state }) => state !== "paused" }),
       ask: "Click each follower and press Stop. Then press More and Wipe, and confirm.",
-      at: ({ lost, wiped = [] }, status) =>
-        lost
-          .filter((id) => !wiped.includes(id))
-          .map((id) => (nodeOf(status, id).state === "running" ? `stop-${id}` : `more-${id} wipe-${id} confirm-wipe-${id}`))
+      at: (lab, status) =>
+        toWipe(lab, status)
+          .map(({ id, state }) => (state === "running" ? `stop-${id}` : `more-${id} wipe-${id} confirm-wipe-${id}`))
           .join(" "),
       why: "The wiped nodes have lost their logs, and have also forgotten whom they voted for.",
       terms: ["vote"],
       act: async (lab) => {
-        const { nodes } = await lab.status();
-        for (const id of lab.lost) {
-          if (nodeOf({ nodes }, id).state === "running") await tabraft.stop(id);
+        for (const { id, state } of toWipe(lab, await lab.status())) {
+          if (state === "running") await tabraft.stop(id);
           await tabraft.wipe(id);
         }
       },
       seen: async (lab, status) => {
-        lab.wiped = await wiped(lab.lost);
-        const gone = lab.lost.every((id) => nodeOf(status, id).state !== "running");
-        lab.left = status.nodes.find(({ id }) => !lab.lost.includes(id));
-        return gone && lab.wiped.length === lab.lost.length && `Only node ${lab.left.id} still has its data.`;
+        lab.lost = await wiped(membersOf(status).map(({ id }) => id));
+        lab.left = membersOf(status).find(({ id }) => !lab.lost.includes(id));
+        if (!lab.left) throw new Error("All nodes were wiped, so the experiment can't go on.");
+        return lab.lost.length === 2 && `Only node ${lab.left.id} still has its data.`;
       },
-      wait: (lab) => {
-        const left = lab.lost.filter((id) => !lab.wiped.includes(id));
-        return left.length ? `Not wiped yet: ${list(left)}.` : "Both are wiped.";
-      },
+      wait: (lab, status) => `Not wiped yet: ${list(toWipe(lab, status).map(({ id }) => id))}.`,
     },
     {
       title: "Start them again",
+      needs: working({ down: ({ lost }, { id }) => lost.includes(id) }),
       predict: "Will the cluster accept writes again?",
       ask: "Click each wiped node, then press Start. The page then tries to write.",
       at: ({ lost }) => buttons("start", lost.map((id) => ({ id }))),
@@ -193,7 +215,11 @@ export const lostQuorum = {
       seen: async (lab, status) => {
         lab.back = lab.lost.map((id) => nodeOf(status, id));
         if (!lab.back.every(({ state }) => state === "running" || state === "failed")) return;
+        lab.left = nodeOf(status, lab.left.id);
         lab.write = await lab.refusal(tabraft.put("experiment/alone", "1", { timeoutMs: 1_500 }));
+        const now = await lab.status();
+        if (hasEnded(now, lab.left)) return;
+        lab.commit = nodeOf(now, lab.left.id).commit;
         const answer = lab.write === "acknowledged" ? "Yes" : "No";
         return lab.back.every(refused)
           ? `${answer}. Both wiped nodes refuse to run, and a write ${ending(lab.write)}.`
@@ -206,6 +232,7 @@ export const lostQuorum = {
     },
     {
       title: "Start a new cluster",
+      needs: [],
       page: "The page makes a new cluster from its file, like the button Restore from file.",
       at: "recent-keys",
       why: "These keys were in the file. Only a person can decide to start over from it, because all later writes are lost.",
@@ -216,8 +243,8 @@ export const lostQuorum = {
       },
     },
   ],
-  outcome: async (lab) => {
-    const { id, commit } = nodeOf(await lab.status(), lab.left.id);
+  outcome: (lab) => {
+    const { left: { id }, commit } = lab;
     return [
       {
         theory: "A node that has forgotten its votes doesn't run again.",
@@ -226,8 +253,8 @@ export const lostQuorum = {
       },
       {
         theory: "One node of three commits nothing.",
-        seen: `A write ${ending(lab.write)}. Node ${id} had committed ${lab.left.commit} entries, and now ${commit}.`,
-        holds: ["TIMEOUT", "NO_LEADER"].includes(lab.write) && commit === lab.left.commit,
+        seen: `A write ${ending(lab.write)}. Node ${id} had committed ${lab.left.commit} entries, and afterwards ${commit}.`,
+        holds: lab.write !== "acknowledged" && commit === lab.left.commit,
       },
       {
         theory: "The file restores what existed when it was saved, and nothing later.",

@@ -1,7 +1,8 @@
 // Split votes: two candidates in one term, and how nodes avoid elections that they can't win.
 
-import { buttons, capitalized, heal, list } from "./hands.js";
-import { areApart, clock, followersOf, leaderOf, membersOf, ms, nodeOf, restore } from "./lab.js";
+import { buttons, capitalized, heal, lastEvent, list } from "./hands.js";
+import { Astray, areApart, clock, followersOf, leaderOf, membersOf, ms, nodeOf, restore } from "./lab.js";
+import { arrange, arranged, slowTime, working } from "./needs.js";
 
 /** Delay of messages between the candidates, in ticks: both vote for themselves before the other asks them. */
 const SLOW_TICKS = 5;
@@ -15,6 +16,14 @@ const idsOf = (nodes) => nodes.map(({ id }) => id);
 /** The nodes that were seen leading in that term. */
 const leadersIn = (lab, term) => [...(lab.leaders.get(term) ?? [])];
 
+const ANY_CUT = working({ cut: () => true });
+
+const stayApart = async (lab, status) => {
+  const nodes = membersOf(status);
+  const isSame = (await areApart(idsOf(nodes))) && !(await tabraft.events({ since: lab.since })).some(({ code }) => code === "links");
+  return !isSame && { words: "The links have changed.", back: 2 };
+};
+
 export const splitVote = {
   id: "split-vote",
   title: "A split vote",
@@ -26,6 +35,7 @@ export const splitVote = {
   steps: [
     {
       title: "Force a split vote",
+      needs: [...arranged(0), slowTime],
       predict: "Each of two candidates votes for itself. Will one of them win?",
       page: "The page makes both followers start an election at once, and blocks their messages to the leader.",
       at: (_, status) => buttons("map-node", followersOf(status)),
@@ -37,30 +47,34 @@ export const splitVote = {
         const { id, term } = leaderOf(status);
         const [a, b] = idsOf(followersOf(status));
         // The leader's messages still arrive. It hears from no candidate, so it can't vote.
-        for (const from of [a, b]) await tabraft.link(from, id, { lossPct: 100 });
-        for (const [from, to] of [[a, b], [b, a]]) await tabraft.link(from, to, { delayMs: SLOW_TICKS * tickMs });
+        await arrange(lab, async () => {
+          for (const from of [a, b]) await tabraft.link(from, id, { lossPct: 100 });
+          for (const [from, to] of [[a, b], [b, a]]) await tabraft.link(from, to, { delayMs: SLOW_TICKS * tickMs });
+        });
         // Neither handover can succeed: both calls time out.
         const handOver = (to) => lab.refusal(tabraft.transferLeader(to, { timeoutMs: SLOW_TICKS * tickMs }));
         const over = Promise.all([a, b].map(handOver));
-        lab.split = await lab.until("one candidate voted for the other, because this machine was too busy. Try again", (status) => {
+        lab.split = await lab.until("the votes were not split", (status) => {
           const votes = votesIn(status, nodeOf(status, a).term);
           return votes.length === 2 && votes.every((it) => it.id !== id && it.vote === it.id) && { term: votes[0].term, votes };
-        }, 5_000);
+        }, 40 * tickMs);
         lab.led = term;
         // Until then, their requests to the leader may still be under way, and would arrive.
         await over;
-        await tabraft.heal();
+        await arrange(lab, () => tabraft.heal());
         return `No. In term ${lab.split.term}, ${list([a, b])} got one vote each. A majority is two.`;
       },
     },
     {
       title: "See the next election",
+      needs: working(),
       at: (_, { leader }) => `map-node-${leader}`,
       why: "Election timeouts are random. So one node usually asks for votes before the others do, and gets a majority.",
       terms: ["election timeout"],
       look: (lab) =>
         lab.until("no leader was elected", (status) => {
           const leader = leaderOf(status);
+          if (leadersIn(lab, lab.split.term).length) throw new Astray("A late vote has decided the election.", 0);
           if (!leader || leader.term <= lab.split.term) return;
           lab.resolved = { ...leader, votes: votesIn(status, leader.term).filter(({ vote }) => vote === leader.id) };
           return `Node ${leader.id} leads in term ${leader.term}, with the votes of ${list(idsOf(lab.resolved.votes))}.`;
@@ -68,31 +82,34 @@ export const splitVote = {
     },
     {
       title: "Separate all nodes",
+      needs: ANY_CUT,
       ask: "Click a node, then press Cut off. Do the same with a second one.",
       at: (_, status) => `${buttons("map-node", membersOf(status))} ${buttons("cut-off", membersOf(status))}`,
       why: "A leader that can't reach a majority steps down. No other node can win an election either.",
       terms: ["majority", "precandidate"],
-      before: (lab) => lab.settled(),
       act: async (lab) => {
         await tabraft.partition(idsOf(membersOf(await lab.status())).map((id) => [id]));
       },
       seen: async (lab, status) => {
         const nodes = membersOf(status);
         lab.apart = await areApart(idsOf(nodes));
-        const alone = lab.apart && nodes.every(({ role }) => role !== "leader");
+        const alone = lab.apart && nodes.every(({ role }) => role !== "leader" && role !== "candidate");
+        lab.since = await lastEvent();
         lab.before = Math.max(...nodes.map(({ term }) => term));
         return alone && "Each node is alone, and nobody leads.";
       },
-      wait: (lab) => (lab.apart ? "A node still believes that it leads." : "Some links still work."),
+      wait: (lab) => (lab.apart ? "A node still believes that it leads, or asks for votes." : "Some links still work."),
     },
     {
       title: "Watch them wait",
+      needs: [...ANY_CUT, stayApart],
       at: (_, status) => buttons("map-node", membersOf(status)),
       why: "A node first asks whether it could win. Alone it gets no answer, so it starts no new term.",
       terms: ["precandidate"],
       look: async (lab) => {
-        await lab.sleep(APART_MS);
-        const { nodes } = await lab.status();
+        const end = (await clock()) + APART_MS;
+        await lab.until("time stands still", async () => (await clock()) >= end);
+        const nodes = membersOf(await lab.status());
         lab.during = Math.max(...nodes.map(({ term }) => term));
         return `The term was ${lab.before}. After another ${APART_MS / 1_000} s, it is ${lab.during === lab.before ? "still" : "now"} ${lab.during}.`;
       },

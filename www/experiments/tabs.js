@@ -1,7 +1,9 @@
 // Tabs: each node gets its own, and the leader's is closed.
 
-import { capitalized, list, noMajority, put, runs } from "./hands.js";
-import { followersOf, leaderOf, membersOf, nodeOf, restore } from "./lab.js";
+import { capitalized, list, put, runs } from "./hands.js";
+import { nothingLost, readKey } from "./keys.js";
+import { followersOf, isLost, leaderOf, membersOf, nodeOf, restore } from "./lab.js";
+import { ended, working } from "./needs.js";
 
 /** A read that takes longer is tried again. */
 const READ_MS = 2_000;
@@ -22,97 +24,128 @@ const sharing = (status) => {
   return tabs.find((nodes) => nodes.length > 1) ?? [];
 };
 
-/** The node that gets the next tab; nothing if each has its own. @param {Tabraft.Status} status */
-const nextToMove = (status) => {
-  // The node that this tab was opened for stays here, or is still on its way here.
+/** The node that gets the next tab; nothing if each has its own. @param {Tabraft.Lab} lab @param {Tabraft.Status} status */
+const nextToMove = (lab, status) => {
+  // The node that a tab was opened for stays there, or is still on its way there.
   const own = Number(new URLSearchParams(location.search).get("host"));
-  const followers = sharing(status).filter(({ id }) => id !== status.leader);
-  const ids = idsOf([...homeless(status), ...followers]);
-  return ids.find((id) => id !== own) ?? ids[0];
+  if (nodeOf(status, own)?.here) lab.homes = { ...lab.homes, [own]: nodeOf(status, own).tab };
+  /** @param {Tabraft.NodeStatus} node */
+  const rank = ({ id, tab }) => (id === own || lab.homes?.[id] === tab ? 2 : Number(id === status.leader));
+  const nodes = [...homeless(status), ...sharing(status)];
+  // Its arrival will leave the other node of its tab alone.
+  const isComing = sharing(status).length === 2 && sharing(status).some(({ id, here }) => id === own && !here);
+  return isComing && nodes.length === 2 ? own : nodes.sort((a, b) => rank(a) - rank(b))[0]?.id;
 };
+
+/** The address of a tab for this node. @param {number} id */
+const addressOf = (id) => {
+  const url = new URL(location.href);
+  url.searchParams.set("host", `${id}`);
+  url.searchParams.delete("experiment");
+  return url.href;
+};
+
+/** The tab that this one has last asked for. @type {{ id: number, words: string, isOver?: boolean } | undefined} */
+let opening;
+
+/** Nodes without a tab are what these steps are about. */
+const TABS_MAY_END = working({ down: (_, node) => node.state !== "paused" && !isLost(node) });
 
 /** @type {Tabraft.Step} */
 const spread = {
   title: "Give each node a tab",
+  needs: TABS_MAY_END,
   ask: "Open tabs until each node has its own.",
   button: "Open a tab",
   goesOn: true,
   at: ({ moving }) => (moving ? `map-node-${moving}` : ""),
   why: "Each tab is now like a server: it can fail alone.",
   before: async (lab) => {
-    lab.moving = nextToMove(await lab.status());
+    lab.led = opening = undefined;
+    lab.moving = nextToMove(lab, await lab.status());
   },
   act: async (lab, { byItself }) => {
     if (byItself) {
-      for (let id; (id = nextToMove(await lab.status())); ) await tabraft.openTab(id);
-    } else if (lab.moving) {
-      // The person can allow pop-ups and press again.
-      lab.refused = await tabraft.openTab(lab.moving).then(
-        () => undefined,
-        ({ code, message }) => ({ id: lab.moving, words: code === "POPUP_BLOCKED" ? "No tab opened. Allow pop-ups, then try again." : message }),
+      for (let id; (id = nextToMove(lab, await lab.status())); ) await tabraft.openTab(id);
+    } else if (lab.moving && (opening?.id !== lab.moving || opening?.isOver)) {
+      // Browsers don't tell whether they have blocked it, so the link is offered at once.
+      const id = lab.moving;
+      const mine = (opening = { id, words: `If no tab opens, allow pop-ups or open ${addressOf(id)}` });
+      tabraft.openTab(id).then(
+        () => opening === mine && (opening = undefined),
+        async ({ code, message }) => {
+          Object.assign(mine, { words: message, isOver: true });
+          if (code === "TIMEOUT") lab.homes = { ...lab.homes, [id]: nodeOf(await tabraft.status(), id)?.tab };
+        },
       );
     }
   },
   seen: (lab, status) => {
-    lab.moving = nextToMove(status);
+    lab.moving = nextToMove(lab, status);
     lab.size = members(status).length;
     return !lab.moving && leaderOf(status) && `${lab.size} nodes run in ${lab.size} tabs.`;
   },
-  wait: ({ moving, refused }, status) => {
-    if (refused && refused.id === moving) return refused.words;
+  wait: ({ moving }, status) => {
+    if (opening && opening.id === moving) return opening.words;
     if (sharing(status).length) return `${capitalized(list(idsOf(sharing(status))))} share a tab.`;
-    return moving ? `Node ${moving} has no tab yet.` : "There is no leader yet.";
+    return moving ? `Node ${moving} runs in no tab.` : "There is no leader yet.";
   },
 };
 
-/** The node that has led during this step and is gone now, with its term. @param {Tabraft.Lab} lab @param {Tabraft.Status} status */
-const closed = ({ led }, status) => {
-  const gone = homeless(status).find(({ id }) => id in led);
-  return gone && { id: gone.id, term: led[gone.id] };
+/** The last leader of this step with its term, if it is gone. @param {Tabraft.Lab} lab @param {Tabraft.Status} status */
+const closed = ({ led }, status) => homeless(status).some(({ id }) => id === led?.id) && led;
+
+/** @param {Tabraft.Status} status */
+const hasMajority = (status) => members(status).filter(({ state }) => state === "running").length >= status.quorum;
+
+/** Closing the leader's tab must end the leader, and leave a majority. @type {Tabraft.Need} */
+const ownTabs = (lab, status) => {
+  if (closed(lab, status) && hasMajority(status)) return;
+  const other = homeless(status).find(({ id }) => id !== lab.led?.id);
+  if (other) return { words: `Node ${other.id} has ended, and the experiment needs it.`, back: 1 };
+  // The tab of a node that hasn't reported yet isn't known.
+  return Boolean(sharing(status)[0]?.tab) && { words: "The nodes no longer have a tab each.", back: 1 };
 };
 
 /** @type {Tabraft.Step} */
 const close = {
   title: "Close the leader's tab",
+  needs: [...TABS_MAY_END, ownTabs],
   ask: "Press × on the leader's tab, or close it in your browser.",
   at: (lab, status) => (closed(lab, status) ? "" : `close-tab-${status.leader}`),
   why: "A majority had stored your write. The nodes that are left elected a leader that has it.",
   terms: ["majority"],
   before: async (lab) => {
     const { id, term } = await lab.leader();
-    lab.led = { [id]: term };
+    lab.led = { id, term };
   },
   act: async (lab, { canMove }) => {
     let leader = await lab.leader();
+    if (closed(lab, await lab.status())) return;
     // Otherwise the experiment would end with this tab.
     if (leader.here && !canMove) {
       await tabraft.transferLeader(followersOf(await lab.status())[0].id);
       leader = await lab.until("the leader stays in this tab", (status) => !leaderOf(status)?.here && leaderOf(status));
     }
-    lab.led[leader.id] = leader.term;
+    lab.led = { id: leader.id, term: leader.term };
     await lab.keep();
     await tabraft.closeTab(leader.id);
   },
-  broken: (lab, status) => closed(lab, status) && noMajority(lab, status),
   seen: async (lab, status) => {
     const [leader, old] = [leaderOf(status), closed(lab, status)];
     if (!leader) return;
     if (!old) {
       // The leader may change before its tab is closed.
-      lab.led[leader.id] = leader.term;
+      lab.led = { id: leader.id, term: leader.term };
       return;
     }
-    const { key, value } = lab.first;
-    const kept = await tabraft.get(key, { timeoutMs: READ_MS }).catch(() => undefined);
-    if (kept === undefined) return;
+    const kept = await readKey(status, lab.first, 0, { timeoutMs: READ_MS });
     Object.assign(lab, { old, kept, next: { id: leader.id, term: leader.term } });
-    const now = kept === null ? "gone" : `${kept === value ? "still" : "now"} “${kept}”`;
-    return `Node ${leader.id} took over, and “${key}” is ${now}.`;
+    return `Node ${leader.id} took over, and ${kept.words}.`;
   },
   wait: (lab, status) => {
-    const [leader, old, [other]] = [nodeOf(status, status.leader), closed(lab, status), homeless(status)];
+    const [leader, old] = [nodeOf(status, status.leader), closed(lab, status)];
     if (old) return `Node ${old.id} is gone. The others elect a leader.`;
-    if (other) return `Node ${other.id} wasn't the leader. Click it, then press Open tab.`;
     return leader ? `Node ${leader.id} leads, and runs in ${leader.here ? "this" : "another"} tab.` : "There is no leader yet.";
   },
 };
@@ -142,7 +175,7 @@ export const closeTab = {
     close,
     {
       ...again,
-      broken: noMajority,
+      needs: working({ down: ended("old") }),
       seen: (lab, status) => {
         lab.running = members(status).length - homeless(status).length;
         return again.seen?.(lab, status);
@@ -155,14 +188,10 @@ export const closeTab = {
       seen: `Node ${old.id} led in term ${old.term}, then node ${next.id} in term ${next.term}.`,
       holds: next.id !== old.id && next.term > old.term,
     },
-    {
-      theory: "No acknowledged write is lost.",
-      seen: kept === null ? `“${first.key}” was gone.` : `“${first.key}” was ${kept === first.value ? "still" : "changed to"} “${kept}”.`,
-      holds: kept === first.value,
-    },
+    nothingLost(kept),
     {
       theory: "A majority is enough to write.",
-      seen: `${running} of ${size} nodes committed entry ${second.index}.`,
+      seen: `Entry ${second.index} was committed, and ${running} of ${size} nodes ran.`,
       holds: second.index > first.index && 2 * running > size,
     },
   ],

@@ -1,17 +1,18 @@
-//! Experiments in which the user doesn't do what a step asks. They end, say why, and don't claim anything
-//! that didn't happen.
+//! Experiments in which the user doesn't do what a step asks. They say so, lead back, and don't claim
+//! anything that didn't happen.
 
 use tabraft_browser_tests::prelude::*;
 
+use crate::close_tab::open_tab;
 use crate::experiments::choose;
-use crate::guided::{begin, cut_off, done};
+use crate::guided::{begin, cut_off, done, holds};
 
 pub async fn experiments_gone_astray(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "").await?;
     not_begun(&tab).await?;
     woken_too_early(&tab).await?;
-    crashed_not_cut_off(&tab).await?;
-    cut_off_no_more(&tab).await?;
+    crashed_and_healed(&tab).await?;
+    lost_write_is_noticed(&tab).await?;
     ended_while_a_node_stops(&tab).await
 }
 
@@ -38,10 +39,17 @@ async fn woken_too_early(tab: &Tab) -> Result<()> {
     tab.press(&format!("pause-{old}")).await?;
     done(tab, 1).await?;
     tab.press(&format!("resume-{old}")).await?;
-    ends(tab, &format!("Node {old} was woken before")).await
+    tab.says_all("guide-now", &["was woken before", "Back to step 2"])
+        .await?;
+    help_with(tab, 1..3).await?;
+    // The old value is the right answer now.
+    tab.put("greeting", "hello").await?;
+    help_with(tab, 3..4).await?;
+    holds(tab).await.map(drop)
 }
 
-async fn crashed_not_cut_off(tab: &Tab) -> Result<()> {
+/// The leader is crashed in place of being cut off, the next one is connected too early, and the key is deleted.
+async fn crashed_and_healed(tab: &Tab) -> Result<()> {
     begin(tab, "stale-leader").await?;
     tab.says("guide-now", "No key written").await?;
     tab.press("put").await?;
@@ -49,20 +57,116 @@ async fn crashed_not_cut_off(tab: &Tab) -> Result<()> {
     let old = tab.status().await?.leader;
     tab.says("guide-now", "is not cut off").await?;
     tab.press(&format!("crash-{old}")).await?;
-    ends(tab, &format!("Node {old} does not run on")).await
+    tab.says("guide-now", &format!("This step needs node {old}"))
+        .await?;
+    help_with(tab, 1..2).await?;
+    tab.press("heal").await?;
+    tab.says_all("guide-now", &["was connected again", "is not cut off"])
+        .await?;
+    cut_off(tab, tab.status().await?.leader).await?;
+    done(tab, 1).await?;
+    help_with(tab, 2..3).await?;
+    tab.call("delete", json!(["greeting"])).await?;
+    tab.press("next-it").await?;
+    done(tab, 3).await?;
+    help_with(tab, 4..5).await?;
+    let rows = holds(tab).await?;
+    ensure!(rows[2].1.contains("stays deleted"), "{rows:?}");
+    Ok(())
 }
 
-async fn cut_off_no_more(tab: &Tab) -> Result<()> {
-    begin(tab, "stale-leader").await?;
+async fn help_with(tab: &Tab, steps: std::ops::Range<usize>) -> Result<()> {
+    for n in steps {
+        tab.press("help-it").await?;
+        done(tab, n).await?;
+    }
+    Ok(())
+}
+
+/// Of all answers that a read could give, only the result of the committed writes is called right.
+async fn lost_write_is_noticed(tab: &Tab) -> Result<()> {
+    let judge = "
+        const { putsOf, readKey } = await import(new URL('experiments/keys.js', document.baseURI));
+        const { index } = await tabraft.put('k', 'first');
+        const [put] = await putsOf((await tabraft.status()).leader, index - 1, index);
+        const { get } = tabraft;
+        const long = 'ü”'.repeat(100);
+        const accepted = [];
+        for (const write of [() => {}, () => tabraft.put('k', long), () => tabraft.delete('k')]) {
+            await write();
+            for (const [name, answer] of Object.entries({ first: 'first', long, none: null })) {
+                tabraft.get = async () => answer;
+                if ((await readKey(await tabraft.status(), put, 0)).isRight) accepted.push(name);
+            }
+        }
+        tabraft.get = get;
+        return accepted";
+    let accepted: Vec<String> = tab.query(judge).await?;
+    ensure!(accepted == ["first", "long", "none"], "{accepted:?}");
+    Ok(())
+}
+
+/// In the first experiment, a pop-up is blocked, the key is written again, and the wrong tab is closed.
+pub async fn wrong_tab_closed(case: &Case) -> Result<()> {
+    let first = case.open_healthy(3, "").await?;
+    first.press("guide-me").await?;
+    first.says("guide-now", "No key written").await?;
+    first.press("put").await?;
+    done(&first, 0).await?;
+    first.says("guide-now", "share a tab").await?;
+    first.execute("window.open = () => null").await?;
+    first.press("next-it").await?;
+    let link = "document.querySelector('.missing a')?.href";
+    first.until(&format!("!!{link}")).await?;
+    let url: String = first.query(&format!("return {link}")).await?;
+    let second = case.open_at(&url).await?;
+    let third = open_tab(case, &second).await?;
+    third.says("guide-now", "leads, and runs in").await?;
+    first.put("greeting", "again").await?;
+    second.close().await?;
+    third.says("guide-now", "Back to step 2").await?;
+    let last = open_tab(case, &third).await?;
+    last.says("guide-now", "leads, and runs in").await?;
+    // The first tab is the only one that is no longer needed.
+    let status = last.status().await?;
+    let own = status.nodes.iter().find(|node| node.tab == "A");
+    let own = own.context("the first tab has no node")?.id;
+    if status.leader != own {
+        last.call("transferLeader", json!([own])).await?;
+    }
+    help_with(&last, 2..4).await?;
+    let rows = holds(&last).await?;
+    ensure!(rows[1].1.contains("is “again”, as entry"), "{rows:?}");
+    third
+        .says("experiment-told", "has ended in another tab")
+        .await
+        .map(drop)
+}
+
+/// On a touch screen, the first button needs no other tab, and the guide's main button keeps its place.
+pub async fn first_button_on_a_phone(case: &Case) -> Result<()> {
+    let tab = Tab::open_blank(&case.browser).await?;
+    tab.on_screen(Screen::new(390, 700, false)).await?;
+    tab.cdp(
+        "Emulation.setTouchEmulationEnabled",
+        json!({ "enabled": true }),
+    )
+    .await?;
+    tab.go_to(&case.url("main", "")).await?;
+    tab.healthy(3).await?;
+    tab.says("guide-me", "Crash the leader").await?;
+    tab.press("guide-me").await?;
+    let top = "return document.querySelector('.guide .main').getBoundingClientRect().top";
     tab.says("guide-now", "No key written").await?;
+    let asking: f64 = tab.query(top).await?;
     tab.press("put").await?;
-    done(tab, 0).await?;
-    let old = tab.status().await?.leader;
-    tab.says("guide-now", "is not cut off").await?;
-    cut_off(tab, old).await?;
-    done(tab, 1).await?;
-    tab.press("heal").await?;
-    ends(tab, &format!("Node {old} is connected again.")).await
+    tab.says("guide-now", "Why? ").await?;
+    let explaining: f64 = tab.query(top).await?;
+    ensure!(
+        (asking - explaining).abs() < 1.0,
+        "it moved from {asking} to {explaining}"
+    );
+    Ok(())
 }
 
 /// Actions of the user from just before the experiment ends are undone, too.
@@ -82,13 +186,6 @@ async fn ended_while_a_node_stops(tab: &Tab) -> Result<()> {
     ensure!(wrong.is_none(), "{wrong:?}");
     tab.agreement(3).await?;
     tab.until("globalThis.ended === 'Stopped'").await
-}
-
-/// Waits until the experiment ends with this sentence. It must show no findings, and restore the cluster.
-async fn ends(tab: &Tab, sentence: &str) -> Result<()> {
-    tab.says("experiment-told", sentence).await?;
-    ensure!(!tab.has("findings").await?, "it shows findings");
-    tab.agreement(3).await.map(drop)
 }
 
 /// The user chooses another experiment while one is running, either by hand or automatically. The first one
@@ -166,11 +263,7 @@ pub async fn experiment_cut_short(case: &Case) -> Result<()> {
 
 async fn take_two_steps(tab: &Tab) -> Result<()> {
     begin(tab, "far-behind").await?;
-    for n in 0..2 {
-        tab.press("help-it").await?;
-        done(tab, n).await?;
-    }
-    Ok(())
+    help_with(tab, 0..2).await
 }
 
 async fn undone(tab: &Tab, before: &Value) -> Result<()> {

@@ -124,7 +124,7 @@ pub async fn close_the_leaders_tab(case: &Case) -> Result<()> {
     .await
 }
 
-async fn open_tab(case: &Case, tab: &Tab) -> Result<Tab> {
+pub async fn open_tab(case: &Case, tab: &Tab) -> Result<Tab> {
     tab.says("next-it", "Open a tab").await?;
     let before = case.browser.windows().await?;
     tab.press("next-it").await?;

@@ -74,6 +74,7 @@ async fn step_by_step(tab: &Tab, it: &Listed, problems: &mut Vec<String>) -> Res
             let look = "const button = (id) => document.querySelector(`[data-testid=${id}]`);
                 const free = (id) => button(id) && button(id).ariaDisabled !== 'true';
                 const text = document.querySelector('.lesson .page').innerText;
+                if (text.includes('The page is doing it.')) return ['', text];
                 return [['let-me', 'next-experiment', 'next-it', 'help-it'].find(free) ?? '', text]";
             let (waits, text): (String, String) = tab.query(look).await?;
             let is_same = text == before || waits == "help-it" && waits == pressed;

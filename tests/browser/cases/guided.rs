@@ -172,7 +172,7 @@ async fn reads(tab: &Tab, n: usize, state: &str, words: &str) -> Result<()> {
 }
 
 /// Returns the results, all of which must hold.
-async fn holds(tab: &Tab) -> Result<Vec<Row>> {
+pub async fn holds(tab: &Tab) -> Result<Vec<Row>> {
     let rows = outcome(tab).await?;
     let so = |(_, _, word): &Row| word.contains("✓");
     ensure!(rows.iter().all(so), "{rows:?}");

@@ -151,6 +151,8 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, snapshots::configure_live),
     entry!(CHROMIUM, guided::experiments_by_hand),
     entry!(CHROMIUM, astray::experiments_gone_astray),
+    entry!(CHROMIUM, astray::wrong_tab_closed),
+    entry!(CHROMIUM, astray::first_button_on_a_phone),
     entry!(CHROMIUM, astray::another_experiment),
     entry!(CHROMIUM of BOTH, astray::experiment_cut_short),
     entry!(CHROMIUM, experiments::experiments_of_ones_own),

@@ -11,6 +11,9 @@ use model::{ApiError, Code};
 /// The event that the library sends when it has changed.
 pub const CHANGED: &str = "tabraftexperiments";
 
+/// `Tabraft.Tell` in `www/tabraft.d.ts`.
+type Tell = dyn FnMut(usize, String, String, Option<String>, JsValue);
+
 #[wasm_bindgen]
 extern "C" {
     #[wasm_bindgen(js_namespace = tabraftExperiments, js_name = list, catch)]
@@ -20,7 +23,7 @@ extern "C" {
     fn run_it(
         id: &str,
         by_itself: bool,
-        tell: &Closure<dyn FnMut(usize, String, String, Option<String>)>,
+        tell: &Closure<Tell>,
         paced: bool,
     ) -> Result<Promise, JsValue>;
 
@@ -35,6 +38,9 @@ extern "C" {
 
     #[wasm_bindgen(js_namespace = tabraftExperiments, js_name = waiting, catch)]
     fn waiting_it() -> Result<Option<String>, JsValue>;
+
+    #[wasm_bindgen(js_namespace = tabraftExperiments, js_name = ongoing, catch)]
+    fn ongoing_it() -> Result<Option<String>, JsValue>;
 
     #[wasm_bindgen(js_namespace = tabraftExperiments, js_name = cutShort, catch)]
     fn cut_short_it() -> Result<Option<String>, JsValue>;
@@ -76,10 +82,21 @@ pub struct Step {
 /// The progress of a running step.
 #[derive(Clone, Debug)]
 pub enum News {
-    /// What is still missing, and the test ids of what the step refers to.
-    Now { missing: String, at: String },
-    /// What was observed, and why it happened.
-    Done { seen: String, why: String },
+    /// What is still missing, and the test ids of what the step refers to. `notice` says why the
+    /// run went back, and `is_detour` that the cluster must be put right first.
+    Now {
+        missing: String,
+        at: String,
+        notice: String,
+        is_detour: bool,
+    },
+    /// What was observed, and why it happened. If that was in another tab, `at_ms` says when, in
+    /// milliseconds since the Unix epoch.
+    Done {
+        seen: String,
+        why: String,
+        at_ms: Option<f64>,
+    },
 }
 
 /// Who performs a step when a user goes through an experiment by hand.
@@ -123,20 +140,27 @@ pub async fn run(
     by_itself: bool,
     mut tell: impl FnMut(usize, News) + 'static,
 ) -> Result<Vec<Finding>, ApiError> {
-    let tell = Closure::new(move |step, state: String, words, more: Option<String>| {
-        let more = more.unwrap_or_default();
-        let news = match state.as_str() {
-            "done" => News::Done {
-                seen: words,
-                why: more,
-            },
-            _ => News::Now {
-                missing: words,
-                at: more,
-            },
-        };
-        tell(step, news);
-    });
+    let tell = Closure::new(
+        move |step, state: String, words, more: Option<String>, details: JsValue| {
+            let detail =
+                |name: &str| js_sys::Reflect::get(&details, &name.into()).unwrap_or_default();
+            let more = more.unwrap_or_default();
+            let news = match state.as_str() {
+                "done" => News::Done {
+                    seen: words,
+                    why: more,
+                    at_ms: detail("atMs").as_f64(),
+                },
+                _ => News::Now {
+                    missing: words,
+                    at: more,
+                    notice: detail("notice").as_string().unwrap_or_default(),
+                    is_detour: detail("isDetour").is_truthy(),
+                },
+            };
+            tell(step, news);
+        },
+    );
     let running = run_it(id, by_itself, &tell, !by_itself).map_err(|error| failed(&error))?;
     let found = JsFuture::from(running).await;
     let found = found.map_err(|error| failed(&error))?;
@@ -181,6 +205,11 @@ pub fn cut_short() -> Option<String> {
 /// The experiment that another tab has begun, and that this one should continue.
 pub fn waiting() -> Option<String> {
     waiting_it().ok().flatten()
+}
+
+/// The experiment that is under way in any tab, if it can move between them.
+pub fn ongoing() -> Option<String> {
+    ongoing_it().ok().flatten()
 }
 
 fn failed(error: &JsValue) -> ApiError {

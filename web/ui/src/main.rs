@@ -142,7 +142,7 @@ fn App(client: Client) -> impl IntoView {
     let shortcuts = Shortcuts::new(shown, tools, draws_all);
     let selection = EntrySelection::new(client, shown);
     let time = View::new(player, live);
-    let replay = Replay::new(client, live, player, guide, tools);
+    let replay = Replay::new(client, live, player, guide, tools, selected);
     let details = RwSignal::new(false);
     // On a phone, the diagram and the logs share a place.
     let has_diagram = RwSignal::new(false);

@@ -8,6 +8,7 @@ use std::time::Duration;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
+use crate::controls::selected::Selected;
 use crate::guide::GuideState;
 use crate::live::{Client, Live};
 use crate::parts::program::is_whole;
@@ -45,6 +46,7 @@ pub struct Replay {
     guide: GuideState,
     /// Whether the tools cover the logs and the diagram.
     tools: RwSignal<bool>,
+    selected: Selected,
     latest: RwSignal<Option<Tape>>,
     /// The one that is shown, and the place of the scene.
     shown: RwSignal<Option<(Tape, usize)>>,
@@ -70,6 +72,7 @@ impl Replay {
         player: Player,
         guide: GuideState,
         tools: RwSignal<bool>,
+        selected: Selected,
     ) -> Self {
         let replay = Self {
             client,
@@ -77,6 +80,7 @@ impl Replay {
             player,
             guide,
             tools,
+            selected,
             latest: RwSignal::new(None),
             shown: RwSignal::new(None),
             runs: RwSignal::new(false),
@@ -97,7 +101,8 @@ impl Replay {
             }
         });
         Effect::new(move |_| {
-            if guide.asks.get() {
+            // A menu acts on the present, so people must see that before they choose.
+            if guide.asks.get() || selected.get().is_some() {
                 replay.end();
             }
         });
@@ -226,7 +231,7 @@ impl Replay {
         let is_for_all = what == What::Election && self.client.cluster().room().is_some();
         let is_taught = self.guide.experiment.with_untracked(Option::is_some);
         let is_expected = (is_first || is_for_all || is_taught) && REPLAYS.is_on().unwrap_or(true);
-        let is_free = untrack(|| !self.player.shown.is_past())
+        let is_free = untrack(|| !self.player.shown.is_past() && self.selected.get().is_none())
             && !live.busy.get_untracked()
             && !self.guide.asks.get_untracked()
             && !self.tools.get_untracked()

@@ -14,22 +14,28 @@ pub struct Done {
     /// What was observed, and why it happened.
     pub seen: String,
     pub why: String,
-    /// When it was completed and the nodes had reported that, in milliseconds since the Unix epoch.
+    /// When it was completed, in milliseconds since the Unix epoch.
     pub at_ms: f64,
 }
 
 /// The current step.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Now {
     pub step: usize,
     pub missing: String,
     /// The test ids of what it refers to.
     pub at: String,
+    /// Why the run has come back to this step, or what has failed in it. May be empty.
+    pub notice: String,
+    /// Whether `missing` is something that must be put right before the step can be taken.
+    pub is_detour: bool,
 }
 
 impl Progress {
-    /// Notes that a step has begun, or lacks something else now.
+    /// Notes that a step has begun, or lacks something else now. If it is an earlier one, the later
+    /// ones must be taken again.
     pub fn wait(&mut self, now: Now) {
+        self.done.truncate(now.step);
         self.now = Some(now);
     }
 
@@ -57,6 +63,7 @@ mod tests {
             step,
             missing: missing.to_owned(),
             at: "put".to_owned(),
+            ..Now::default()
         };
         progress.wait(now(0, "Nothing was put yet."));
         assert_eq!(progress.step(), 0);
@@ -69,6 +76,8 @@ mod tests {
         assert_eq!((progress.step(), progress.now.is_none()), (0, true));
         progress.wait(now(1, ""));
         assert_eq!((progress.step(), progress.done.len()), (1, 1));
+        progress.wait(now(0, ""));
+        assert_eq!((progress.step(), progress.done.len()), (0, 0));
     }
 }
 

@@ -29,6 +29,7 @@ use leptos::prelude::*;
 
 use crate::live::{Client, Live};
 use crate::parts::action::ActionStatus;
+use client::page::address::for_host;
 use model::{ApiError, FaultyLink, LinkFault};
 use view_model::map::ways::Ways;
 use view_model::nodes::allowed_verbs::AllowedVerbs;
@@ -112,12 +113,19 @@ impl Controls {
 }
 
 impl NodeControls {
-    async fn run(self, verb: Verb) -> Result<String, ApiError> {
-        verb::run(verb, self.controls.client.cluster(), self.id).await
+    async fn run(self, verb: Verb, action: ActionStatus) -> Result<String, ApiError> {
+        let cluster = self.controls.client.cluster();
+        if verb == Verb::OpenTab
+            && let Ok(url) = for_host(&cluster.page.name, self.id)
+        {
+            // Browsers don't tell whether they have blocked it.
+            action.advise(format!("If no tab opens, allow pop-ups or open {url}"));
+        }
+        verb::run(verb, cluster, self.id).await
     }
 
     /// Runs a verb, and shows the result at `action`.
     fn order(self, action: ActionStatus, verb: Verb) {
-        action.run(async move { Ok(action.about_node(self.id, self.run(verb).await?)) });
+        action.run(async move { Ok(action.about_node(self.id, self.run(verb, action).await?)) });
     }
 }

@@ -137,7 +137,7 @@ fn VerbItem(node: NodeControls, verb: Signal<Verb>, actions: Actions) -> impl In
         }
         let verb = verb.get_untracked();
         actions.run(async move {
-            let said = node.run(verb).await?;
+            let said = node.run(verb, actions.inside).await?;
             Ok(done(verb, id).unwrap_or(said))
         });
     };

@@ -12,12 +12,16 @@ use crate::controls::Controls;
 use crate::live::{Client, VirtualTime};
 use crate::parts::action::ActionMessage;
 use crate::parts::copy_link::CopyLink;
+use crate::parts::linked_text::linked;
 use crate::parts::visible_text::sentence;
 use crate::shown::player::Player;
 use crate::signal::set_if_changed;
 use client::experiments::{Experiment, Finding, Step, Taker};
 use view_model::guide::{Progress, named_entry};
 use view_model::text::glossary::{meaning, split};
+
+/// Below this speed of simulated time, *Do it for me* speeds it up, as `play` in `lab.js` says.
+const SPEED_MIN: f64 = 0.2;
 
 /// With `begins`, the experiment starts at once.
 #[component]
@@ -46,6 +50,7 @@ pub fn Lesson(
         Phase::Over => "Finished".to_owned(),
         _ => format!("Step {} of {count}", trial.shown() + 1),
     };
+    let is_unrecorded = RwSignal::new(false);
     // Looking at an earlier step, people see the cluster as it was then.
     Effect::new(move |before: Option<Option<usize>>| {
         let again = trial.again.get();
@@ -53,9 +58,12 @@ pub fn Lesson(
             let done = trial.progress.with_untracked(|p| p.done.get(n).cloned());
             done.map(|it| it.at_ms)
         });
+        let first_ms = untrack(|| player.history(|history| history.first_ms()));
+        let then_ms = then_ms.filter(|at_ms| first_ms.is_some_and(|first_ms| first_ms <= *at_ms));
+        is_unrecorded.set(again.is_some() && then_ms.is_none());
         match then_ms {
             Some(at_ms) => player.look_at(at_ms),
-            None if before.flatten().is_some() => player.back_to_now(),
+            None if again.or(before.flatten()).is_some() => player.back_to_now(),
             None => {}
         }
         again
@@ -89,6 +97,13 @@ pub fn Lesson(
     });
     // What a step has shown is told only after its replay.
     let is_held = Memo::new(move |_| phase.get() == Phase::Explains && guide.replays_due.get() > 0);
+    // To act at an exact moment, the page itself goes from one event to the next.
+    let is_stopped = Memo::new(move |_| {
+        let works = phase.get() == Phase::Works;
+        virtual_time.with(|moment| !moment.plays && (!works || moment.step.is_empty()))
+    });
+    let is_stalled =
+        Memo::new(move |_| virtual_time.with(|moment| !moment.plays || moment.speed < SPEED_MIN));
     let about = it.about.clone();
     let steps = it.steps.iter().cloned().enumerate();
     let steps = steps.map(|(n, step)| view! { <StepLine n step trial /> });
@@ -105,8 +120,11 @@ pub fn Lesson(
                 {move || match phase.get() {
                     Phase::Idle => view! { <p>{about.clone()}</p> <ObstacleMessage trial /> }.into_any(),
                     Phase::Over => view! { <Findings trial /> }.into_any(),
-                    _ => view! { <Now guide virtual_time trial is_held /> }.into_any(),
+                    _ => view! { <Now guide is_stopped trial is_held /> }.into_any(),
                 }}
+                <p class="obstacle" data-testid="unrecorded" hidden=move || !is_unrecorded.get()>
+                    "This tab has no record of that moment, so it shows the present."
+                </p>
                 <ActionMessage action=trial.action hook="experiment-told" />
                 <ol class="taken">{steps.collect_view()}</ol>
                 <p class="links" hidden=runs>
@@ -117,7 +135,7 @@ pub fn Lesson(
                     <CopyLink client experiment=guide.experiment action=trial.action hook="share-experiment" explains=true />
                 </p>
             </div>
-            <Buttons guide controls trial next own_cluster is_held />
+            <Buttons guide controls trial next own_cluster is_held is_stalled />
         </div>
     }
 }
@@ -135,7 +153,7 @@ fn ObstacleMessage(trial: Trial) -> impl IntoView {
 #[component]
 fn Now(
     guide: GuideState,
-    virtual_time: VirtualTime,
+    is_stopped: Memo<bool>,
     trial: Trial,
     is_held: Memo<bool>,
 ) -> impl IntoView {
@@ -149,17 +167,16 @@ fn Now(
     let is_done = move || {
         trial.phase.get() == Phase::Explains && !is_held.get() || trial.again.get().is_some()
     };
-    // To act at an exact moment, the page itself goes from one event to the next.
-    let is_stopped = Memo::new(move |_| {
-        let works = trial.phase.get() == Phase::Works;
-        virtual_time.with(|moment| !moment.plays && (!works || moment.step.is_empty()))
-    });
+    let now = move || trial.progress.get().now.unwrap_or_default();
     let missing = move || {
-        if is_stopped.get() {
-            return "Time has stopped. Step, or press Play.".to_owned();
+        if is_stopped.get() && !now().is_detour {
+            "Time has stopped. Step, or press Play.".into_any()
+        } else if step.read().has_button {
+            // The browser may block the tab that it opens.
+            linked(&now().missing)
+        } else {
+            now().missing.into_any()
         }
-        let now = trial.progress.get().now;
-        now.map(|now| now.missing).unwrap_or_default()
     };
     let told = Memo::new(move |_| {
         trial
@@ -198,8 +215,9 @@ fn Now(
         })
     };
     view! {
-        <div data-testid="guide-now" role="status">
+        <div data-testid="guide-now" role="status" class:detour=move || !is_done() && now().is_detour>
             <h3>{move || step.get().title}</h3>
+            <p class="obstacle" hidden=move || is_done() || now().notice.is_empty()>{move || now().notice}</p>
             // The answer stands below it.
             <p class="predict" class:answered=is_done hidden=move || step.with(|it| it.predict.is_empty())>
                 {move || step.get().predict}
@@ -220,12 +238,14 @@ struct StepTexts {
     title: String,
     predict: String,
     words: String,
+    has_button: bool,
     terms: Vec<&'static str>,
 }
 
 impl StepTexts {
     fn new(step: Step) -> Self {
         Self {
+            has_button: !step.button.is_empty(),
             title: step.title,
             predict: step.predict,
             words: if step.taker == Taker::Nobody {
@@ -251,6 +271,7 @@ fn Buttons(
     next: Option<Experiment>,
     own_cluster: NodeRef<html::A>,
     is_held: Memo<bool>,
+    is_stalled: Memo<bool>,
 ) -> impl IntoView {
     let (phase, obstacle) = (trial.phase, trial.obstacle);
     let next = StoredValue::new(next);
@@ -263,7 +284,8 @@ fn Buttons(
             .get(trial.shown())?
             .button
             .clone();
-        (phase.get() == Phase::Asks && !label.is_empty()).then_some(label)
+        let is_detour = trial.progress.read().now.as_ref()?.is_detour;
+        (phase.get() == Phase::Asks && !is_detour && !label.is_empty()).then_some(label)
     });
     // Browsers open only one tab for each press.
     let opens_tabs = trial.experiment.read_value().portable;
@@ -336,12 +358,14 @@ fn Buttons(
     let other_is_off = move || match phase.get() {
         Phase::Idle => may_not() || !is_free(),
         Phase::Over => may_not(),
-        phase => phase != Phase::Asks || trial.again.get().is_some(),
+        Phase::Asks => trial.again.get().is_some(),
+        Phase::Works => !is_stalled.get(),
+        Phase::Announces | Phase::Explains => true,
     };
     let other = move |_| match phase.get_untracked() {
         Phase::Idle | Phase::Over => trial.begin(false),
-        Phase::Asks => trial.help(),
-        _ => {}
+        Phase::Asks | Phase::Works if !untrack(other_is_off) => trial.help(),
+        Phase::Asks | Phase::Works | Phase::Announces | Phase::Explains => {}
     };
     let must_move = |it: &Option<Obstacle>| it.as_ref().is_some_and(|it| it.help == Help::Move);
     view! {

@@ -17,6 +17,7 @@ use self::narrator::Narrator;
 use crate::controls::Controls;
 use crate::live::{Client, VirtualTime};
 use crate::parts::focus::focus_first;
+use crate::parts::input::is_touch_screen;
 use crate::parts::program::Later;
 use crate::shown::Shown;
 use crate::shown::player::Player;
@@ -24,7 +25,7 @@ use crate::signal::set_if_changed;
 use client::experiments::{self, CHANGED, Experiment};
 use view_model::summary::{Badge, Summary};
 
-/// The experiment that the welcome's button starts, and its label: with tabs, and without.
+/// The experiment that the welcome's button starts, and its label: with several tabs, and in one.
 const FIRST: [(&str, &str); 2] = [
     ("close-tab", "Close the leader's tab"),
     ("leader-crash", "Crash the leader"),
@@ -136,7 +137,8 @@ fn after(all: &[Experiment], id: &str) -> Option<Experiment> {
 
 #[component]
 fn Welcome(guide: GuideState, shown: Shown, summary: Memo<Summary>) -> impl IntoView {
-    let (first, label) = FIRST[usize::from(!shown.capabilities.disks)];
+    // Phones and tablets freeze hidden tabs, and with them their nodes.
+    let (first, label) = FIRST[usize::from(!shown.capabilities.disks || is_touch_screen())];
     // In a healthy cluster, the button is the next thing to try.
     let hint = Memo::new(move |_| {
         summary.with(|it| {

@@ -29,7 +29,7 @@ pub fn Narrator(player: Player) -> impl IntoView {
     };
     view! {
         <div class="narrator" hidden=move || scene.with(Option::is_none)>
-            <p class="label">"In slow motion"</p>
+            <p class="label">"What happened, in slow motion"</p>
             <div class="page">
                 <p class="scene" role="status" data-testid="replay">{move || scene.get().map(|it| terms.mark(&it, &TERMS))}</p>
                 {terms.definition()}

@@ -18,15 +18,12 @@ const PATIENCE_MS: u32 = 700;
 /// The same after the user has pressed Start.
 const START_PATIENCE_MS: u32 = 2_000;
 
-/// How long it takes until the page shows all that a step has changed.
-const REPORTED_MS: f64 = 1_000.0;
-
 /// What the run is waiting for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Phase {
     /// It hasn't begun.
     Idle,
-    /// A person has to take the step.
+    /// A person has to take the step, or restore what it needs.
     Asks,
     /// The page has said what it will do, and waits until it may.
     Announces,
@@ -48,6 +45,8 @@ pub struct Trial {
     /// Whether it was told to begin, and this looks for obstacles first.
     pub is_checking: RwSignal<bool>,
     is_busy: RwSignal<bool>,
+    /// Whether another tab has taken the last run over.
+    has_moved: RwSignal<bool>,
     /// Whether a person takes the steps.
     by_hand: RwSignal<bool>,
     pub phase: Memo<Phase>,
@@ -74,6 +73,7 @@ impl Trial {
                 (false, _) if findings.with(Option::is_some) => Phase::Over,
                 (false, _) => Phase::Idle,
                 (true, None) if by_hand && !p.done.is_empty() => Phase::Explains,
+                (true, Some(now)) if by_hand && now.is_detour => Phase::Asks,
                 (true, Some(now)) if by_hand => match taker(now.step) {
                     Taker::Person => Phase::Asks,
                     Taker::Page if now.missing.is_empty() => Phase::Announces,
@@ -96,6 +96,7 @@ impl Trial {
             obstacle,
             is_checking: RwSignal::new(false),
             is_busy,
+            has_moved: RwSignal::new(false),
             by_hand,
             phase,
             again: RwSignal::new(None),
@@ -103,11 +104,18 @@ impl Trial {
         }
     }
 
-    /// Keeps `obstacle` up to date until the guide is closed.
+    /// Keeps `obstacle`, and what is said about another tab, up to date until the guide is closed.
     pub fn watch_for_obstacles(self) {
         let id = self.experiment.with_value(|it| it.id.clone());
         spawn_local(async move {
+            let mut had_ended = false;
             while let Some(phase) = self.phase.try_get_untracked() {
+                let has_ended = self.has_moved.get_untracked() && experiments::ongoing().is_none();
+                if has_ended && !had_ended {
+                    self.action
+                        .say("The experiment has ended in another tab.".to_owned());
+                }
+                had_ended = has_ended;
                 if phase == Phase::Idle {
                     let found = obstacle::find(&id, PATIENCE_MS).await;
                     self.show_obstacle(found);
@@ -126,7 +134,7 @@ impl Trial {
         if before == found {
             return;
         }
-        if found.is_none() {
+        if found.is_none() && !self.has_moved.get_untracked() {
             // It was about what is now over.
             self.action.clear();
         }
@@ -140,6 +148,7 @@ impl Trial {
             return;
         }
         self.is_checking.set(true);
+        self.has_moved.set(false);
         self.action.clear();
         let id = self.experiment.with_value(|it| it.id.clone());
         spawn_local(async move {
@@ -162,9 +171,25 @@ impl Trial {
             let tell = move |step, news| {
                 // The guide may be closed by now.
                 self.progress.try_update(|progress| match news {
-                    News::Now { missing, at } => progress.wait(Now { step, missing, at }),
-                    News::Done { seen, why } => {
-                        let at_ms = clock::cluster_ms() + REPORTED_MS;
+                    News::Now {
+                        missing,
+                        at,
+                        notice,
+                        is_detour,
+                    } => {
+                        if step < progress.done.len() {
+                            self.again.set(None);
+                        }
+                        progress.wait(Now {
+                            step,
+                            missing,
+                            at,
+                            notice,
+                            is_detour,
+                        });
+                    }
+                    News::Done { seen, why, at_ms } => {
+                        let at_ms = at_ms.unwrap_or_else(clock::cluster_ms);
                         progress.complete(step, Done { seen, why, at_ms });
                     }
                 });
@@ -176,12 +201,13 @@ impl Trial {
     }
 
     fn end(self, outcome: Result<Vec<Finding>, ApiError>) {
+        let is_stopped = matches!(&outcome, Err(error) if error.code == Code::Stopped);
         let findings = match outcome {
             Ok(findings) => {
                 self.action.say(verdict(&findings).to_owned());
                 Some(findings)
             }
-            Err(error) if error.code == Code::Stopped => {
+            Err(error) if is_stopped => {
                 self.action.say(error.message);
                 None
             }
@@ -191,6 +217,8 @@ impl Trial {
             }
         };
         self.progress.try_update(|progress| progress.now = None);
+        self.has_moved
+            .try_set(is_stopped && experiments::ongoing().is_some());
         self.findings.try_set(findings);
         self.again.try_set(None);
     }

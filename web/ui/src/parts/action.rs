@@ -44,7 +44,8 @@ const TOLD_FOR: Duration = Duration::from_secs(8);
 #[derive(Clone, Debug, PartialEq)]
 enum Outcome {
     Nothing,
-    Waiting,
+    /// With what to do if nothing happens. That may be empty.
+    Waiting(String),
     Done(Said),
     Failed(ApiError),
 }
@@ -133,7 +134,7 @@ impl ActionStatus {
         action: impl Future<Output = Result<S, ApiError>> + 'static,
     ) {
         let mine = self.next();
-        self.tell(mine, Outcome::Waiting);
+        self.tell(mine, Outcome::Waiting(String::new()));
         spawn_local(async move {
             let outcome = match action.await {
                 Ok(said) => Outcome::Done(said.into()),
@@ -141,6 +142,11 @@ impl ActionStatus {
             };
             self.tell(mine, outcome);
         });
+    }
+
+    /// Says what to do if the running action has no effect.
+    pub fn advise(self, advice: String) {
+        self.tell(self.taken.try_get_value(), Outcome::Waiting(advice));
     }
 
     /// Shows a sentence without calling the cluster.
@@ -210,7 +216,7 @@ pub fn ActionMessage(action: ActionStatus, #[prop(optional)] hook: &'static str)
         <p class=class role="status" data-testid=(!hook.is_empty()).then_some(hook)>
             {move || match outcome.get() {
                 Outcome::Nothing => ().into_any(),
-                Outcome::Waiting => "Waiting…".into_any(),
+                Outcome::Waiting(advice) => linked(format!("Waiting… {advice}").trim_end()),
                 Outcome::Done(Said { sentence, link, .. }) => {
                     // Opens a new tab, because leaving this one would end the nodes that it hosts.
                     let link = link.map(|(words, to)| {

@@ -24,3 +24,9 @@ pub fn capture_pointer(element: Option<impl AsRef<Element>>, event: &PointerEven
         leptos::logging::warn!("the pointer was not captured: {error:?}");
     }
 }
+
+/// Whether a finger is the main pointer.
+pub fn is_touch_screen() -> bool {
+    let query = leptos::prelude::window().match_media("(pointer: coarse)");
+    query.ok().flatten().is_some_and(|query| query.matches())
+}

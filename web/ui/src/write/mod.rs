@@ -14,6 +14,7 @@ use crate::controls::read_target::{Choice, ReplicaChooser, word};
 use crate::live::Client;
 use crate::parts::action::{ActionMessage, ActionStatus, Said};
 use crate::parts::focus::focus;
+use crate::parts::input::is_touch_screen;
 use crate::parts::program::Later;
 use crate::replay::Replay;
 use crate::shown::Shown;
@@ -28,7 +29,6 @@ const VALUE_SHOWN: usize = 200;
 /// Not on a touch screen, where a keyboard would cover the page, and not in a frame of another page, which would lose the
 /// focus.
 fn is_first(field: &HtmlInputElement) -> bool {
-    let touch = window().match_media("(pointer: coarse)").ok().flatten();
     let nothing = document()
         .active_element()
         .is_none_or(|it| it.tag_name() == "BODY");
@@ -37,7 +37,7 @@ fn is_first(field: &HtmlInputElement) -> bool {
     let is_in_view = field.offset_width() > 0 && Some(place.bottom()) <= height;
     let around = window().parent().ok().flatten();
     let is_framed = around.is_some_and(|it| JsValue::from(it) != JsValue::from(window()));
-    nothing && !is_framed && !touch.is_some_and(|it| it.matches()) && is_in_view
+    nothing && !is_framed && !is_touch_screen() && is_in_view
 }
 
 /// A value may have several lines, so its field is one for long texts. There, Enter would begin a new line.

@@ -1,0 +1,192 @@
+// What steps need. A need looks at the cluster, and returns what is lacking, if anything: see `needs` in lab.js.
+
+import { checkMajorityHasData, hasEnded, isAsleep, isLost, isSimulated, leaderOf, membersOf, nodeOf } from "./lab.js";
+
+/** @typedef {Tabraft.Need} Need */
+/** @typedef {(lab: Tabraft.Lab, node: Tabraft.NodeStatus, status: Tabraft.Status) => unknown} Exception */
+
+/** @type {(status: Tabraft.Status) => Tabraft.NodeStatus[]} */
+const members = membersOf;
+
+/** @param {Tabraft.Status} status */
+export const memberIds = (status) => members(status).map(({ id }) => id).join();
+
+/** Steps count nodes and remember their ids. @type {Need} */
+const sameMembers = (lab, status) =>
+  lab.memberIds && lab.memberIds !== memberIds(status) && { words: "The members have changed.", back: 0 };
+
+/** All links work, except for those of some nodes. @param {Exception} [cut] @returns {Need} */
+const linksWork = (cut) => async (lab, status) => {
+  const ids = members(status).filter((node) => !cut?.(lab, node, status)).map(({ id }) => id);
+  const faulty = (await tabraft.links()).filter(({ from, to }) => ids.includes(from) && ids.includes(to));
+  if (!faulty.length) return;
+  const words = `This step needs a working link between nodes ${faulty[0].from} and ${faulty[0].to}.`;
+  if (ids.length === members(status).length) return { words: `${words} Press Heal.`, at: "heal", repair: () => tabraft.heal() };
+  return { words, repair: () => Promise.all(faulty.map(({ from, to }) => tabraft.link(from, to))) };
+};
+
+/** All members run, except for some. @param {Exception} [down] @returns {Need} */
+const nodesRun = (down) => (lab, status) => {
+  const asleep = members(status).find(isAsleep);
+  if (asleep) {
+    const tab = asleep.tab ? `Tab ${asleep.tab}` : `The tab of node ${asleep.id}`;
+    return { words: `${tab} seems frozen. Show it, or close it. If your device freezes all hidden tabs, use “The leader crashes” in one tab.` };
+  }
+  const idle = members(status).filter((node) => node.state !== "running" && !down?.(lab, node, status));
+  const lost = idle.find(isLost);
+  if (lost) checkMajorityHasData(status);
+  // Replacing it takes a majority, which later steps may not have.
+  if (lost && lab.memberIds) return { words: `Node ${lost.id} has lost its data.`, back: 0 };
+  const node = idle.find((other) => !isLost(other)) ?? lost;
+  if (!node) return;
+  const { id, state } = node;
+  if (node === lost) {
+    return { words: `Click node ${id}, then press More and Replace.`, at: `more-${id} replace-${id}`, repair: () => tabraft.replace(id) };
+  }
+  const words = `This step needs node ${id}. Click it, then press`;
+  return state === "paused"
+    ? { words: `${words} Resume.`, at: `resume-${id}`, repair: () => tabraft.resume(id) }
+    : { words: `${words} Start.`, at: `start-${id}`, repair: () => tabraft.start(id) };
+};
+
+/** @type {Need} */
+const noLoad = async () =>
+  (await tabraft.loadFigures())?.running && {
+    words: "The load disturbs this step. In Tools, under Load, press Stop.",
+    at: "load-stop",
+    repair: () => tabraft.stopLoad(),
+  };
+
+/** @type {Need} */
+export const aLeader = (_, status) => !leaderOf(status) && { words: "The nodes don't agree on a leader yet.", passes: true };
+
+/**
+ * A cluster in which everything works, except for what the step is about.
+ * @param {object} [except]
+ * @param {Exception} [except.down] The nodes that needn't run.
+ * @param {Exception} [except.cut] The nodes whose links needn't work.
+ * @param {boolean} [except.load] Whether the load may run.
+ * @param {boolean} [except.joins] Whether the members may change. The step then renews `lab.memberIds`.
+ * @returns {Need[]}
+ */
+export const working = ({ down, cut, load, joins } = {}) => [
+  ...(joins ? [] : [sameMembers]),
+  linksWork(cut),
+  nodesRun(down),
+  ...(load ? [] : [noLoad]),
+];
+
+export const HEALTHY = [...working(), aLeader];
+
+/** Node `lab[name]`, if it is down and can start again. @param {string} name @returns {Exception} */
+export const ended = (name) => (lab, node) => node.id === lab[name]?.id && node.state !== "paused" && !isLost(node);
+
+/** As many voters as an experiment is for. @param {Tabraft.Experiment} experiment @returns {Need} */
+export const fits = ({ nodes, orMore }) => (_, status) => {
+  const all = members(status);
+  const words = `The experiment needs ${nodes} nodes, not ${all.length}.`;
+  if (all.length > nodes && !orMore) return { words: `${words} Remove one.`, repair: () => tabraft.removeNode(all[all.length - 1].id) };
+  const id = all.find(({ role }) => role === "learner")?.id;
+  if (id) return { words: `Node ${id} has no vote. Click it, then press More and Promote.`, at: `more-${id} promote-${id}`, repair: () => tabraft.promote(id) };
+  return all.length < nodes && { words: `${words} Add one.`, at: "add-node", repair: () => tabraft.addNode() };
+};
+
+/** The page's labels of the settings that experiments change. @type {Record<string, string>} */
+const LABELS = {
+  snapshotEntries: "Snapshot entries",
+  catchupEntries: "Catch-up entries",
+  salvage: "Salvage",
+  succession: "Succession",
+  revive: "Revive",
+};
+
+/** "Salvage is on, not off"; empty if all are as wanted. @param {object} wanted @param {Record<string, unknown>} now */
+export const wrongSettings = (wanted, now) => {
+  /** @param {unknown} value */
+  const switched = (value) => (value === true ? "on" : value === false ? "off" : value);
+  const wrong = Object.entries(wanted).filter(([name, value]) => now[name] !== value);
+  return wrong.map(([name, value]) => `${LABELS[name] ?? name} is ${switched(now[name])}, not ${switched(value)}`).join("; ");
+};
+
+/** @param {Partial<Tabraft.LiveSettings>} wanted @returns {Need} */
+export const settingsAre = (wanted) => async () => {
+  const wrong = wrongSettings(wanted, await tabraft.settings());
+  if (wrong) return { words: `${wrong}. Change that in Tools, under Settings.`, at: "open-tool-settings", repair: () => tabraft.configure(wanted) };
+};
+
+/** What was seen in a simulated cluster is void once that has gone back in time. @type {Need} */
+export const sameRun = async (lab) => {
+  if (!isSimulated()) return;
+  const { run, ms, violation } = await tabraft.time();
+  if (violation) throw new Error("A safety check has stopped the simulation, so the experiment can't go on.");
+  if (lab.moment && (run !== lab.moment.run || ms < lab.moment.ms)) return { words: "The simulation went to another moment.", back: 0 };
+  lab.moment = { run, ms };
+};
+
+/** Node `lab[name]` leads until the person has done something to it. @param {string} name @param {Exception} isDone @returns {Need} */
+export const leadsUntil = (name, isDone) => async (lab, status) => {
+  const node = lab[name] && nodeOf(status, lab[name].id);
+  if (!node || (node.role === "leader" && node.term === lab[name].term) || (await isDone(lab, node, status))) return;
+  return { words: `Node ${node.id} no longer leads in term ${lab[name].term}.`, back: true };
+};
+
+/** Node `lab[name]` doesn't start again. @param {string} name @param {number | true} back @returns {Need} */
+export const notRestarted = (name, back) => (lab, status) =>
+  lab[name] && nodeOf(status, lab[name].id).epoch > lab[name].epoch && { words: `Node ${lab[name].id} was restarted.`, back };
+
+/** The last event about the faults of a running node's disk. @param {number} id */
+export const diskEvent = async (id) =>
+  (await tabraft.events({})).filter(({ node, code }) => node === id && ["disk", "disk-full", "recovered"].includes(code)).pop();
+
+/** For steps in which the page must act between two events. @type {Need} */
+const disksWork = async (_, status) => {
+  for (const { id } of members(status)) {
+    const event = await diskEvent(id);
+    if (event?.kind === "disk" && !event.text.includes("works")) {
+      return { words: `This step needs a working disk on node ${id}.`, at: `more-${id} mend-disk-${id}`, repair: () => tabraft.disk(id, {}) };
+    }
+  }
+};
+
+/** @type {Need} */
+export const slowTime = async () =>
+  isSimulated() && (await tabraft.time()).speed > 1 && { words: "Time passes too fast for this step.", repair: () => tabraft.time({ speed: 0.2 }) };
+
+/** @param {Need[]} needs @param {Tabraft.Lab} lab @param {Tabraft.Status} status */
+export const firstLack = async (needs, lab, status) => {
+  for (const need of needs) {
+    const lack = await need(lab, status);
+    if (lack) return lack;
+  }
+};
+
+const surroundings = async () => ({ links: JSON.stringify(await tabraft.links()), settings: JSON.stringify(await tabraft.settings()) });
+
+/** Changes the cluster, which must then stay that way: see `arranged`. @param {Tabraft.Lab} lab @param {() => unknown} change */
+export const arrange = async (lab, change) => {
+  await lab.status();
+  await change();
+  lab.arrangement = { ...(await surroundings()), nodes: members(await tabraft.status()) };
+};
+
+/**
+ * The cluster is as `arrange` has left it, and healthy before that. Otherwise the run goes back to step `back`.
+ * @param {number} back
+ * @param {Exception} [down] The nodes that may have ended since.
+ * @returns {Need[]}
+ */
+export const arranged = (back, down) => [
+  sameMembers,
+  noLoad,
+  async (lab, status) => {
+    if (!lab.arrangement) return firstLack([...HEALTHY, disksWork], lab, status);
+    for (const [name, now] of Object.entries(await surroundings())) {
+      if (now !== lab.arrangement[name]) return { words: `The ${name} have changed.`, back };
+    }
+    for (const was of lab.arrangement.nodes) {
+      const node = nodeOf(status, was.id);
+      if (node.epoch > was.epoch) return { words: `Node ${node.id} was restarted.`, back };
+      if (was.state === "running" && hasEnded(status, was) && !down?.(lab, node, status)) return { words: `Node ${node.id} stopped running.`, back };
+    }
+  },
+];

@@ -1,0 +1,140 @@
+// Runs an experiment from its first step to its outcome, and goes back if a step must be taken again.
+
+import { Moved } from "./changes.js";
+import { Astray, Lab, isSetback, isSimulated, obstacle, valueOf } from "./lab.js";
+import { Attempt } from "./step.js";
+
+/** @typedef {import("./changes.js").Turn} Turn */
+
+/** How often a run without a person goes back before it gives up. */
+const SETBACKS_MAX = 3;
+
+/** Waits until an experiment can start, and notes the settings that it will change. @param {Tabraft.Experiment} experiment @param {Lab} lab */
+const prepare = async (experiment, lab) => {
+  const found = await obstacle(experiment, undefined, lab);
+  if (found) throw new Error(found.words);
+  if (!experiment.steps[0]?.needs) await lab.settled();
+  const { settings } = experiment;
+  if (settings) lab.settings = Object.fromEntries(Object.entries(await tabraft.settings()).filter(([name]) => name in settings));
+  await lab.keep();
+};
+
+/** What the steps keep in a lab. @param {object} lab */
+const dataOf = (lab) => Object.fromEntries(Object.entries(lab).filter(([name]) => !["settings", "leaders"].includes(name)));
+
+/**
+ * A lab that keeps its note in `turn`, with the progress that `progressOf` returns. It has what an earlier turn left.
+ * @param {Tabraft.Experiment} experiment @param {AbortSignal} signal @param {Turn} turn @param {() => object | undefined} progressOf
+ */
+const labOf = ({ id, title }, signal, turn, progressOf) => {
+  let kept = "";
+  const lab = new Lab(signal, () => {
+    const leaders = [...lab.leaders].map(([term, ids]) => [term, [...ids]]);
+    const progress = progressOf() && { ...progressOf(), id, data: dataOf(lab), leaders };
+    // Each change of the note wakes the other tabs.
+    const text = JSON.stringify({ title, settings: lab.settings, progress });
+    if (text !== kept) turn.note(JSON.parse((kept = text)));
+  });
+  if (!turn.taken?.progress) return lab;
+  const { settings, progress } = turn.taken;
+  return Object.assign(lab, progress.data, { settings, leaders: new Map(progress.leaders.map(([term, ids]) => [term, new Set(ids)])) });
+};
+
+/**
+ * Runs an experiment, and returns the rows of its outcome.
+ * @param {Tabraft.Experiment} experiment
+ * @param {Tabraft.How & { paced: boolean }} how With `byItself` it takes all steps. Otherwise it waits for a person to
+ *   take each, or to ask for help. With `paced`, the person also decides when the page acts and when the next step
+ *   begins. With `canMove`, other tabs may take it over: see changes.js.
+ * @param {Tabraft.Tell} report Gets a step's number, "now" or "done", a sentence about what is missing or what
+ *   happened, and `at` or `why` of the step.
+ * @param {import("./lab.js").Guidance} guidance
+ * @param {Turn} turn
+ */
+export const run = async (experiment, how, report, guidance, turn) => {
+  const { done = [], isPaused = false, hasBegun = false, notice = "" } = turn.taken?.progress ?? {};
+  const progress = { done, isPaused, hasBegun, notice };
+  let isOffered = Boolean(turn.taken);
+  const lab = labOf(experiment, guidance.signal, turn, () => (isOffered ? progress : undefined));
+  /** @param {Partial<typeof progress>} changes */
+  const advance = (changes) => {
+    Object.assign(progress, changes);
+    return lab.keep();
+  };
+  const stay = () => {
+    if (turn.hasMoved()) throw new Moved();
+  };
+  /** @type {Tabraft.Tell} */
+  const tell = (...what) => {
+    stay();
+    report(...what);
+  };
+  const pauseIfDue = async () => {
+    if (!progress.isPaused) return;
+    await guidance.pause();
+    await advance({ isPaused: false });
+  };
+  /** The lab's data before each step that began in this tab. */
+  const saved = [{}];
+  /** Forgets what was seen from step `to` on. @param {number} to @param {string} reason */
+  const goBack = (to, reason) => {
+    const isEarlier = to < done.length;
+    if (saved[to]) {
+      for (const name of Object.keys(dataOf(lab))) Reflect.deleteProperty(lab, name);
+      Object.assign(lab, saved[to]);
+    }
+    if (to === 0) lab.leaders.clear();
+    if (isEarlier) guidance.wantsHelp = false;
+    done.length = to;
+    return advance({ hasBegun: false, notice: `${reason} ${isEarlier ? `Back to step ${to + 1}.` : "This step begins again."}` });
+  };
+  /** @param {number} n @param {string} seen */
+  const complete = async (n, seen) => {
+    const step = experiment.steps[n];
+    // Asking for help again, after the step was taken, doesn't count for the next one.
+    guidance.wantsHelp = false;
+    const why = valueOf(step.why, lab);
+    done.push([seen, why, Date.now()]);
+    saved[n + 1] = dataOf(lab);
+    await advance({ hasBegun: false, isPaused: how.paced && !step.goesOn, notice: "" });
+    // In slow motion, the picture stays while a person reads about it.
+    const holdsTime = how.paced && step.page && experiment.speed !== undefined && isSimulated();
+    if (holdsTime) await tabraft.time({ plays: false });
+    try {
+      tell(n, "done", seen, why);
+      await pauseIfDue();
+    } finally {
+      if (holdsTime) await tabraft.time({ plays: true });
+    }
+  };
+  if (!turn.taken) {
+    tell(0, "now", "Waiting until all nodes run and have the same data.");
+    await prepare(experiment, lab);
+  }
+  try {
+    if (experiment.settings && !turn.taken) await tabraft.configure(experiment.settings);
+    isOffered = how.canMove;
+    done.forEach(([seen, why, atMs = 0], n) => tell(n, "done", seen, why, { atMs }));
+    await pauseIfDue();
+    for (let setbacks = 0; done.length < experiment.steps.length; ) {
+      const n = done.length;
+      try {
+        await complete(n, (await new Attempt({ experiment, lab, how, guidance, progress, tell }, n).take()) ?? "");
+      } catch (error) {
+        if (!experiment.steps[n].needs || !isSetback(error) || (how.byItself && ++setbacks > SETBACKS_MAX)) throw error;
+        const back = error instanceof Astray ? error.back : undefined;
+        await goBack(typeof back === "number" ? Math.min(back, n) : n, /** @type {Error} */ (error).message);
+      }
+    }
+    return await experiment.outcome(lab);
+  } finally {
+    // However it ended here, the tab that has taken over restores the cluster.
+    stay();
+    isOffered = false;
+    await lab.keep();
+    lab.goOn();
+    if (lab.settings) await tabraft.configure(lab.settings);
+    await experiment.after?.(lab);
+    turn.note();
+  }
+};

@@ -1,0 +1,162 @@
+// Takes one step of an experiment, and leads back to what the step needs whenever that is lacking.
+
+import { Astray, EVERY_MS, PATIENCE_MS, clock, guards, isSetback, sleep, valueOf } from "./lab.js";
+import { HEALTHY, firstLack, fits, memberIds, sameRun, settingsAre } from "./needs.js";
+
+/** How often a repair may fail before the page gives up. */
+const REPAIRS_MAX = 4;
+/** Reports of one change arrive one by one. So the guide looks again after this time before it speaks of a lack. */
+const SECOND_LOOK_MS = 150;
+
+/**
+ * @typedef {object} Run What all steps of a run share.
+ * @property {Tabraft.Experiment} experiment
+ * @property {Tabraft.Lab} lab
+ * @property {Tabraft.How & { paced: boolean }} how
+ * @property {import("./lab.js").Guidance} guidance
+ * @property {{ hasBegun: boolean, notice: string }} progress
+ * @property {Tabraft.Tell} tell
+ */
+
+export class Attempt {
+  #run;
+  #step;
+  #number;
+  #told = "";
+  #isLacking = true;
+
+  /** @param {Run} run @param {number} number */
+  constructor(run, number) {
+    this.#run = run;
+    this.#number = number;
+    this.#step = run.experiment.steps[number];
+  }
+
+  /** Returns what was seen. Throws `Astray` if this step or an earlier one must be taken again. */
+  async take() {
+    const { lab, guidance, progress } = this.#run;
+    const step = this.#step;
+    guidance.wantsNext = false;
+    this.#say("");
+    guards.set(lab, async (/** @type {Tabraft.Status} */ status) => {
+      const lack = await this.#lack(status);
+      if (lack && !lack.passes) throw new Astray(lack.back === undefined ? "The step was interrupted." : lack.words, lack.back);
+    });
+    try {
+      const status = await this.#meetNeeds();
+      if (step.needs) lab.memberIds ??= memberIds(status);
+      if (!progress.hasBegun) await step.before?.(lab);
+      progress.hasBegun = true;
+      await lab.keep();
+      return await (step.look ? this.#byPage() : this.#byPerson());
+    } finally {
+      guards.delete(lab);
+      guidance.onHelp = undefined;
+    }
+  }
+
+  /** @param {string} words */
+  #say(words, at = "", isDetour = false) {
+    const more = { notice: this.#run.progress.notice, isDetour };
+    const told = JSON.stringify([words, at, more]);
+    if (told !== this.#told) this.#run.tell(this.#number, "now", words, at, more);
+    this.#told = told;
+  }
+
+  /** @param {Tabraft.Status} status */
+  async #lack(status) {
+    const { experiment, lab } = this.#run;
+    if (!this.#step.needs) return;
+    const atFirst = this.#number === 0 && !lab.memberIds ? [...HEALTHY, fits(experiment)] : [];
+    return firstLack([sameRun, settingsAre(experiment.settings ?? {}), ...atFirst, ...this.#step.needs], lab, status);
+  }
+
+  /** Waits until nothing is lacking, and returns the status. Repairs the cluster if the person has asked for help. */
+  async #meetNeeds() {
+    const { lab, how, guidance, progress } = this.#run;
+    const end = how.byItself ? (await clock()) + PATIENCE_MS : Infinity;
+    for (let before, failures = 0; ; await sleep(SECOND_LOOK_MS)) {
+      const status = await lab.status({ isGuarded: false });
+      const lack = await this.#lack(status);
+      this.#isLacking = Boolean(lack);
+      if (!lack) return status;
+      if ((await clock()) > end) throw new Error(lack.words);
+      const isNew = lack.words !== before;
+      before = lack.words;
+      if (isNew) continue;
+      if (lack.back !== undefined) throw new Astray(lack.words, lack.back);
+      if (!lack.repair || !(how.byItself || guidance.wantsHelp)) {
+        this.#say(lack.words, lack.at, !lack.passes);
+        continue;
+      }
+      this.#say("The page restores what this step needs.");
+      before = undefined;
+      try {
+        await lack.repair();
+      } catch (error) {
+        if (!isSetback(error)) throw error;
+        if (++failures < REPAIRS_MAX) continue;
+        if (how.byItself) throw error;
+        progress.notice = /** @type {Error} */ (error).message;
+        guidance.wantsHelp = false;
+      }
+    }
+  }
+
+  async #byPage() {
+    const { lab, how, guidance } = this.#run;
+    const { page, at } = this.#step;
+    for (; ; await sleep(EVERY_MS)) {
+      this.#say("", valueOf(at, lab, await this.#meetNeeds()));
+      guidance.wantsHelp = false;
+      if (!how.paced || !page || guidance.wantsNext) break;
+    }
+    if (how.paced && page) this.#say("The page is doing it.");
+    return this.#confirmed(await this.#step.look?.(lab));
+  }
+
+  /** What was seen counts only if the needs are still met. @template T @param {T} seen */
+  async #confirmed(seen) {
+    if (this.#step.needs) await this.#run.lab.status();
+    return seen;
+  }
+
+  /** Waits until a person has taken the step, or takes it for them. */
+  async #byPerson() {
+    const { lab, how, guidance, progress } = this.#run;
+    const step = this.#step;
+    /** @type {Promise<unknown> | undefined} */
+    let acting;
+    const act = () => (acting ??= (async () => step.act?.(lab, how))());
+    // The loop reports a failure.
+    if (step.button && !how.byItself) guidance.onHelp = () => this.#isLacking || act().catch(() => {});
+    if (how.byItself) await act();
+    const end = how.byItself ? (await clock()) + PATIENCE_MS : Infinity;
+    for (; ; await sleep(EVERY_MS)) {
+      if (how.byItself && (await clock()) > end) throw new Error(`Gave up after ${PATIENCE_MS / 1000} s: the step had no effect.`);
+      const status = await this.#meetNeeds();
+      try {
+        if (!how.byItself && guidance.wantsHelp) {
+          progress.notice = "";
+          if (!step.button) this.#say("The page takes this step.");
+          await act().finally(() => {
+            acting = undefined;
+            // Asking again while the page acts doesn't count.
+            guidance.wantsHelp = false;
+          });
+          continue;
+        }
+        const broken = await step.broken?.(lab, status);
+        if (broken) throw new Error(broken);
+        const seen = await step.seen?.(lab, status);
+        if (seen) return await this.#confirmed(seen);
+        if (how.canMove) await lab.keep();
+        this.#say(step.wait?.(lab, status) || "Not done yet.", valueOf(step.at, lab, status));
+      } catch (error) {
+        if (!step.needs || !isSetback(error) || (error instanceof Astray && error.back !== undefined)) throw error;
+        progress.notice = /** @type {Error} */ (error).message;
+        this.#say("Not done yet.");
+      }
+    }
+  }
+}
