@@ -166,6 +166,12 @@ nemesis: build ## Crash nodes and cut links in a browser for an hour, then check
 	@NEMESIS_SECONDS=$${NEMESIS_SECONDS:-3600} CASE_SECONDS=$$(( $${NEMESIS_SECONDS:-3600} + 900 )) \
 	  $(BROWSER_TESTS) -- nemesis
 
+# A seed often waits, so more of them run at once than other cases do.
+.PHONY: monkey
+monkey: ## Press buttons at random in real tabs, and check what the page says (MONKEY_SEEDS=200, MONKEY_SEED=17: one)
+	@[ -n "$${TABRAFT_DIST:-}" ] || $(MAKE) build
+	@MONKEY_SEEDS=$(or $(MONKEY_SEEDS),$(if $(MONKEY_SEED),1,200)) $(BROWSER_TESTS) -- --jobs 4 monkey
+
 .PHONY: room-nemesis
 room-nemesis: build ## Kill, freeze and cut off five browsers of a room and its server for ten minutes (ROOM_SECONDS, ROOM_SEED)
 	@cargo build --quiet

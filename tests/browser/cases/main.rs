@@ -45,6 +45,7 @@ mod long_run;
 mod losses;
 mod map;
 mod members;
+mod monkey;
 mod nemesis;
 mod one_time;
 mod page_states;
@@ -109,6 +110,7 @@ const MAIN: &[Entry] = &[
 const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, experiments::experiments_run),
     entry!(CHROMIUM of BOTH, experiments::experiments_run_on),
+    entry!(CHROMIUM, monkey::monkey).seeded(monkey::seeds),
     entry!(CHROMIUM, accessible::axe_finds_nothing),
     entry!(CHROMIUM of ALL, room::room_lesson),
     entry!(CHROMIUM, room::room_mishaps),

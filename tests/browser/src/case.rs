@@ -65,6 +65,8 @@ fn folder() -> Result<TempDir> {
 
 pub struct Case {
     pub name: String,
+    /// Set if the test runs once for each of several seeds.
+    pub seed: Option<u64>,
     pub server: Server,
     pub browser: Arc<Browser>,
     /// The tabs opened so far, for screenshots after a failure.
@@ -77,6 +79,7 @@ impl Case {
     pub async fn start_in(home: Home, name: &str) -> Result<Self> {
         Ok(Self {
             name: name.to_owned(),
+            seed: None,
             server: Server::start(&dist(), MOUNT).await?,
             browser: home.browser.clone(),
             tabs: Mutex::default(),

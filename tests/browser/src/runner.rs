@@ -17,6 +17,7 @@
 
 use std::future::Future;
 use std::num::NonZeroUsize;
+use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::pin::Pin;
 use std::process::ExitCode;
@@ -39,6 +40,8 @@ const CASE_DEADLINE_S: u64 = 900;
 
 type Body = for<'a> fn(&'a Case) -> Pin<Box<dyn Future<Output = Result<()>> + 'a>>;
 
+type Seeds = fn() -> Result<Range<u64>>;
+
 pub struct Entry {
     pub name: &'static str,
     /// The browsers in which it must pass.
@@ -46,6 +49,7 @@ pub struct Entry {
     /// The browsers in which it runs by default. For most tests, the browser makes little difference.
     pub usual: &'static [Kind],
     pub demand: Demand,
+    pub seeds: Option<Seeds>,
     pub body: Body,
 }
 
@@ -61,6 +65,16 @@ pub enum Demand {
 }
 
 impl Entry {
+    /// Makes a test of its own for each seed.
+    pub const fn seeded(mut self, seeds: Seeds) -> Self {
+        self.seeds = Some(seeds);
+        self
+    }
+
+    fn name_with(&self, seed: Option<u64>) -> String {
+        seed.map_or(self.name.to_owned(), |seed| format!("{}_{seed}", self.name))
+    }
+
     pub const fn waiting(mut self) -> Self {
         self.demand = Demand::Little;
         self
@@ -91,6 +105,7 @@ macro_rules! entry {
             kinds: $kinds,
             usual: $usual,
             demand: $crate::runner::Demand::Share,
+            seeds: None,
             body: |case| Box::pin($module::$case(case)),
         }
     };
@@ -176,6 +191,14 @@ pub fn run(main: &'static [Entry], rest: &[&'static [Entry]]) -> ExitCode {
     let (mut beside, mut alone) = (vec![], vec![]);
     let entries = main.iter().chain(rest.iter().copied().flatten());
     for (position, entry) in entries.enumerate() {
+        let seeds = match entry.seeds.map(|seeds| seeds()) {
+            None => vec![None],
+            Some(Ok(seeds)) => seeds.map(Some).collect(),
+            Some(Err(error)) => {
+                eprintln!("{error:#}");
+                return ExitCode::FAILURE;
+            }
+        };
         for &kind in if everywhere { entry.kinds } else { entry.usual } {
             let is_main = position < main.len() && kind == Kind::Chromium;
             let is_left_out = if is_main { options.rest } else { options.main };
@@ -187,7 +210,9 @@ pub fn run(main: &'static [Entry], rest: &[&'static [Entry]]) -> ExitCode {
                 } else {
                     &mut beside
                 };
-                trials.extend((0..options.repeat.get()).map(|_| trial(name.clone(), kind, entry)));
+                for _ in 0..options.repeat.get() {
+                    trials.extend(seeds.iter().map(|seed| trial(kind, entry, *seed)));
+                }
             }
         }
     }
@@ -225,11 +250,12 @@ pub fn run(main: &'static [Entry], rest: &[&'static [Entry]]) -> ExitCode {
     ExitCode::from(u8::from(failed > 0 || passed == 0))
 }
 
-fn trial(name: String, kind: Kind, entry: &'static Entry) -> Trial {
+fn trial(kind: Kind, entry: &'static Entry, seed: Option<u64>) -> Trial {
+    let name = format!("{}/{}", kind.name(), entry.name_with(seed));
     Trial::ignorable_test(name.clone(), move || {
         let mut worker = take_worker(entry.demand);
         let started = Instant::now();
-        let result = catch_unwind(AssertUnwindSafe(|| worker.run(kind, entry)));
+        let result = catch_unwind(AssertUnwindSafe(|| worker.run(kind, entry, seed)));
         let result = result.unwrap_or_else(|_| Err(anyhow!("the runner panicked; see above")));
         workers().push(worker);
         WORKER_RETURNED.notify_all();
@@ -291,7 +317,7 @@ struct Worker {
 }
 
 impl Worker {
-    fn run(&mut self, kind: Kind, entry: &Entry) -> Result<()> {
+    fn run(&mut self, kind: Kind, entry: &Entry, seed: Option<u64>) -> Result<()> {
         let (share, shares) = self.share.unwrap_or((0, 1));
         if let Err(error) = cores::take(share, shares) {
             eprintln!("the tests share all cores: {error:#}");
@@ -306,7 +332,8 @@ impl Worker {
                 (runtime, home)
             }
         };
-        let case = runtime.block_on(Case::start_in(home, entry.name))?;
+        let mut case = runtime.block_on(Case::start_in(home, &entry.name_with(seed)))?;
+        case.seed = seed;
         let result = run_one(entry, &case, &runtime);
         let is_kept = result.is_ok()
             && kind == Kind::Chromium

@@ -1,0 +1,174 @@
+// The monkey's eyes: what can be pressed, and where the page contradicts `tabraft.status()`. monkey.rs runs this in the front tab.
+(() => {
+  if ("monkey" in globalThis) return;
+
+  /** @param {string[]} ids */
+  const byIds = (...ids) => ids.map((id) => `[data-testid="${id}"]`).join(",");
+  /** @param {string} selector @param {ParentNode} within */
+  const all = (selector, within = document) => /** @type {HTMLElement[]} */ ([...within.querySelectorAll(selector)]);
+  /** @param {string} id */
+  const the = (id) => all(byIds(id)).at(0);
+  /** @param {string} id */
+  const text = (id) => the(id)?.textContent?.trim() ?? "";
+
+  const CONTROLS = "button, a[href], input, select, textarea, summary, [role=slider], [data-testid^=map-side-], [data-testid^=link-]";
+  const DIALOGS = "dialog[open], [role=dialog], .question, form:has([data-testid=partition-cut])";
+  const OFF_LIMITS = [
+    // These would contact an etcd that isn't the test's own.
+    "section.moving",
+    // These break Raft on purpose, end the page, take the whole processor, or need a file.
+    byIds("break", "reset-confirm", "measure", "open-run"),
+    "input[type=file]",
+  ].join(",");
+
+  /** @param {Element} element */
+  const isOffLimits = (element) => !!element.closest(OFF_LIMITS) || (element.closest("a")?.origin ?? origin) !== origin;
+  // The page may move between aiming and pressing.
+  addEventListener("click", (event) => {
+    if (!(event.target instanceof Element && isOffLimits(event.target))) return;
+    event.preventDefault();
+    event.stopImmediatePropagation();
+  }, true);
+
+  // Each tab holds this lock while it is visible, to prove that the others are hidden.
+  const VISIBLE = "monkey-visible";
+  const holdWhileVisible = () => navigator.locks.request(VISIBLE, { mode: "shared" }, async () => {
+    if (!document.hidden) await new Promise((done) => document.addEventListener("visibilitychange", done, { once: true }));
+  });
+  document.addEventListener("visibilitychange", holdWhileVisible);
+  void holdWhileVisible();
+
+  /** @param {Element} element */
+  const isShown = (element) => element.checkVisibility({ visibilityProperty: true }) && !element.closest(".unseen, [inert]");
+  /** @param {Element} element */
+  const isUsable = (element) => isShown(element) && !element.matches(":disabled, [aria-disabled=true]");
+  /** @param {HTMLElement} element */
+  const nameOf = (element) => `${element.dataset.testid ?? element.localName} “${(element.ariaLabel ?? element.textContent ?? "").trim().slice(0, 30)}”`;
+
+  /** Where a press at this part of its width hits an element; nothing if it is covered or out of view. @param {HTMLElement} element */
+  const hit = (element, part = 0.5) => {
+    const box = element.getBoundingClientRect();
+    const [x, y] = [box.left + part * box.width, box.top + box.height / 2];
+    return element.contains(document.elementFromPoint(x, y)) ? { name: nameOf(element), x, y } : undefined;
+  };
+  /** The same after scrolling to it. @param {HTMLElement} element */
+  const reach = (element, part = 0.5) => {
+    element.scrollIntoView({ block: "nearest", inline: "nearest" });
+    return hit(element, part);
+  };
+
+  /** Chooses a control, with numbers from 0 to 1. @param {{ area: number, control: number, part: number }} dice */
+  const choose = (dice) => {
+    // Without a preference, few presses would get as far as a node's menu and its question.
+    const areas = [`${DIALOGS}, .tools`, DIALOGS, ".map", ".guide .acts", "body"];
+    const area = dice.area < 0.5 && all(DIALOGS).some(isShown) ? DIALOGS : areas[Math.floor(dice.area * areas.length)];
+    const usable = all(CONTROLS).filter((control) => isUsable(control) && !isOffLimits(control));
+    for (const controls of [usable.filter((control) => control.closest(area)), usable]) {
+      while (controls.length) {
+        const [control] = controls.splice(Math.floor(dice.control * controls.length), 1);
+        const target = reach(control, control.role === "slider" ? dice.part : 0.5);
+        if (!target) continue;
+        if (control instanceof HTMLSelectElement) {
+          control.selectedIndex = Math.floor(dice.part * control.length);
+          for (const type of ["input", "change"]) control.dispatchEvent(new Event(type, { bubbles: true }));
+          return { ...target, kind: "list", name: `“${control.value}” in ${target.name}` };
+        }
+        if (!control.matches("input:read-write, textarea:read-write")) return { ...target, kind: "button" };
+        control.focus();
+        /** @type {HTMLInputElement} */ (control).select();
+        return { ...target, kind: "field" };
+      }
+    }
+    throw new Error("Nothing can be pressed.");
+  };
+
+  /** The buttons that an open dialog keeps out of sight. */
+  const hiddenButtons = () => {
+    const modal = all("dialog:modal");
+    const buttons = (modal.length ? modal : all(DIALOGS)).flatMap((dialog) => all("button", dialog)).filter(isShown);
+    // The tools scroll, and so do the questions in them.
+    return buttons.filter((button) => !(button.closest(".tools") ? reach(button) : hit(button))).map(nameOf);
+  };
+
+  /** Closes what covers the views, and makes them show the present. */
+  const showPresent = () => {
+    for (const button of all(byIds("keys-close", "tools-close", "map-menu-close", "replay-skip", "live", "entry-close", "diagram-newest"))) {
+      if (isUsable(button)) button.click();
+    }
+  };
+
+  /** Ends the load, and lets simulated time pass. Faults stay. */
+  const settle = async () => {
+    showPresent();
+    void tabraft.stopLoad();
+    if ((await tabraft.settings()).engine === "sim") await tabraft.time({ plays: true, speed: 1 });
+  };
+
+  /** @param {Tabraft.Status} status */
+  function* statusLineFaults({ nodes, quorum }) {
+    const [badge, sentence] = [text("badge"), text("sentence")];
+    const members = nodes.filter((node) => node.member);
+    const running = nodes.filter((node) => node.state === "running");
+    const [, id, term] = (/Node (\d+) leads in term (\d+)/.exec(sentence) ?? []).map(Number);
+    const leader = running.find((node) => node.id === id && node.term === term && node.role === "leader");
+    const says = `The status line says “${badge}: ${sentence}”`;
+    if (!badge || !sentence) yield says;
+    if (id && !leader) yield `${says}, but it doesn't lead that term`;
+    if (badge === "Healthy" && !members.every((node) => running.includes(node) && node.leader === id && node.term === term)) {
+      yield `${says}, but not all members follow`;
+    }
+    if (running.length < quorum && !["No majority", "Starting"].includes(badge)) yield `${says}, but only ${running.length} nodes run`;
+    const isLed = running.some((node) => node.role === "leader" && running.filter((other) => other.leader === node.id).length >= quorum + node.learners.length);
+    if (isLed && !["Healthy", "Degraded"].includes(badge)) yield `${says}, but a majority follows a leader`;
+  }
+
+  /** The band that reaches the right end of a node's lane. @param {number} id */
+  const currentBand = (id) => {
+    const right = (/** @type {Element} */ band) => band.getBoundingClientRect().right;
+    const end = Math.max(...all(".diagram .band").map(right), ...all(".diagram .end").map(right));
+    return all(`.diagram .band[data-lane="${id}"]`).filter((band) => right(band) > end - 0.2).at(-1);
+  };
+
+  /** @param {Tabraft.NodeStatus} node */
+  function* nodeFaults({ id, state, role, term, firstIndex, lastIndex, commit }) {
+    const [runs, isDown] = [state === "running", state === "stopped" || state === "failed"];
+    const is = `Node ${id} is ${runs ? role : state} in term ${term}`;
+    const looks = the(`map-node-${id}`)?.classList;
+    if (!looks?.contains(runs ? role : state)) yield `${is}, but the map draws “${looks}”`;
+    const label = text(`map-term-${id}`);
+    if (runs && term > 0 && Number(/\d+/.exec(label)) !== term) yield `${is}, but the map says “${label}”`;
+
+    const log = text(`log-${id}`);
+    if (the(`log-${id}`)?.classList.contains("gone") !== isDown) yield `${is}, but its log isn't drawn so`;
+    const hasLog = log.includes(`Entries ${firstIndex} to ${lastIndex},`) && log.includes(`committed up to ${commit},`);
+    if (runs && lastIndex >= firstIndex && !hasLog) yield `Node ${id} has ${firstIndex} to ${lastIndex} and commits ${commit}, but the logs say “${log}”`;
+
+    const band = currentBand(id);
+    const kind = !runs ? "paused" : role === "leader" ? "leads" : role === "candidate" ? "asks" : "follows";
+    const isRight = isDown ? !band : term === 0 || (band?.classList.contains(kind) && Number(band.dataset.term) === term);
+    if (!isRight) yield `${is}, but its lane ends with ${band ? `“${band.classList}” in term ${band.dataset.term}` : "no band"}`;
+  }
+
+  const contradictions = async () => {
+    showPresent();
+    const { held = [] } = await navigator.locks.query();
+    if (new Set(held.filter((lock) => lock.name === VISIBLE).map((lock) => lock.clientId)).size > 1) return ["Several tabs are visible."];
+    const status = await tabraft.status();
+    return [...statusLineFaults(status), ...status.nodes.filter((node) => node.member).flatMap((node) => [...nodeFaults(node)])];
+  };
+
+  const brokenPromises = () => {
+    const verdicts = all(".findings .fails, [data-testid=verdict].bad").map((verdict) => verdict.textContent);
+    return text("badge") === "Broken" ? [...verdicts, text("broken")] : verdicts;
+  };
+
+  /** What the guide says, and the button that leads on. */
+  const guide = () => {
+    showPresent();
+    const button = ["let-me", "next-it", "help-it"].flatMap((id) => all(byIds(id))).find(isUsable);
+    const target = button && reach(button);
+    return { runs: !!the("stop-it"), says: the("lesson")?.innerText ?? "", button: target && { ...target, kind: "button" } };
+  };
+
+  Object.assign(globalThis, { monkey: { choose, hiddenButtons, settle, contradictions, brokenPromises, guide } });
+})();
