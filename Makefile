@@ -16,6 +16,10 @@ WASM := --target wasm32-unknown-unknown
 # These crates are only for browsers.
 WEB := browser storage host simulation client ui
 
+# Only the simulation needs this feature. If the page and the nodes have it too, Cargo compiles the core once. A release of
+# them doesn't compile with it.
+DEV_FEATURES := --features tabraft/planted
+
 BROWSER_TESTS := cargo test --test browser
 MAIN_CASES := TABRAFT_DIST="$(CURDIR)/target/page" $(BROWSER_TESTS) -- --main
 
@@ -32,12 +36,12 @@ both = { $(1); } >&2 | nice -n $(or $(3),19) $(2)
 # so the other builds wasm-bindgen, if that is necessary. Trunk reports errors in the code.
 define compile
 	@web/setup.sh $(1) --no-wasm-bindgen
-	@$(call both,cargo build $(WASM) -p ui --bin app || true,web/setup.sh serve)
+	@$(call both,cargo build $(WASM) -p ui --bin app $(DEV_FEATURES) || true,web/setup.sh serve)
 endef
 
-# A release build of the page. Optimizing a program keeps one core busy, so all three are built at once. Trunk would
-# build them in turn.
-release = cargo build --quiet --release $(WASM) -p ui -p host -p simulation --bins && trunk build --release
+# A release build of the page. Optimizing a program keeps one core busy, so the two largest are built at once. Trunk would
+# build them in turn. The simulation must stay out of that command, because Cargo would give its features to the others.
+release = cargo build --quiet --release $(WASM) -p ui -p host --bins && trunk build --release
 
 # Splits and packages that build.
 TOOL := cargo run --quiet --bin tabraft-release --
@@ -62,7 +66,7 @@ serve: ## Build the page, serve it on http://127.0.0.1:8080 and rebuild on chang
 	  echo "Port $(PORT) is taken. Choose another one: make serve PORT=$$(( $(PORT) + 1 ))"; exit 1; fi
 	@echo "== http://127.0.0.1:$(PORT) once it is built; Ctrl-C ends it"
 	$(if $(PROFILE),@web/setup.sh serve,$(call compile,serve))
-	@trunk serve $(if $(PROFILE),--cargo-profile $(PROFILE)) --port $(PORT) --dist target/page
+	@trunk serve $(if $(PROFILE),--cargo-profile $(PROFILE),$(DEV_FEATURES)) --port $(PORT) --dist target/page
 
 .PHONY: build
 build: setup-build ## Put a release build into dist/, for any static file server
@@ -85,7 +89,7 @@ test: test-native ## Test that tabraft works: native tests, planted bugs, and th
 test-native:
 	$(call stage,tools and page)
 	$(call compile,test)
-	@trunk build --dist target/page
+	@trunk build $(DEV_FEATURES) --dist target/page
 	$(call stage,native tests and planted bugs)
 	@cargo test
 
@@ -128,7 +132,7 @@ test-wasm:
 	@export CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER=wasm-bindgen-test-runner \
 	  WASM_BINDGEN_TEST_WEBDRIVER_JSON="$(CURDIR)/web/webdriver.json" \
 	  CHROMEDRIVER="$${CHROMEDRIVER:-$$(command -v chromedriver)}" WASM_BINDGEN_TEST_TIMEOUT=120; \
-	  cargo test --profile dev $(addprefix -p ,$(filter-out simulation,$(WEB))) $(WASM); \
+	  cargo test --profile dev $(addprefix -p ,$(filter-out simulation,$(WEB))) $(DEV_FEATURES) $(WASM); \
 	  cargo test --profile dev -p simulation --test replay $(WASM)
 
 .PHONY: lint lint-page lint-native

@@ -1,3 +1,8 @@
+const _: () = assert!(
+    cfg!(debug_assertions) || !tabraft::planted::IS_ENABLED,
+    "A release of a real node must not have the feature `planted`. Build the simulation with a separate command."
+);
+
 fn main() {
     host::worker::run();
 }

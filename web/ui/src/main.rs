@@ -80,6 +80,11 @@ use client::Cluster;
 const PLAIN: &str = "This page shows no views because its address says view=none. Use window.tabraft in the \
      console.";
 
+const _: () = assert!(
+    cfg!(debug_assertions) || !tabraft::planted::IS_ENABLED,
+    "A release of the page must not have the feature `planted`. Build the simulation with a separate command."
+);
+
 fn main() {
     // The browser only reports where a program stopped, not why. www/loading.js tells the user.
     std::panic::set_hook(Box::new(|panic| {
