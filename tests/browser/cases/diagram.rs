@@ -71,6 +71,28 @@ pub async fn diagram_of_a_live_cluster(case: &Case) -> Result<()> {
     tab.says("logs", "later = 1").await.map(drop)
 }
 
+/// A tab shows a read and a crash that happened before it was opened.
+pub async fn a_new_tab_shows_what_was_before(case: &Case) -> Result<()> {
+    let first = case.open_healthy(3, "&revive=manual&tick_ms=100").await?;
+    let follower = others(first.healthy(3).await?, 3)[0];
+    first.put("early", "1").await?;
+    first.agreement(3).await?;
+    first.call("crash", json!([follower])).await?;
+    first.call("get", json!(["early"])).await?;
+    let read = ["“get early”", "“still leader?”", "“you are”"];
+    first.says_all("diagram-list", &read).await?;
+
+    let second = case.open("main", "&host=none&revive=manual").await?;
+    second.says_all("diagram-list", &read).await?;
+    second
+        .says("sentence", &format!("Node {follower} has crashed"))
+        .await?;
+    second
+        .says(&format!("log-{follower}"), "early = 1")
+        .await
+        .map(drop)
+}
+
 /// A click on a coming message loses it. A step back undoes that and says so, and the write that waits goes on.
 pub async fn diagram_of_a_simulation(case: &Case) -> Result<()> {
     let tab = case.open("main", "&engine=sim&nodes=3&seed=7").await?;

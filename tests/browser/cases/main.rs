@@ -171,6 +171,7 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, map::messages_on_the_map),
     entry!(CHROMIUM, one_time::panels_agree_on_a_split_vote),
     entry!(CHROMIUM of ALL, diagram::diagram_of_a_live_cluster),
+    entry!(CHROMIUM of ALL, diagram::a_new_tab_shows_what_was_before),
     entry!(CHROMIUM of ALL, diagram::diagram_of_a_simulation),
     entry!(NONE of CHROMIUM, close_tab::animation),
     entry!(CHROMIUM, one_time::replay_only_if_wanted),

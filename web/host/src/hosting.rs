@@ -66,11 +66,11 @@ pub async fn host(took: Took) -> Result<Replica, ApiError> {
         let sentence = format!(
             "The snapshot at index {index} was damaged; an older one and the log stand in for it."
         );
-        publisher.tell(Occurrence::Problem(sentence), term);
+        publisher.tell(Occurrence::Problem(sentence), term, clock::unix_ms());
     }
     let node = Node::new(config, recovered)
         .map_err(|error| ApiError::new(Code::Damaged, error.to_string()))?;
-    publisher.tell(what, term);
+    publisher.tell(what, term, clock::unix_ms());
     let net = Net::new(cluster, assignment.node, inbox.links());
     net.set_faults(&assignment.faults);
     let locks = [lock].into_iter().chain(life_locks).collect();

@@ -6,7 +6,8 @@
 //! Another channel reaches all nodes. A leader usually sends the same entries or heartbeats to all followers, and the
 //! browser needs as much time to post one message as to handle a hundred entries. Nodes that haven't heard from each
 //! other for a while also use this channel, because one of them may not have opened its end of the pair's channel. What
-//! is sent there begins with the sender, the number of receivers and their ids. The rest is an envelope.
+//! is sent there begins with the sender, the number of receivers and their ids. The rest is an envelope,
+//! with the [`Turn`] that sent it.
 
 use std::cell::{Cell, OnceCell, RefCell};
 use std::collections::HashMap;
@@ -19,6 +20,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use browser::channel::Channel;
 use browser::clock::ticking_ms;
 use model::names;
+use model::turn::Turn;
 
 /// How long after its last message another node is expected to have its end open, in milliseconds. One that is
 /// restarted opens it with the first message that it gets or sends.
@@ -238,7 +240,7 @@ impl Group {
     }
 
     /// Sends the envelope. Without a receiver (0), its messages are for all who get them.
-    pub fn send(mut self, links: &Links) -> Result<(), JsValue> {
+    pub fn send(mut self, links: &Links, turn: Turn) -> Result<(), JsValue> {
         if self.to.len() > 1
             && let Body::Raft(messages) = &mut self.envelope.body
         {
@@ -246,7 +248,7 @@ impl Group {
                 message.to = 0;
             }
         }
-        links.send(&self.to, &self.envelope.encode())
+        links.send(&self.to, &turn.encode_with(&self.envelope))
     }
 }
 

@@ -14,6 +14,7 @@ use browser::channel::Channel;
 use browser::clock;
 use model::host::budget::Budget;
 use model::names;
+use model::turn::Turn;
 use model::{FaultyLink, LinkFault};
 
 /// The most channels to clients that are kept open.
@@ -73,7 +74,7 @@ impl Net {
     }
 
     /// Sends an envelope. Call [`Net::flush`] after the last one of a turn.
-    pub fn send(&self, to: Address, envelope: Envelope) {
+    pub fn send(&self, to: Address, envelope: Envelope, turn: Turn) {
         let id = match to {
             Address::Node(id) => id,
             Address::Client(id) => return warn(self.reply(id, &envelope.encode())),
@@ -81,34 +82,34 @@ impl Net {
         let fault = self.faults.borrow().get(&id).copied();
 
         let Some(fault) = fault else {
-            return self.gather(id, envelope);
+            return self.gather(id, envelope, turn);
         };
 
-        let bytes = envelope.encode();
+        let bytes = turn.encode_with(&envelope);
         if happens(fault.duplicate_pct) {
             self.send_late(id, bytes.clone(), &fault);
         }
         self.send_late(id, bytes, &fault);
     }
 
-    fn gather(&self, to: u64, envelope: Envelope) {
+    fn gather(&self, to: u64, envelope: Envelope, turn: Turn) {
         let is_added = {
             let mut group = self.group.borrow_mut();
             group.as_mut().is_some_and(|it| it.add(to, &envelope))
         };
         if !is_added {
-            self.flush();
+            self.flush(turn);
             self.group.replace(Some(Group::new(to, envelope)));
         }
     }
 
     /// Sends what is still waiting for other receivers of the same messages.
-    pub fn flush(&self) {
+    pub fn flush(&self, turn: Turn) {
         let Some(group) = self.group.take() else {
             return;
         };
         if let Some(links) = self.links.upgrade() {
-            warn(group.send(&links));
+            warn(group.send(&links, turn));
         }
     }
 

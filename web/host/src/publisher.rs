@@ -19,6 +19,7 @@ use model::names::{self, TabId};
 use model::point::Point;
 use model::protocol::{Assignment, TAB_PROTOCOL, TabEnvelope, TabMessage, WANTS_HEARTBEATS};
 use model::report::{occurrence_of, status_of};
+use model::turn::AsOf;
 use model::{NodeStatus, State};
 
 /// Minimum time between two statuses for pages that follow the node, in milliseconds.
@@ -29,9 +30,6 @@ const EVERY_MS: f64 = 1_000.0;
 const IDLE_EVERY_MS: f64 = 3_000.0;
 /// The longest time that a page can ask for at once, in milliseconds.
 const FOLLOWED_MAX_MS: f64 = 10_000.0;
-
-/// An event is dated this much after its input, so that its moment includes the points of that input.
-const TURN_MS: f64 = 0.05;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Audience {
@@ -132,6 +130,7 @@ impl Publisher {
         state: State,
         problem: String,
         activity: Activity,
+        as_of: AsOf,
     ) {
         self.sent_ms = clock::ticking_ms();
         if audience == Audience::All {
@@ -143,10 +142,23 @@ impl Publisher {
             status.problem_code = Some(model::Code::StorageStuck);
         }
         status.problem = problem;
+        // A status that hasn't changed keeps its turn, so that pages have nothing new to record.
+        let last = self.sent.as_ref().map(|(last, _)| last);
+        status.as_of = AsOf {
+            turn: last.map_or(as_of.turn, |last| last.as_of.turn),
+            ..as_of
+        };
+        if last != Some(&status) {
+            status.as_of = as_of;
+        }
+        let as_of = status.as_of;
         let news = Some((status.clone(), activity));
         if audience == Audience::All || news != self.sent {
             self.sent = news;
-            self.send(audience, TabMessage::Status(Box::new(status), activity));
+            self.send(
+                audience,
+                TabMessage::Status(Box::new(status), activity, as_of),
+            );
         }
     }
 
@@ -164,15 +176,11 @@ impl Publisher {
     /// Tells all tabs what the node reports about the input that it got at `turn_ms`.
     pub fn report(&self, event: &Event, turn_ms: f64) {
         let (what, term) = occurrence_of(event);
-        self.tell_at(what, term, turn_ms + TURN_MS);
+        self.tell(what, term, turn_ms);
     }
 
     /// Tells all tabs what happened to the node.
-    pub fn tell(&self, what: Occurrence, term: u64) {
-        self.tell_at(what, term, clock::wall_ms());
-    }
-
-    fn tell_at(&self, what: Occurrence, term: u64, at_ms: f64) {
+    pub fn tell(&self, what: Occurrence, term: u64, at_ms: f64) {
         let message = TabMessage::Event {
             node: self.node,
             term,

@@ -22,7 +22,7 @@ use super::to_page::send;
 use browser::channel::{bytes_of, length_of};
 use browser::clock;
 use browser::lock::Held;
-use browser::next_turn::Turn;
+use browser::next_turn;
 use model::State;
 use model::activity::Activity;
 use model::change::Live;
@@ -33,8 +33,10 @@ use model::host::snapshot_interval::stretched;
 use model::host::steps::Steps;
 use model::host::ticker::Ticker;
 use model::message::has_only_heartbeats;
-use model::point::{Point, What};
+use model::names::tab_name;
+use model::point::What;
 use model::protocol::{Assignment, FromWorker};
+use model::turn::{Cause, Turn};
 use model::{ApiError, Code};
 use storage::disk::{self, Disk};
 
@@ -59,8 +61,6 @@ pub(super) struct Host {
     pub(super) ticker: RefCell<Ticker>,
     /// Set during the ticks that an idle node gets late.
     pub(super) drops_heartbeats: Cell<bool>,
-    /// When the current input arrived, in Unix milliseconds. This is before any message that it caused.
-    turn_ms: Cell<f64>,
     /// When the node last got its ticks, on the clock that never goes back.
     pub(super) reacted_ms: Cell<f64>,
     /// Inputs kept while the node is paused; otherwise `None`.
@@ -76,7 +76,7 @@ pub(super) struct Host {
 pub(super) struct Life {
     _inbox: Rc<Inbox>,
     pub(super) timer: Option<Timeout>,
-    turn: Turn,
+    turn: next_turn::Turn,
     _locks: Vec<Held>,
 }
 
@@ -88,6 +88,8 @@ pub(super) struct Succession {
     /// same death once more would end at once.
     pub(super) dead_leader: Option<(u64, u64)>,
     pub(super) held: Option<Held>,
+    /// The last message from the leader that the node follows. It names the leader's epoch.
+    pub(super) heard: Option<Cause>,
 }
 
 pub(super) struct Watched {
@@ -104,6 +106,7 @@ impl Replica {
         net: Net,
         publisher: Publisher,
     ) -> Self {
+        let recorder = Recorder::new(node.id(), disk.epoch(), tab_name(&assignment.tab));
         Self(Rc::new(Host {
             cluster: assignment.cluster.clone(),
             tick_ms: assignment.tick_ms,
@@ -113,11 +116,10 @@ impl Replica {
             net,
             publisher: RefCell::new(publisher),
             steps: RefCell::default(),
-            recorder: RefCell::default(),
+            recorder: RefCell::new(recorder),
             succession: RefCell::default(),
             ticker: RefCell::new(Ticker::new(clock::ticking_ms(), assignment.tick_ms)),
             drops_heartbeats: Cell::new(false),
-            turn_ms: Cell::new(clock::unix_ms()),
             reacted_ms: Cell::new(clock::ticking_ms()),
             backlog: RefCell::new(None),
             awaiting_snapshot: RefCell::default(),
@@ -133,7 +135,7 @@ impl Replica {
             return Err(error.into());
         }
         let (me, inbox) = (self.clone(), Rc::new(inbox));
-        let turn = Turn::new(move || me.input(Input::Again)).map_err(no_channel)?;
+        let turn = next_turn::Turn::new(move || me.input(Input::Again)).map_err(no_channel)?;
 
         // The next host of this node takes all its locks, some of them before it reads the database.
         let lost: Vec<_> = locks.iter().map(|lock| Box::pin(lock.lost())).collect();
@@ -167,15 +169,15 @@ impl Replica {
     }
 
     fn on_message(&self, message: &JsValue) {
-        let input = match bytes_of(message).map(|bytes| Envelope::decode(&bytes)) {
-            Some(Ok(mut envelope)) => {
+        let (input, sent) = match bytes_of(message).map(|bytes| Turn::decode_with(&bytes)) {
+            Some(Ok((mut envelope, sent))) => {
                 links::address(&mut envelope, self.0.node.borrow().id());
-                Input::Receive(envelope)
+                (Input::Receive(envelope), sent)
             }
-            Some(Err(error)) => Input::Garbage(error),
-            None => Input::Garbage(FrameError::Magic),
+            Some(Err(error)) => (Input::Garbage(error), None),
+            None => (Input::Garbage(FrameError::Magic), None),
         };
-        self.input_of(input, length_of(message));
+        self.input_of(input, sent, length_of(message));
     }
 
     /// Whether the node is still running.
@@ -184,46 +186,52 @@ impl Replica {
     }
 
     pub(super) fn input(&self, input: Input) {
-        self.input_of(input, 0);
+        self.input_of(input, None, 0);
     }
 
-    /// Handles an input that arrived in a message of this size.
-    fn input_of(&self, input: Input, bytes: usize) {
+    /// Handles an input that arrived in a message of this size. `sent` is the sender's turn.
+    fn input_of(&self, input: Input, sent: Option<Turn>, bytes: usize) {
         if !self.lives() {
             return;
         }
         if let Some(backlog) = &mut *self.0.backlog.borrow_mut() {
-            return backlog.keep(input, bytes);
+            return backlog.keep(input, sent, bytes);
         }
         if self.wake() {
-            self.step_on_time(input);
+            self.step_on_time(input, sent);
         }
     }
 
     /// Passes an input to the node, and carries out its outputs.
-    pub(super) fn step(&self, input: Input) {
-        let now_ms = clock::unix_ms();
-        self.0.turn_ms.set(now_ms);
+    pub(super) fn step(&self, input: Input, sent: Option<Turn>) {
+        let departure = match (&input, sent) {
+            (
+                &Input::Receive(Envelope {
+                    from: Address::Node(node),
+                    ..
+                }),
+                Some(turn),
+            ) => Some(Cause { node, turn }),
+            _ => None,
+        };
+        let (mut node, mut recorder) = (self.0.node.borrow_mut(), self.0.recorder.borrow_mut());
+        recorder.begin_turn(clock::unix_ms(), departure);
         if let Input::Receive(Envelope { from, body, .. }) = &input {
-            let to = Address::Node(self.0.node.borrow().id());
-            self.0
-                .recorder
-                .borrow_mut()
-                .add_messages(now_ms, What::Received, *from, to, body);
+            let (to, sent) = (Address::Node(node.id()), sent.unwrap_or_default().stamp);
+            recorder.add_messages(What::Received, *from, to, body, sent);
         }
         let has_stored = matches!(input, Input::Persisted(_));
-        self.0.node.borrow_mut().handle(input);
+        node.handle(input);
+        if departure.is_some_and(|departure| departure.node == node.leader()) {
+            self.0.succession.borrow_mut().heard = departure;
+        }
+        drop((node, recorder));
         self.act_after(has_stored);
     }
 
     pub(super) fn pause(&self) {
         self.0.backlog.borrow_mut().get_or_insert_default();
-        self.0.recorder.borrow_mut().look(
-            clock::unix_ms(),
-            &self.0.node.borrow(),
-            State::Paused,
-            false,
-        );
+        self.act();
         self.publish_now();
     }
 
@@ -231,27 +239,32 @@ impl Replica {
         let backlog = self.0.backlog.borrow_mut().take();
         if let Some(backlog) = backlog {
             self.wake_from_pause();
-            for input in backlog.inputs {
-                self.input(input);
+            for (input, sent) in backlog.inputs {
+                self.input_of(input, sent, 0);
             }
         }
         self.publish_now();
     }
 
-    /// Carries out the node's outputs.
+    /// Carries out the node's outputs, in a turn without an input.
     pub(super) fn act(&self) {
+        self.0
+            .recorder
+            .borrow_mut()
+            .begin_turn(clock::unix_ms(), None);
         self.act_after(false);
     }
 
     /// `has_stored` says that the input was the end of a disk write.
     fn act_after(&self, has_stored: bool) {
-        let turn_ms = self.0.turn_ms.get();
         let mut recorder = self.0.recorder.borrow_mut();
+        let turn = recorder.turn();
+        let turn_ms = turn.stamp.ms();
         let mut had_event = false;
         let mut removed = None;
         let mut again = false;
         let mut node = self.0.node.borrow_mut();
-        recorder.look(turn_ms, &node, self.state(), has_stored);
+        recorder.look(&node, self.state(), has_stored);
         while let Some(output) = node.poll() {
             match output {
                 Output::Persist(batch) => self.persist(batch),
@@ -260,9 +273,9 @@ impl Replica {
                 Output::Send { to, body } => {
                     let is_lost = self.0.net.loses(to);
                     let fate = if is_lost { What::Lost } else { What::Sent };
-                    recorder.add_messages(turn_ms, fate, Address::Node(node.id()), to, &body);
+                    recorder.add_messages(fate, Address::Node(node.id()), to, &body, turn.stamp);
                     if !is_lost {
-                        self.0.net.send(to, node.envelope(body));
+                        self.0.net.send(to, node.envelope(body), turn);
                     }
                 }
                 Output::Fetch { from, index } => self.fetch(from, index),
@@ -277,12 +290,13 @@ impl Replica {
                         }
                         _ => {}
                     }
+                    recorder.add_event(&event);
                     self.0.publisher.borrow().report(&event, turn_ms);
                     had_event = true;
                 }
             }
         }
-        self.0.net.flush();
+        self.0.net.flush(turn);
         let (leads, marks) = (node.is_leader(), node.marks());
         drop((node, recorder));
         self.0.steps.borrow_mut().note(turn_ms, leads, marks);
@@ -339,7 +353,8 @@ impl Replica {
 
     pub(super) fn tell(&self, what: Occurrence) {
         let term = self.0.node.borrow().term();
-        self.0.publisher.borrow().tell(what, term);
+        let at_ms = self.0.recorder.borrow().turn().stamp.ms();
+        self.0.publisher.borrow().tell(what, term, at_ms);
     }
 
     fn persist(&self, batch: WriteBatch) {
@@ -397,12 +412,12 @@ impl Replica {
         self.publish(Audience::All);
     }
 
-    /// Tells all tabs that another node has just ended.
-    pub(super) fn publish_death(&self, id: u64) {
+    /// Records that an epoch of another node has ended.
+    pub(super) fn record_end(&self, id: u64, epoch: u64) {
         self.0
-            .publisher
-            .borrow()
-            .publish_points(vec![Point::ended(clock::unix_ms(), id)]);
+            .recorder
+            .borrow_mut()
+            .add_end(clock::unix_ms(), &self.0.node.borrow(), id, epoch);
     }
 
     pub(super) fn publish_points(&self) {
@@ -416,8 +431,16 @@ impl Replica {
             let node = self.0.node.borrow();
             (node.report(), Activity::new(&node))
         };
+        let as_of = self.0.recorder.borrow().as_of();
         let mut publisher = self.0.publisher.borrow_mut();
-        publisher.publish(audience, &report, self.state(), self.problem(), activity);
+        publisher.publish(
+            audience,
+            &report,
+            self.state(),
+            self.problem(),
+            activity,
+            as_of,
+        );
     }
 
     pub(super) fn publish_if_due(&self) {

@@ -33,6 +33,7 @@ impl Replica {
         let Some(life) = self.0.life.borrow_mut().take() else {
             return;
         };
+        self.publish_points();
         self.await_disk().await;
         self.0.disk.close();
         drop(life);

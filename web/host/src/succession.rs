@@ -53,6 +53,8 @@ impl Replica {
             leader,
             _wait: wait,
         });
+        // The host of this epoch has the lock now, or has already ended.
+        let heard = succession.heard.filter(|heard| heard.node == leader);
         drop(succession);
         let me = self.clone();
         spawn_local(async move {
@@ -61,6 +63,9 @@ impl Replica {
             let death = Box::pin(lock::acquire(&name, Mode::Wait));
             match select(death, cancelled).await {
                 Either::Left((Ok(Some(held)), _)) => {
+                    if let Some(heard) = heard {
+                        me.record_end(leader, heard.turn.epoch);
+                    }
                     let log = log.try_recv().ok().flatten();
                     me.on_death(leader, held, log).await;
                 }
@@ -106,7 +111,6 @@ impl Replica {
         }
         self.0.succession.borrow_mut().dead_leader = Some((leader, term));
         let settings = self.0.settings.get();
-        self.publish_death(leader);
         self.tell(Occurrence::LeaderEnded {
             leader,
             succeeds: settings.succession,

@@ -7,6 +7,7 @@ use super::replica::Replica;
 use browser::clock::ticking_ms;
 use model::host::ticker::Awaited;
 use model::message::has_only_heartbeats;
+use model::turn::Turn;
 
 impl Replica {
     pub(super) fn set_timer(&self) {
@@ -29,7 +30,7 @@ impl Replica {
         let ticks = self.0.ticker.borrow_mut().on_timer(ticking_ms());
         if runs {
             self.tick_silently(ticks - 1);
-            self.step(Input::Tick);
+            self.step(Input::Tick, None);
             // The last request may have come while an older snapshot was being written. So ask again.
             if !self.0.awaiting_snapshot.borrow().is_empty() {
                 self.input(Input::Snapshot);
@@ -39,7 +40,7 @@ impl Replica {
     }
 
     /// Handles an input. If the node is idle, it first gets the ticks that it is owed.
-    pub(super) fn step_on_time(&self, input: Input) {
+    pub(super) fn step_on_time(&self, input: Input, sent: Option<Turn>) {
         let is_heartbeat = matches!(&input, Input::Receive(it) if has_only_heartbeats(&it.body));
         let mut ticker = self.0.ticker.borrow_mut();
         // An answer must not put off a leader's next heartbeat.
@@ -50,10 +51,10 @@ impl Replica {
         }
         drop(ticker);
         let Some(owed) = owed else {
-            return self.step(input);
+            return self.step(input, sent);
         };
         self.tick_silently(owed);
-        self.step(input);
+        self.step(input, sent);
         self.after_ticks();
     }
 
@@ -61,7 +62,7 @@ impl Replica {
     fn tick_silently(&self, ticks: u32) {
         self.0.reacted_ms.set(ticking_ms());
         self.0.drops_heartbeats.set(true);
-        (0..ticks).for_each(|_| self.step(Input::Tick));
+        (0..ticks).for_each(|_| self.step(Input::Tick, None));
         self.0.drops_heartbeats.set(false);
     }
 

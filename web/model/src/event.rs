@@ -3,7 +3,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::faults::{DiskFault, Stored};
+use crate::faults::{DiskFault, FaultyLink, Stored};
 use crate::status::Role;
 
 /// Something that happened to a node, or in a page.
@@ -149,8 +149,15 @@ impl Event {
 }
 
 impl Occurrence {
+    /// Says how many links are faulty.
+    pub fn links(faults: &[FaultyLink]) -> Self {
+        let cut = faults.iter().filter(|link| link.fault.is_cut()).count() as u64;
+        let impaired = faults.len() as u64 - cut;
+        Self::Links { cut, impaired }
+    }
+
     /// The event's kind in the console API.
-    fn kind(&self) -> &'static str {
+    pub fn kind(&self) -> &'static str {
         match self {
             Self::Role { .. } | Self::SteppedDown { .. } => "role",
             Self::SnapshotTaken { .. } | Self::SnapshotInstalled { .. } => "snapshot",
@@ -205,7 +212,7 @@ impl Occurrence {
         }
     }
 
-    fn sentence(&self, node: u64, term: u64) -> String {
+    pub fn sentence(&self, node: u64, term: u64) -> String {
         match self {
             Self::Role { role, leader } => match role {
                 Role::Leader => format!("Node {node} leads in term {term}."),

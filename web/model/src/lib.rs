@@ -22,7 +22,7 @@
 //! - [`event`]: what has happened; [`activity`]: what a node does from moment to moment
 //! - [`calls`]: reads and writes; [`error`] and [`code`]: why they and other calls fail
 //! - [`faults`]: faults of links and disks; [`speed`]: speed tests; [`files`]: restored backups
-//! - [`point`] and [`message`]: what the diagram of messages draws
+//! - [`point`] and [`message`]: the record of what has happened; [`turn`]: what puts it in order
 //! - [`reset`]: deleting everything
 //! - [`settings`]: URL parameters; [`change`]: the settings that can change while the cluster runs
 //! - [`update`]: what views are told when something changes
@@ -62,6 +62,7 @@ pub mod settings;
 pub mod simulated;
 pub mod speed;
 pub mod status;
+pub mod turn;
 pub mod update;
 
 pub use self::calls::{CallOptions, Consistency, Written};

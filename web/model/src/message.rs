@@ -4,8 +4,12 @@ use serde::{Deserialize, Serialize};
 use tabraft::kv::Op;
 use tabraft::wire::{Address, Answer, Ask, Body, RaftKind, RaftMessage, Reply, Request};
 
+use crate::turn::Stamp;
+
 /// Stands for any client, in place of a node's id.
 pub const CLIENT: u64 = 0;
+/// The label of the message with which a leader asks a follower to start an election at once.
+pub const TAKE_OVER: &str = "take over";
 /// The most characters of a key in a label.
 const KEY_MAX: usize = 16;
 
@@ -20,6 +24,10 @@ pub struct Message {
     /// The first and the last entry that it is about. Zeros if there is none.
     pub entries: (u64, u64),
     pub label: String,
+    /// When it was sent, which tells it from others with the same content. Zero if that isn't known.
+    pub sent: Stamp,
+    /// A number that all attempts of a client's request share. Zero for other messages.
+    pub request: u64,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -31,6 +39,8 @@ pub enum MessageKind {
     Append,
     Heartbeat,
     Other,
+    /// A heartbeat with which a leader makes sure that it still leads, before it answers a read.
+    Read,
 }
 
 /// Kind, agreement, entries and label.
@@ -41,7 +51,21 @@ const NO_ENTRIES: (u64, u64) = (0, 0);
 impl Message {
     /// The messages in an envelope. What the page asks only to draw itself is left out, and so are
     /// heartbeats unless they are wanted.
-    pub fn list(from: Address, to: Address, body: &Body, with_heartbeats: bool) -> Vec<Self> {
+    pub fn list(
+        from: Address,
+        to: Address,
+        body: &Body,
+        sent: Stamp,
+        with_heartbeats: bool,
+    ) -> Vec<Self> {
+        let request = match (from, body) {
+            // It must fit into a JavaScript number.
+            (Address::Client(client), Body::Requests(requests)) => match &requests[..] {
+                [only] => (client << 32 ^ only.id) % (1 << 53),
+                _ => 0,
+            },
+            _ => 0,
+        };
         let id = |address| match address {
             Address::Node(id) => id,
             Address::Client(_) => CLIENT,
@@ -54,6 +78,8 @@ impl Message {
             term,
             entries,
             label,
+            sent,
+            request,
         };
         let other =
             |agrees, label: &str| Some((MessageKind::Other, agrees, NO_ENTRIES, label.to_owned()));
@@ -61,7 +87,7 @@ impl Message {
             Body::Raft(messages) => {
                 let wanted = messages
                     .iter()
-                    .filter(|it| with_heartbeats || !is_heartbeat(it.kind));
+                    .filter(|it| with_heartbeats || !is_heartbeat(it));
                 return wanted.map(|it| new(it.term, raft_content(it))).collect();
             }
             Body::Requests(requests) | Body::Forwarded { requests, .. } => {
@@ -78,6 +104,10 @@ impl Message {
 
     pub fn is_heartbeat(&self) -> bool {
         self.kind == MessageKind::Heartbeat
+    }
+
+    pub fn is_get(&self) -> bool {
+        self.kind == MessageKind::Client && self.label.starts_with("get ")
     }
 
     pub fn is_about_votes(&self) -> bool {
@@ -100,16 +130,18 @@ pub fn entries_label(first: u64, last: u64) -> String {
 
 /// Whether an envelope has nothing but heartbeats and their answers. Those for reads don't count.
 pub fn has_only_heartbeats(body: &Body) -> bool {
-    let is_plain = |it: &RaftMessage| is_heartbeat(it.kind) && it.context.is_empty();
-    matches!(body, Body::Raft(messages) if messages.iter().all(is_plain))
+    matches!(body, Body::Raft(messages) if messages.iter().all(is_heartbeat))
 }
 
-fn is_heartbeat(kind: RaftKind) -> bool {
-    matches!(kind, RaftKind::Heartbeat | RaftKind::HeartbeatResponse)
+fn is_heartbeat(message: &RaftMessage) -> bool {
+    matches!(
+        message.kind,
+        RaftKind::Heartbeat | RaftKind::HeartbeatResponse
+    ) && message.context.is_empty()
 }
 
 fn raft_content(message: &RaftMessage) -> Content {
-    use MessageKind::{Append, Heartbeat, Other, PreVote, Vote};
+    use MessageKind::{Append, Heartbeat, Other, PreVote, Read, Vote};
     let (agrees, index) = (!message.reject, message.index);
     let request = |kind, label: &str| (kind, None, NO_ENTRIES, label.to_owned());
     let reply = |kind, yes: &str, no: &str| {
@@ -134,17 +166,26 @@ fn raft_content(message: &RaftMessage) -> Content {
             ),
             _ => request(Append, &format!("commit {}", message.commit)),
         },
+        // With an empty response, raft-rs tells a leader of an earlier term that it is out of date.
+        RaftKind::AppendResponse if agrees && index == 0 => (
+            Append,
+            Some(false),
+            NO_ENTRIES,
+            format!("no, term {}", message.term),
+        ),
         RaftKind::AppendResponse if agrees => {
             (Append, Some(true), (index, index), format!("have {index}"))
         }
         RaftKind::AppendResponse => reply(Append, "", &format!("lack {index}")),
+        RaftKind::Heartbeat if !is_heartbeat(message) => request(Read, "still leader?"),
+        RaftKind::HeartbeatResponse if !is_heartbeat(message) => reply(Read, "you are", "no"),
         RaftKind::Heartbeat => request(Heartbeat, "heartbeat"),
         RaftKind::HeartbeatResponse => reply(Heartbeat, "here", "here"),
         RaftKind::Snapshot => request(Other, "snapshot"),
         RaftKind::ReadIndex => request(Other, "what is committed?"),
         RaftKind::ReadIndexResp => reply(Other, &format!("up to {index}"), "no"),
         RaftKind::TransferLeader => request(Other, "hand over"),
-        RaftKind::TimeoutNow => request(Other, "take over"),
+        RaftKind::TimeoutNow => request(Other, TAKE_OVER),
     }
 }
 
@@ -163,6 +204,13 @@ fn request_content(requests: &[Request]) -> Option<Content> {
             },
             _,
         ) => with_key("delete", key),
+        (
+            Ask::Write {
+                op: Op::Cas { key, .. },
+                ..
+            },
+            _,
+        ) => with_key("swap", key),
         (Ask::Write { op, .. }, _) => with_key("put", op.key()),
         (Ask::Get { key, .. }, _) => with_key("get", key),
         (Ask::OpenSession, _) => "new client".to_owned(),

@@ -46,6 +46,16 @@ pub fn tabs_channel(cluster: &str) -> String {
     format!("tabraft:{cluster}:tabs")
 }
 
+/// The channel on which a new tab asks the others for their recent record. It sends its id.
+pub fn record_requests_channel(cluster: &str, identity: u64) -> String {
+    format!("tabraft:{cluster}:record:{identity:016x}")
+}
+
+/// The channel on which that tab gets the answers.
+pub fn record_channel(cluster: &str, tab: &str) -> String {
+    format!("tabraft:{cluster}:record-for:{tab}")
+}
+
 /// The channel on which a node sends its status to the pages that follow it closely.
 pub fn status_channel(cluster: &str, node: u64) -> String {
     format!("tabraft:{cluster}:status:{node}")

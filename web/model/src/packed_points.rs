@@ -26,7 +26,7 @@ pub fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<Point>, D::
 fn only_whole_points_are_read() {
     use serde::de::value::{self, StrDeserializer};
     let read = |text| deserialize(StrDeserializer::<value::Error>::new(text)).ok();
-    let points = vec![Point::ended(1.5, 2)];
+    let points = vec![Point::new(0.0, 2, 1, crate::point::What::Wiped)];
     let text = std::fmt::from_fn(|to| serialize(&points, to)).to_string();
     assert_eq!(read(&text), Some(points));
     assert!((0..text.len()).all(|end| read(&text[..end]).is_none()));

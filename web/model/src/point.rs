@@ -1,26 +1,52 @@
 //! What happens on a node's line of time: messages, disk writes, and changes of its role and log.
-//! The diagram of messages draws these points, and replays are made of them.
+//! These points are the record from which all views are drawn.
 //!
 //! Saved runs contain these types, so changing one changes their format.
+
+use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
 use crate::entry::Command;
 use crate::message::Message;
-use crate::{Role, State};
+use crate::turn::{Cause, Stamp, Turn};
+use crate::{FaultyLink, NodeStatus, Role, State};
 
 /// The least time between two points, in milliseconds. So a time names one point.
 pub const APART_MS: f64 = 1.0 / 1_024.0;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Point {
-    /// Unix milliseconds, with fractions.
+    /// Where it is on the time axis, in Unix milliseconds. The record sets this: it is the time of
+    /// the stamp, or later if the order requires that.
+    #[serde(skip)]
     pub at_ms: f64,
-    /// [`CLIENT`](crate::message::CLIENT) for a client.
+    /// [`CLIENT`](crate::message::CLIENT) for a client, and for the cluster as a whole.
     pub node: u64,
+    /// The points of a turn are reported together, in their order.
+    pub turn: Turn,
+    /// The departure of the message that the node got last, or the end that it has noticed.
+    pub cause: Option<Cause>,
     pub what: What,
-    /// The node just after it. `None` if somebody else has reported the point.
+    /// The node just after it. `None` for messages, and if somebody else has reported the point.
     pub state: Option<NodeState>,
+    /// The node's whole status, if more has changed than `state` can say: its members, the terms in
+    /// its log, or its snapshot.
+    pub checkpoint: Option<Arc<NodeStatus>>,
+    /// Whether its message confirms a read that the page made only to draw itself. The record sets this.
+    #[serde(skip)]
+    pub is_routine: bool,
+}
+
+/// Why a node has ended. If reports differ, the greatest is right.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Ending {
+    /// Its lock was released.
+    Unknown,
+    /// Its tab is gone, and didn't say that it had ended the node before.
+    TabClosed,
+    Stopped,
+    Crashed,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -30,7 +56,8 @@ pub enum What {
     /// The network has lost it, when it was sent or later.
     Lost(Message),
     Started,
-    Ended,
+    /// The epoch of the point has ended. Everybody who notices that reports it.
+    Ended(Ending),
     /// It was paused, or resumed.
     Paused,
     /// Its role, term or vote has changed.
@@ -48,11 +75,18 @@ pub enum What {
     Committed {
         first: u64,
     },
-    /// Too much has happened, so nothing is recorded until its next point.
+    /// Too much has happened, so nothing is recorded until its next point. On the line of the
+    /// clients, this is true of all nodes.
     Gap,
     GapEnd,
-    /// Anything else, such as a snapshot or a cut link, in a sentence.
+    /// Anything else, such as a snapshot, in a sentence.
     Note(String),
+    /// Something has changed that the diagram doesn't draw, such as the leader that the node knows.
+    Changed,
+    /// Its disk was emptied after the epoch of the point.
+    Wiped,
+    /// From now on, these are the faulty links.
+    Links(Vec<FaultyLink>),
 }
 
 /// The part of a node's status that changes from point to point.
@@ -68,17 +102,45 @@ pub struct NodeState {
     /// The last entry that is on its disk.
     pub stored: u64,
     pub commit: u64,
+    pub leader: u64,
+    pub applied: u64,
+    /// The number of keys and the digest at `applied`. Both are 0 if they aren't known.
+    pub keys: u64,
+    pub digest: u64,
 }
 
 impl Point {
-    /// Says that a node has ended. The node itself can't.
-    pub fn ended(at_ms: f64, node: u64) -> Self {
+    /// A point that the node itself hasn't recorded.
+    pub fn new(at_ms: f64, node: u64, epoch: u64, what: What) -> Self {
+        let stamp = Stamp::from_ms(at_ms);
         Self {
             at_ms,
             node,
-            what: What::Ended,
+            turn: Turn { epoch, stamp },
+            cause: None,
+            what,
             state: None,
+            checkpoint: None,
+            is_routine: false,
         }
+    }
+
+    /// Its position among the points of its node. An end comes after everything of its epoch, no
+    /// matter when somebody noticed it.
+    pub fn position(&self) -> Turn {
+        let end = Turn::end_of(self.turn.epoch);
+        match self.what {
+            What::Ended(_) => end,
+            What::Wiped => Turn {
+                stamp: end.stamp.next(),
+                ..end
+            },
+            _ => self.turn,
+        }
+    }
+
+    pub fn is_end(&self) -> bool {
+        matches!(self.what, What::Ended(_))
     }
 
     pub fn message(&self) -> Option<&Message> {
@@ -89,13 +151,32 @@ impl Point {
     }
 
     pub fn is_heartbeat(&self) -> bool {
-        self.message().is_some_and(Message::is_heartbeat)
+        self.is_routine || self.message().is_some_and(Message::is_heartbeat)
     }
 
     /// The node's state, if it has just taken this role.
     pub fn became(&self, role: Role) -> Option<NodeState> {
         self.state
             .filter(|it| self.what == What::Became && it.role == role)
+    }
+}
+
+impl From<&NodeStatus> for NodeState {
+    fn from(node: &NodeStatus) -> Self {
+        Self {
+            state: node.state,
+            role: node.role,
+            term: node.term,
+            vote: node.vote,
+            last: node.last_index,
+            last_term: node.term_at(node.last_index).unwrap_or(0),
+            stored: node.last_index.saturating_sub(node.as_of.unstored),
+            commit: node.commit,
+            leader: node.leader,
+            applied: node.applied,
+            keys: 0,
+            digest: 0,
+        }
     }
 }
 
@@ -115,11 +196,15 @@ impl NodeState {
             role,
             term,
             vote,
+            leader: next.leader,
             ..paused
         };
         let appended = Self {
+            last: next.last,
+            last_term: next.last_term,
+            stored: next.stored,
             commit: self.commit.min(next.last),
-            ..next
+            ..became
         };
         let replaces = first <= self.last;
         let committed = What::Committed {
@@ -127,7 +212,8 @@ impl NodeState {
         };
         let changes = [
             (paused != self).then_some((What::Paused, paused)),
-            (became != paused).then_some((What::Became, became)),
+            ((role, term, vote) != (self.role, self.term, self.vote))
+                .then_some((What::Became, became)),
             (replaces || next.last > self.last).then_some((
                 What::Appended {
                     first,

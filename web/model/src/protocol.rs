@@ -18,10 +18,11 @@ use crate::names::TabId;
 use crate::point::Point;
 use crate::settings::Durability;
 use crate::status::NodeStatus;
+use crate::turn::AsOf;
 
 /// The version of the messages between page and worker: raise it when one of them changes. Both
 /// must come from the same build, but a cached worker can be older than its page.
-pub const BUILD: &str = concat!(env!("CARGO_PKG_VERSION"), "+11");
+pub const BUILD: &str = concat!(env!("CARGO_PKG_VERSION"), "+12");
 
 /// Everything that a worker needs to host a node.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -139,15 +140,15 @@ pub struct TabEnvelope {
 }
 
 /// The version of the messages between tabs.
-pub const TAB_PROTOCOL: u32 = 9;
+pub const TAB_PROTOCOL: u32 = 10;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum TabMessage {
     /// From a new tab. Workers answer with their status, and tabs with the faults they know.
     Hello,
     /// From a worker: the status of its node. `from` is the tab that hosts it.
-    Status(Box<NodeStatus>, Activity),
-    /// From a worker: what has happened since the last of these.
+    Status(Box<NodeStatus>, Activity, AsOf),
+    /// From a worker: what has happened since the last of these. From a page: why it ended a node.
     Points(#[serde(with = "crate::packed_points")] Vec<Point>),
     /// From a worker: an event.
     Event {

@@ -4,6 +4,7 @@ use tabraft::node::{Event, Report, Role as RaftRole};
 
 use crate::event::Occurrence;
 use crate::status::{NodeStatus, Progress, Role, State};
+use crate::turn::AsOf;
 
 /// Converts a report to the form that the console API returns.
 pub fn status_of(report: &Report, state: State, epoch: u64) -> NodeStatus {
@@ -42,6 +43,7 @@ pub fn status_of(report: &Report, state: State, epoch: u64) -> NodeStatus {
         problem: String::new(),
         tab: String::new(),
         problem_code: None,
+        as_of: AsOf::default(),
     }
 }
 

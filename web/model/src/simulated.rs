@@ -7,6 +7,7 @@ use tabraft::sim::meddling::Meddling;
 
 use crate::change::Live;
 use crate::message::Message;
+use crate::turn::AsOf;
 use crate::{FaultyLink, NodeStatus};
 
 /// The name of the channel for these messages.
@@ -185,9 +186,9 @@ pub struct Jump {
     pub keeps_ms: f64,
     /// The nodes' statuses after that, each with its time. Only moments in which something
     /// happened.
-    pub past: Vec<(f64, Vec<NodeStatus>)>,
+    pub past: Vec<(f64, Vec<(NodeStatus, AsOf)>)>,
     /// The last known status of each node, also of those that don't run.
-    pub last: Vec<NodeStatus>,
+    pub last: Vec<(NodeStatus, AsOf)>,
     pub live: Live,
     pub links: Vec<FaultyLink>,
     /// All nodes, those that don't run, and those that were removed from the cluster.

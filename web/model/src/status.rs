@@ -2,7 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::Code;
+use crate::turn::AsOf;
+use crate::{ApiError, Code};
 
 /// The state of a node's host, independent of its Raft role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -78,6 +79,9 @@ pub struct NodeStatus {
     /// The code for `problem`, if it has one. Scripts and files have the empty string for none.
     #[serde(default, with = "crate::code::optional")]
     pub problem_code: Option<Code>,
+    /// Scripts don't get this, so it is sent and saved beside the status.
+    #[serde(skip)]
+    pub as_of: AsOf,
 }
 
 /// What a leader knows about a member's log (raft-rs's `Progress`).
@@ -121,6 +125,7 @@ impl NodeStatus {
             problem: String::new(),
             tab: String::new(),
             problem_code: None,
+            as_of: AsOf::default(),
         }
     }
 
@@ -136,6 +141,16 @@ impl NodeStatus {
     /// After any other failure, the data is intact.
     pub fn has_lost_its_disk(&self) -> bool {
         self.state == State::Failed && self.problem_code.is_some_and(Code::is_lost_disk)
+    }
+
+    /// Whether it was a member and no longer is. A node that has yet to join has no log.
+    pub fn was_removed(&self) -> bool {
+        !self.member && (self.last_index > 0 || self.problem == ApiError::removed(self.id).message)
+    }
+
+    /// Whether a worker hosts it.
+    pub fn is_hosted(&self) -> bool {
+        matches!(self.state, State::Running | State::Paused)
     }
 
     pub fn set_problem(&mut self, code: Code, sentence: String) {

@@ -1,6 +1,7 @@
 //! What people do to the cluster, through the page: every act is recorded, so that the run can be repeated.
 
 use super::events::{What, change};
+use super::points::sent_at;
 use super::recording::Act;
 use super::stage::{Stage, fault_of, origin_of};
 use model::change::Live;
@@ -85,9 +86,14 @@ impl Stage {
         match act {
             Act::Send { to, envelope } => {
                 if let Ok(envelope) = Envelope::decode(&envelope) {
-                    for request in
-                        Message::list(envelope.from, Address::Node(to), &envelope.body, false)
-                    {
+                    let sent = sent_at(self.world.agenda.now());
+                    for request in Message::list(
+                        envelope.from,
+                        Address::Node(to),
+                        &envelope.body,
+                        sent,
+                        false,
+                    ) {
                         self.add_point(CLIENT, point::What::Sent(request));
                     }
                     self.world.send(envelope, Address::Node(to));
@@ -124,9 +130,14 @@ impl Stage {
 
     /// Changes a coming event. Returns whether that is possible.
     pub(super) fn meddle(&mut self, id: EventId, event: &Happening, how: Meddling) -> bool {
+        match how {
+            Meddling::Now => self.record_arrival(event, point::What::Received),
+            Meddling::Drop => self.record_arrival(event, point::What::Lost),
+            Meddling::Delay(_) | Meddling::Duplicate => {}
+        }
         let is_done = self.world.meddle(id, how);
-        if is_done && matches!(how, Meddling::Drop) {
-            self.record_arrival(event, point::What::Lost);
+        if how == Meddling::Now {
+            self.record(Some(event));
         }
         is_done
     }

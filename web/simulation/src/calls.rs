@@ -83,6 +83,7 @@ impl Stage {
     fn control(&mut self, id: NodeId, action: Action) -> Reply {
         match action {
             Action::Start => {
+                self.stopped.remove(&id);
                 // As in a new worker, the disk works again.
                 self.set_disk(id, DiskFault::default());
                 match self.world.hosts.contains_key(&id) {
@@ -97,11 +98,13 @@ impl Stage {
             Action::Crash => {
                 self.world.crash(id, false);
                 self.lose_delayed(id);
-                self.event(id, 0, Occurrence::Crashed);
+                self.record(None);
+                self.event(id, 0, Occurrence::Crashed, self.stamp().next());
             }
             // Like a tab that is closed in the ordinary way: the current write is completed.
             Action::Stop | Action::HandOver => {
                 self.world.crash(id, true);
+                self.stopped.insert(id);
                 self.lose_delayed(id);
             }
             Action::Pause { ms } => {

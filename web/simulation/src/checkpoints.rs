@@ -1,7 +1,7 @@
 //! Keeps the cluster as it was at a few earlier moments of the run. Going back begins at the nearest one instead
 //! of the beginning. Each was made by running the run again, because a cluster can't be copied.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use tabraft::sim::World;
 use tabraft::sim::campaign::Director;
@@ -32,6 +32,7 @@ pub struct Scene {
     pub failure: String,
     pub live: Live,
     pub links: Vec<FaultyLink>,
+    pub stopped: BTreeSet<NodeId>,
     pub steps: BTreeMap<NodeId, Steps>,
     pub postponed: Postponed,
     pub seen: VecDeque<Seen>,

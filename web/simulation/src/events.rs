@@ -204,6 +204,7 @@ fn raft_message(message: &RaftMessage) -> String {
             [first, .., last] => format!("entries {} to {}", first.index, last.index),
         },
         RaftKind::AppendResponse if message.reject => format!("“I lack entry {index}”"),
+        RaftKind::AppendResponse if *index == 0 => format!("“No, I am in term {term}”"),
         RaftKind::AppendResponse => format!("“I have stored entries up to {index}”"),
         RaftKind::Heartbeat => format!("heartbeat of term {term}"),
         RaftKind::HeartbeatResponse => "answer to a heartbeat".to_owned(),

@@ -4,14 +4,18 @@ use std::collections::{BTreeMap, VecDeque};
 
 use tabraft::sim::agenda::{EventId, Happening};
 use tabraft::sim::host::State as HostState;
+use tabraft::sim::loss::Loss;
 use tabraft::wire::{Address, Envelope, NodeId};
 
 use super::stage::Stage;
-use model::State;
 use model::host::recorder::Recorder;
 use model::message::{CLIENT, Message};
-use model::point::{APART_MS, Point, What};
+use model::point::{Ending, Point, What};
 use model::protocol::TabMessage;
+use model::report::occurrence_of;
+use model::simulated::PLACE;
+use model::turn::Stamp;
+use model::{FaultyLink, LinkFault, State};
 
 /// The most points that are sent to the page at once. Older ones are dropped.
 const POINTS_MAX: usize = 4_000;
@@ -20,46 +24,60 @@ const POINTS_MAX: usize = 4_000;
 pub struct Points {
     /// The page has all points before this virtual time, in milliseconds.
     from_ms: u64,
-    /// Whether some are missing after that.
-    has_gap: bool,
+    /// When the first point was that is missing after that, in Unix milliseconds.
+    gap_ms: Option<f64>,
+    /// Those of the nodes that run.
     recorders: BTreeMap<NodeId, Recorder>,
+    /// The links as they were last recorded.
+    links: Vec<FaultyLink>,
     waiting: VecDeque<Point>,
-    last_ms: f64,
+    /// The stamp of the last turn. All nodes share one clock.
+    stamp: Stamp,
+    /// The stamps of the world's events.
+    event_stamps: Vec<Stamp>,
     /// The first event that hasn't been searched for a reply to a client.
     next_event: EventId,
 }
 
 impl Points {
-    pub fn since(from_ms: u64, has_gap: bool) -> Self {
+    pub fn since(from_ms: u64, gap_ms: Option<f64>) -> Self {
         Self {
             from_ms,
-            has_gap,
+            gap_ms,
             ..Self::default()
         }
     }
 
     /// Records nothing.
     pub fn off() -> Self {
-        Self::since(u64::MAX, false)
+        Self::since(u64::MAX, None)
     }
 
-    fn add(&mut self, mut point: Point) {
-        point.at_ms = point.at_ms.max(self.last_ms + APART_MS);
-        self.last_ms = point.at_ms;
+    fn add(&mut self, point: Point) {
         if self.waiting.len() == POINTS_MAX {
-            self.waiting.pop_front();
-            self.has_gap = true;
+            let dropped = self.waiting.pop_front();
+            self.gap_ms = self.gap_ms.or(dropped.map(|point| point.at_ms));
         }
         self.waiting.push_back(point);
     }
 }
 
+/// Tells a message from those with the same content that were sent at another virtual time.
+pub fn sent_at(ms: u64) -> Stamp {
+    Stamp::from_ms(ms as f64)
+}
+
 /// The messages that arrive with an event.
 pub fn arriving(event: &Happening, with_heartbeats: bool) -> Vec<Message> {
-    let Happening::Arrive { to, bytes, .. } = event else {
+    let Happening::Arrive {
+        to,
+        bytes,
+        sent_at: ms,
+    } = event
+    else {
         return Vec::new();
     };
-    let list = |it: Envelope| Message::list(it.from, *to, &it.body, with_heartbeats);
+    let list = |it: Envelope| Message::list(it.from, *to, &it.body, sent_at(*ms), with_heartbeats);
     Envelope::decode(bytes).map(list).unwrap_or_default()
 }
 
@@ -70,37 +88,119 @@ impl Stage {
         if self.points.from_ms == u64::MAX {
             return;
         }
-        if let Some(event) = event {
-            self.record_arrival(event, What::Received);
+        let links = self.faulty_links();
+        if links != self.points.links {
+            self.points.links.clone_from(&links);
+            self.add_point(CLIENT, What::Links(links));
         }
         let (at_ms, is_new, with_heartbeats) =
-            (self.unix_ms(), self.is_new(), self.has_heartbeats());
-        let mut new = Vec::new();
+            (self.next_turn_ms(), self.is_new(), self.has_heartbeats());
+        let (mut new, mut ended) = (Vec::new(), Vec::new());
+        let dated = self.points.event_stamps.len();
         for host in self.world.hosts.values() {
-            let recorder = self.points.recorders.entry(host.id).or_default();
-            (recorder.is_complete, recorder.with_heartbeats) = (true, with_heartbeats);
-            let has_stored = matches!(event, Some(Happening::Written { id, .. }) if *id == host.id);
-            match &host.state {
-                HostState::Up(node) => recorder.look(at_ms, node, State::Running, has_stored),
-                HostState::Paused(node) => recorder.look(at_ms, node, State::Paused, false),
-                HostState::Down => new.extend(recorder.end().then(|| Point::ended(at_ms, host.id))),
+            let recorders = &mut self.points.recorders;
+            let epoch = recorders
+                .get(&host.id)
+                .map(|recorder| recorder.turn().epoch);
+            if host.node().is_some() && epoch != Some(host.life()) {
+                recorders.insert(host.id, Recorder::new(host.id, host.life(), PLACE));
             }
-            for it in sent.iter().filter(|it| is_new && it.from == host.id) {
-                let fate = if it.is_lost { What::Lost } else { What::Sent };
-                recorder.add_messages(
-                    at_ms,
-                    fate,
-                    Address::Node(it.from),
-                    Address::Node(it.to),
-                    &it.body,
-                );
+            let Some(recorder) = recorders.get_mut(&host.id) else {
+                continue;
+            };
+            (recorder.is_complete, recorder.with_heartbeats) = (true, with_heartbeats);
+            recorder.begin_turn(at_ms, None);
+            // An aborted write is still in progress.
+            let has_stored = matches!(event, Some(&Happening::Written { id, life, seq })
+                if (id, life) == (host.id, host.life()) && host.disk.in_flight() != Some(seq));
+            match &host.state {
+                HostState::Up(node) => recorder.look(node, State::Running, has_stored),
+                HostState::Paused(node) => recorder.look(node, State::Paused, false),
+                HostState::Down => ended.push(host.id),
+            }
+            for sent in sent.iter().filter(|sent| is_new && sent.from == host.id) {
+                let fate = if sent.is_lost { What::Lost } else { What::Sent };
+                let (from, to) = (Address::Node(sent.from), Address::Node(sent.to));
+                recorder.add_messages(fate, from, to, &sent.body, sent_at(sent.at_ms));
+            }
+            for (_, event) in self
+                .world
+                .events
+                .iter()
+                .skip(dated)
+                .filter(|(id, _)| *id == host.id)
+            {
+                recorder.add_event(event);
             }
             new.append(&mut recorder.take());
         }
+        self.points
+            .event_stamps
+            .resize(self.world.events.len(), self.points.stamp);
         if is_new {
             new.into_iter().for_each(|point| self.points.add(point));
         }
         self.record_replies();
+        for id in ended {
+            self.add_point(id, What::Ended(self.ending(id)));
+            self.points.recorders.remove(&id);
+        }
+    }
+
+    /// Why a node doesn't run.
+    fn ending(&self, id: NodeId) -> Ending {
+        let is_removed = self.world.lost.get(&id) == Some(&Loss::Removed);
+        if is_removed || self.stopped.contains(&id) || self.world.hosts[&id].disk.full {
+            Ending::Stopped
+        } else {
+            Ending::Crashed
+        }
+    }
+
+    /// The links that a scenario has cut. It may also cut a node off from itself, which has no effect.
+    pub(super) fn cuts(&self) -> impl Iterator<Item = (NodeId, NodeId)> {
+        self.world.network.cuts().filter(|(from, to)| from != to)
+    }
+
+    /// Those that people have changed, and those that a scenario has cut.
+    fn faulty_links(&self) -> Vec<FaultyLink> {
+        let mut links = self.links.clone();
+        for (from, to) in self.cuts() {
+            links.retain(|link| (link.from, link.to) != (from, to));
+            links.push(FaultyLink {
+                from,
+                to,
+                fault: LinkFault::CUT,
+            });
+        }
+        links
+    }
+
+    /// The stamp of the last turn, or the virtual time if that is later.
+    pub(super) fn stamp(&self) -> Stamp {
+        self.points.stamp.max(Stamp::from_ms(self.unix_ms()))
+    }
+
+    fn next_turn_ms(&mut self) -> f64 {
+        self.points.stamp = self.stamp().next();
+        self.points.stamp.ms()
+    }
+
+    /// Reports the new events of the nodes, each with the stamp of its turn. Returns whether there
+    /// were any.
+    pub(super) fn publish_events(&mut self) -> bool {
+        let events = std::mem::take(&mut self.world.events);
+        let mut stamps = std::mem::take(&mut self.points.event_stamps).into_iter();
+        for (id, event) in &events {
+            let (what, term) = occurrence_of(event);
+            self.event(
+                *id,
+                term,
+                what,
+                stamps.next().unwrap_or(self.stamp().next()),
+            );
+        }
+        !events.is_empty()
     }
 
     /// The world lists only what nodes send to each other.
@@ -123,7 +223,7 @@ impl Stage {
         }
     }
 
-    /// Records the end of a message's way. A node that doesn't run gets nothing.
+    /// Records the end of a message's way, before its receiver handles it. A node that doesn't run gets nothing.
     pub(super) fn record_arrival(&mut self, event: &Happening, fate: fn(Message) -> What) {
         if !self.is_new() {
             return;
@@ -145,13 +245,12 @@ impl Stage {
 
     pub(super) fn add_point(&mut self, node: u64, what: What) {
         if self.is_new() {
-            let at_ms = self.unix_ms();
-            self.points.add(Point {
-                at_ms,
-                node,
-                what,
-                state: None,
-            });
+            // What reaches a node that doesn't run comes after its end.
+            let is_down = !self.points.recorders.contains_key(&node);
+            let host = self.world.hosts.get(&node);
+            let epoch = host.map_or(0, |host| host.life() + u64::from(is_down));
+            let point = Point::new(self.next_turn_ms(), node, epoch, what);
+            self.points.add(point);
         }
     }
 
@@ -173,20 +272,93 @@ impl Stage {
         self.points.waiting.clear();
     }
 
-    pub(super) fn publish_points(&mut self) {
+    /// The points that the page lacks.
+    pub(super) fn take_points(&mut self) -> Vec<Point> {
         let mut points = Vec::from(std::mem::take(&mut self.points.waiting));
-        if std::mem::take(&mut self.points.has_gap) {
-            let at_ms = points.first().map_or(self.unix_ms(), |first| first.at_ms);
-            let gap = |node: &u64| Point {
-                at_ms,
-                node: *node,
-                what: What::Gap,
-                state: None,
-            };
-            points.splice(..0, self.world.hosts.keys().map(gap));
+        if let Some(gap_ms) = self.points.gap_ms.take() {
+            // Ends and changes of the links may be missing, too. They were no later than this.
+            let at_ms = points
+                .first()
+                .map_or(self.stamp().ms(), |first| first.at_ms);
+            let mut missing = vec![Point::new(gap_ms, CLIENT, 0, What::Gap)];
+            for host in self
+                .world
+                .hosts
+                .values()
+                .filter(|host| host.state == HostState::Down)
+            {
+                let ended = What::Ended(self.ending(host.id));
+                missing.push(Point::new(self.stamp().ms(), host.id, host.life(), ended));
+            }
+            if !points
+                .iter()
+                .any(|point| matches!(point.what, What::Links(_)))
+            {
+                missing.push(Point::new(
+                    at_ms,
+                    CLIENT,
+                    0,
+                    What::Links(self.faulty_links()),
+                ));
+            }
+            points.splice(..0, missing);
         }
+        points
+    }
+
+    pub(super) fn publish_points(&mut self) {
+        let points = self.take_points();
         if !points.is_empty() {
             self.send(TabMessage::Points(points));
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use tabraft::sim::meddling::Meddling;
+
+    use super::*;
+    use crate::recording::Act;
+    use crate::stage::tests::{run, stage};
+    use model::protocol::Action;
+    use model::simulated::ToSimulation;
+
+    #[test]
+    fn a_message_that_is_delivered_now_arrives() {
+        let mut stage = stage();
+        let (id, message) = loop {
+            stage.handle(ToSimulation::Step);
+            stage.list_events();
+            let mut coming = stage.moment.coming.iter();
+            if let Some(found) = coming.find_map(|event| Some((event.id, event.message.clone()?.1)))
+            {
+                break found;
+            }
+        };
+        stage.handle(ToSimulation::Meddle(id, Meddling::Now));
+        let its = stage
+            .take_points()
+            .into_iter()
+            .filter(|point| point.message() == Some(&message));
+        assert!(
+            its.map(|point| point.what)
+                .eq([What::Sent(message.clone()), What::Received(message.clone())])
+        );
+    }
+
+    #[test]
+    fn ends_keep_their_reasons_when_a_run_continues_from_them() {
+        let mut stage = stage();
+        run(&mut stage, 2_000);
+        stage.act(Act::Call(1, Action::Crash));
+        stage.act(Act::Call(2, Action::Stop));
+        run(&mut stage, 3_000);
+        stage.handle(ToSimulation::GoTo(2_000.0));
+        let ends = stage.take_points().into_iter().filter(Point::is_end);
+        assert!(
+            ends.map(|point| point.what)
+                .eq([Ending::Crashed, Ending::Stopped].map(What::Ended))
+        );
     }
 }

@@ -11,9 +11,9 @@ use model::activity::Activity;
 use model::event::Occurrence;
 use model::names;
 use model::protocol::{TAB_PROTOCOL, TabEnvelope, TabMessage};
-use model::report::occurrence_of;
 use model::report::status_of;
 use model::simulated::{CHANNEL, FromSimulation, IDENTITY, Moment, PLACE};
+use model::turn::{AsOf, Stamp, Turn};
 use model::{ApiError, Code};
 use model::{NodeStatus, State};
 
@@ -61,8 +61,8 @@ impl Stage {
         port::send(&names::tabs_channel(&self.begin.cluster), &message);
     }
 
-    pub(super) fn event(&mut self, node: NodeId, term: u64, what: Occurrence) {
-        let at_ms = self.unix_ms();
+    pub(super) fn event(&mut self, node: NodeId, term: u64, what: Occurrence, stamp: Stamp) {
+        let at_ms = stamp.ms();
         let event = TabMessage::Event {
             node,
             term,
@@ -99,15 +99,6 @@ impl Stage {
         }
     }
 
-    fn publish_events(&mut self) -> bool {
-        let events = std::mem::take(&mut self.world.events);
-        for (id, event) in &events {
-            let (what, term) = occurrence_of(event);
-            self.event(*id, term, what);
-        }
-        !events.is_empty()
-    }
-
     /// Sends the time, and which nodes run.
     pub(super) fn publish_moment(&mut self) {
         let running = self.running();
@@ -118,7 +109,7 @@ impl Stage {
         // Slow time moves in fractions of a millisecond, too.
         self.moment.ms = self.world.agenda.now() as f64 + self.due_ms.clamp(0.0, 0.999);
         self.moment.running = running.iter().copied().collect();
-        self.moment.cuts = self.world.network.cuts().collect();
+        self.moment.cuts = self.cuts().collect();
         if !self.is_sound() {
             let violation = self.world.replicas.violations().first();
             self.moment.plays = false;
@@ -138,12 +129,13 @@ impl Stage {
     fn publish_statuses(&mut self) {
         let mut messages = Vec::new();
         for host in self.world.hosts.values() {
-            let (Some(node), Some(status)) = (host.node(), status(host)) else {
+            let (Some(node), Some((status, as_of))) = (host.node(), status(host, self.stamp()))
+            else {
                 continue;
             };
             let news = (status.clone(), Activity::new(node));
             if self.reports.statuses.get(&host.id) != Some(&news) {
-                messages.push(TabMessage::Status(Box::new(status), news.1));
+                messages.push(TabMessage::Status(Box::new(status), news.1, as_of));
                 self.reports.statuses.insert(host.id, news);
             }
         }
@@ -153,15 +145,20 @@ impl Stage {
     }
 }
 
-/// The status of a node that is running or paused.
-pub fn status(host: &Host) -> Option<NodeStatus> {
+/// The status of a node that is running or paused, and its place in the record.
+pub fn status(host: &Host, stamp: Stamp) -> Option<(NodeStatus, AsOf)> {
     let state = match host.state {
         HostState::Up(_) => State::Running,
         HostState::Paused(_) => State::Paused,
         HostState::Down => return None,
     };
     let node = host.node()?;
-    Some(status_of(&node.report(), state, host.life()))
+    let (epoch, marks) = (host.life(), node.marks());
+    let as_of = AsOf {
+        turn: Turn { epoch, stamp },
+        unstored: marks.last.saturating_sub(marks.persisted),
+    };
+    Some((status_of(&node.report(), state, epoch), as_of))
 }
 
 fn problem_of(host: &Host) -> Option<ApiError> {

@@ -56,6 +56,8 @@ pub struct Stage {
     pub(super) failure: String,
     pub(super) live: Live,
     pub(super) links: Vec<FaultyLink>,
+    /// The nodes that people have stopped, not crashed.
+    pub(super) stopped: BTreeSet<NodeId>,
     pub(super) steps: BTreeMap<NodeId, Steps>,
     pub(super) postponed: Postponed,
     /// The newest events that changed anything.
@@ -93,6 +95,7 @@ impl Stage {
             failure: String::new(),
             begin,
             links: Vec::new(),
+            stopped: BTreeSet::new(),
             steps: BTreeMap::new(),
             postponed: Postponed::default(),
             seen: VecDeque::new(),
@@ -147,6 +150,7 @@ impl Stage {
             failure: String::new(),
             live: self.begin.start.live,
             links: Vec::new(),
+            stopped: BTreeSet::new(),
             steps: BTreeMap::new(),
             postponed: Postponed::default(),
             seen: VecDeque::new(),
@@ -166,6 +170,7 @@ impl Stage {
         swap(&mut self.failure, &mut scene.failure);
         swap(&mut self.live, &mut scene.live);
         swap(&mut self.links, &mut scene.links);
+        swap(&mut self.stopped, &mut scene.stopped);
         swap(&mut self.steps, &mut scene.steps);
         swap(&mut self.postponed, &mut scene.postponed);
         swap(&mut self.seen, &mut scene.seen);
@@ -352,6 +357,9 @@ impl Stage {
         let told = next.filter(|it| is_told(it)).cloned();
         let place = self.place();
         let before = (self.world.story.hash(), self.world.events.len());
+        if let Some(event) = &told {
+            self.record_arrival(event, point::What::Received);
+        }
         self.world.step();
         self.events += 1;
         self.changes += 1;

@@ -15,8 +15,8 @@ use super::stage::Stage;
 use crate::port;
 use model::NodeStatus;
 use model::protocol::TabMessage;
-use model::report::occurrence_of;
 use model::simulated::{FromSimulation, Jump, Start};
+use model::turn::AsOf;
 
 /// What is said if a run had too many acts to keep them.
 pub const TOO_LONG: &str = "This run is too long to go back.";
@@ -34,9 +34,9 @@ const STATUSES_MAX: usize = 200;
 #[derive(Default)]
 pub struct Repetition {
     events: VecDeque<(f64, TabMessage)>,
-    statuses: VecDeque<(f64, Vec<NodeStatus>)>,
+    statuses: VecDeque<(f64, Vec<(NodeStatus, AsOf)>)>,
     /// The last known status of each node.
-    last: BTreeMap<NodeId, NodeStatus>,
+    last: BTreeMap<NodeId, (NodeStatus, AsOf)>,
 }
 
 impl Repetition {
@@ -46,7 +46,7 @@ impl Repetition {
 
     /// Drops what the page knows already.
     fn forget_until(&mut self, known_ms: u64) {
-        let is_new = |ms: f64| ms > known_ms as f64;
+        let is_new = |ms: f64| ms >= known_ms as f64;
         self.events.retain(|(ms, _)| is_new(*ms));
         self.statuses.retain(|(ms, _)| is_new(*ms));
     }
@@ -176,7 +176,11 @@ impl Stage {
         self.swap(&mut scene);
         self.changes += 1;
         self.repetition = Some(past);
-        self.points = Points::since(known_ms, begins_ms.is_some_and(|ms| ms > known_ms));
+        let has_gap = begins_ms.is_some_and(|ms| ms > known_ms);
+        self.points = Points::since(
+            known_ms,
+            has_gap.then_some(self.begin.unix_ms + known_ms as f64),
+        );
         match begins_ms {
             Some(_) => self.record_from_here(),
             None => self.record(None),
@@ -222,24 +226,26 @@ impl Stage {
 
     /// Remembers the nodes' events and statuses, if anything has happened to them.
     fn note_past(&mut self) {
-        if self.world.events.is_empty() {
-            return;
+        if self.publish_events() {
+            self.keep_statuses();
         }
-        for (id, event) in std::mem::take(&mut self.world.events) {
-            let (what, term) = occurrence_of(&event);
-            self.event(id, term, what);
-        }
-        self.keep_statuses();
     }
 
     /// The same for the statuses alone. A node that ends has none afterwards.
     pub(super) fn keep_statuses(&mut self) {
-        let ms = self.world.agenda.now() as f64;
+        let (ms, stamp) = (self.world.agenda.now() as f64, self.stamp());
         let Some(repetition) = &mut self.repetition else {
             return;
         };
-        let statuses: Vec<NodeStatus> = self.world.hosts.values().filter_map(status).collect();
-        let last = statuses.iter().map(|it| (it.id, it.clone()));
+        let statuses: Vec<(NodeStatus, AsOf)> = self
+            .world
+            .hosts
+            .values()
+            .filter_map(|host| status(host, stamp))
+            .collect();
+        let last = statuses
+            .iter()
+            .map(|(status, as_of)| (status.id, (status.clone(), *as_of)));
         repetition.last.extend(last);
         keep(&mut repetition.statuses, (ms, statuses), STATUSES_MAX);
     }
@@ -247,8 +253,8 @@ impl Stage {
     fn say_jump(
         &self,
         known_ms: u64,
-        statuses: VecDeque<(f64, Vec<NodeStatus>)>,
-        last: BTreeMap<NodeId, NodeStatus>,
+        statuses: VecDeque<(f64, Vec<(NodeStatus, AsOf)>)>,
+        last: BTreeMap<NodeId, (NodeStatus, AsOf)>,
     ) {
         let hosts = || self.world.hosts.values();
         let is_removed = |id: &u64| self.world.lost.get(id) == Some(&Loss::Removed);

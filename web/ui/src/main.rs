@@ -128,6 +128,7 @@ fn App(client: Client) -> impl IntoView {
     let guide = GuideState::default();
     guide.experiment.set(cluster.page.settings().experiment);
     updates::subscribe(cluster, live, reports, move || player.forget_past());
+    live::recent::share(client, live);
     provide_context(Viewing(shown.viewing));
 
     let room = cluster.room().map(|_| room::follow(client));

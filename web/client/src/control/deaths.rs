@@ -10,9 +10,7 @@ use wasm_bindgen_futures::spawn_local;
 
 use super::peers::Peers;
 use crate::workers::{Phase, Workers};
-use browser::clock::unix_ms;
 use browser::lock::{self, Mode};
-use model::point::Point;
 use model::{Update, names, revival};
 
 /// Resolves when a host has died. Its result is an error, because the sender is simply dropped.
@@ -47,10 +45,7 @@ impl Deaths {
         if workers.phase(id) != Some(Phase::Running) {
             peers.state.borrow_mut().on_ended(id, None);
         }
-        // The views draw the death as a point on the node's line of time.
-        let point = Point::ended(unix_ms(), id);
         peers.page.updates.publish(Update::Died);
-        peers.page.updates.publish(Update::Points(vec![point]));
         // Revival decides whether this tab restarts the node.
         peers.notify_revival(revival::Input::Died(id));
         peers.on_state_changed();

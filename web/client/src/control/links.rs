@@ -4,6 +4,8 @@ use super::nodes::Nodes;
 use super::peers::Peers;
 use browser::clock::wall_ms;
 use model::event::Occurrence;
+use model::message::CLIENT;
+use model::point::{Point, What};
 use model::protocol::TabMessage;
 use model::{ApiError, FaultyLink, LinkFault, Update, merged, revival};
 
@@ -63,9 +65,7 @@ impl Links {
         let has_changed = self.apply(links);
         self.send();
         if has_changed {
-            let cut = faults.iter().filter(|link| link.fault.is_cut()).count() as u64;
-            let impaired = faults.len() as u64 - cut;
-            self.peers.report(0, Occurrence::Links { cut, impaired });
+            self.peers.report(0, Occurrence::links(&faults));
         }
         self.nodes.update_all().await
     }
@@ -92,6 +92,18 @@ impl Links {
         self.peers.state.borrow_mut().links.merge(links);
         self.peers.notify_revival(revival::Input::Changed);
         self.peers.page.updates.publish(Update::Faults);
-        before != self.peers.state().links.faults()
+        let links = self.peers.state().links.clone();
+        let has_changed = before != links.faults();
+        // A simulation records its links itself.
+        if has_changed && !self.peers.page.capabilities.time {
+            let point = Point::new(
+                links.newest() as f64,
+                CLIENT,
+                0,
+                What::Links(links.faults()),
+            );
+            self.peers.page.updates.publish(Update::Points(vec![point]));
+        }
+        has_changed
     }
 }

@@ -11,6 +11,7 @@ use crate::workers::{Phase, Workers};
 use browser::clock::{wall_ms, within};
 use browser::deadline::Deadline;
 use model::event::Occurrence;
+use model::point::Ending;
 use model::protocol::{Action, Assignment, CommandResult, Reply, TabMessage, WorkerCall};
 use model::{ApiError, Code};
 
@@ -110,7 +111,7 @@ impl LocalNodes {
     }
 
     pub(super) async fn perform(&'static self, id: u64, action: Action) -> Reply {
-        let workers = &self.workers;
+        let (workers, epoch) = (&self.workers, self.peers.running_epoch(id));
         match action {
             Action::Do(command) => return workers.call(id, WorkerCall::Command(command)).await,
             Action::Resume => return workers.call(id, WorkerCall::Resume).await,
@@ -122,6 +123,7 @@ impl LocalNodes {
             Action::Stop | Action::HandOver => {
                 let death = self.deaths.subscribe(id);
                 workers.call(id, WorkerCall::Stop).await?;
+                self.peers.announce_end(id, epoch, Ending::Stopped);
                 self.await_release(id, death).await;
             }
             Action::Crash => {
@@ -129,6 +131,7 @@ impl LocalNodes {
                 if !self.terminate(id) {
                     return Err(ApiError::not_running(id));
                 }
+                self.peers.announce_end(id, epoch, Ending::Crashed);
                 self.peers.report(id, Occurrence::Crashed);
                 self.await_release(id, death).await;
             }

@@ -19,7 +19,8 @@ impl Control {
                 self.links.send();
                 self.settings.send();
             }
-            TabMessage::Status(status, activity) => {
+            TabMessage::Status(mut status, activity, as_of) => {
+                status.as_of = as_of;
                 let id = status.id;
                 peers.on_status(from, *status);
                 if let Some(connection) = peers.connection()
@@ -46,10 +47,15 @@ impl Control {
                 peers.on_state_changed();
             }
             TabMessage::Wiped { node } => {
-                peers.state.borrow_mut().forget_node(node);
+                peers.forget_node(node);
                 peers.retarget_and_publish();
             }
-            TabMessage::Points(points) => peers.page.updates.publish(Update::Points(points)),
+            TabMessage::Points(points) => {
+                if let Some(own) = points.iter().find(|point| point.state.is_some()) {
+                    peers.watch_epoch(own.node, own.turn.epoch);
+                }
+                peers.page.updates.publish(Update::Points(points));
+            }
             TabMessage::Close { tab } => {
                 if peers.connection().is_some_and(|it| it.tabs.tab == tab) {
                     crate::page::window::close();

@@ -4,6 +4,7 @@
 //!
 //! - `peers`: the connection to the other tabs and the nodes, and what this tab knows of them
 //! - `local`: the nodes that this tab hosts; `deaths` and `revival`: restarts those that died
+//! - `ends`: records when nodes end; `recent`: passes the record to new tabs
 //! - `backend`: where kinds of cluster differ
 //!
 //! `messages.rs` passes each message from a tab or a worker to its handle, and `store.rs` sends
@@ -12,12 +13,14 @@
 pub(crate) mod backend;
 mod deaths;
 pub mod disks;
+mod ends;
 pub mod links;
 pub(crate) mod local;
 pub mod members;
 mod messages;
 pub mod nodes;
 pub(crate) mod peers;
+pub mod recent;
 mod revival;
 pub mod settings;
 pub mod snapshots;

@@ -1,7 +1,7 @@
 //! The connection to the other tabs and to the nodes. It keeps this tab's [`ClusterState`] current.
 
 use std::cell::{Cell, OnceCell, Ref, RefCell};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use futures_util::future::join_all;
 use tabraft::client::{Input, Operation};
@@ -9,6 +9,7 @@ use tabraft::wire::{Answer, Ask};
 use wasm_bindgen_futures::spawn_local;
 
 use super::backend::Backend;
+use super::ends::Epoch;
 use crate::error::warn_if_failed;
 use crate::requests::Requests;
 use crate::state::PageState;
@@ -19,6 +20,7 @@ use browser::lock::{self, LockState};
 use model::cluster::ClusterState;
 use model::event::Occurrence;
 use model::names::{self, TabId};
+use model::point::Ending;
 use model::protocol::TabMessage;
 use model::report::status_of;
 use model::simulated::ToSimulation;
@@ -36,6 +38,7 @@ pub(crate) struct Peers {
     pub backend: &'static dyn Backend,
     /// After a change, call [`Peers::on_state_changed`].
     pub state: RefCell<ClusterState>,
+    pub(super) epochs: RefCell<BTreeMap<u64, Epoch>>,
     connection: OnceCell<Connection>,
     revival: OnceCell<RevivalListener>,
     pub wants_heartbeats: Cell<bool>,
@@ -60,6 +63,7 @@ impl Peers {
             time,
             backend,
             state: RefCell::default(),
+            epochs: RefCell::default(),
             connection: OnceCell::new(),
             revival: OnceCell::new(),
             wants_heartbeats: Cell::new(false),
@@ -142,6 +146,7 @@ impl Peers {
     }
 
     pub(super) fn on_status(&'static self, tab: TabId, status: NodeStatus) {
+        self.watch_epoch(status.id, status.epoch);
         self.state.borrow_mut().on_status(ticking_ms(), tab, status);
         // The calls that added them may have given up.
         let joined = self.state.borrow_mut().take_joined();
@@ -169,7 +174,12 @@ impl Peers {
         for answer in answers.await {
             if let Ok(Answer::Status(report)) = answer {
                 let tab = self.state().tab_of(report.id).cloned().unwrap_or_default();
-                self.on_status(tab, status_of(&report, State::Running, report.epoch));
+                let mut status = status_of(&report, State::Running, report.epoch);
+                // An answer names no turn, and doesn't say what is stored.
+                let last = self.state().node(report.id);
+                status.as_of = last.as_of;
+                status.as_of.unstored += status.last_index.saturating_sub(last.last_index);
+                self.on_status(tab, status);
             }
         }
         Ok(())
@@ -193,6 +203,7 @@ impl Peers {
         if let Some(moment) = self.time.moment() {
             return self.set_running(moment.running.into_iter().collect());
         }
+        let epochs = self.running_epochs();
         let locks = match lock::query().await {
             Ok(locks) => locks,
             Err(error) => return self.page.notices.add(error.to_string()),
@@ -205,6 +216,11 @@ impl Peers {
         };
         self.state.borrow_mut().awaited = nodes(LockState::Pending);
         self.set_running(nodes(LockState::Held));
+        for (id, epoch) in epochs {
+            if !self.state().is_running(id) {
+                self.record_end(id, epoch, Ending::Unknown);
+            }
+        }
         if self.page.capabilities.disks {
             let is_open = |name: &str| {
                 locks
@@ -213,6 +229,10 @@ impl Peers {
             };
             let closed = self.state.borrow_mut().take_closed_tabs(is_open);
             for (node, tab) in closed {
+                let last = self.state().node(node);
+                if last.state != State::Failed {
+                    self.record_end(node, last.epoch, Ending::TabClosed);
+                }
                 self.page.events.add(Event::of(
                     node,
                     0,

@@ -16,6 +16,9 @@ const TOLD_MAX: usize = 120;
 const BRIEF_MAX: usize = 24;
 const COMMANDS_MAX: usize = 32;
 
+/// How many entries are searched for an earlier attempt of a write.
+const RETRY_ENTRIES: usize = 8;
+
 /// How many entries [`newest_keys`] reads at most, and after how many bytes it stops.
 const NEWEST_ENTRIES: usize = 128;
 const NEWEST_BYTES: u64 = 2 << 20;
@@ -54,13 +57,43 @@ pub fn newest_keys(node: &Node) -> Vec<String> {
 /// The commands of some entries, as far as the log has them.
 pub fn commands(node: &Node, first: u64, last: u64) -> Vec<Command> {
     let command = |index| match node.slot(index) {
-        Slot::Entry { term, content, .. } => Some((index, term, brief(&content, term))),
+        Slot::Entry { term, content, .. } => {
+            let again = if is_retry(node, index, &content) {
+                "again: "
+            } else {
+                ""
+            };
+            Some((index, term, format!("{again}{}", brief(&content, term))))
+        }
         _ => None,
     };
     (first..=last)
         .take(COMMANDS_MAX)
         .filter_map(command)
         .collect()
+}
+
+/// Whether one of the entries just before has the same write of the same client. It is applied once.
+fn is_retry(node: &Node, index: u64, content: &Content) -> bool {
+    let id = |content: &Content| match *content {
+        Content::Write { session, seq, .. } => Some((session, seq)),
+        _ => None,
+    };
+    let Some((session, seq)) = id(content) else {
+        return false;
+    };
+    let earlier = (1..index)
+        .rev()
+        .take(RETRY_ENTRIES)
+        .filter_map(|index| match node.slot(index) {
+            Slot::Entry { content, .. } => id(&content),
+            Slot::Compacted { .. } | Slot::Beyond { .. } => None,
+        });
+    // A client sends its writes in order, so the search usually ends at the entry before.
+    let mut own = earlier
+        .filter(|(other, _)| *other == session)
+        .map(|(_, seq)| seq);
+    own.find(|other| *other <= seq) == Some(seq)
 }
 
 /// A command for a cell of the logs.

@@ -3,14 +3,17 @@
 //! Under load, that would cost more than the work itself. So a recorder has a budget. When that is
 //! used up, it records a gap, and then nothing until the node is calm or its role changes.
 
-use tabraft::node::Node;
+use std::sync::Arc;
+
+use tabraft::node::{Event, Node};
 use tabraft::wire::{Address, Body};
 
 use super::entry;
-use crate::State;
 use crate::message::Message;
-use crate::point::{APART_MS, NodeState, Point, What};
-use crate::report::role_of;
+use crate::point::{Ending, NodeState, Point, What};
+use crate::report::{occurrence_of, role_of, status_of};
+use crate::turn::{AsOf, Cause, Stamp, Turn};
+use crate::{NodeStatus, State};
 
 /// How many points may be recorded at once, and how many per second in the long run.
 const BURST: f64 = 300.0;
@@ -25,101 +28,199 @@ const CALM_MS: f64 = 300.0;
 /// The most new entries whose commands are recorded.
 const COMMANDS_MAX: u64 = 8;
 
+/// Records one epoch of a node. For each input, call [`Recorder::begin_turn`], record the message
+/// that has arrived, let the node handle it, call [`Recorder::look`], and record its outputs.
 #[derive(Default)]
 pub struct Recorder {
     pub with_heartbeats: bool,
     /// Whether there is no budget, as in a simulation.
     pub is_complete: bool,
     node: u64,
+    /// The name of the tab that hosts the node.
+    tab: String,
+    turn: Turn,
+    /// What the next point comes after.
+    cause: Option<Cause>,
     state: Option<NodeState>,
+    checkpoint: Option<Arc<NodeStatus>>,
     points: Vec<Point>,
-    /// The time of the last point, and the part of [`BURST`] that was used then.
-    last_ms: f64,
+    /// The time of this turn on the host's clock, and the part of [`BURST`] that is used.
+    now_ms: f64,
     used: f64,
     /// During a gap, when the node last changed.
     busy_ms: Option<f64>,
 }
 
 impl Recorder {
+    pub fn new(node: u64, epoch: u64, tab: &str) -> Self {
+        let turn = Turn {
+            epoch,
+            ..Turn::default()
+        };
+        Self {
+            node,
+            turn,
+            tab: tab.to_owned(),
+            ..Self::default()
+        }
+    }
+
+    /// `departure` is the turn that sent the input, if that is a message from another node.
+    pub fn begin_turn(&mut self, now_ms: f64, departure: Option<Cause>) {
+        let sent = departure.map_or(Stamp::default(), |departure| departure.turn.stamp);
+        self.turn.stamp = self.turn.stamp.max(sent).next().max(Stamp::from_ms(now_ms));
+        let regained = (now_ms - self.now_ms).max(0.0) / 1_000.0 * PER_SECOND;
+        (self.now_ms, self.used) = (now_ms, (self.used - regained).max(0.0));
+        if self.used > BURST && !self.is_complete {
+            self.add(What::Gap, self.state);
+            (self.busy_ms, self.used) = (Some(now_ms), 0.0);
+        }
+        self.cause = departure.or(self.cause);
+    }
+
+    pub fn turn(&self) -> Turn {
+        self.turn
+    }
+
+    /// The place of a status that is taken now.
+    pub fn as_of(&self) -> AsOf {
+        let unstored = self
+            .state
+            .map_or(0, |state| state.last.saturating_sub(state.stored));
+        AsOf {
+            turn: self.turn,
+            unstored,
+        }
+    }
+
     /// Records how a node has changed since the last call. `has_stored` says that a write to its
     /// disk has just ended.
-    pub fn look(&mut self, at_ms: f64, node: &Node, state: State, has_stored: bool) {
-        let (marks, log) = (node.marks(), node.log());
-        let next = NodeState {
-            state,
-            role: role_of(node.role()),
-            term: node.term(),
-            vote: node.vote(),
-            last: log.last(),
-            last_term: log.term_at(log.last()).unwrap_or(0),
-            stored: marks.persisted,
-            commit: marks.committed,
-        };
-        self.node = node.id();
-        let Some(mut before) = self.state else {
-            return self.add(at_ms, What::Started, next);
+    pub fn look(&mut self, node: &Node, state: State, has_stored: bool) {
+        let next = state_of(node, state);
+        let Some(mut before) = self.state.replace(next) else {
+            self.add(What::Started, Some(next));
+            return self.add_checkpoint(node, state, self.points.len() - 1);
         };
         if let Some(busy_ms) = self.busy_ms {
-            let is_same_role =
-                (before.role, before.term, before.state) == (next.role, next.term, state);
-            let is_calm = before == next && at_ms - busy_ms >= CALM_MS;
-            if is_same_role && !is_calm {
-                self.busy_ms = Some(if before == next { busy_ms } else { at_ms });
-                self.state = Some(next);
+            let role = |of: NodeState| (of.role, of.term, of.state, of.last_term);
+            if before != next {
+                self.busy_ms = Some(self.now_ms);
+            }
+            if role(before) == role(next) && (before != next || self.now_ms - busy_ms < CALM_MS) {
                 return;
             }
-            (self.busy_ms, self.used) = (None, 0.0);
-            self.add(at_ms, What::GapEnd, before);
+            self.end_gap(before);
         }
+        let first_new = self.points.len();
+        let is_replaced = is_replaced(&before, node);
         if has_stored {
-            before.stored = next.stored;
-            self.add(at_ms, What::Stored, before);
+            if !is_replaced {
+                before.stored = next.stored.min(before.last);
+            }
+            self.add(What::Stored, Some(before));
         }
         // raft-rs takes `persisted` back to the entry before those that it replaces.
-        let is_replaced = next.last < before.last
-            || log
-                .term_at(before.last)
-                .is_some_and(|term| term != before.last_term);
         let kept = if is_replaced {
             next.stored.min(before.last.saturating_sub(1))
         } else {
             before.last
         };
+        let mut appended = None;
         for (mut what, state) in before.changes(next, kept + 1) {
             if let What::Appended {
                 first, commands, ..
             } = &mut what
-                && node.is_leader()
-                && next.last < *first + COMMANDS_MAX
             {
-                *commands = entry::commands(node, *first, next.last);
+                appended = Some(self.points.len());
+                if node.is_leader() && next.last < *first + COMMANDS_MAX {
+                    *commands = entry::commands(node, *first, next.last);
+                }
             }
-            self.add(at_ms, what, state);
+            self.add(what, Some(state));
         }
-        self.state = Some(next);
+        let needs_checkpoint = is_replaced
+            || next.last_term != before.last_term
+            || self.is_checkpoint_outdated(node, next.applied != before.applied);
+        match self.points[first_new..].last_mut() {
+            Some(last) => last.state = Some(next),
+            None if before != next || needs_checkpoint => self.add(What::Changed, Some(next)),
+            None => {}
+        }
+        if needs_checkpoint {
+            self.add_checkpoint(node, state, appended.unwrap_or(self.points.len() - 1));
+        }
+    }
+
+    fn end_gap(&mut self, state: NodeState) {
+        (self.busy_ms, self.checkpoint) = (None, None);
+        self.add(What::GapEnd, Some(state));
+    }
+
+    fn is_checkpoint_outdated(&self, node: &Node, has_applied: bool) -> bool {
+        self.checkpoint.as_ref().is_none_or(|known| {
+            let has_other_members = || {
+                let members = node.membership();
+                members.voters != known.voters || members.learners != known.learners
+            };
+            (known.first_index, known.snapshot_index) != (node.log().first(), node.snapshot().0)
+                || has_applied && has_other_members()
+        })
+    }
+
+    /// Adds the node's whole status to one of the new points.
+    fn add_checkpoint(&mut self, node: &Node, state: State, point: usize) {
+        let mut status = status_of(&node.report(), state, self.turn.epoch);
+        status.tab.clone_from(&self.tab);
+        self.checkpoint = Some(Arc::new(status));
+        self.points[point].checkpoint.clone_from(&self.checkpoint);
     }
 
     /// Records the messages of an envelope. `fate` is [`What::Sent`], [`What::Received`] or
     /// [`What::Lost`].
     pub fn add_messages(
         &mut self,
-        at_ms: f64,
         fate: fn(Message) -> What,
         from: Address,
         to: Address,
         body: &Body,
+        sent: Stamp,
     ) {
-        let Some(state) = self.state.filter(|_| self.busy_ms.is_none()) else {
-            return;
-        };
-        for message in Message::list(from, to, body, self.with_heartbeats) {
-            self.add(at_ms, fate(message), state);
+        if self.busy_ms.is_none() {
+            for message in Message::list(from, to, body, sent, self.with_heartbeats) {
+                self.add(fate(message), None);
+            }
         }
     }
 
-    /// Forgets a node that has ended. Returns whether it ran until now.
-    pub fn end(&mut self) -> bool {
-        self.state.take().is_some()
+    /// Records an event of the node, if it is about a snapshot or the members.
+    pub fn add_event(&mut self, event: &Event) {
+        let (what, term) = occurrence_of(event);
+        if ["snapshot", "conf"].contains(&what.kind()) {
+            self.add(What::Note(what.sentence(self.node, term)), None);
+        }
+    }
+
+    /// Records that this node has noticed the end of another. What it does next comes after that.
+    pub fn add_end(&mut self, now_ms: f64, node: &Node, other: u64, epoch: u64) {
+        self.begin_turn(now_ms, None);
+        let end = Point::new(
+            self.turn.stamp.ms(),
+            other,
+            epoch,
+            What::Ended(Ending::Unknown),
+        );
+        self.cause = Some(Cause {
+            node: other,
+            turn: end.position(),
+        });
+        self.points.push(end);
+        match (self.busy_ms, self.state) {
+            (Some(_), Some(state)) => {
+                self.end_gap(state);
+                self.add_checkpoint(node, state.state, self.points.len() - 1);
+            }
+            _ => self.add(What::Changed, None),
+        }
     }
 
     /// The points since the last call.
@@ -127,32 +228,51 @@ impl Recorder {
         std::mem::take(&mut self.points)
     }
 
-    fn add(&mut self, at_ms: f64, what: What, state: NodeState) {
-        self.state = Some(state);
+    fn add(&mut self, what: What, state: Option<NodeState>) {
         if self.busy_ms.is_some() {
             return;
         }
-        let at_ms = at_ms.max(self.last_ms + APART_MS);
-        let mut point = Point {
-            at_ms,
-            node: self.node,
-            what,
-            state: Some(state),
+        let point = Point {
+            state,
+            cause: self.cause.take(),
+            ..Point::new(self.turn.stamp.ms(), self.node, self.turn.epoch, what)
         };
-        let regained = (at_ms - self.last_ms) / 1_000.0 * PER_SECOND;
-        let cost = match point.what {
-            What::Appended { first, .. } => {
-                ((state.last + 1).saturating_sub(first) as f64).clamp(1.0, APPEND_COST_MAX)
+        self.used += match (&point.what, state) {
+            (What::Appended { first, .. }, Some(state)) => {
+                ((state.last + 1).saturating_sub(*first) as f64).clamp(1.0, APPEND_COST_MAX)
             }
             _ if point.is_heartbeat() => HEARTBEAT_COST,
             _ => 1.0,
         };
-        (self.last_ms, self.used) = (at_ms, (self.used - regained).max(0.0) + cost);
-        if self.used > BURST && !self.is_complete {
-            (point.what, self.busy_ms) = (What::Gap, Some(at_ms));
-        }
         self.points.push(point);
     }
+}
+
+fn state_of(node: &Node, state: State) -> NodeState {
+    let (marks, log) = (node.marks(), node.log());
+    NodeState {
+        state,
+        role: role_of(node.role()),
+        term: node.term(),
+        vote: node.vote(),
+        last: log.last(),
+        last_term: log.term_at(log.last()).unwrap_or(0),
+        stored: marks.persisted,
+        commit: marks.committed,
+        leader: node.leader(),
+        applied: marks.applied,
+        keys: node.store().len() as u64,
+        digest: node.store().digest(),
+    }
+}
+
+/// Whether a node has lost entries that it had in this state.
+fn is_replaced(before: &NodeState, node: &Node) -> bool {
+    let log = node.log();
+    log.last() < before.last
+        || log
+            .term_at(before.last)
+            .is_some_and(|term| term != before.last_term)
 }
 
 #[cfg(test)]
@@ -167,24 +287,22 @@ mod tests {
         let mut world = World::new(Scenario::of(0).settings);
         world.add_host(1, &[1]);
         let node = world.hosts[&1].node().expect("it runs");
-        let mut recorder = Recorder::default();
-        recorder.look(1_000.0, node, State::Running, false);
+        let mut recorder = Recorder::new(1, 1, "A");
+        recorder.begin_turn(1_000.0, None);
+        recorder.look(node, State::Running, false);
         for _ in 0..10_000 {
-            recorder.add_messages(
-                1_000.0,
-                What::Sent,
-                Address::Node(1),
-                Address::Node(2),
-                &Body::Hello,
-            );
+            recorder.begin_turn(1_000.0, None);
+            let (from, to) = (Address::Node(1), Address::Node(2));
+            recorder.add_messages(What::Sent, from, to, &Body::Hello, Stamp::default());
         }
         let points = recorder.take();
         assert_eq!(
             (points.len(), points.last().map(|it| &it.what)),
-            (BURST as usize + 1, Some(&What::Gap))
+            (BURST as usize + 2, Some(&What::Gap))
         );
         let mut after = |ms| {
-            recorder.look(1_000.0 + ms, node, State::Running, false);
+            recorder.begin_turn(1_000.0 + ms, None);
+            recorder.look(node, State::Running, false);
             recorder
                 .take()
                 .into_iter()
@@ -193,7 +311,7 @@ mod tests {
         };
         assert_eq!(
             [after(100.0), after(CALM_MS + 1.0)],
-            [vec![], vec![What::GapEnd]]
+            [vec![], vec![What::GapEnd, What::Changed]]
         );
     }
 }

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use crate::shown::Shown;
 use model::State;
-use view_model::history::marks::Ending;
+use model::point::Ending;
 use view_model::summary::{self, Faults, Summary};
 
 /// `is_offline` says whether this device has lost its connection to a room.

@@ -3,6 +3,7 @@
 //! Views that draw the cluster get nothing from here. They get [`Shown`](crate::shown::Shown).
 
 pub mod commands;
+pub mod recent;
 pub mod updates;
 
 use std::collections::{BTreeMap, VecDeque};
@@ -12,17 +13,19 @@ use leptos::prelude::*;
 use tabraft::check::journal::Standing;
 use tabraft::node::Election;
 
+use crate::signal::set_if_changed;
 use browser::clock;
 use client::Cluster;
 use client::kinds::facts::NodeFacts;
 use client::state::capabilities::Capabilities;
 use model::message::Message;
+use model::point::Ending;
 use model::reset::Stage;
 use model::settings::Settings;
 use model::simulated::{Moment, ToSimulation};
 use model::speed::{Figures, Load};
 use model::{Event, FaultyLink, NodeStatus, Status, Work};
-use view_model::history::marks::Ending;
+use view_model::history::moment::PRESENT;
 use view_model::history::pace::Pace;
 use view_model::history::{History, events};
 
@@ -69,7 +72,10 @@ impl VirtualTime {
 /// The nodes and links, and what this page has recorded of them.
 #[derive(Clone, Copy)]
 pub struct Live {
+    /// What the nodes and the browser's locks have said last. Buttons act on this.
     pub status: RwSignal<Status>,
+    /// The cluster at the end of the record. Views draw this.
+    pub present: RwSignal<Status>,
     /// Ids of the members, ascending. Changes only with the membership.
     pub members: Memo<Vec<u64>>,
     /// What is known of the nodes besides their status.
@@ -100,6 +106,7 @@ impl Live {
         let status = RwSignal::new(cluster.kind.status());
         let live = Self {
             status,
+            present: RwSignal::new(status.get_untracked()),
             members: Memo::new(move |_| {
                 status.with(|status| sorted_ids(status, |node| node.member))
             }),
@@ -129,6 +136,14 @@ impl Live {
         self.history.write_value().record(now_ms, &status, &faults);
     }
 
+    fn update_present(self) {
+        let present = self
+            .history
+            .read_value()
+            .fold(self.status.get_untracked(), PRESENT);
+        set_if_changed(self.present, present);
+    }
+
     /// `new` is oldest first.
     fn add_events(self, new: Vec<Event>) {
         for event in &new {
@@ -140,10 +155,9 @@ impl Live {
 
     /// Whether a node that doesn't run has crashed, as far as this page knows.
     pub fn has_crashed(self, id: u64) -> bool {
-        // The history is recorded with the events.
-        self.events.track();
+        self.recorded.track();
         self.history
-            .with_value(|history| history.marks.ending(id, f64::INFINITY) == Ending::Crashed)
+            .with_value(|history| history.ending(id, PRESENT) == Ending::Crashed)
     }
 }
 

@@ -106,7 +106,7 @@ impl Updates {
     fn add_points(&self, points: &[Point]) {
         for point in points {
             if let What::Sent(it) | What::Lost(it) = &point.what
-                && it.kind != MessageKind::Client
+                && !matches!(it.kind, MessageKind::Client | MessageKind::Read)
             {
                 let (mut sent, new) = (self.sent.borrow_mut(), || {
                     (it.clone(), matches!(point.what, What::Lost(_)))
@@ -220,6 +220,7 @@ impl Updates {
             self.has_seen_leader.update(|has| has || next.leader != 0);
             set_if_changed(live.busy, busy);
             set_if_changed(live.status, next);
+            live.update_present();
             set_if_changed(live.facts, cluster.kind.facts());
             set_if_changed(reports.settings, cluster.page.settings());
         }

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use crate::parts::look::RoleMark;
 use crate::shown::Shown;
-use view_model::history::marks::Ending;
+use model::point::Ending;
 use view_model::nodes::look::Look;
 
 /// The word that people read.

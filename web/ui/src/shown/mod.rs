@@ -19,13 +19,12 @@ use crate::live::{Live, sorted_ids};
 use crate::parts::visibility::page_visible;
 use client::kinds::facts::NodeFacts;
 use client::state::capabilities::Capabilities;
-use model::State;
 use model::message::Message;
-use model::point::What;
+use model::point::{Ending, What};
 use model::simulated::{Coming, Moment};
 use model::{FaultyLink, NodeStatus, Status};
 use view_model::history::History;
-use view_model::history::marks::Ending;
+use view_model::history::moment::PRESENT;
 use view_model::history::pace::Pace;
 use view_model::map::frames::Home;
 use view_model::replay::Scene;
@@ -75,7 +74,7 @@ impl Shown {
         let ids = |wanted: fn(&NodeStatus) -> bool| {
             Memo::new(move |_| match &*past.read() {
                 Some(past) => sorted_ids(&past.status, wanted),
-                None => sorted_ids(&live.status.read(), wanted),
+                None => sorted_ids(&live.present.read(), wanted),
             })
         };
         Self {
@@ -120,7 +119,7 @@ impl Shown {
     pub fn status<T>(self, read: impl FnOnce(&Status) -> T) -> T {
         match &*self.past.read() {
             Some(past) => read(&past.status),
-            None => read(&self.live.status.read()),
+            None => read(&self.live.present.read()),
         }
     }
 
@@ -164,8 +163,8 @@ impl Shown {
     /// Why a node doesn't run, as far as this page knows.
     pub fn ending(self, id: u64) -> Ending {
         self.track_points();
-        let at_ms = self.past_ms().unwrap_or(f64::INFINITY);
-        self.history(|history| history.marks.ending(id, at_ms))
+        let at_ms = self.past_ms().unwrap_or(PRESENT);
+        self.history(|history| history.ending(id, at_ms))
     }
 
     /// The tab in which a node runs, or ran last.
@@ -180,12 +179,11 @@ impl Shown {
             })
         };
         let hosted = nodes(&|it| it.id == id && !it.tab.is_empty());
-        // In a replay, a node can have ended before its status says that its tab has.
-        let runs = nodes(&|it| it.id == id && it.state != State::Stopped).is_some();
-        let is_closed = !(runs && hosted.is_some()) && self.ending(id) == Ending::TabClosed;
-        let tab = hosted.unwrap_or_else(|| {
-            self.history(|history| history.tab_of(id, self.past_ms().unwrap_or(f64::INFINITY)))
-        });
+        self.track_points();
+        let at_ms = self.past_ms().unwrap_or(PRESENT);
+        let is_closed =
+            hosted.is_none() && self.history(|history| history.is_tab_closed(id, at_ms));
+        let tab = hosted.unwrap_or_else(|| self.history(|history| history.tab_of(id, at_ms)));
         let is_here =
             !is_closed && !self.viewing.get() && nodes(&|it| it.here && it.tab == tab).is_some();
         Home {
@@ -270,7 +268,7 @@ impl Shown {
         match run.as_ref().and_then(|run| run.verdict.as_ref()) {
             Some(verdict) => verdict
                 .commands
-                .get(node.id, self.past_ms().unwrap_or(f64::INFINITY), index)
+                .get(node.id, self.past_ms().unwrap_or(PRESENT), index)
                 .map(|it| brief(&it)),
             None => self.history(|history| history.commands.get(node, index)),
         }

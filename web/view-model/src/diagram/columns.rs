@@ -91,13 +91,28 @@ impl<'a> Columns<'a> {
 fn fits(point: &Point, used: &[&Point], has_labels: bool) -> bool {
     let has = |node: u64| used.iter().find(|it| it.node == node);
     let is_reaction = |before: &Point| match (&before.what, &point.what) {
-        (_, What::Received(_) | What::Stored | What::Ended | What::Started | What::Note(_)) => {
-            false
-        }
+        (
+            _,
+            What::Received(_)
+            | What::Stored
+            | What::Ended(_)
+            | What::Wiped
+            | What::Links(_)
+            | What::Started
+            | What::Note(_),
+        ) => false,
         (What::Gap, _) => false,
         (What::Lost(lost), _) if lost.to == before.node => false,
         (What::Sent(_) | What::Lost(_), What::Sent(_) | What::Lost(_)) => true,
-        (What::Sent(_) | What::Lost(_) | What::Ended | What::Note(_), _) => false,
+        (
+            What::Sent(_)
+            | What::Lost(_)
+            | What::Ended(_)
+            | What::Wiped
+            | What::Links(_)
+            | What::Note(_),
+            _,
+        ) => false,
         // Two marks would cover each other.
         (What::Stored | What::Appended { .. }, What::Appended { .. } | What::Committed { .. }) => {
             false

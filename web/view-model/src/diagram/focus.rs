@@ -47,7 +47,7 @@ impl Focus {
                     .is_some_and(|it| it.kind == MessageKind::Vote && Some(it.term) == term),
             };
             let is_turn = point.became(Role::Leader).is_some()
-                || matches!(point.what, What::Ended | What::Started);
+                || matches!(point.what, What::Ended(_) | What::Started);
             if is_of_election || is_turn && point.at_ms >= since_ms {
                 focus.add(point);
             }

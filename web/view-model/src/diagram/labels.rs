@@ -3,6 +3,8 @@
 /// The width of a letter and the height of a line, in pixels. Few fonts are wider.
 const LETTER: f64 = 7.3;
 const LINE: f64 = 13.0;
+/// The room on each side of a text, so that two aren't read as one.
+const SPACE: f64 = 4.0;
 
 pub struct Labels {
     /// Left, top, right and bottom of the room for texts, and of those that are placed.
@@ -19,7 +21,9 @@ impl Labels {
     }
 
     pub fn half_width(text: &str) -> f64 {
-        text.chars().count() as f64 * LETTER / 2.0 + 1.0
+        // From the scripts of East Asia on, most signs take the room of two letters.
+        let wide = text.chars().filter(|sign| *sign >= '\u{2e80}').count();
+        (text.chars().count() + wide) as f64 * LETTER / 2.0 + SPACE
     }
 
     /// Keeps texts away from a mark.

@@ -1,9 +1,10 @@
 //! The diagram of messages in space and time: a lane for each node and one for the clients.
 //!
-//! [`columns`] chooses the points in view and spaces them by events, not by milliseconds. [`svg`]
-//! draws them, [`labels`] keeps their texts apart, and [`words`] describes them. [`focus`] finds
+//! [`columns`] chooses the points in view and spaces them by events, not by milliseconds. [`arrows`]
+//! finds the two ends of each message. [`svg`] draws them, [`labels`] keeps their texts apart, and [`words`] describes them. [`focus`] finds
 //! what led to an entry or a finding.
 
+mod arrows;
 mod columns;
 pub mod focus;
 mod labels;
@@ -14,7 +15,7 @@ use self::columns::Columns;
 use self::focus::Focus;
 pub use self::svg::as_file;
 use crate::history::History;
-use model::point::Point;
+use model::point::{Point, What};
 use model::simulated::Coming;
 
 /// The width of a column at first, and that of the lanes' names, in pixels.
@@ -38,6 +39,7 @@ pub struct Filter<'a> {
 impl Filter<'_> {
     fn shows(&self, point: &Point) -> bool {
         match self.focus {
+            _ if point.what == What::Changed => false,
             Some(focus) if focus.has(point) => true,
             Some(_) if self.only_focus => false,
             _ => self.with_heartbeats || !point.is_heartbeat(),
@@ -75,7 +77,7 @@ impl Filter<'_> {
 #[derive(Clone, Copy)]
 pub struct View<'a> {
     pub history: &'a History,
-    /// The nodes, ascending.
+    /// The members. Other nodes get a lane while they have points in view.
     pub lanes: &'a [u64],
     pub filter: Filter<'a>,
     /// Width and height in pixels.

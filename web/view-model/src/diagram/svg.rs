@@ -2,13 +2,12 @@
 //!
 //! The page's stylesheet gives the classes their look. A saved file has its own.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::BTreeSet;
 
+use super::arrows::{Arrow, Fate, arrows};
 use super::columns::{Columns, Placed};
 use super::labels::Labels;
 use super::{Drawing, LISTED_MAX, NAMES, View, words};
-use crate::history::marks::Ending;
-use crate::history::points::{FAR, state_of};
 use crate::logs::segments::LOOKS;
 use crate::text::figures::{duration, short_id};
 use crate::text::markup::escaped;
@@ -58,32 +57,43 @@ struct Painter<'a> {
     svg: String,
     labels: Vec<Label>,
     room: Labels,
-    /// Where the messages began that haven't arrived.
-    under_way: BTreeMap<&'a Message, VecDeque<Placed<'a>>>,
+    /// The messages whose arrival is among the coming events.
+    under_way: Vec<Arrow<'a>>,
 }
 
 pub fn draw(view: &View<'_>, columns: &Columns<'_>) -> Drawing {
     let (width, height) = view.size;
     // Other programs' runs say nothing about clients, and neither do the statuses of etcd.
     let client = (!view.history.infers_points).then_some(CLIENT);
+    let in_view = || {
+        let is_in_view =
+            |placed: &&Placed<'_>| (columns.first..=columns.last).contains(&placed.column);
+        columns
+            .points
+            .iter()
+            .filter(|placed| placed.is_drawn)
+            .filter(is_in_view)
+    };
+    let nodes = in_view().flat_map(|placed| match placed.point.message() {
+        Some(message) => [message.from, message.to],
+        None => [placed.point.node; 2],
+    });
+    let mut lanes = BTreeSet::new();
+    lanes.extend(
+        nodes
+            .filter(|id| *id != CLIENT)
+            .chain(client)
+            .chain(view.lanes.iter().copied()),
+    );
     let mut painter = Painter {
         view,
         columns,
-        lanes: client
-            .into_iter()
-            .chain(view.lanes.iter().copied())
-            .collect(),
+        lanes: lanes.into_iter().collect(),
         column_width: (width - NAMES) / columns.count,
         svg: String::new(),
         labels: Vec::new(),
         room: Labels::new([NAMES - 8.0, 0.0, width, height]),
-        under_way: BTreeMap::new(),
-    };
-    let in_view = || {
-        columns
-            .points
-            .iter()
-            .filter(|it| it.is_drawn && (columns.first..=columns.last).contains(&it.column))
+        under_way: Vec::new(),
     };
     let mut drawing = Drawing {
         has_gap: painter.bands(),
@@ -92,7 +102,9 @@ pub fn draw(view: &View<'_>, columns: &Columns<'_>) -> Drawing {
     if painter.column_width < ARROWS_FROM {
         painter.ticks(in_view());
     } else {
-        painter.arrows();
+        arrows(view, columns)
+            .into_iter()
+            .for_each(|arrow| painter.arrow(arrow));
         if let Some(first) = in_view().next() {
             painter.earlier_ends(first.point);
         }
@@ -168,7 +180,7 @@ impl<'a> Painter<'a> {
         let before = self
             .view
             .history
-            .status_at(start_ms - model::point::APART_MS / 2.0, "")
+            .status_at(start_ms.next_down(), "")
             .unwrap_or_default();
         let shown = || points.iter().take_while(|it| !self.is_hidden(it.point));
         let end = match (self.view.hides_future, shown().last()) {
@@ -194,16 +206,22 @@ impl<'a> Painter<'a> {
                 .nodes
                 .iter()
                 .find(|node| node.id == id && !is_new && node.term > 0)
-                .map(state_of);
+                .map(NodeState::from);
             let mut since = NAMES;
-            let mut is_gap = id != CLIENT && self.view.history.points.is_in_gap(id, start_ms);
-            let own = shown().filter(|it| it.point.node == id && it.column <= self.columns.last);
+            let known = |at_ms| self.view.history.points.lanes.at(id, at_ms);
+            let mut is_gap = known(start_ms.next_down()).is_some_and(|known| known.is_gap);
+            let own = shown().filter(|placed| {
+                (placed.point.node == id || placed.point.what == What::Gap)
+                    && placed.column <= self.columns.last
+            });
             for next in own.map(Some).chain([None]) {
-                let (next_state, next_gap) = next.map_or((None, false), |it| match it.point.what {
-                    What::Ended => (None, false),
-                    What::Gap => (state, true),
-                    _ => (it.point.state.or(state), is_gap && it.point.state.is_none()),
-                });
+                let (next_state, next_gap) = match next.map(|placed| known(placed.point.at_ms)) {
+                    Some(Some(known)) if known.ending.is_none() => {
+                        (known.state.map(|(_, state)| state).or(state), known.is_gap)
+                    }
+                    Some(None) => (state, is_gap),
+                    Some(Some(_)) | None => (None, false),
+                };
                 if (look(next_state), next_gap) != (look(state), is_gap) {
                     let x = next
                         .map_or(end, |it| self.x(it.column as f64))
@@ -236,7 +254,7 @@ impl<'a> Painter<'a> {
         let mut ticks = BTreeSet::new();
         for it in points {
             ticks.insert((
-                it.point.what == What::Ended,
+                it.point.is_end(),
                 it.point.node,
                 (self.x(it.column as f64) / 2.0) as u32 * 2,
             ));
@@ -257,93 +275,53 @@ impl<'a> Painter<'a> {
         }
     }
 
-    fn arrows(&mut self) {
-        let mut ended = BTreeSet::new();
-        for placed in self.columns.points.iter().copied() {
-            let (point, column) = (placed.point, placed.column as f64);
-            match &point.what {
-                What::Ended => _ = ended.insert(point.node),
-                What::Started => _ = ended.remove(&point.node),
-                _ if !placed.is_drawn => {}
-                // A simulation says itself what gets lost.
-                What::Sent(it) if ended.contains(&it.to) && !self.view.history.is_fine => {
-                    self.arrow(it, placed, column, column + 1.0, "lost")
-                }
-                What::Sent(it) => self.under_way.entry(it).or_default().push_back(placed),
-                What::Lost(it) if it.from == point.node => {
-                    self.arrow(it, placed, column, column + 1.0, "lost")
-                }
-                What::Received(it) | What::Lost(it) => {
-                    // Those before the last were lost, unless the link is slow and has several.
-                    let sent = self.under_way.get_mut(it).and_then(|all| {
-                        if it.is_heartbeat() {
-                            all.pop_front()
-                        } else {
-                            all.pop_back()
-                        }
-                    });
-                    let class = match point.what {
-                        _ if self.is_future(point)
-                            && sent.is_some_and(|it| !self.is_future(it.point)) =>
-                        {
-                            "flying"
-                        }
-                        What::Lost(_) => "lost",
-                        _ => "",
-                    };
-                    self.arrow(
-                        it,
-                        sent.unwrap_or(placed),
-                        sent.map_or(column - OPEN_END, |it| it.column as f64),
-                        column,
-                        class,
-                    );
-                }
-                _ => {}
-            }
-        }
-        let is_coming = |message: &Message| {
-            self.view
-                .coming
-                .iter()
-                .any(|it| it.message.as_ref().is_some_and(|it| it.1 == *message))
-        };
-        let open = self
-            .under_way
+    fn arrow(&mut self, arrow: Arrow<'a>) {
+        let mut coming = self
+            .view
+            .coming
             .iter()
-            .filter(|(message, _)| !is_coming(message));
-        let open: Vec<_> = open
-            .flat_map(|(message, all)| all.iter().map(|sent| (*message, *sent)))
-            .collect();
-        for (message, sent) in open {
-            // Clients record nothing, and few other programs say when a reply arrives.
-            let class = if message.to == CLIENT || self.view.history.infers_points {
-                ""
-            } else {
-                "open"
-            };
-            self.arrow(
-                message,
-                sent,
-                sent.column as f64,
-                sent.column as f64 + OPEN_END,
-                class,
-            );
+            .filter_map(|event| event.message.as_ref());
+        if arrow.fate == Fate::Unknown && coming.any(|(_, message)| message == arrow.message) {
+            return self.under_way.push(arrow);
         }
-    }
-
-    /// `class` is "lost", "flying" at the moment that is shown, "open" if it isn't known to have arrived, or empty.
-    fn arrow(&mut self, message: &Message, sent: Placed<'_>, from: f64, to: f64, class: &str) {
-        let is_in_view = to >= self.columns.first as f64 && from <= self.columns.last as f64;
-        if is_in_view && !self.is_hidden(sent.point) {
-            let class = format!("{class}{}", self.emphasis(sent.point));
-            self.line(
-                message,
-                (self.x(from), self.x(to)),
-                &class,
-                &self.sentence(sent.point),
-            );
+        let (first, column) = (arrow.first.point, arrow.first.column as f64);
+        let length = if arrow.fate == Fate::Lost {
+            1.0
+        } else {
+            OPEN_END
+        };
+        let from = arrow.from.map_or(column - OPEN_END, |from| from as f64);
+        let to = arrow.to.map_or(column + length, |to| to as f64);
+        if to < self.columns.first as f64
+            || from > self.columns.last as f64
+            || self.is_hidden(first)
+        {
+            return;
         }
+        let way = first.at_ms..arrow.end_ms.unwrap_or(first.at_ms);
+        let class = match arrow.fate {
+            _ if self
+                .view
+                .cursor_ms
+                .is_some_and(|at_ms| way.contains(&at_ms)) =>
+            {
+                "flying"
+            }
+            Fate::Lost => "lost",
+            Fate::Unknown => "open",
+            Fate::Arrived => "",
+        };
+        let class = format!("{class}{}", self.emphasis(first));
+        let mut message = arrow.message.clone();
+        if arrow.is_retry {
+            message.label.insert_str(0, "again: ");
+        }
+        self.line(
+            &message,
+            (self.x(from), self.x(to)),
+            &class,
+            &self.sentence(first),
+        );
     }
 
     /// Returns the middle of the line.
@@ -422,34 +400,24 @@ impl<'a> Painter<'a> {
         Some(at(0.5))
     }
 
-    /// The end of a node that has done nothing from then until just before a moment.
-    fn end_before(&self, node: u64, at_ms: f64) -> Option<&'a Point> {
-        let before = self.view.history.points.until(at_ms).take(FAR);
-        before
-            .filter(|it| it.at_ms < at_ms)
-            .find(|it| it.node == node && it.message().is_none_or(|it| it.from == node))
-            .filter(|it| it.what == What::Ended)
-    }
-
-    fn ending(&self, end: &Point) -> &'static str {
-        match self.view.history.marks.ending(end.node, end.at_ms) {
-            Ending::Crashed => "crashed",
-            Ending::TabClosed => "tab closed",
-            Ending::Stopped => "down",
-        }
-    }
-
     /// Says why a lane is empty if its node ended before the first point in view.
     fn earlier_ends(&mut self, first: &Point) {
         for &id in self.view.lanes {
-            let end = self.end_before(id, first.at_ms);
-            if let (Some(end), Some(y)) = (end.filter(|it| !self.is_hidden(it)), self.y(id)) {
-                let text = self.ending(end);
+            let before = self
+                .view
+                .history
+                .points
+                .lanes
+                .at(id, first.at_ms.next_down());
+            let before =
+                before.filter(|known| self.view.cursor_ms.is_none_or(|at_ms| known.at_ms <= at_ms));
+            if let (Some(ending), Some(y)) = (before.and_then(|known| known.ending), self.y(id)) {
+                let text = words::ending(ending);
                 let x = NAMES + Labels::half_width(text);
                 self.labels.push(Label {
                     rank: 0,
                     text: text.to_owned(),
-                    class: format!("strong wrong{}", self.emphasis(end)),
+                    class: "strong wrong".to_owned(),
                     places: vec![(x, y), (x, y - 12.0), (x, y + 12.0)],
                 });
             }
@@ -460,6 +428,7 @@ impl<'a> Painter<'a> {
         let (point, history) = (placed.point, self.view.history);
         let (x, y) = (
             self.x(placed.column as f64),
+            // Only what is about the whole cluster can lack a lane.
             self.y(point.node).unwrap_or(MARGIN),
         );
         if self.is_hidden(point) || point.message().is_some() {
@@ -474,8 +443,8 @@ impl<'a> Painter<'a> {
             .focus
             .filter(|focus| focus.has(point))
             .and_then(|focus| focus.index);
-        let entry = index
-            .and_then(|index| Some((index, history.term_in(&point.state?, index, point.at_ms)?)));
+        let entry =
+            index.and_then(|index| Some((index, history.term_at(point.node, index, point.at_ms)?)));
         let mut label = words::label(point, entry);
         let (shape, class) = match &point.what {
             What::Stored => (
@@ -501,14 +470,12 @@ impl<'a> Painter<'a> {
                 );
                 (cell, if *replaces { "wrong" } else { "" })
             }
-            What::Ended => {
-                if self.end_before(point.node, point.at_ms).is_some() {
-                    return;
-                }
-                label = Some((0, self.ending(point).to_owned()));
+            What::Ended(ending) => {
+                label = Some((0, words::ending(*ending).to_owned()));
                 (cross((x, y), "end", 4.5), "wrong")
             }
-            What::Note(text) if point.node == CLIENT => {
+            What::Note(_) | What::Links(_) if point.node == CLIENT => {
+                let text = words::sentence(point);
                 label = Some((6, model::message::shortened(text.trim_end_matches('.'), 28)));
                 (
                     format!(
@@ -518,7 +485,7 @@ impl<'a> Painter<'a> {
                     "",
                 )
             }
-            What::Note(_) => (
+            What::Note(_) | What::Wiped => (
                 format!(
                     "<path class=\"diamond\" d=\"M{x:.1} {:.1}l5 5-5 5-5-5Z\"/>",
                     y - 5.0
@@ -574,13 +541,13 @@ impl<'a> Painter<'a> {
             }
             used.push(event.node);
             if let Some(message) = message {
-                let sent = self
-                    .under_way
-                    .get_mut(message)
-                    .and_then(VecDeque::pop_front);
+                let sent = self.under_way.iter().find(|arrow| arrow.message == message);
                 self.line(
                     message,
-                    (self.x(sent.map_or(now, |it| it.column as f64)), x),
+                    (
+                        self.x(sent.map_or(now, |arrow| arrow.first.column as f64)),
+                        x,
+                    ),
                     "coming",
                     &event.what,
                 );

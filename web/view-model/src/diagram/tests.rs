@@ -4,7 +4,7 @@ use super::*;
 use crate::history::points::POINTS_MAX;
 use crate::replay::tests::{Script, message};
 use model::message::MessageKind;
-use model::point::What;
+use model::point::Ending;
 
 fn view(script: &Script) -> View<'_> {
     View {
@@ -81,7 +81,7 @@ fn what_is_lost_has_a_cross_and_what_was_not_recorded_a_remark() {
         What::Lost(message(1, 2, MessageKind::Append, None, "entry 5")),
         |_| {},
     );
-    script.add(3, What::Ended, |_| {});
+    script.add(3, What::Ended(Ending::Unknown), |_| {});
     script.send(&message(1, 3, MessageKind::Append, None, "entry 5"));
     assert!(!view(&script).draw().has_gap);
     script.add(1, What::Gap, |_| {});
@@ -104,7 +104,7 @@ fn a_lane_says_once_why_it_is_empty_wherever_its_end_is() {
     let mut script = Script::new();
     // The node's own tab and this page both report it.
     for _ in 0..2 {
-        script.add(3, What::Ended, |_| {});
+        script.add(3, What::Ended(Ending::Unknown), |_| {});
         script.add(2, What::Stored, |_| {});
     }
     for later in 0..100 {
@@ -115,6 +115,42 @@ fn a_lane_says_once_why_it_is_empty_wherever_its_end_is() {
     script.add(3, What::Started, |_| {});
     (0..100).for_each(|_| script.add(2, What::Stored, |_| {}));
     assert_eq!(count(&read(&view(&script)).1, "down"), 0);
+}
+
+#[test]
+fn a_request_that_is_sent_again_says_so() {
+    let mut script = Script::new();
+    for (to, request) in [(1, 7), (2, 7), (2, 8)] {
+        let put = message(0, to, MessageKind::Client, None, "put a");
+        script.receive(&model::message::Message { request, ..put });
+        (0..3).for_each(|_| script.add(to, What::Stored, |_| {}));
+    }
+    let texts = read(&view(&script)).1;
+    assert_eq!(
+        ["put a", "again: put a"].map(|text| count(&texts, text)),
+        [2, 1]
+    );
+}
+
+#[test]
+fn only_the_round_for_a_get_is_shown() {
+    let mut script = Script::new();
+    let round = |script: &mut Script| {
+        let question = message(1, 2, MessageKind::Read, None, "still leader?");
+        script.send(&question);
+        script.receive(&question);
+        view(script)
+            .draw()
+            .list
+            .iter()
+            .filter(|line| line.contains("still leader?"))
+            .count()
+    };
+    assert_eq!(round(&mut script), 0);
+    script.receive(&message(0, 1, MessageKind::Client, None, "get a"));
+    assert_eq!(round(&mut script), 2);
+    script.send(&message(1, 0, MessageKind::Client, Some(true), "value"));
+    assert_eq!(round(&mut script), 2);
 }
 
 #[test]
@@ -172,12 +208,7 @@ fn it_scrolls_and_zooms_through_100_000_messages() {
         } else {
             (2, What::Received(it))
         };
-        points.push(Point {
-            at_ms: 3_000.0 + n as f64,
-            node,
-            what,
-            state: None,
-        });
+        points.push(Point::new(3_000.0 + n as f64, node, 0, what));
     }
     script.history.add_points(points);
     assert_eq!(script.history.points.iter().len(), POINTS_MAX);

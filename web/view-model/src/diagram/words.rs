@@ -1,8 +1,9 @@
 //! Describes points: in a label for the diagram, and in a sentence for tooltips and screen readers.
 
 use crate::text::node_names::name;
+use model::event::Occurrence;
 use model::message::{CLIENT, entries_label};
-use model::point::{Point, What};
+use model::point::{Ending, Point, What};
 use model::{Role, State};
 
 fn who(id: u64) -> String {
@@ -22,6 +23,10 @@ pub fn sentence(point: &Point) -> String {
         .map_or((0, 0, 0), |it| (it.last, it.stored, it.commit));
     let does = match &point.what {
         What::Note(sentence) => return sentence.clone(),
+        What::Links(links) => return Occurrence::links(links).sentence(CLIENT, 0),
+        What::Gap if point.node == CLIENT => {
+            return "From here on, not all messages are recorded.".to_owned();
+        }
         What::Lost(it) => {
             return format!(
                 "“{}” from {} to {} is lost.",
@@ -33,7 +38,9 @@ pub fn sentence(point: &Point) -> String {
         What::Sent(it) => format!("sends “{}” to {}", it.label, who(it.to)),
         What::Received(it) => format!("gets “{}” from {}", it.label, who(it.from)),
         What::Started => "starts".to_owned(),
-        What::Ended => "ends".to_owned(),
+        What::Changed => "goes on".to_owned(),
+        What::Wiped => "loses its disk, which is wiped".to_owned(),
+        What::Ended(_) => "ends".to_owned(),
         What::Paused if is_paused(point) => "is paused".to_owned(),
         What::Paused => "continues".to_owned(),
         What::Became => match role {
@@ -56,6 +63,15 @@ pub fn sentence(point: &Point) -> String {
     };
     let sentence = format!("{} {does}.", who(point.node));
     sentence[..1].to_uppercase() + &sentence[1..]
+}
+
+/// Why a lane is empty.
+pub fn ending(ending: Ending) -> &'static str {
+    match ending {
+        Ending::Crashed => "crashed",
+        Ending::TabClosed => "tab closed",
+        Ending::Stopped | Ending::Unknown => "down",
+    }
 }
 
 fn is_paused(point: &Point) -> bool {

@@ -1,17 +1,16 @@
 //! Things that happened at one moment: crashes, stops, snapshots, conf changes, contradictions.
 
 use std::collections::VecDeque;
-use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use model::{Event, NodeStatus, State};
+use super::History;
+use crate::text::node_names::name;
+use model::point::{Ending, Point, What};
+use model::{Event, State};
 
 /// Maximum number of marks. The oldest are dropped.
 pub const MARKS_MAX: usize = 400;
-/// A node's end that was reported and one that was observed count as the same if they are at most
-/// this many milliseconds apart.
-const SAME_MS: f64 = 2_000.0;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum MarkKind {
@@ -27,14 +26,6 @@ pub enum MarkKind {
     Failed,
     /// The live judge found answers that contradict each other.
     Contradiction,
-    TabClosed,
-}
-
-/// Why a node doesn't run, as far as anyone knows. Later ones say more.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Ending {
-    Stopped,
-    Crashed,
     TabClosed,
 }
 
@@ -89,14 +80,69 @@ pub struct Mark {
     pub text: String,
 }
 
+impl History {
+    /// All marks between two moments, in order of time.
+    pub fn all_marks(&self, from_ms: f64, to_ms: f64) -> Vec<Mark> {
+        let points = self
+            .points
+            .after(from_ms)
+            .take_while(|point| point.at_ms <= to_ms);
+        let mut marks: Vec<Mark> = points.filter_map(Mark::from_point).collect();
+        for mark in self
+            .marks
+            .iter()
+            .filter(|mark| (from_ms..=to_ms).contains(&mark.at_ms))
+        {
+            marks.insert(
+                marks.partition_point(|other| other.at_ms <= mark.at_ms),
+                mark.clone(),
+            );
+        }
+        marks
+    }
+
+    /// Whether a node doesn't run at a moment, and its last tab is closed.
+    pub fn is_tab_closed(&self, id: u64, at_ms: f64) -> bool {
+        let ended = self
+            .points
+            .lanes
+            .at(id, at_ms)
+            .filter(|known| known.ending.is_some());
+        ended.is_some_and(|ended| {
+            let mut since = self
+                .marks
+                .iter()
+                .filter(|mark| (ended.at_ms..=at_ms).contains(&mark.at_ms));
+            ended.ending == Some(Ending::TabClosed)
+                || since.any(|mark| mark.node == id && mark.kind == MarkKind::TabClosed)
+        })
+    }
+}
+
 impl Mark {
+    fn from_point(point: &Point) -> Option<Self> {
+        let (kind, verb) = match point.what {
+            // A new node has nothing to start from.
+            What::Started if point.state?.term > 1 => (MarkKind::Started, "started"),
+            What::Paused if point.state?.state == State::Paused => (MarkKind::Paused, "was paused"),
+            What::Ended(Ending::Crashed) => (MarkKind::Crashed, "was crashed"),
+            What::Ended(_) => (MarkKind::Stopped, "stopped"),
+            _ => return None,
+        };
+        let text = format!("Node {} {verb}.", name(point.node));
+        Some(Self {
+            at_ms: point.at_ms,
+            node: point.node,
+            kind,
+            text,
+        })
+    }
+
     /// The mark for an event, if it has one.
     fn from_event(event: &Event) -> Option<Self> {
         let kind = match (event.code, event.kind.as_str()) {
-            ("crashed", _) => MarkKind::Crashed,
             ("tab-closed", _) => MarkKind::TabClosed,
             ("failed", _) => MarkKind::Failed,
-            ("overslept" | "revived", _) => MarkKind::Stopped,
             (_, "snapshot") => MarkKind::Snapshot,
             (_, "conf") => MarkKind::Conf,
             (_, "link") => MarkKind::Links,
@@ -120,28 +166,6 @@ impl Marks {
         self.0.iter()
     }
 
-    /// Why a node doesn't run at a moment. The page may have learned that a little later.
-    pub fn ending(&self, node: u64, at_ms: f64) -> Ending {
-        let its = || self.0.iter().filter(|m| m.node == node);
-        let starts = || {
-            its()
-                .filter(|m| m.kind == MarkKind::Started)
-                .map(|m| m.at_ms)
-        };
-        let since_ms = starts().rfind(|ms| *ms <= at_ms).unwrap_or(f64::MIN);
-        let until_ms = starts()
-            .find(|ms| *ms > at_ms)
-            .unwrap_or(f64::MAX)
-            .min(at_ms + SAME_MS);
-        let ending = |m: &Mark| match m.kind {
-            MarkKind::Crashed => Ending::Crashed,
-            MarkKind::TabClosed => Ending::TabClosed,
-            _ => Ending::Stopped,
-        };
-        let meanwhile = its().filter(|m| (since_ms..=until_ms).contains(&m.at_ms));
-        meanwhile.map(ending).max().unwrap_or(Ending::Stopped)
-    }
-
     /// Forgets everything after a moment.
     pub fn rewind(&mut self, to_ms: f64) {
         self.0.retain(|mark| mark.at_ms <= to_ms);
@@ -149,51 +173,8 @@ impl Marks {
 
     /// Adds the mark for a reported event.
     pub fn on_event(&mut self, event: &Event) {
-        let Some(mark) = Mark::from_event(event) else {
-            return;
-        };
-        if mark.kind.ends() {
-            // The report says more than what was observed, so it replaces that.
-            self.0.retain(|m| {
-                let same = m.node == mark.node && (m.at_ms - mark.at_ms).abs() < SAME_MS;
-                !(same && m.kind == MarkKind::Stopped)
-            });
-        }
-        self.add(mark);
-    }
-
-    /// Adds marks for the differences between two looks. The later one was at `now_ms`, in
-    /// milliseconds since the Unix epoch.
-    pub fn compare(&mut self, now_ms: f64, before: &[Arc<NodeStatus>], after: &[NodeStatus]) {
-        for node in after {
-            let Some(was) = before.iter().find(|n| n.id == node.id) else {
-                continue;
-            };
-            let id = node.id;
-            let (kind, text) = match (was.state, node.state) {
-                (was, is) if was == is => continue,
-                (_, State::Failed) => (
-                    MarkKind::Failed,
-                    format!("Node {id} failed. {}", node.problem),
-                ),
-                (_, State::Stopped) => (MarkKind::Stopped, format!("Node {id} stopped.")),
-                (_, State::Paused) => (MarkKind::Paused, format!("Node {id} was paused.")),
-                (State::Paused, State::Running) => continue,
-                // As far as anyone knows, it was already running before this page heard of it.
-                _ if was.epoch == 0 && was.term == 0 => continue,
-                (_, State::Running) => (MarkKind::Started, format!("Node {id} started.")),
-            };
-            let told =
-                |m: &Mark| m.node == id && m.kind.ends() && (m.at_ms - now_ms).abs() < SAME_MS;
-            if kind.ends() && self.0.iter().rev().any(told) {
-                continue;
-            }
-            self.add(Mark {
-                at_ms: now_ms,
-                node: id,
-                kind,
-                text,
-            });
+        if let Some(mark) = Mark::from_event(event) {
+            self.add(mark);
         }
     }
 
@@ -207,7 +188,7 @@ impl Marks {
         });
     }
 
-    fn add(&mut self, mark: Mark) {
+    pub(crate) fn add(&mut self, mark: Mark) {
         if self.0.len() >= MARKS_MAX {
             self.0.pop_front();
         }
@@ -221,8 +202,6 @@ impl Marks {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::history::tests::led;
-    use model::event::Occurrence;
 
     fn event(at_ms: f64, node: u64, kind: &str, text: &str) -> Event {
         Event {
@@ -239,58 +218,6 @@ mod tests {
 
     fn kinds(marks: &Marks) -> Vec<(f64, u64, MarkKind)> {
         marks.iter().map(|m| (m.at_ms, m.node, m.kind)).collect()
-    }
-
-    fn seen(marks: &mut Marks, now_ms: f64, node: u64, was: State, is: State) {
-        let (mut before, mut after) = (led(1, 1), led(1, 1));
-        before.nodes[node as usize - 1].state = was;
-        after.nodes[node as usize - 1].state = is;
-        let before: Vec<_> = before.nodes.into_iter().map(Arc::new).collect();
-        marks.compare(now_ms, &before, &after.nodes);
-    }
-
-    #[test]
-    fn an_end_that_is_told_and_seen_is_one() {
-        let crash = Event::of(2, 0, 5_000.0, &Occurrence::Crashed);
-        for told_first in [true, false] {
-            let mut marks = Marks::default();
-            if told_first {
-                marks.on_event(&crash);
-            }
-            seen(&mut marks, 5_250.0, 2, State::Running, State::Stopped);
-            if !told_first {
-                marks.on_event(&crash);
-            }
-            assert_eq!(kinds(&marks), [(5_000.0, 2, MarkKind::Crashed)]);
-            // A later end is a separate one.
-            seen(&mut marks, 9_000.0, 2, State::Stopped, State::Running);
-            seen(&mut marks, 9_500.0, 2, State::Running, State::Stopped);
-            assert_eq!(marks.iter().count(), 3);
-            // The page may learn of a crash a little later.
-            let crashed = [2_000.0, 4_900.0, 9_200.0, 9_500.0]
-                .map(|at| marks.ending(2, at) == Ending::Crashed);
-            assert_eq!(crashed, [false, true, false, false]);
-        }
-    }
-
-    #[test]
-    fn what_is_seen_has_words() {
-        let mut marks = Marks::default();
-        seen(&mut marks, 1.0, 3, State::Running, State::Paused);
-        seen(&mut marks, 2.0, 3, State::Paused, State::Running);
-        seen(&mut marks, 3.0, 1, State::Stopped, State::Failed);
-        seen(&mut marks, 4.0, 2, State::Failed, State::Running);
-        marks.contradict(5.0, "key \"x\": no order explains it");
-        let texts: Vec<_> = marks.iter().map(|m| m.text.as_str()).collect();
-        assert_eq!(
-            texts,
-            [
-                "Node 3 was paused.",
-                "Node 1 failed. ",
-                "Node 2 started.",
-                "Not linearizable: key \"x\": no order explains it."
-            ]
-        );
     }
 
     #[test]

@@ -1,12 +1,17 @@
 //! What the page has seen, moment by moment, in bounded memory.
 //!
-//! A sample is valid from its time until the next one. Nodes that haven't changed share their
-//! status with the previous sample, and no sample is added while nothing changes.
+//! [`points`] is the record of what has happened, in causal order. [`lanes`] folds it, and [`moment`]
+//! gives the cluster at any place in it.
+//!
+//! A sample has the statuses that the page had at its time, and is valid until the next one. Nodes
+//! that haven't changed share their status with the previous sample, and no sample is added while
+//! nothing changes.
 
 pub mod commands;
 pub mod events;
-mod exact;
+pub mod lanes;
 pub mod marks;
+pub mod moment;
 pub mod pace;
 pub mod points;
 pub mod rates;
@@ -22,7 +27,7 @@ use self::rates::Rates;
 use self::readings::Readings;
 use model::Event;
 use model::point::{Point, What};
-use model::{FaultyLink, NodeStatus, Role, State, Status};
+use model::{FaultyLink, NodeStatus, Role, Status};
 
 /// Maximum number of samples. Beyond that, the older ones are thinned out: samples in which only
 /// counters grew go first, and changes of who leads and who runs go last.
@@ -103,6 +108,7 @@ pub struct History {
     pub points: Points,
     pub commands: KnownCommands,
     pub rates: Rates,
+    /// The marks that come from events. [`History::all_marks`] adds those of the points.
     pub marks: Marks,
     /// The keys and their values.
     pub readings: Readings,
@@ -112,7 +118,9 @@ impl History {
     /// Records the present state. `now_ms` is in milliseconds since the Unix epoch. If the last
     /// sample is too recent, this one is skipped, and the next one includes its changes.
     pub fn record(&mut self, now_ms: f64, status: &Status, faults: &[FaultyLink]) {
-        let mut now_ms = now_ms;
+        // A sample comes after the turns that it has seen, whatever this page's clock says.
+        let stamps = status.nodes.iter().map(|node| node.as_of.turn.stamp.ms());
+        let mut now_ms = stamps.fold(now_ms.max(self.points.last_ms()), f64::max);
         let mut nodes = None;
         let mut links = None;
         if let Some(last) = self.samples.back_mut() {
@@ -125,7 +133,6 @@ impl History {
             if now_ms - last.at_ms < EVERY_MS && !self.is_fine {
                 return;
             }
-            self.marks.compare(now_ms, &last.nodes, &status.nodes);
             if self.infers_points {
                 infer(&mut self.points, now_ms, last, status.nodes.iter());
                 self.points.limit();
@@ -160,23 +167,16 @@ impl History {
                 self.commands.add(std::mem::take(commands));
             }
         }
-        self.points.add(points, self.is_fine);
+        self.points.add(points);
     }
 
-    /// Marks an event, and gives it a point if its node hasn't.
+    /// Marks an event. If the nodes record no points, a change of the members gets one.
     pub fn on_event(&mut self, event: &Event) {
         self.marks.on_event(event);
-        if ["snapshot", "conf", "link"].contains(&event.kind.as_str()) {
+        if self.infers_points && event.kind == "conf" {
             let what = What::Note(event.text.clone());
-            self.points.add(
-                vec![Point {
-                    at_ms: event.at_ms,
-                    node: event.node,
-                    what,
-                    state: None,
-                }],
-                true,
-            );
+            self.points
+                .push(Point::new(event.at_ms, event.node, 0, what));
         }
     }
 
@@ -243,17 +243,13 @@ impl History {
         self.samples.front().map(|s| s.at_ms)
     }
 
-    /// When the page saw that a node had become leader, in milliseconds since the Unix epoch.
+    /// When nodes became leaders, in milliseconds since the Unix epoch.
     pub fn elected_ms(&self) -> impl Iterator<Item = f64> {
-        let pairs = self.samples.iter().zip(self.samples.iter().skip(1));
-        let elected = pairs.filter(|(before, after)| {
-            let mut leaders = after.nodes.iter().filter(|n| n.role == Role::Leader);
-            leaders.any(|n| {
-                let was = before.node(n.id).map(|was| (was.role, was.term));
-                n.state == State::Running && was != Some((n.role, n.term))
-            })
-        });
-        elected.map(|(_, after)| after.at_ms)
+        let elected = self
+            .points
+            .iter()
+            .filter(|point| point.became(Role::Leader).is_some());
+        elected.map(|point| point.at_ms)
     }
 
     /// The sample that is valid at a moment. Before the first sample, returns the first.

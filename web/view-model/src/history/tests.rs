@@ -1,7 +1,7 @@
 //! Tests what is recorded, and what is thinned out.
 
 use super::*;
-use model::{LinkFault, Role, State};
+use model::{LinkFault, State};
 
 /// Three running nodes, one of which leads. None leads if `leader` is 0.
 pub fn led(leader: u64, term: u64) -> Status {

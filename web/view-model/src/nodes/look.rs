@@ -21,7 +21,7 @@ impl Look {
     pub fn from_node(node: &NodeStatus) -> Self {
         // Behind a cut link, it may still run without knowing that it was removed.
         let idle = matches!(node.state, State::Stopped | State::Failed);
-        if !node.member && idle {
+        if node.was_removed() && idle {
             return Self::Removed;
         }
         match (node.state, node.role) {

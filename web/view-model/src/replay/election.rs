@@ -4,10 +4,9 @@ use std::collections::BTreeMap;
 
 use super::{Scene, after_sending, messages};
 use crate::history::History;
-use crate::history::marks::Ending;
 use crate::text::node_names::{nodes, subject};
-use model::message::{Message, MessageKind};
-use model::point::{NodeState, Point, What};
+use model::message::{Message, MessageKind, TAKE_OVER};
+use model::point::{Ending, NodeState, Point, What};
 use model::{Role, State};
 
 /// How many points before a victory are searched for its election.
@@ -50,6 +49,7 @@ impl<'a> Election<'a> {
         let mut earlier = history.points.iter().rev().skip_while(|it| !wins(it));
         let won = earlier.next()?;
         let mut points: Vec<&Point> = earlier.take(SEARCHED).take_while(|it| !wins(it)).collect();
+        points.retain(|point| point.what != What::Changed);
         points.reverse();
         points.push(won);
         let last_term = won.state?.term;
@@ -223,7 +223,9 @@ impl<'a> Election<'a> {
                 && (it.kind, it.to) == (MessageKind::Vote, campaign.node)
                 && let Some(agrees) = it.agrees
             {
-                let why = (!agrees).then(|| refusal(point, campaign));
+                let known = self.history.points.lanes.at(point.node, point.at_ms);
+                let voter = known.and_then(|known| known.state).map(|(_, state)| state);
+                let why = (!agrees).then(|| refusal(voter, campaign));
                 let voters = by_answer.entry(why).or_default();
                 voters.extend((!voters.contains(&it.from)).then_some(it.from));
             }
@@ -285,14 +287,15 @@ impl<'a> Election<'a> {
             return waited.then(|| format!("Node {id} knows no leader."));
         };
         let leader = old.id;
-        let fate = match (old.state, self.history.marks.ending(leader, at_ms)) {
+        let fate = match (old.state, self.history.ending(leader, at_ms)) {
             (State::Running, _) if waited => {
                 return Some(format!(
                     "Node {id} hears nothing from node {leader}, the leader, until its election timeout ends."
                 ));
             }
             (State::Running, _) => {
-                return Some(format!(
+                let is_asked = |point: &&Point| matches!(&point.what, What::Received(message) if message.to == id && message.label == TAKE_OVER);
+                return self.points[..=before].iter().any(is_asked).then(|| format!(
                     "Node {leader}, the leader, gives up the lead. It asks node {id} to take over."
                 ));
             }
@@ -300,7 +303,7 @@ impl<'a> Election<'a> {
             (State::Failed, _) => "has failed",
             (State::Stopped, Ending::Crashed) => "has crashed",
             (State::Stopped, Ending::TabClosed) => "has ended with its tab",
-            (State::Stopped, Ending::Stopped) => "has stopped running",
+            (State::Stopped, Ending::Stopped | Ending::Unknown) => "has stopped running",
         };
         let then = if waited {
             format!("Node {id} hears nothing from it until its election timeout ends.")
@@ -311,10 +314,10 @@ impl<'a> Election<'a> {
     }
 }
 
-/// Why a node refuses its vote at this point, to continue a sentence.
-fn refusal(point: &Point, campaign: Campaign) -> &'static str {
+/// Why a node in this state refuses its vote, to continue a sentence.
+fn refusal(voter: Option<NodeState>, campaign: Campaign) -> &'static str {
     let log = |it: &NodeState| (it.last_term, it.last);
-    match point.state {
+    match voter {
         Some(it) if it.term > campaign.term => ", being in a later term",
         Some(it) if it.vote != 0 => ", having voted already",
         Some(it) if log(&it) > log(&campaign.state) => ", having a newer log",

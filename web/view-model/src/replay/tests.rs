@@ -2,17 +2,17 @@
 
 use super::*;
 use crate::history::History;
-use crate::history::points::state_of;
 use crate::history::tests::led;
-use model::event::Occurrence;
 use model::message::MessageKind;
-use model::point::NodeState;
-use model::{Event, Role, State};
+use model::point::{Ending, NodeState};
+use model::turn::Stamp;
+use model::{Role, State};
 
 /// Writes the points of three nodes. Node 1 leads in term 2, and all have committed entry 4.
 pub struct Script {
     pub history: History,
     states: BTreeMap<u64, NodeState>,
+    epochs: BTreeMap<u64, u64>,
     pub now_ms: f64,
 }
 
@@ -27,11 +27,12 @@ impl Script {
         let states = status
             .nodes
             .iter()
-            .map(|node| (node.id, state_of(node)))
+            .map(|node| (node.id, node.into()))
             .collect();
         let mut script = Self {
             history,
             states,
+            epochs: BTreeMap::new(),
             now_ms: 2_000.0,
         };
         (1..=3).for_each(|id| script.add(id, What::GapEnd, |_| {}));
@@ -45,13 +46,11 @@ impl Script {
             .states
             .get(&node)
             .copied()
-            .filter(|_| what != What::Ended);
-        self.history.add_points(vec![Point {
-            at_ms: self.now_ms,
-            node,
-            what,
-            state,
-        }]);
+            .filter(|_| !matches!(what, What::Ended(_)));
+        let epoch = self.epochs.entry(node).or_default();
+        *epoch += u64::from(what == What::Started);
+        let point = Point::new(self.now_ms, node, *epoch, what);
+        self.history.add_points(vec![Point { state, ..point }]);
     }
 
     pub fn send(&mut self, message: &Message) {
@@ -136,11 +135,15 @@ impl Script {
         self.add(2, What::Became, |it| it.role = Role::Leader);
     }
 
-    fn end_leader(&mut self, how: &Occurrence) {
-        self.add(1, What::Ended, |_| {});
+    fn end_leader(&mut self, how: Ending) {
+        self.add(1, What::Ended(Ending::Unknown), |_| {});
         // The page learns how only later.
-        self.history
-            .on_event(&Event::of(1, 0, self.now_ms + 250.0, how));
+        self.history.add_points(vec![Point::new(
+            self.now_ms + 9_000.0,
+            1,
+            0,
+            What::Ended(how),
+        )]);
     }
 }
 
@@ -159,6 +162,8 @@ pub fn message(
         term: 2,
         entries: (0, 0),
         label: label.to_owned(),
+        sent: Stamp::default(),
+        request: 0,
     }
 }
 
@@ -213,7 +218,7 @@ fn a_write_is_committed_when_a_majority_has_it() {
 #[test]
 fn an_election_begins_with_its_cause() {
     let mut script = Script::new();
-    script.end_leader(&Occurrence::TabClosed("A".to_owned()));
+    script.end_leader(Ending::TabClosed);
     script.elect(3);
     let scenes = election::scenes(&script.history);
     assert_eq!(
@@ -238,7 +243,7 @@ fn an_election_begins_with_its_cause() {
 fn an_idle_leader_ends_without_earlier_points() {
     let mut script = Script::new();
     script.history.points.rewind(0.0);
-    script.end_leader(&Occurrence::TabClosed("A".to_owned()));
+    script.end_leader(Ending::TabClosed);
     let status = script.history.status_at(script.now_ms, "").unwrap();
     assert_eq!((status.leader, status.nodes[0].state), (0, State::Stopped));
     script.elect(3);
@@ -248,16 +253,30 @@ fn an_idle_leader_ends_without_earlier_points() {
 }
 
 #[test]
-fn a_leader_that_runs_has_handed_over() {
-    let mut script = Script::new();
-    script.elect(3);
-    assert!(words(&election::scenes(&script.history))[0].contains("gives up the lead"));
+fn a_leader_has_handed_over_only_if_it_said_so() {
+    for has_asked in [true, false] {
+        let mut script = Script::new();
+        if has_asked {
+            script.receive(&message(
+                1,
+                2,
+                MessageKind::Other,
+                None,
+                model::message::TAKE_OVER,
+            ));
+        }
+        script.elect(3);
+        assert_eq!(
+            words(&election::scenes(&script.history))[0].contains("gives up the lead"),
+            has_asked
+        );
+    }
 }
 
 #[test]
 fn a_split_vote_is_explained() {
     let mut script = Script::new();
-    script.end_leader(&Occurrence::Crashed);
+    script.end_leader(Ending::Crashed);
     script.campaign(2, 3);
     script.campaign(3, 3);
     script.answer(2, 3, false);
@@ -292,28 +311,4 @@ fn a_replaced_entry_has_its_new_term_at_once() {
         [2.0, 1.0, 0.0].map(|ago| term(script.now_ms - ago)),
         [None, Some(2), Some(3)]
     );
-}
-
-#[test]
-fn no_message_arrives_before_it_is_sent() {
-    let entry = message(1, 2, MessageKind::Append, None, "entry 5");
-    let point = |at_ms, node, what| Point {
-        at_ms,
-        node,
-        what,
-        state: None,
-    };
-    let mut history = History::default();
-    // The clock of node 1 is ahead, and it reports later.
-    history.add_points(vec![
-        point(10.0, 2, What::Received(entry.clone())),
-        point(11.0, 2, What::Stored),
-    ]);
-    history.add_points(vec![
-        point(12.0, 1, What::Became),
-        point(12.5, 1, What::Sent(entry)),
-        point(13.0, 1, What::Stored),
-    ]);
-    assert!(history.points.iter().map(|it| it.node).eq([1, 1, 2, 2, 1]));
-    assert!(history.points.iter().is_sorted_by(|a, b| a.at_ms < b.at_ms));
 }

@@ -14,14 +14,12 @@ pub fn scenes(history: &History, index: u64) -> Vec<Scene> {
     follow(history, index).unwrap_or_default()
 }
 
-/// A sample shows the members at most this many milliseconds late.
-const SAMPLED_MS: f64 = 500.0;
-
 fn follow(history: &History, index: u64) -> Option<Vec<Scene>> {
     let all = &history.points;
     let points: Vec<&Point> = all
         .iter()
         .skip(all.iter().len().saturating_sub(SEARCHED))
+        .filter(|point| point.what != What::Changed)
         .collect();
     let leads = |point: &Point| point.state.is_some_and(|it| it.role == Role::Leader);
     let appends = |point: &Point| matches!(point.what, What::Appended { first, .. } if first <= index && Some(index) <= point.state.map(|it| it.last));
@@ -44,8 +42,7 @@ fn follow(history: &History, index: u64) -> Option<Vec<Scene>> {
     .max(sent);
     let learned = points.iter().rposition(|it| commits(it))?;
 
-    // On a new page, the sample before the write may have no members yet.
-    let status = history.status_at(points[committed].at_ms + SAMPLED_MS, "")?;
+    let status = history.status_at(points[committed].at_ms, "")?;
     let members = || status.nodes.iter().filter(|node| node.member);
     let voters: Vec<u64> = members()
         .filter(|node| node.role != Role::Learner)

@@ -1,7 +1,7 @@
 //! Saves what a page has seen as a file, to look at it again later.
 //!
-//! The file is a frame of kind 5 that contains an [`Image`], the points and the known commands, in
-//! postcard's encoding. Statuses and
+//! The file is a frame of kind 5 that contains an [`Image`], the points, the known commands, and
+//! the place of each status in the record, in postcard's encoding. Statuses and
 //! sets of faulty links that several samples share are saved once, and samples refer to them by
 //! index. The types of [`model`] in it are part of the format. If you change one of them,
 //! raise the version of the kind in `src/frame.rs` (a test here reminds you), and keep the old type
@@ -11,7 +11,9 @@
 //! for its own history, in order of time, and finite.
 
 mod encoding;
+mod old_points;
 mod old_versions;
+pub mod recent;
 mod saved_readings;
 pub mod trace;
 
@@ -21,7 +23,8 @@ use serde::{Deserialize, Serialize};
 use tabraft::frame::{self, FrameError, Kind, VERSION_OFFSET};
 
 use self::encoding::{Once, clip, in_order, is_moment, is_text};
-use self::old_versions::{NodeV2, NodeV3, VERSION_2, VERSION_3, VERSION_4};
+use self::old_points::PointV5;
+use self::old_versions::{NodeV2, NodeV3, VERSION_2, VERSION_3, VERSION_4, VERSION_5};
 use self::saved_readings::Image as ReadingsImage;
 use self::trace::Verdict;
 use crate::history::commands::{COMMANDS_MAX, KnownCommands};
@@ -32,6 +35,7 @@ use crate::history::rates::{RATES_MAX, Rate, Rates};
 use crate::history::{History, SAMPLES_MAX, Sample};
 use model::entry::Command;
 use model::point::{Point, What};
+use model::turn::{AsOf, Stamp};
 use model::{Event, FaultyLink, NodeStatus};
 
 /// Maximum number of nodes in a sample, members or not.
@@ -119,6 +123,7 @@ pub fn encode<'a>(
     let events = events.filter(|event| is_event(event));
     let marks = history.marks.iter().filter(|mark| is_text(&mark.text));
     let readings = ReadingsImage::new(&history.readings, about.saved_ms);
+    let places: Vec<AsOf> = nodes.iter().map(|node| node.as_of).collect();
     let image = Image {
         about,
         nodes,
@@ -135,7 +140,10 @@ pub fn encode<'a>(
         .filter(|point| !history.infers_points && is_point(point));
     let mut commands = history.commands.list();
     commands.retain(is_command);
-    frame::encode(Kind::Run, &(image, points.collect::<Vec<_>>(), commands))
+    frame::encode(
+        Kind::Run,
+        &(image, points.collect::<Vec<_>>(), commands, places),
+    )
 }
 
 /// Cuts all texts and lists of a status to their maximum sizes.
@@ -152,24 +160,36 @@ fn clipped(node: &NodeStatus) -> NodeStatus {
     node
 }
 
-type Payload = (Image, Vec<Point>, Vec<Command>);
+type Payload = (Image, Vec<Point>, Vec<Command>, Vec<AsOf>);
 
 impl Run {
     /// # Errors
     /// What is wrong with the frame, or `Contents` if its contents can't be a run.
     pub fn decode(bytes: &[u8]) -> Result<Self, FrameError> {
-        let alone = |image| (image, Vec::new(), Vec::new());
-        let (image, points, commands): Payload = match bytes.get(VERSION_OFFSET) {
+        let alone = |image| (image, Vec::new(), Vec::new(), Vec::new());
+        let (mut image, points, commands, places): Payload = match bytes.get(VERSION_OFFSET) {
             Some(&VERSION_2) => alone(frame::decode::<Image<NodeV2>>(Kind::Run, bytes)?.upgrade()),
             Some(&VERSION_3) => alone(frame::decode::<Image<NodeV3>>(Kind::Run, bytes)?.upgrade()),
             Some(&VERSION_4) => alone(frame::decode(Kind::Run, bytes)?),
+            Some(&VERSION_5) => {
+                let (image, points, commands): (_, Vec<PointV5>, _) =
+                    frame::decode(Kind::Run, bytes)?;
+                (
+                    image,
+                    points.into_iter().map(Point::from).collect(),
+                    commands,
+                    Vec::new(),
+                )
+            }
             _ => frame::decode(Kind::Run, bytes)?,
         };
+        for (node, as_of) in image.nodes.iter_mut().zip(places) {
+            node.as_of = as_of;
+        }
         let is_sound = points.len() <= POINTS_MAX
             && commands.len() <= COMMANDS_MAX
             && points.iter().all(is_point)
-            && commands.iter().all(is_command)
-            && in_order(points.iter().map(|point| (point.at_ms, point.at_ms)));
+            && commands.iter().all(is_command);
         let mut run = image
             .run()
             .filter(|_| is_sound)
@@ -177,9 +197,13 @@ impl Run {
         if points.is_empty() {
             run.history.infer_points();
         }
-        points
-            .into_iter()
-            .for_each(|point| run.history.points.push(point));
+        for mut point in points {
+            point.at_ms = point.turn.stamp.ms();
+            run.history.points.push(point);
+        }
+        if bytes[VERSION_OFFSET] <= VERSION_5 {
+            old_points::upgrade(&mut run.history);
+        }
         run.history.commands.add(commands);
         Ok(run)
     }
@@ -322,9 +346,13 @@ fn is_rate(rate: &Rate) -> bool {
 fn is_point(point: &Point) -> bool {
     let text = match &point.what {
         What::Note(text) => text,
+        What::Links(links) if links.len() > LINKS_MAX || !links.iter().all(is_fault) => {
+            return false;
+        }
         _ => point.message().map_or("", |message| &message.label),
     };
-    is_moment(point.at_ms) && is_text(text)
+    let is_own = |status: &Arc<NodeStatus>| status.id == point.node && is_status(status);
+    point.turn.stamp < Stamp::MAX && is_text(text) && point.checkpoint.as_ref().is_none_or(is_own)
 }
 
 fn is_command((_, _, text): &Command) -> bool {

@@ -8,6 +8,8 @@ pub const VERSION_2: u8 = 2;
 pub const VERSION_3: u8 = 3;
 /// Version 4 has today's statuses, but neither points nor commands.
 pub const VERSION_4: u8 = 4;
+/// Version 5 has [points without turns](super::old_points).
+pub const VERSION_5: u8 = 5;
 
 /// Version 2 has neither the tab nor an error code.
 #[derive(Deserialize)]
@@ -48,6 +50,8 @@ struct Fields {
     tab: String,
     #[serde(skip)]
     problem_code: Option<model::Code>,
+    #[serde(skip)]
+    as_of: model::turn::AsOf,
 }
 
 impl From<NodeV2> for NodeStatus {

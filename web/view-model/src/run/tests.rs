@@ -3,6 +3,7 @@ use tabraft::frame;
 use super::encoding::TEXT_MAX;
 use super::*;
 use crate::diagram::{Filter, View};
+use crate::history::marks::MarkKind;
 use crate::history::pace::Tally;
 use crate::history::readings::tests::rows;
 use crate::history::readings::{ROWS_MAX, Source, Then};
@@ -55,7 +56,7 @@ fn history() -> History {
     };
     history.rates.add(2_000.0, 500.0, tally);
     history.marks.on_event(&Event {
-        code: "crashed",
+        code: "failed",
         ..event(2_500.0, "Node 1 was crashed.")
     });
     let readings = &mut history.readings;
@@ -75,14 +76,18 @@ fn history() -> History {
     history
 }
 
-fn saved() -> Vec<u8> {
+fn with_points() -> History {
     let (mut script, mut history) = (Script::new(), history());
     script.write(5);
     history.points = script.history.points;
     history.commands.add(vec![(5, 2, "a = 2".to_owned())]);
+    history
+}
+
+fn saved() -> Vec<u8> {
     encode(
         about(),
-        &history,
+        &with_points(),
         [event(2_500.0, "Node 1 was crashed.")].iter(),
     )
 }
@@ -121,7 +126,7 @@ fn draw(run: &Run) {
 #[test]
 fn what_was_saved_is_what_is_opened() {
     let run = Run::decode(&saved()).expect("a run");
-    let before = history();
+    let before = with_points();
     assert_eq!(run.about, about());
     assert_eq!(run.history.samples, before.samples);
     assert!(run.history.rates.iter().eq(before.rates.iter()));
@@ -205,10 +210,11 @@ fn refused_payload(change: impl FnOnce(&mut Payload)) -> bool {
 #[test]
 fn what_cannot_be_a_run_is_refused() {
     assert!(!refused(|_| {}));
-    assert!(refused_payload(|(_, points, _)| points.swap(0, 1)));
-    assert!(refused_payload(|(_, points, _)| points[0].at_ms = f64::NAN));
     assert!(refused_payload(
-        |(.., commands)| commands[0].2 = "x".repeat(TEXT_MAX + 1)
+        |(_, points, ..)| points[0].turn.stamp = Stamp::MAX
+    ));
+    assert!(refused_payload(
+        |(.., commands, _)| commands[0].2 = "x".repeat(TEXT_MAX + 1)
     ));
     assert!(refused(|image| image.samples.clear()));
     assert!(refused(|image| image.samples.swap(0, 1)));
@@ -264,14 +270,14 @@ fn damage_is_refused_and_nothing_panics() {
     }
 }
 
-/// The types in the file are those of version 5. If one of them changes, the version must change,
+/// The types in the file are those of version 6. If one of them changes, the version must change,
 /// too.
 #[test]
 fn the_format_is_that_of_its_version() {
     let bytes = saved();
-    assert_eq!(Kind::Run.version(), 5);
+    assert_eq!(Kind::Run.version(), 6);
     let checksum = u32::from_le_bytes([bytes[12], bytes[13], bytes[14], bytes[15]]);
-    assert_eq!((bytes.len(), checksum), (854, 1_359_556_209));
+    assert_eq!((bytes.len(), checksum), (913, 1_324_982_423));
 }
 
 /// The same history, saved by builds that wrote versions 2 to 4.
@@ -293,4 +299,46 @@ fn older_runs_are_opened() {
         );
         draw(&run);
     }
+}
+
+#[test]
+fn a_run_of_version_5_keeps_its_points_and_knows_its_logs() {
+    let old = include_bytes!("../../../../tests/released/da49d11/run.tbrf");
+    let (image, points, _): (Image, Vec<PointV5>, Vec<Command>) =
+        frame::decode(Kind::Run, old).expect("version 5");
+    let run = Run::decode(old).expect("a run");
+    let kept = run.history.points.iter().filter(|point| !point.is_end());
+    let saved = points
+        .into_iter()
+        .map(Point::from)
+        .filter(|point| !point.is_end());
+    assert!(
+        kept.map(|point| point.what.clone())
+            .eq(saved.map(|point| point.what))
+    );
+    let crashes = |marks: &[Mark]| {
+        marks
+            .iter()
+            .filter(|mark| mark.kind == MarkKind::Crashed)
+            .count()
+    };
+    assert_eq!(
+        crashes(&run.history.all_marks(0.0, f64::INFINITY)),
+        crashes(&image.marks)
+    );
+    let last = run.history.samples.back().expect("a sample");
+    let shown = run.history.status_at(f64::INFINITY, "").expect("a status");
+    let log = |node: &NodeStatus| {
+        (
+            node.state,
+            node.last_index,
+            node.terms.clone(),
+            node.digest.clone(),
+        )
+    };
+    assert_eq!(
+        Vec::from_iter(shown.nodes.iter().map(log)),
+        Vec::from_iter(last.nodes.iter().map(|node| log(node)))
+    );
+    draw(&run);
 }

@@ -121,8 +121,18 @@ impl<'a> Facts<'a> {
 
     /// Nodes that were removed and haven't been wiped yet.
     pub fn removed(&self) -> Vec<u64> {
-        let removed = self.status.nodes.iter().filter(|n| !n.member);
+        let removed = self.status.nodes.iter().filter(|n| n.was_removed());
         removed.map(|n| n.id).collect()
+    }
+
+    /// Whether a voter that a leader reaches is in a later term. The leader steps down when it
+    /// hears that.
+    pub fn is_outdated(&self, leader: &NodeStatus) -> bool {
+        let mut reached = self
+            .running
+            .iter()
+            .filter(|voter| self.connected(leader.id, voter.id));
+        reached.any(|voter| voter.term > leader.term)
     }
 
     /// The leader that can commit. If two nodes claim to lead, it is the one with the higher term.
@@ -133,7 +143,7 @@ impl<'a> Facts<'a> {
             .copied()
             .filter(|n| n.role == Role::Leader);
         claims
-            .filter(|n| self.reach(n.id) >= self.quorum)
+            .filter(|n| self.reach(n.id) >= self.quorum && !self.is_outdated(n))
             .max_by_key(|n| n.term)
     }
 }

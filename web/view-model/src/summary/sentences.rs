@@ -113,6 +113,11 @@ impl Facts<'_> {
                 "Node {}, the leader of term {}, is paused.",
                 node.id, node.term
             )
+        } else if let Some(node) = deposed.filter(|node| self.is_outdated(node)) {
+            format!(
+                "Node {}, the leader of term {}, has not heard of term {} yet.",
+                node.id, node.term, self.status.term
+            )
         } else if let Some(node) = deposed {
             help = Some(Help::Heal);
             format!(

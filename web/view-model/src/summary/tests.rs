@@ -383,6 +383,15 @@ fn a_removed_node_is_named_until_it_is_wiped() {
     let mut removed = NodeStatus::unknown(4);
     (removed.epoch, removed.member) = (2, false);
     status.nodes.push(removed);
+    // Without a log, it has yet to join.
+    check(
+        &status,
+        &[],
+        Badge::Healthy,
+        "Node 2 leads in term 5.",
+        None,
+    );
+    status.nodes[3].last_index = 7;
     let text = "Node 2 leads in term 5. Node 4 was removed.";
     check(&status, &[], Badge::Healthy, text, None);
     assert!(summary(&status, &[]).hint.starts_with("wipe node 4"));

@@ -2,6 +2,7 @@
 
 use super::axis::Span;
 use crate::history::History;
+use crate::history::lanes::Known;
 use crate::history::marks::{Mark, MarkKind};
 use crate::text::time::FormatTime;
 use model::{NodeStatus, Role, State};
@@ -33,16 +34,28 @@ impl Phase {
         if (!node.member && idle) || unheard_of {
             return None;
         }
-        Some(match (node.state, node.role) {
+        Some(Self::new(node.state, node.role, node.term))
+    }
+
+    /// `None` if the points say nothing about that.
+    fn from_points(known: &Known) -> Option<Self> {
+        match known.ending {
+            Some(_) => Some(Self::Stopped),
+            None => known
+                .state
+                .map(|(_, node)| Self::new(node.state, node.role, node.term)),
+        }
+    }
+
+    fn new(state: State, role: Role, term: u64) -> Self {
+        match (state, role) {
             (State::Paused, _) => Self::Paused,
             (State::Stopped, _) => Self::Stopped,
             (State::Failed, _) => Self::Failed,
-            (State::Running, Role::Leader) => Self::Leads { term: node.term },
-            (State::Running, Role::Candidate | Role::Precandidate) => {
-                Self::Asks { term: node.term }
-            }
+            (State::Running, Role::Leader) => Self::Leads { term },
+            (State::Running, Role::Candidate | Role::Precandidate) => Self::Asks { term },
             (State::Running, Role::Follower | Role::Learner | Role::Unknown) => Self::Runs,
-        })
+        }
     }
 }
 
@@ -83,18 +96,38 @@ pub fn rows(history: &History, span: Span, time: FormatTime) -> Vec<Row> {
     ids.push(0);
     ids.sort_unstable();
     ids.dedup();
+    let (lanes, marks) = (
+        &history.points.lanes,
+        history.all_marks(span.from_ms, span.to_ms),
+    );
     ids.into_iter()
         .map(|id| {
-            let phases = held.iter().map(|(sample, from, to)| {
-                let phase = sample.node(id).and_then(Phase::from_node);
-                (phase, *from, *to)
-            });
-            let bands = joined(phases, span);
-            let own = history
-                .marks
+            let mut phases = Vec::new();
+            for &(sample, mut from_ms, to_ms) in &held {
+                let sampled = sample.node(id).and_then(Phase::from_node);
+                let known = lanes
+                    .at(id, from_ms)
+                    .filter(|known| !known.is_gap && !history.infers_points);
+                let sampled_turn = sample.node(id).map(|node| node.as_of.turn);
+                let known = known.filter(|known| Some(known.position) >= sampled_turn);
+                let mut phase = known.and_then(Phase::from_points).or(sampled);
+                for next in lanes
+                    .after(id, from_ms)
+                    .take_while(|next| next.at_ms < to_ms)
+                {
+                    let next_phase = Phase::from_points(next).or(sampled);
+                    if next_phase != phase {
+                        phases.push((phase, from_ms, next.at_ms));
+                        (phase, from_ms) = (next_phase, next.at_ms);
+                    }
+                }
+                phases.push((phase, from_ms, to_ms));
+            }
+            let bands = joined(phases.into_iter(), span);
+            let own = marks
                 .iter()
                 // Pauses are drawn as bands.
-                .filter(|m| m.node == id && span.holds(m.at_ms) && m.kind != MarkKind::Paused);
+                .filter(|m| m.node == id && m.kind != MarkKind::Paused);
             let marks = placed(own, span, time);
 
             Row { id, bands, marks }

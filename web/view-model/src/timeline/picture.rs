@@ -53,7 +53,10 @@ impl Picture {
 pub fn neighbour(history: &History, at_ms: f64, later: bool) -> Option<f64> {
     // Skip events this close, so as not to stay on the same one.
     const BESIDE_MS: f64 = 1.0;
-    let marks = history.marks.iter().map(|m| m.at_ms);
+    let marks = history
+        .all_marks(0.0, f64::INFINITY)
+        .into_iter()
+        .map(|m| m.at_ms);
     let times = marks.chain(history.elected_ms());
     if later {
         times
@@ -68,14 +71,14 @@ pub fn neighbour(history: &History, at_ms: f64, later: bool) -> Option<f64> {
 
 /// Describes a moment: who led, and how fast the cluster was.
 pub fn words(history: &History, at_ms: f64) -> String {
-    let Some(sample) = history.at(at_ms).filter(|s| s.at_ms <= at_ms) else {
+    let is_recorded = history.first_ms().is_some_and(|first_ms| first_ms <= at_ms);
+    let Some(status) = history.status_at(at_ms, "").filter(|_| is_recorded) else {
         return "before this page was opened".to_owned();
     };
     let leads = |n: &&model::NodeStatus| n.state == State::Running && n.role == Role::Leader;
-    let leaders: Vec<String> = sample
+    let leaders: Vec<String> = status
         .nodes
         .iter()
-        .map(AsRef::as_ref)
         .filter(leads)
         .map(|n| format!("node {} leads in term {}", name(n.id), n.term))
         .collect();
@@ -132,11 +135,15 @@ mod tests {
         assert_eq!(neighbour(&history, 20.0, false), Some(10.0));
         assert_eq!(neighbour(&history, 10.0, false), None);
         assert_eq!(neighbour(&history, 30.0, true), None);
+        history.infers_points = true;
         // A new leader counts, too, but not one that led before.
         for (at, leader) in [(1_000.0, 1), (2_000.0, 1), (3_000.0, 2)] {
             history.record(at, &led(leader, leader), &[]);
         }
-        assert_eq!(neighbour(&history, 30.0, true), Some(3_000.0));
+        assert_eq!(
+            neighbour(&history, 30.0, true).map(f64::round),
+            Some(3_000.0)
+        );
         assert_eq!(neighbour(&history, 3_000.0, false), Some(30.0));
     }
 

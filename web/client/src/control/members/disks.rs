@@ -36,7 +36,7 @@ impl Members {
             }
         }
         peers.record_changed().await;
-        peers.state.borrow_mut().forget_node(id);
+        peers.forget_node(id);
         match self.local.start(id, false).await {
             Err(error) if error.code == Code::AlreadyRunning => Ok(()),
             started => started,
@@ -80,7 +80,7 @@ impl Members {
         held.release();
         registry::forget(cluster, id).await?;
         peers.send(TabMessage::Wiped { node: id });
-        peers.state.borrow_mut().forget_node(id);
+        peers.forget_node(id);
         peers.record_changed().await;
         peers.report(id, Occurrence::Wiped { is_member });
         Ok(())

@@ -8,7 +8,7 @@ use crate::data::Data;
 use browser::clock::{self, ticking_ms, wall_ms};
 use model::cluster::{ClusterRecord, ClusterState};
 use model::simulated::{IDENTITY, Jump, PLACE};
-use model::{Change, Update, merged};
+use model::{Change, NodeStatus, Update, merged};
 use storage::registry::record::keep_unstored;
 
 pub fn on_jump(peers: &Peers, data: &Data, jump: Jump) {
@@ -35,14 +35,22 @@ pub fn on_jump(peers: &Peers, data: &Data, jump: Jump) {
     state.links.set_all(&stamp, jump.links);
     let mut past = Vec::new();
     for (ms, statuses) in jump.past {
-        state.set_running(statuses.iter().map(|status| status.id).collect());
-        for status in statuses {
-            state.on_status(ticking_ms(), PLACE.to_owned(), status);
+        state.set_running(statuses.iter().map(|(status, _)| status.id).collect());
+        for (status, as_of) in statuses {
+            state.on_status(
+                ticking_ms(),
+                PLACE.to_owned(),
+                NodeStatus { as_of, ..status },
+            );
         }
         past.push((time.unix_ms(ms), state.status(&page.name, &[])));
     }
-    for status in jump.last {
-        state.on_status(ticking_ms(), PLACE.to_owned(), status);
+    for (status, as_of) in jump.last {
+        state.on_status(
+            ticking_ms(),
+            PLACE.to_owned(),
+            NodeStatus { as_of, ..status },
+        );
     }
     // They report at once.
     state.set_running(

@@ -133,9 +133,8 @@ impl Player {
 
     /// Shows the moment just after an event.
     pub fn look_at_event(self, event: &Event) {
-        // The points of a simulated millisecond come after its events.
-        let is_simulated = self.shown.capabilities.time && !self.shown.viewing.get_untracked();
-        self.look_at_point(event.at_ms + if is_simulated { 0.4 } else { 0.0 });
+        let at_ms = self.history(|history| history.points.end_of_turn(event.node, event.at_ms));
+        self.look_at_point(at_ms);
     }
 
     /// Shows a scene of a replay.
@@ -158,7 +157,7 @@ impl Player {
             Some(Past {
                 at_ms: at_ms.max(first_ms),
                 status: Arc::new(history.status_at(at_ms, &cluster)?),
-                faults: sample.faults.clone(),
+                faults: history.faults_at(at_ms),
                 pace: history.rates.pace_at(at_ms),
                 scene,
             })

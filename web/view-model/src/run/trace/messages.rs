@@ -5,6 +5,7 @@ use tabraft::check::trace::{Call, CallKind, Fate, Told};
 use super::Reader;
 use model::message::{Message, MessageKind, entries_label, shortened};
 use model::point::{Point, What};
+use model::turn::Stamp;
 
 /// The longest name of a message to show, in characters.
 const KIND_MAX: usize = 18;
@@ -25,12 +26,7 @@ impl Reader<'_> {
             Some(call) => self.of_call(from, to, call, call.agrees),
             None => named(from, to, &said.kind),
         };
-        let point = |node, what| Point {
-            at_ms: self.at_ms,
-            node,
-            what,
-            state: None,
-        };
+        let point = |node, what| Point::new(self.at_ms, node, 0, what);
         // The line with a reply also says that the request has arrived.
         let request = call.filter(|call| call.agrees.is_some() && said.fate == Fate::Sent);
         let request =
@@ -71,6 +67,8 @@ impl Reader<'_> {
             term: call.term,
             entries: entries.unwrap_or_default(),
             label,
+            sent: Stamp::default(),
+            request: 0,
         }
     }
 }
@@ -90,5 +88,7 @@ fn named(from: u64, to: u64, name: &str) -> Message {
         term: 0,
         entries: (0, 0),
         label: shortened(if name.is_empty() { "message" } else { name }, KIND_MAX),
+        sent: Stamp::default(),
+        request: 0,
     }
 }

@@ -82,7 +82,6 @@ pub struct Reader<'a> {
     first_id: u64,
     nodes: Vec<Arc<NodeStatus>>,
     samples: VecDeque<Sample>,
-    marks: Vec<Mark>,
     events: Vec<Arc<Event>>,
     points: Points,
     commands: Commands,
@@ -119,7 +118,6 @@ impl<'a> Reader<'a> {
             first_id,
             nodes: Vec::new(),
             samples: VecDeque::new(),
-            marks: Vec::new(),
             events: Vec::new(),
             points: Points::default(),
             commands: Commands::default(),
@@ -159,12 +157,7 @@ impl<'a> Reader<'a> {
             .into_iter()
             .for_each(|point| self.points.push(point));
         // The line's moment includes all of its points.
-        self.at_ms = self
-            .points
-            .iter()
-            .next_back()
-            .map_or(0.0, |last| last.at_ms)
-            .max(self.at_ms);
+        self.at_ms = self.points.last_ms().max(self.at_ms);
         self.moments.push((told.place, self.at_ms));
         self.add_sample();
         let event = told.event.as_deref().unwrap_or_default();
@@ -259,14 +252,6 @@ impl<'a> Reader<'a> {
             self.commands
                 .note(self.recording, now.id, self.at_ms, log, first);
         }
-        if was.state == State::Running && now.state == State::Stopped {
-            self.marks.push(Mark {
-                at_ms: self.at_ms,
-                node: now.id,
-                kind: MarkKind::Stopped,
-                text: format!("Node {} ended.", node.name),
-            });
-        }
         if *was != now {
             self.nodes[who] = Arc::new(now);
         }
@@ -317,7 +302,7 @@ impl<'a> Reader<'a> {
     }
 
     /// `None` if no line was about a node.
-    pub fn finish(mut self, name: String) -> Option<Run> {
+    pub fn finish(self, name: String) -> Option<Run> {
         let (times, verdict) = (self.times?, self.verdict);
         let moment = |place: Place| {
             let nearest = self
@@ -339,13 +324,13 @@ impl<'a> Reader<'a> {
         };
         let findings: Vec<Found> = verdict.violations.iter().map(&found).collect();
         let beginning = verdict.beginning.as_ref().map(found);
-        self.marks.extend(findings.iter().map(|found| Mark {
+        let mut marks = Vec::from_iter(findings.iter().map(|found| Mark {
             at_ms: found.at_ms,
             node: 0,
             kind: MarkKind::Contradiction,
             text: format!("Broken promise: {}.", found.what),
         }));
-        self.marks.sort_by(|a, b| a.at_ms.total_cmp(&b.at_ms));
+        marks.sort_by(|a, b| a.at_ms.total_cmp(&b.at_ms));
         let notes = verdict
             .notes
             .iter()
@@ -363,7 +348,7 @@ impl<'a> Reader<'a> {
                 infers_points: true,
                 points: self.points,
                 samples: self.samples,
-                marks: Marks(self.marks.into()),
+                marks: Marks(marks.into()),
                 ..History::default()
             },
             events: self.events,

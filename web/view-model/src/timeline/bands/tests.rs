@@ -18,7 +18,10 @@ fn bands<T: Copy>(bands: &[Band<T>]) -> Vec<(T, f64, f64)> {
 }
 
 fn crashed() -> History {
-    let mut history = History::default();
+    let mut history = History {
+        infers_points: true,
+        ..History::default()
+    };
     history.record(10_000.0, &led(1, 1), &[]);
     history.record(20_000.0, &led(1, 1), &[]);
     let mut dead = led(0, 1);

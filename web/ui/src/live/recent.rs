@@ -1,0 +1,51 @@
+//! Gets the recent record from the other tabs, and gives it to those that are opened later.
+
+use std::sync::Arc;
+
+use leptos::prelude::*;
+use wasm_bindgen_futures::spawn_local;
+
+use super::{Client, Live};
+use crate::parts::program::whole;
+use client::control::recent::RecentRecord;
+use view_model::history::events;
+use view_model::run::recent;
+
+/// Begins when the page's whole program is there, so that the first picture doesn't wait for it.
+/// The devices of a room don't take part, because each would send its record to all that join.
+pub fn share(client: Client, live: Live) {
+    let is_whole = whole();
+    Effect::new(move |has_begun: Option<bool>| {
+        if has_begun != Some(true) && is_whole.get() && client.capabilities().disks {
+            spawn_local(async move {
+                if let Ok(control) = client.cluster().control() {
+                    // If the page can't join the cluster, it says so itself.
+                    control.share_record(live).await.ok();
+                }
+            });
+        }
+        is_whole.get()
+    });
+}
+
+impl RecentRecord for Live {
+    fn encode(&self) -> Vec<u8> {
+        let events = self.events.read_untracked();
+        recent::encode(
+            &self.history.read_value(),
+            events.iter().rev().map(Arc::as_ref),
+        )
+    }
+
+    fn merge(&self, bytes: &[u8]) -> Vec<(u64, u64)> {
+        let earlier = recent::merge(&mut self.history.write_value(), bytes);
+        self.events.update(|list| events::add(list, earlier));
+        self.update_present();
+        self.recorded.notify();
+        let lanes = &self.history.read_value().points.lanes;
+        lanes
+            .ids()
+            .filter_map(|id| Some((id, lanes.running_epoch(id)?)))
+            .collect()
+    }
+}

@@ -1,0 +1,125 @@
+//! Finds the departure and the arrival of each message in the columns.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::View;
+use super::columns::{Columns, Placed};
+use model::message::{CLIENT, Message};
+use model::point::What;
+use model::turn::Stamp;
+
+/// How many points after the columns are searched for late arrivals.
+const SEARCHED: usize = 4_096;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Fate {
+    Arrived,
+    Lost,
+    /// The columns don't show what became of it.
+    Unknown,
+}
+
+pub struct Arrow<'a> {
+    pub message: &'a Message,
+    /// Its departure or, if that isn't there, its end.
+    pub first: Placed<'a>,
+    /// The columns of its departure and its end.
+    pub from: Option<usize>,
+    pub to: Option<usize>,
+    /// The time of its end.
+    pub end_ms: Option<f64>,
+    pub fate: Fate,
+    /// Whether a client has sent the same request before.
+    pub is_retry: bool,
+}
+
+pub fn arrows<'a>(view: &View<'_>, columns: &Columns<'a>) -> Vec<Arrow<'a>> {
+    let mut arrows = Vec::<Arrow<'a>>::new();
+    let mut departures = BTreeMap::<&Message, Vec<usize>>::new();
+    let mut requests = BTreeSet::new();
+    for placed in columns
+        .points
+        .iter()
+        .copied()
+        .filter(|placed| placed.is_drawn)
+    {
+        let point = placed.point;
+        let (message, fate) = match &point.what {
+            What::Sent(message) => (message, Fate::Unknown),
+            What::Received(message) => (message, Fate::Arrived),
+            What::Lost(message) => (message, Fate::Lost),
+            _ => continue,
+        };
+        let is_retry = message.request != 0 && !requests.insert(message.request);
+        let new = Arrow {
+            message,
+            first: placed,
+            from: None,
+            to: None,
+            end_ms: None,
+            fate,
+            is_retry,
+        };
+        let sent = departures.entry(message).or_default();
+        if point.node == message.from {
+            sent.extend((fate == Fate::Unknown).then_some(arrows.len()));
+            arrows.push(Arrow {
+                from: Some(placed.column),
+                ..new
+            });
+            continue;
+        }
+        let ended = |arrow: &Arrow<'a>| Arrow {
+            to: Some(placed.column),
+            end_ms: Some(point.at_ms),
+            fate,
+            ..*arrow
+        };
+        // Other programs and older runs don't name departures. There, the last one is the likeliest.
+        let open = sent.iter().rfind(|place| arrows[**place].to.is_none());
+        match (open, sent.last()) {
+            (Some(&place), _) => arrows[place] = ended(&arrows[place]),
+            // The network has duplicated it.
+            (None, Some(&place)) if message.sent != Stamp::default() => {
+                arrows.push(ended(&arrows[place]))
+            }
+            (None, _) => arrows.push(ended(&new)),
+        }
+    }
+    for arrow in arrows
+        .iter_mut()
+        .filter(|arrow| arrow.fate == Fate::Unknown)
+    {
+        arrow.fate = fate_without_end(view, arrow);
+    }
+    arrows
+}
+
+fn fate_without_end(view: &View<'_>, arrow: &Arrow<'_>) -> Fate {
+    let (history, message, sent_ms) = (view.history, arrow.message, arrow.first.point.at_ms);
+    // A simulation says itself what becomes of a message.
+    if history.is_fine {
+        return Fate::Unknown;
+    }
+    let receiver = history.points.lanes.at(message.to, sent_ms);
+    if receiver.is_some_and(|known| known.ending.is_some()) {
+        // A node that is starting keeps its messages, and a slow link may deliver them later.
+        let starts_again = history
+            .points
+            .lanes
+            .after(message.to, sent_ms)
+            .next()
+            .is_some();
+        let mut later = history.points.after(sent_ms).take(SEARCHED);
+        let arrives = starts_again
+            && !history.infers_points
+            && later.any(|point| point.node == message.to && point.message() == Some(message));
+        return if arrives { Fate::Unknown } else { Fate::Lost };
+    }
+    // Clients record nothing, and few other programs say when a reply arrives.
+    if message.to == CLIENT || history.infers_points {
+        Fate::Arrived
+    } else {
+        Fate::Unknown
+    }
+}

@@ -1,0 +1,297 @@
+//! Checks what the status line, the map and the logs claim.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use model::message::CLIENT;
+use model::point::{Point, What};
+use model::report::role_of;
+use model::turn::Turn;
+use model::{FaultyLink, NodeStatus, State, Status};
+use tabraft::wire::Role;
+use view_model::history::History;
+use view_model::history::moment::PRESENT;
+use view_model::nodes::log_range::is_log_unknown;
+use view_model::summary::{self, Badge, Faults};
+
+use crate::cluster::{Fact, Truth};
+use crate::ensure;
+use crate::page::Page;
+
+/// Whether all that is shown of a node is true of it. Of one that has ended, that is its disk.
+fn is_true(shown: &NodeStatus, fact: &Fact) -> bool {
+    let real = &fact.node;
+    let real_term = |index| {
+        real.terms
+            .iter()
+            .rfind(|(first, _)| *first <= index)
+            .map(|(_, term)| *term)
+    };
+    let edges = shown
+        .terms
+        .iter()
+        .chain(&real.terms)
+        .map(|(first, _)| *first);
+    let has_true_terms = edges.into_iter().all(|index| {
+        shown
+            .term_at(index)
+            .zip(real_term(index))
+            .is_none_or(|(shown, real)| shown == real)
+    });
+    let has_true_state = if shown.is_hosted() {
+        (shown.state, shown.role, shown.vote, shown.leader)
+            == (fact.state, role_of(real.role), real.vote, real.leader)
+            && (shown.last_index, shown.commit, shown.applied)
+                == (real.last_index, real.commit, real.applied)
+    } else {
+        shown.last_index <= fact.durable && shown.commit <= real.commit
+    };
+    shown.term == real.term && has_true_state && has_true_terms
+}
+
+/// Whether the parts of a status are true that only checkpoints and samples have.
+fn has_true_details(shown: &NodeStatus, fact: &Fact) -> bool {
+    let real = &fact.node;
+    (&shown.voters, &shown.learners) == (&real.membership.voters, &real.membership.learners)
+        && (shown.first_index, &shown.terms, shown.keys)
+            == (real.first_index, &real.terms, real.keys)
+}
+
+/// While reports are on their way, the present may lag. But it shows only what has been true.
+pub fn check_present(truth: &Truth, page: &Page) -> Result<(), String> {
+    for shown in page
+        .present()
+        .nodes
+        .iter()
+        .filter(|node| !is_log_unknown(node))
+    {
+        let mut facts = truth.facts[&shown.id].iter().rev();
+        ensure!(
+            facts.any(|fact| is_true(shown, fact)),
+            "the present shows what never was: {shown:?}"
+        );
+        let has_ended = truth.ended.contains(&(shown.id, shown.epoch));
+        ensure!(
+            shown.is_hosted() || has_ended,
+            "the present shows node {} as down, but it runs",
+            shown.id
+        );
+    }
+    Ok(())
+}
+
+/// When all reports have arrived, the present is right.
+pub fn check_settled(truth: &Truth, page: &Page) -> Result<(), String> {
+    let present = page.present();
+    for (id, facts) in &truth.facts {
+        let last = facts.last().expect("it has started");
+        let shown = present
+            .nodes
+            .iter()
+            .find(|node| node.id == *id && node.is_hosted());
+        if truth.ended.contains(&(*id, last.turn.epoch)) {
+            ensure!(
+                shown.is_none(),
+                "node {id} has ended, but is shown as running"
+            );
+        } else {
+            let is_right =
+                shown.is_some_and(|shown| is_true(shown, last) && has_true_details(shown, last));
+            ensure!(is_right, "in the end, {last:?} is shown as {shown:?}");
+        }
+    }
+    let links = page.history.faults_at(PRESENT);
+    let cuts: Vec<_> = links.iter().map(|link| (link.from, link.to)).collect();
+    ensure!(
+        cuts == truth.cuts.last().cloned().unwrap_or_default(),
+        "in the end, {cuts:?} are shown as cut"
+    );
+    Ok(())
+}
+
+/// The turns of a node that the diagram has before and after a moment.
+#[derive(Default)]
+struct Lane {
+    last: Option<Turn>,
+    later: VecDeque<Turn>,
+    is_gap: bool,
+}
+
+/// Goes through the record, and checks the moment after each turn that has changed a node.
+pub fn check_past(truth: &Truth, history: &History) -> Result<(), String> {
+    let points: Vec<&Point> = history.points.iter().collect();
+    let is_own = |point: &Point| point.node != CLIENT && !point.is_end();
+    let mut lanes = BTreeMap::<u64, Lane>::new();
+    for point in points.iter().filter(|point| is_own(point)) {
+        lanes
+            .entry(point.node)
+            .or_default()
+            .later
+            .push_back(point.turn);
+    }
+    let mut has_changed = false;
+    for point in points {
+        if let Some(lane) = lanes.get_mut(&point.node).filter(|_| is_own(point)) {
+            ensure!(
+                lane.last <= Some(point.turn),
+                "a node goes back in time: {point:?}"
+            );
+            lane.last = lane.later.pop_front();
+            lane.is_gap = point.what == What::Gap;
+        }
+        check_message(truth, point)?;
+        has_changed |= point.message().is_none();
+        let is_in_turn = lanes
+            .values()
+            .any(|lane| lane.last == lane.later.front().copied());
+        if has_changed && !is_in_turn {
+            has_changed = false;
+            check_moment(truth, history, &lanes, point.at_ms)
+                .map_err(|what| format!("{what}, after {point:?}"))?;
+        }
+    }
+    Ok(())
+}
+
+/// What a node was from the end of one turn until another begins.
+fn facts_between(truth: &Truth, id: u64, from: Option<Turn>, to: Option<Turn>) -> &[Fact] {
+    let facts = &truth.facts[&id];
+    let first = facts
+        .partition_point(|fact| Some(fact.turn) <= from)
+        .saturating_sub(1);
+    &facts[first..facts.partition_point(|fact| to.is_none_or(|to| fact.turn < to))]
+}
+
+fn check_message(truth: &Truth, point: &Point) -> Result<(), String> {
+    if let What::Sent(message) = &point.what
+        && let Some(index) = message.label.strip_prefix("have ")
+    {
+        let sender = &facts_between(truth, point.node, Some(point.turn), None)[0];
+        ensure!(
+            index != "0" || sender.node.last_index == 0,
+            "a node with entries says “have 0”: {point:?}"
+        );
+    }
+    Ok(())
+}
+
+fn check_moment(
+    truth: &Truth,
+    history: &History,
+    lanes: &BTreeMap<u64, Lane>,
+    at_ms: f64,
+) -> Result<(), String> {
+    let status = history.status_at(at_ms, "").ok_or("there is no status")?;
+    let mut running = BTreeMap::new();
+    for (&id, lane) in lanes {
+        let next = lane.later.front().copied();
+        let goes_on = lane
+            .last
+            .zip(next)
+            .is_some_and(|(last, next)| last.epoch == next.epoch);
+        let shown = status
+            .nodes
+            .iter()
+            .find(|node| node.id == id && !is_log_unknown(node));
+        ensure!(
+            !goes_on || shown.is_some_and(NodeStatus::is_hosted),
+            "node {id} is shown as down, but it runs"
+        );
+        let Some(shown) = shown else { continue };
+        let facts = facts_between(truth, id, lane.last, next);
+        // The point of a gap has the state from before its turn.
+        let facts = match lane.last.filter(|_| lane.is_gap) {
+            Some(gap) => facts_between(
+                truth,
+                id,
+                facts_between(truth, id, None, Some(gap))
+                    .last()
+                    .map(|fact| fact.turn),
+                next,
+            ),
+            None => facts,
+        };
+        let Some(fact) = facts.iter().find(|fact| is_true(shown, fact)) else {
+            return Err(format!("{:?} is shown as {shown:?}", facts.first()));
+        };
+        if goes_on && !lane.is_gap {
+            let missed = facts
+                .iter()
+                .find(|fact| !is_true(shown, fact) || !has_true_details(shown, fact));
+            ensure!(
+                missed.is_none(),
+                "without a gap, {missed:?} is shown as {shown:?}"
+            );
+            for (sender, turn) in &fact.heard {
+                let next = lanes.get(sender).and_then(|lane| lane.later.front());
+                ensure!(
+                    next.is_none_or(|next| next > turn),
+                    "node {id} knows what node {sender} has yet to send"
+                );
+            }
+        }
+        running.extend((shown.state == State::Running).then_some((id, fact)));
+    }
+    check_summary(truth, &status, &history.faults_at(at_ms), &running)
+}
+
+fn check_summary(
+    truth: &Truth,
+    status: &Status,
+    links: &[FaultyLink],
+    running: &BTreeMap<u64, &Fact>,
+) -> Result<(), String> {
+    let summary = summary::sentence(
+        status,
+        &Faults {
+            links,
+            crashed: &[],
+            closed: &[],
+        },
+    );
+    if matches!(summary.badge, Badge::Healthy | Badge::Degraded) {
+        let is_cut = |a, b| {
+            links
+                .iter()
+                .any(|link| [(a, b), (b, a)].contains(&(link.from, link.to)))
+        };
+        let can_commit = |fact: &&Fact| {
+            let leader = &fact.node;
+            let accepts = |id: &&u64| {
+                !is_cut(leader.id, **id)
+                    && running
+                        .get(id)
+                        .is_some_and(|voter| voter.node.term <= leader.term)
+            };
+            let voters = &leader.membership.voters;
+            leader.role == Role::Leader && 2 * voters.iter().filter(accepts).count() > voters.len()
+        };
+        ensure!(
+            running.values().any(can_commit),
+            "no write would commit, but the page says {summary:?}"
+        );
+    }
+    let applied = status
+        .nodes
+        .iter()
+        .map(|node| node.applied)
+        .max()
+        .unwrap_or(0);
+    for node in status.nodes.iter().filter(|node| {
+        summary
+            .text
+            .contains(&format!("Node {} was removed", node.id))
+    }) {
+        let mut earlier = truth
+            .facts
+            .values()
+            .flatten()
+            .filter(|fact| fact.node.applied <= applied);
+        ensure!(
+            earlier.any(|fact| fact.node.membership.has(node.id)),
+            "node {} has yet to join: {}",
+            node.id,
+            summary.text
+        );
+    }
+    Ok(())
+}

@@ -1,0 +1,349 @@
+//! Runs a scenario with hosts like those in tabs. Each has a clock of its own, and reports from time
+//! to time. What it hasn't reported when it crashes is lost.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use fastrand::Rng;
+use model::host::recorder::Recorder;
+use model::message::CLIENT;
+use model::point::{Point, What};
+use model::report::status_of;
+use model::turn::{Cause, Turn};
+use model::{FaultyLink, LinkFault, NodeStatus, State};
+use tabraft::sim::World;
+use tabraft::sim::agenda::{EventId, Happening};
+use tabraft::sim::campaign::{Director, Scenario};
+use tabraft::sim::host::State as HostState;
+use tabraft::wire::{Address, Envelope, Report as NodeReport};
+use view_model::run::recent;
+
+use crate::page::{Page, Report};
+
+const ORIGIN_MS: f64 = 1.8e12;
+const REPORT_EVERY_MS: u64 = 50;
+/// How long the run goes on after the last fault.
+const AFTER_MS: u64 = 2_000;
+/// When the second page is opened, and when it gets the record of the first.
+const OPENS_MS: u64 = 1_000;
+const MERGES_MS: u64 = 2_000;
+
+/// What a node really was, from a turn on.
+#[derive(Debug)]
+pub struct Fact {
+    pub turn: Turn,
+    pub state: State,
+    pub node: NodeReport,
+    /// The last index on its disk.
+    pub durable: u64,
+    /// The last turn of each other node from which it has got a message.
+    pub heard: BTreeMap<u64, Turn>,
+}
+
+#[derive(Default)]
+pub struct Truth {
+    pub facts: BTreeMap<u64, Vec<Fact>>,
+    /// Nodes and their epochs.
+    pub ended: BTreeSet<(u64, u64)>,
+    /// The cut links, each time that they changed.
+    pub cuts: Vec<Vec<(u64, u64)>>,
+}
+
+struct Host {
+    recorder: Recorder,
+    origin_ms: f64,
+    heard: BTreeMap<u64, Turn>,
+}
+
+pub struct Cluster {
+    pub truth: Truth,
+    /// One that was there from the beginning, and one that is opened later.
+    pub pages: [Page; 2],
+    pub rng: Rng,
+    world: World,
+    director: Director,
+    end_ms: u64,
+    skew_max_ms: f64,
+    hosts: BTreeMap<u64, Host>,
+    /// The turns that have sent the events from an id on.
+    departures: BTreeMap<EventId, Vec<Cause>>,
+    next_event: EventId,
+    reported_ms: u64,
+}
+
+impl Cluster {
+    pub fn new(seed: u64) -> Self {
+        let mut rng = Rng::with_seed(seed);
+        let scenario = Scenario {
+            burden: None,
+            ..Scenario::of(seed)
+        };
+        let skew_max_ms = [0.0, 3.0, 200.0, 5_000.0][rng.usize(..4)];
+        let founders = scenario.tabs.len() as u64;
+        let mut world = World::new(scenario.settings);
+        world.sent = Some(Vec::new());
+        let mut cluster = Self {
+            truth: Truth::default(),
+            pages: [(); 2]
+                .map(|()| Page::new(founders, ORIGIN_MS + skew_max_ms * rng.f64(), &mut rng)),
+            rng,
+            end_ms: scenario.torment_ms + AFTER_MS,
+            director: Director::of(scenario, &mut world),
+            world,
+            skew_max_ms,
+            hosts: BTreeMap::new(),
+            departures: BTreeMap::new(),
+            next_event: 0,
+            reported_ms: 0,
+        };
+        cluster.record(None, None);
+        cluster
+    }
+
+    /// Lets the next event or fault happen. Returns `false` at the end.
+    pub fn step(&mut self) -> bool {
+        let Some(due_ms) = self
+            .director
+            .due_ms(&self.world)
+            .filter(|ms| *ms <= self.end_ms)
+        else {
+            return false;
+        };
+        let next = self
+            .world
+            .agenda
+            .coming()
+            .next()
+            .filter(|(at_ms, ..)| *at_ms <= due_ms);
+        match next.map(|(at_ms, id, event)| (at_ms, id, event.clone())) {
+            Some((at_ms, id, event)) => {
+                let receiver = self.record_input(at_ms, id, &event);
+                self.world.step();
+                self.record(Some(&event), receiver);
+            }
+            None => {
+                self.world.agenda.advance_to(due_ms);
+                self.director
+                    .instruct(&mut self.world)
+                    .expect("Raft keeps its promises");
+                self.record(None, None);
+                self.record_links();
+            }
+        }
+        let now_ms = self.world.agenda.now();
+        if now_ms >= self.reported_ms + REPORT_EVERY_MS {
+            self.report_all();
+            let [first, second] = &mut self.pages;
+            first.receive(now_ms);
+            if now_ms >= OPENS_MS {
+                second.receive(now_ms);
+            }
+            if (self.reported_ms..now_ms).contains(&(MERGES_MS - REPORT_EVERY_MS)) {
+                recent::merge(
+                    &mut second.history,
+                    &recent::encode(&first.history, [].iter()),
+                );
+            }
+            self.reported_ms = now_ms;
+        }
+        true
+    }
+
+    /// Lets all reports arrive, and then a last status of each node.
+    pub fn settle(&mut self) {
+        for _ in 0..2 {
+            self.report_all();
+            let later_ms = self.world.agenda.now() + 1_000;
+            self.world.agenda.advance_to(later_ms);
+            self.pages
+                .iter_mut()
+                .for_each(|page| page.receive(later_ms));
+        }
+    }
+
+    /// Returns the node whose turn this has begun.
+    fn record_input(&mut self, at_ms: u64, id: EventId, event: &Happening) -> Option<u64> {
+        match event {
+            Happening::Arrive {
+                to: to @ Address::Node(node),
+                bytes,
+                ..
+            } => {
+                let (host, envelope) = (self.hosts.get_mut(node)?, Envelope::decode(bytes).ok()?);
+                let senders = self
+                    .departures
+                    .range(..=id)
+                    .next_back()
+                    .map_or(&[][..], |(_, all)| all);
+                let departure = senders
+                    .iter()
+                    .find(|sender| Address::Node(sender.node) == envelope.from);
+                host.recorder
+                    .begin_turn(host.origin_ms + at_ms as f64, departure.copied());
+                let sent = departure
+                    .map(|sender| sender.turn.stamp)
+                    .unwrap_or_default();
+                host.recorder.add_messages(
+                    What::Received,
+                    envelope.from,
+                    *to,
+                    &envelope.body,
+                    sent,
+                );
+                host.heard
+                    .extend(departure.map(|sender| (sender.node, sender.turn)));
+                Some(*node)
+            }
+            Happening::Death { of, line } if !self.hosts.contains_key(of) => {
+                let (_, epoch) = self.truth.ended.iter().rfind(|(node, _)| node == of)?;
+                let host = self.hosts.get_mut(line.first()?)?;
+                host.recorder.add_end(
+                    host.origin_ms + at_ms as f64,
+                    self.world.hosts[&line[0]].node()?,
+                    *of,
+                    *epoch,
+                );
+                None
+            }
+            _ => None,
+        }
+    }
+
+    fn record(&mut self, event: Option<&Happening>, receiver: Option<u64>) {
+        let sent = self.world.sent.replace(Vec::new()).unwrap_or_default();
+        let events = std::mem::take(&mut self.world.events);
+        let mut senders = Vec::new();
+        for id in self.world.hosts.keys().copied().collect::<Vec<_>>() {
+            let is_new = self.follow_epoch(id);
+            let real = &self.world.hosts[&id];
+            let (Some(node), Some(host)) = (real.node(), self.hosts.get_mut(&id)) else {
+                continue;
+            };
+            let recorder = &mut host.recorder;
+            if is_new || receiver != Some(id) {
+                recorder.begin_turn(host.origin_ms + self.world.agenda.now() as f64, None);
+            }
+            let state = if matches!(real.state, HostState::Up(_)) {
+                State::Running
+            } else {
+                State::Paused
+            };
+            let has_stored =
+                matches!(event, Some(Happening::Written { id: writer, .. }) if *writer == id);
+            recorder.look(node, state, has_stored);
+            let turn = recorder.turn();
+            for sent in sent.iter().filter(|sent| sent.from == id) {
+                let fate = if sent.is_lost { What::Lost } else { What::Sent };
+                recorder.add_messages(
+                    fate,
+                    Address::Node(id),
+                    Address::Node(sent.to),
+                    &sent.body,
+                    turn.stamp,
+                );
+                senders.push(Cause { node: id, turn });
+            }
+            let own: Vec<_> = events.iter().filter(|(node, _)| *node == id).collect();
+            own.iter().for_each(|(_, event)| recorder.add_event(event));
+            let (facts, node) = (self.truth.facts.entry(id).or_default(), node.report());
+            let durable = real.disk.durable.last_index;
+            if facts.last().is_none_or(|last| {
+                (last.state, &last.node, last.durable) != (state, &node, durable)
+            }) {
+                facts.push(Fact {
+                    turn,
+                    state,
+                    node,
+                    durable,
+                    heard: host.heard.clone(),
+                });
+            }
+            if is_new || !own.is_empty() {
+                self.report(id);
+            }
+        }
+        if !sent.is_empty() {
+            self.departures.insert(self.next_event, senders);
+            let last = self.world.agenda.coming().map(|(_, id, _)| id + 1).max();
+            self.next_event = self.next_event.max(last.unwrap_or(0));
+        }
+    }
+
+    /// Ends or starts a node's host, if the world has. Returns whether there is a new one.
+    fn follow_epoch(&mut self, node: u64) -> bool {
+        let real = &self.world.hosts[&node];
+        let now = real.node().map(|_| real.life());
+        let before = self.hosts.get(&node).map(|host| host.recorder.turn().epoch);
+        if now == before {
+            return false;
+        }
+        if let Some(epoch) = before {
+            self.hosts.remove(&node);
+            self.truth.ended.insert((node, epoch));
+            self.post((node, epoch), &Report::LockReleased { node, epoch });
+        }
+        if let Some(epoch) = now {
+            let mut recorder = Recorder::new(node, epoch, "A");
+            recorder.with_heartbeats = self.rng.u8(..4) == 0;
+            let origin_ms = ORIGIN_MS + self.skew_max_ms * self.rng.f64();
+            self.hosts.insert(
+                node,
+                Host {
+                    recorder,
+                    origin_ms,
+                    heard: BTreeMap::new(),
+                },
+            );
+        }
+        now.is_some()
+    }
+
+    fn record_links(&mut self) {
+        let cuts: Vec<_> = self
+            .world
+            .network
+            .cuts()
+            .filter(|(from, to)| from != to)
+            .collect();
+        if self.truth.cuts.last().map_or(&[][..], |last| last) != cuts {
+            let links = cuts.iter().map(|&(from, to)| FaultyLink {
+                from,
+                to,
+                fault: LinkFault::CUT,
+            });
+            let at_ms = ORIGIN_MS + self.world.agenda.now() as f64;
+            let point = Point::new(at_ms, CLIENT, 0, What::Links(links.collect()));
+            self.truth.cuts.push(cuts);
+            self.post((CLIENT, 0), &Report::Points(vec![point]));
+        }
+    }
+
+    fn report_all(&mut self) {
+        for id in self.hosts.keys().copied().collect::<Vec<_>>() {
+            self.report(id);
+        }
+    }
+
+    fn report(&mut self, id: u64) {
+        let recorder = &mut self.hosts.get_mut(&id).expect("it runs").recorder;
+        let (points, as_of) = (recorder.take(), recorder.as_of());
+        let fact = self.truth.facts[&id].last().expect("it has started");
+        let status = NodeStatus {
+            as_of,
+            ..status_of(&fact.node, fact.state, as_of.turn.epoch)
+        };
+        for report in [Report::Points(points), Report::Status(Box::new(status))] {
+            self.post((id, as_of.turn.epoch), &report);
+        }
+    }
+
+    fn post(&mut self, sender: (u64, u64), report: &Report) {
+        let now_ms = self.world.agenda.now();
+        for page in self
+            .pages
+            .iter_mut()
+            .take(if now_ms < OPENS_MS { 1 } else { 2 })
+        {
+            page.post(now_ms, sender, report.clone(), &mut self.rng);
+        }
+    }
+}

@@ -1,0 +1,79 @@
+//! Compares what the views say with what happened in a simulated cluster.
+//!
+//! [`cluster`] runs the scenario of a seed through the real recorder, and keeps the truth. [`page`]
+//! gets the reports late, and [`claims`] and [`drawing`] check what it would show.
+//!
+//! `ORACLE_SEEDS=10000` runs that many seeds, and `ORACLE_SEED=17` one.
+
+mod claims;
+mod cluster;
+mod drawing;
+mod page;
+
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::{env, thread};
+
+use view_model::run::{self, About, Run};
+
+use self::cluster::Cluster;
+
+const SEEDS: u64 = 40;
+
+/// Ends a check with a sentence that says what is false.
+macro_rules! ensure {
+    ($is_true:expr, $($sentence:tt)*) => {
+        let is_true: bool = $is_true;
+        if !is_true {
+            return Err(format!($($sentence)*));
+        }
+    };
+}
+use ensure;
+
+fn check(seed: u64) -> Result<(), String> {
+    let mut cluster = Cluster::new(seed);
+    while cluster.step() {
+        if cluster.rng.u32(..100) == 0 {
+            claims::check_present(&cluster.truth, &cluster.pages[0])?;
+        }
+    }
+    cluster.settle();
+    for page in &cluster.pages {
+        claims::check_settled(&cluster.truth, page)?;
+    }
+    let saved = run::encode(About::default(), &cluster.pages[0].history, [].iter());
+    let saved = Run::decode(&saved).map_err(|error| error.to_string())?;
+    let history = match seed % 4 {
+        0 => &saved.history,
+        1 => &cluster.pages[1].history,
+        _ => &cluster.pages[0].history,
+    };
+    claims::check_past(&cluster.truth, history)?;
+    drawing::check(history, &mut cluster.rng)
+}
+
+#[test]
+fn the_views_say_only_what_happened() {
+    let number = |name| {
+        env::var(name)
+            .ok()
+            .map(|text| text.parse::<u64>().expect("a number"))
+    };
+    let all = 0..number("ORACLE_SEEDS").unwrap_or(SEEDS);
+    let seeds = number("ORACLE_SEED").map_or(all, |seed| seed..seed + 1);
+    let (next, failed) = (AtomicU64::new(seeds.start), AtomicU64::new(0));
+    thread::scope(|scope| {
+        for _ in 0..thread::available_parallelism().map_or(1, usize::from) {
+            scope.spawn(|| {
+                let taken = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
+                for seed in taken.take_while(|seed| seeds.contains(seed)) {
+                    if let Err(what) = check(seed) {
+                        println!("ORACLE_SEED={seed}: {what}");
+                        failed.fetch_add(1, Ordering::Relaxed);
+                    }
+                }
+            });
+        }
+    });
+    assert_eq!(failed.into_inner(), 0, "failures among the seeds {seeds:?}");
+}
