@@ -165,9 +165,10 @@
   /** What the guide says, and the button that leads on. */
   const guide = () => {
     showPresent();
-    const button = ["let-me", "next-it", "help-it"].flatMap((id) => all(byIds(id))).find(isUsable);
+    const button = ["next-it", "help-it"].flatMap((id) => all(byIds(id))).find(isUsable);
     const target = button && reach(button);
-    return { runs: !!the("stop-it"), says: the("lesson")?.innerText ?? "", button: target && { ...target, kind: "button" } };
+    const error = the("experiment-told")?.matches(".bad") ? text("experiment-told") : "";
+    return { runs: !!the("stop-it"), error, says: the("lesson")?.innerText ?? "", button: target && { ...target, kind: "button" } };
   };
 
   Object.assign(globalThis, { monkey: { choose, hiddenButtons, settle, contradictions, brokenPromises, guide } });

@@ -21,6 +21,8 @@ const ACTIONS_PER_ROUND: usize = 10;
 const TABS_MAX: usize = 3;
 /// How many seeds without an experiment come between two passes through all experiments.
 const FREE_SEEDS: usize = 6;
+/// The only good reason for the guide to give up.
+const BEYOND_REPAIR: &str = "Too few nodes have their data";
 const TEXTS: [&str; 8] = ["greeting", "other", "0", "2", "100", "-1", "גיל", "<b>&"];
 
 /// `MONKEY_SEEDS` seeds, from `MONKEY_SEED` on.
@@ -51,7 +53,12 @@ pub async fn monkey(case: &Case) -> Result<()> {
         actions: Vec::new(),
     };
     let played = monkey.play().await;
-    let actions = monkey.actions.join("\n         ");
+    let repeats = monkey.actions.chunk_by(String::eq);
+    let actions = repeats.map(|same| match same {
+        [action] => action.clone(),
+        _ => format!("{}, {} times", same[0], same.len()),
+    });
+    let actions = actions.collect::<Vec<_>>().join("\n         ");
     played.with_context(|| {
         format!("make monkey MONKEY_SEED={seed}, on {query}:\n         {actions}")
     })?;
@@ -112,6 +119,7 @@ enum TargetKind {
 struct Guide {
     runs: bool,
     says: String,
+    error: String,
     button: Option<Target>,
 }
 
@@ -143,11 +151,11 @@ impl Monkey<'_> {
             self.ask::<()>("settle", Value::Null).await?;
             self.until_none("contradictions").await?;
         }
-        self.actions.push("follow the guide".to_owned());
-        self.follow_guide(usize::MAX).await?;
-        // The hidden tabs must have kept up, too.
+        // The hidden tabs must have kept up too, and any of them may have the experiment.
         for _ in 0..self.tabs.len() {
             self.ask::<()>("settle", Value::Null).await?;
+            self.actions.push("follow the guide".to_owned());
+            self.follow_guide(usize::MAX).await?;
             self.until_none("contradictions").await?;
             self.ensure_promises_kept().await?;
             self.switch_tabs();
@@ -233,14 +241,12 @@ impl Monkey<'_> {
             })
             .await?;
             let Some(button) = guide.button.filter(|_| guide.runs) else {
-                if let Some(ending) = guide
-                    .says
-                    .lines()
-                    .find(|line| !line.is_empty())
-                    .and(Some(&guide.says))
-                {
-                    println!("  {}: {ending:?}", self.case.name);
-                }
+                // If it didn't run before, its message is about an earlier press.
+                ensure!(
+                    pressed == 0 || guide.error.is_empty() || guide.error.contains(BEYOND_REPAIR),
+                    "the guide has given up: {}",
+                    guide.error
+                );
                 break;
             };
             ensure!(

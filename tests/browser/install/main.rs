@@ -94,7 +94,9 @@ fn repository(sources: &Path, scratch: &Path) -> Result<String> {
     replace(
         &copy.join("www/index.html"),
         link,
-        &format!("{link} data-cargo-profile=\"dev\" data-cargo-features=\"tabraft/planted\" data-wasm-opt=\"0\""),
+        &format!(
+            "{link} data-cargo-profile=\"dev\" data-cargo-features=\"tabraft/planted\" data-wasm-opt=\"0\""
+        ),
     )?;
     for arguments in [
         &["init", "--quiet"][..],
