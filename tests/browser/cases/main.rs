@@ -175,6 +175,8 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM of ALL, diagram::diagram_of_a_simulation),
     entry!(NONE of CHROMIUM, close_tab::animation),
     entry!(CHROMIUM, one_time::replay_only_if_wanted),
+    entry!(CHROMIUM, map::nothing_is_covered),
+    entry!(CHROMIUM of BOTH, map::picture_of_the_screen),
     entry!(CHROMIUM, map::replay_of_an_election),
     entry!(CHROMIUM of BOTH, map::votes_and_tabs_on_the_map),
     entry!(CHROMIUM, links::link_faults_by_hand),

@@ -186,3 +186,131 @@ async fn shows(tab: &Tab, name: &str, wanted: &str) -> Result<()> {
     })
     .await
 }
+
+/// A saved picture has the tabs, cut links, commands and messages of the screen. That of a playing replay has all scenes. A
+/// right-to-left key stays to the left of its value.
+pub async fn picture_of_the_screen(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "&revive=manual").await?;
+    let follower = others(tab.healthy(3).await?, 3)[0];
+    tab.until("document.querySelector('.paper')").await?;
+    tab.put("גיל", "42").await?;
+    tab.put("<a>", "&").await?;
+    tab.says_all("logs", &["42", "<a> = &"]).await?;
+    tab.says("recent-keys", "42").await?;
+    let is_key_first = "const left = (letter) => {
+            const texts = document.createTreeWalker(document.querySelector(args), NodeFilter.SHOW_TEXT);
+            while (texts.nextNode()) {
+                const [text, range] = [texts.currentNode, new Range()];
+                if (!text.data.includes(letter)) continue;
+                range.setStart(text, text.data.indexOf(letter));
+                range.setEnd(text, text.data.indexOf(letter) + 1);
+                return range.getBoundingClientRect().left;
+            }
+        };
+        return left('ג') < left('42')";
+    for view in [".logs .track", ".recent ul"] {
+        ensure!(
+            tab.eval::<bool>(is_key_first, json!(view)).await?,
+            "the value is first in {view}"
+        );
+    }
+    tab.says("diagram-list", "put <a>").await?;
+    let texts = saved_picture(&tab).await?.concat();
+    for wanted in [
+        "Tab A",
+        "leader",
+        "<a> = &",
+        "\u{2068}גיל\u{2069} = 42",
+        "Messages",
+        "put <a>",
+    ] {
+        ensure!(texts.contains(wanted), "no {wanted:?} in {texts}");
+    }
+    tab.isolate(follower, 3).await?;
+    tab.until("document.querySelector('.ring .split')").await?;
+    let frames = saved_picture(&tab).await?;
+    ensure!(
+        frames.len() == 1 && frames[0].contains("no connection"),
+        "{frames:?}"
+    );
+
+    tab.allow_replays().await?;
+    tab.press_put().await?;
+    tab.shows("replay", "the write", |scene| !scene.is_empty())
+        .await?;
+    tab.press("mark-after").await?;
+    let paused = saved_picture(&tab).await?;
+    let scene = tab.text("replay").await?;
+    let beginning: String = scene.chars().take(20).collect();
+    ensure!(
+        paused.len() == 1 && paused[0].contains(&beginning),
+        "{paused:?}"
+    );
+    tab.press("mark-before").await?;
+    tab.press("replay-play").await?;
+    let frames = saved_picture(&tab).await?;
+    ensure!(frames.len() > 2 && frames[0] != frames[1], "{frames:?}");
+    ensure!(
+        frames.iter().all(|frame| frame.contains("no connection")),
+        "{frames:?}"
+    );
+    Ok(())
+}
+
+/// Presses *Save picture*, and returns the texts in each frame of the file.
+async fn saved_picture(tab: &Tab) -> Result<Vec<String>> {
+    let keep = "harness.file = null;
+        const create = URL.createObjectURL;
+        URL.createObjectURL = (file) => create(harness.file = file)";
+    tab.execute(keep).await?;
+    tab.press("save-picture").await?;
+    tab.until("harness.file").await?;
+    let read =
+        "const svg = new DOMParser().parseFromString(await harness.file.text(), 'image/svg+xml');
+        if (svg.querySelector('parsererror')) throw new Error('the file is not XML');
+        return [...svg.querySelectorAll('svg > g')].map((frame) => frame.textContent)";
+    tab.query(read).await
+}
+
+/// With seven nodes, menus cover no node and hide none of their buttons, a whole card changes its side, and a node's buttons
+/// are never in view without its name.
+pub async fn nothing_is_covered(case: &Case) -> Result<()> {
+    let tab = case.open("main", "&engine=sim&nodes=7&seed=7").await?;
+    tab.healthy(7).await?;
+    let define = "harness.isSeen = (element, across = 0.5) => {
+            const { left, top, width, height } = element.getBoundingClientRect();
+            return element.contains(document.elementFromPoint(left + width * across, top + height / 2));
+        };
+        harness.areSeen = (selector) => [...document.querySelectorAll(selector)].every((element) =>
+            !element.checkVisibility() || (harness.isSeen(element, 0.1) && harness.isSeen(element, 0.9)));";
+    tab.execute(define).await?;
+    tab.with_fingers().await?;
+    for screen in [Screen::new(1280, 800, false), Screen::new(390, 664, false)] {
+        tab.on_screen(screen).await?;
+        tab.until("document.querySelector('.ring svg').viewBox.baseVal.width === document.querySelector('.stage').clientWidth").await?;
+        tab.press("map-open-2").await?;
+        tab.until("the('map-menu') && harness.areSeen('.menu button, .node-buttons button')")
+            .await?;
+        tab.press("menu-partition").await?;
+        tab.until("the('map-side-7') && harness.areSeen('.sides button, .ring .side')")
+            .await?;
+        tab.press("partition-cut").await?;
+        tab.press("heal").await?;
+    }
+    for id in [1, 2] {
+        tab.press(&format!("more-{id}")).await?;
+    }
+    tab.until("the('wipe-2')").await?;
+    let nameless = "const rows = document.querySelector('.nodes > .rows');
+        for (let top = 0; top < rows.scrollHeight; top += 20) {
+            rows.scrollTop = top;
+            for (const button of rows.querySelectorAll('.group button')) {
+                const name = button.closest('.group').querySelector('b');
+                if (harness.isSeen(button) && !harness.isSeen(name)) return `${button.dataset.testid} at ${top}`;
+            }
+        }
+        return ''";
+    let nameless: String = tab.query(nameless).await?;
+    ensure!(nameless.is_empty(), "{nameless} has no name in view");
+    Ok(())
+}

@@ -15,7 +15,7 @@ use crate::parts::program::is_whole;
 use crate::preference::REPLAYS;
 use crate::shown::player::Player;
 use gloo_timers::future::TimeoutFuture;
-use model::{NodeStatus, State, Status};
+use model::{ApiError, Code, NodeStatus, State};
 use view_model::replay::{Scene, election, write};
 use view_model::text::figures::duration;
 
@@ -323,23 +323,28 @@ impl Replay {
         self.runs.get()
     }
 
-    /// All scenes with their statuses, if the page shows one of them.
-    pub fn scenes(self) -> Vec<(Arc<Scene>, Status)> {
-        let shown = self
-            .shown
-            .get_untracked()
-            .filter(|_| untrack(|| self.is_on()));
-        let with_status = |scene: Arc<Scene>| {
-            Some((
-                scene.clone(),
-                self.live.history.read_value().status_at(scene.at_ms, "")?,
-            ))
-        };
-        shown
-            .into_iter()
-            .flat_map(|(tape, _)| tape.scenes)
-            .filter_map(with_status)
-            .collect()
+    /// Shows each scene until `visit` is done with it. Then returns to the one that was shown.
+    ///
+    /// # Errors
+    /// That of `visit`, or that something else was shown in between.
+    pub async fn visit_scenes(
+        self,
+        visit: impl AsyncFn(&Scene) -> Result<(), ApiError>,
+    ) -> Result<(), ApiError> {
+        let scenes = self.shown.get_untracked().map(|(tape, _)| tape.scenes);
+        self.timer.update_value(|count| *count += 1);
+        for scene in scenes.unwrap_or_default() {
+            self.player.show_scene(scene.clone());
+            visit(&scene).await?;
+            if untrack(|| self.player.shown.scene()) != Some(scene) {
+                return Err(ApiError::new(
+                    Code::Conflict,
+                    "The replay was interrupted. Try again.",
+                ));
+            }
+        }
+        self.show();
+        Ok(())
     }
 
     /// What a button that begins it says.

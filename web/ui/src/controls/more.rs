@@ -58,7 +58,7 @@ fn Group(node: NodeControls, name: &'static str, verbs: &'static [Verb]) -> impl
     };
     view! {
         <div class="group" role="group" aria-label=format!("{name} of node {id}")>
-            <span class="label" aria-hidden="true">{name}</span>
+            <span class="label" aria-hidden="true"><b>{format!("Node {id}")}</b>" "{name}</span>
             <div class="acts">
                 {verbs.iter().map(|verb| buttons(*verb)).collect_view()}
                 <ActionMessage action />

@@ -172,10 +172,12 @@ pub fn PartitionForm(controls: Controls, choice: Choice, told: ActionStatus) -> 
                     <p class="hint">
                         "On the map, press a node to change its side, or drag from one node to others."
                     </p>
-                    <p data-testid="partition-outlook" aria-live="polite">{outlook}</p>
-                    <button class="primary" type="submit" data-testid="partition-cut">
-                        "Cut between the sides"
-                    </button>
+                    <div class="foot">
+                        <p data-testid="partition-outlook" aria-live="polite">{outlook}</p>
+                        <button class="primary" type="submit" data-testid="partition-cut">
+                            "Cut between the sides"
+                        </button>
+                    </div>
                 </form>
             </Show>
         </div>

@@ -14,11 +14,10 @@ use crate::controls::selected::{Selected, Selection};
 use crate::details::DIAGRAM_DETAILS;
 use crate::live::Client;
 use crate::parts::action::{ActionMessage, ActionStatus};
-use crate::parts::save::save_picture;
+use crate::parts::save::Picture;
 use crate::parts::size::{rem, size_of};
 use crate::shown::entry::EntrySelection;
 use crate::shown::player::Player;
-use view_model::diagram::as_file;
 
 /// Keeps the diagram's place until its code has arrived.
 #[component]
@@ -47,8 +46,11 @@ pub fn Diagram(
         }
     };
     let save = move |_| {
-        let file = as_file(&drawing.read_untracked(), size.get_untracked());
-        action.run_anyway(async move { save_picture(&file) });
+        action.run_anyway(async {
+            let picture = Picture::new(".paper").await?;
+            picture.add("", 0).await?;
+            picture.save()
+        });
     };
     let note = Memo::new(move |_| {
         let is_unknown = window

@@ -2,12 +2,13 @@
 
 use leptos::prelude::*;
 
-use super::messages::text;
 use crate::controls::selected::{Selected, Selection};
 use crate::parts::size::rem;
 use crate::shown::Shown;
 use model::simulated::Coming;
+use view_model::map::messages::{Flight, place};
 use view_model::map::ring::Ring;
+use view_model::text::bidi::isolated;
 
 /// Between which parts of the way a message is drawn, so that it covers little of a node.
 const PARTS: (f64, f64) = (0.3, 0.7);
@@ -27,16 +28,37 @@ fn part(event: &Coming, sent_ms: f64, now_ms: f64) -> f64 {
 pub fn InFlight(shown: Shown, ring: StoredValue<Ring>, selected: Selected) -> impl IntoView {
     let coming = shown.coming;
     let now = Memo::new(move |_| shown.simulation(|moment| moment.ms));
+    let labels = Memo::new(move |_| {
+        let (now_ms, coming) = (now.get(), coming.get());
+        let flights = coming.iter().filter_map(|event| {
+            let (sent_ms, message) = event.message.as_ref()?;
+            Some((
+                event.id,
+                Flight {
+                    message,
+                    position: part(event, *sent_ms, now_ms),
+                    travel: 0.0,
+                },
+            ))
+        });
+        let (ids, flights): (Vec<u64>, Vec<Flight>) = flights.unzip();
+        Vec::from_iter(ids.into_iter().zip(place(&ring.read_value(), &flights)))
+    });
     let message = move |event: Coming| {
-        let (sent_ms, message) = event.message.clone()?;
-        let way = ring.read_value().way(message.from, message.to)?;
-        let (id, title) = (event.id, event.what.clone());
-        let place = Memo::new(move |_| way.at(part(&event, sent_ms, now.get())));
+        let (_, message) = event.message?;
+        ring.read_value().way(message.from, message.to)?;
+        let (id, title) = (event.id, isolated(&event.what));
+        let label = Memo::new(move |_| {
+            let labels = labels.read();
+            let (_, label) = labels.iter().find(|(other, _)| *other == id)?;
+            label.clone()
+        });
+        let middle = move || label.get().map(|label| label.to).unwrap_or_default();
         Some(view! {
             <button type="button" title=title.clone() aria-label=title data-testid=format!("message-{id}")
-                style:left=move || rem(place.get().x) style:top=move || rem(place.get().y)
+                hidden=move || label.read().is_none() style:left=move || rem(middle().x) style:top=move || rem(middle().y)
                 on:click=move |_| selected.toggle(Selection::Event(id))>
-                <b class:reply=message.agrees.is_some()>{text(&ring.read_value(), &message)}</b>
+                <b class:reply=message.agrees.is_some()>{move || label.get().map(|label| label.text).unwrap_or_default()}</b>
             </button>
         })
     };

@@ -36,14 +36,19 @@ pub fn Links(shown: Shown, ring: StoredValue<Ring>) -> impl IntoView {
     };
     let links = ring.read_value().links().into_iter().map(|link| {
         let is_apart = Memo::new(move |_| apart.read().contains(&link.pair()));
-        view! { <LinkLine shown link is_apart /> }
+        view! { <LinkLine shown ring link is_apart /> }
     });
     view! { {links.collect_view()} {move || labels.get().into_iter().map(label).collect_view()} }
 }
 
 /// The link's line. Each kind of fault has its own line style.
 #[component]
-fn LinkLine(shown: Shown, link: Link, is_apart: Memo<bool>) -> impl IntoView {
+fn LinkLine(
+    shown: Shown,
+    ring: StoredValue<Ring>,
+    link: Link,
+    is_apart: Memo<bool>,
+) -> impl IntoView {
     let ways = Memo::new(move |_| shown.faults(|faults| Ways::new(link.pair(), faults)));
     let stubs = move || {
         [(0.0, STUB), (1.0 - STUB, 1.0)]
@@ -71,18 +76,19 @@ fn LinkLine(shown: Shown, link: Link, is_apart: Memo<bool>) -> impl IntoView {
         <g class=class>
             {move || match is_apart.get() {
                 true => view! { <g class="link cut apart"><path d=stubs()></path></g> }.into_any(),
-                false => ways.get().stretches(link.pair()).into_iter().map(|part| stretch(link, part)).collect_view().into_any(),
+                false => ways.get().stretches(link.pair()).into_iter().map(|part| stretch(&ring.read_value(), link, part)).collect_view().into_any(),
             }}
         </g>
     }
 }
 
-fn stretch(
-    link: Link,
-    Stretch {
-        part, mark, fault, ..
-    }: Stretch,
-) -> impl IntoView {
+fn stretch(ring: &Ring, link: Link, stretch: Stretch) -> impl IntoView + use<> {
+    let Stretch { part, fault, .. } = stretch;
+    let mark = if fault.is_cut() {
+        labels::cross(ring, link, &stretch)
+    } else {
+        stretch.mark
+    };
     let (kind, at) = (ImpairmentKind::from_fault(&fault), link.at(mark));
     view! {
         <g class=format!("link {}", kind.word())>

@@ -1,4 +1,4 @@
-//! What can be done with a node, a link or a message. It stays within the map, so that it covers no log.
+//! What can be done with a node, a link or a message. It opens below the logs, so that it covers no node and no log.
 
 use leptos::html;
 use leptos::prelude::*;
@@ -67,19 +67,12 @@ pub fn Menu(
             }
             Selection::Split => return None,
         };
-        // Nodes go clockwise from the top, and the menu shouldn't cover its own.
-        let is_left = shown.members.with(|all| {
-            all.iter()
-                .take(all.len() / 2 + 1)
-                .skip(1)
-                .any(|id| it == Selection::Node(*id))
-        });
-        Some(view! { <Popover title is_left selected>{inside}</Popover> })
+        Some(view! { <Popover title selected>{inside}</Popover> })
     }
 }
 
 #[component]
-fn Popover(title: String, is_left: bool, selected: Selected, children: Children) -> impl IntoView {
+fn Popover(title: String, selected: Selected, children: Children) -> impl IntoView {
     let label = title.clone();
     let close = NodeRef::<html::Button>::new();
     // A link's form begins with a choice, which changes nothing by itself. A node's menu begins with actions.
@@ -91,7 +84,7 @@ fn Popover(title: String, is_left: bool, selected: Selected, children: Children)
     });
     let escape = on_escape(move || selected.close());
     view! {
-        <div class="menu over-map" class:left=is_left role="dialog" aria-label=label data-testid="map-menu" on:keydown=escape>
+        <div class="menu over-map" role="dialog" aria-label=label data-testid="map-menu" on:keydown=escape>
             <div class="head">
                 <h2>{title}</h2>
                 <button type="button" aria-label="Close" data-testid="map-menu-close" node_ref=close

@@ -12,12 +12,11 @@ use crate::parts::size::rem;
 use crate::shown::Shown;
 use model::message::Message;
 use model::simulated::Moment;
+use view_model::map::messages::{Flight, MessageLabel, place};
 use view_model::map::ring::Ring;
 
 /// How long a request and its reply take together. The stylesheet animates them for the same time.
 const WAVE: Duration = Duration::from_millis(1_300);
-/// Between more nodes than this, there is only room for signs.
-const LABELLED_MAX: usize = 5;
 
 #[component]
 pub fn Messages(shown: Shown, ring: StoredValue<Ring>, follows: Memo<bool>) -> impl IntoView {
@@ -34,63 +33,44 @@ pub fn Messages(shown: Shown, ring: StoredValue<Ring>, follows: Memo<bool>) -> i
         }
     });
     let of_moment = Memo::new(move |_| shown.messages());
-    let draw = move |all: Vec<(Message, bool)>| {
-        let has = |from, to| all.iter().any(|(it, _)| (it.from, it.to) == (from, to));
-        let label = |(it, is_lost): &(Message, bool)| {
-            label(&ring.read_value(), it, *is_lost, has(it.to, it.from))
-        };
-        all.iter().filter_map(label).collect_view()
+    // Replies move after the requests have disappeared.
+    let draw_wave = move || {
+        let (requests, replies): (Vec<_>, Vec<_>) = wave
+            .get()
+            .into_iter()
+            .partition(|(message, _): &(Message, bool)| message.agrees.is_none());
+        [requests, replies].map(|all| draw(&ring.read_value(), &all))
     };
     view! {
-        <div class="flights sampled" aria-hidden="true" translate="no" hidden=move || shown.is_past()>{move || draw(wave.get())}</div>
+        <div class="flights sampled" aria-hidden="true" translate="no" hidden=move || shown.is_past()>{draw_wave}</div>
         <div class="flights" aria-hidden="true" translate="no" data-testid="map-messages">
             // New elements for each moment, because each moves only once.
-            <For each=move || [of_moment.get()] key=|all| all.clone() let:all>{draw(all)}</For>
+            <For each=move || [of_moment.get()] key=|all| all.clone() let:all>{draw(&ring.read_value(), &all)}</For>
         </div>
     }
 }
 
-/// What a message says on a map, with an arrow. Heartbeats are only dots.
-pub fn text(ring: &Ring, message: &Message) -> String {
-    let is_short = ring.ids().count() > LABELLED_MAX || !ring.card.is_wide;
-    let text = match message.agrees {
-        _ if message.is_heartbeat() => return String::new(),
-        _ if !is_short => &message.label,
-        None if message.is_about_votes() => "?",
-        None => "+",
-        Some(true) => "✓",
-        Some(false) => "✕",
-    };
-    ring.way(message.from, message.to)
-        .map_or_else(String::new, |way| way.with_arrow(text))
-}
-
-/// `meets` says that another message takes the same link in the other direction.
-fn label(
-    ring: &Ring,
-    message: &Message,
-    is_lost: bool,
-    meets: bool,
-) -> Option<impl IntoView + use<>> {
-    let way = ring.way(message.from, message.to)?;
-    // Requests end and replies begin near the node that is asked, where they don't meet others.
-    let parts = match (message.agrees, ring.ids().count() > 3) {
-        (_, false) => [0.25, 0.5],
-        (None, true) => [0.3, 0.62],
-        (Some(_), true) => [0.1, 0.38],
-    };
-    let [from, to] = parts.map(|part| way.at(part));
-    let aside = if !meets {
-        0.0
-    } else if message.from < message.to {
-        -11.0
-    } else {
-        11.0
-    };
-    Some(view! {
-        <b class:reply=message.agrees.is_some() class:no=message.agrees == Some(false) class:lost=is_lost
-            style=("--x0", rem(from.x)) style=("--y0", rem(from.y + aside)) style=("--x1", rem(to.x)) style=("--y1", rem(to.y + aside))>
-            {text(ring, message)}
-        </b>
-    })
+/// Draws messages that move at the same time, each with whether it is lost.
+fn draw(ring: &Ring, all: &[(Message, bool)]) -> impl IntoView + use<> {
+    let flights = all.iter().map(|(message, _)| Flight {
+        message,
+        // Requests end and replies begin near the node that is asked, where they don't meet others.
+        position: match (message.agrees, ring.ids().count() > 3) {
+            (_, false) => 0.5,
+            (None, true) => 0.62,
+            (Some(_), true) => 0.38,
+        },
+        travel: 0.28,
+    });
+    let labels = place(ring, &Vec::from_iter(flights)).into_iter().zip(all);
+    let views = labels.filter_map(|(label, (message, is_lost))| {
+        let MessageLabel { text, from, to } = label?;
+        Some(view! {
+            <b class:reply=message.agrees.is_some() class:no=message.agrees == Some(false) class:lost=*is_lost
+                style=("--x0", rem(from.x)) style=("--y0", rem(from.y)) style=("--x1", rem(to.x)) style=("--y1", rem(to.y))>
+                {text}
+            </b>
+        })
+    });
+    views.collect_view()
 }

@@ -30,13 +30,12 @@ use crate::controls::selected::Selected;
 use crate::details::MAP_DETAILS;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::program::Later;
-use crate::parts::save::save_picture;
+use crate::parts::save::Picture;
 use crate::parts::size::size_of;
 use crate::parts::visibility::in_sight;
 use crate::replay::Replay;
 use crate::shown::Shown;
 use view_model::map::frames::frames;
-use view_model::map::picture::{Picture, draw};
 use view_model::map::ring::Ring;
 use view_model::nodes::whereabouts::own_tab;
 
@@ -91,7 +90,7 @@ pub fn Map(
                         <NodeButtons shown ring selected choice />
                     </div>
                 })}
-                <Messages shown ring follows />
+                <Later or=move || shown.is_past()><Messages shown ring follows /></Later>
                 {shown.capabilities.time.then(|| view! { <InFlight shown ring selected /> })}
             </div>
         })
@@ -123,34 +122,29 @@ pub fn Map(
     }
 }
 
-/// Saves what the map and the logs show, or a whole replay.
+/// Saves what the map, the logs and the diagram show, or a whole replay.
 #[component]
 fn SavePicture(shown: Shown, replay: Replay, action: ActionStatus) -> impl IntoView {
+    const VIEWS: &str = ".map > .stage, .lab > .logs, .lab > .diagram";
     let save = move |_| {
-        let (scenes, now) = (replay.scenes(), untrack(|| shown.status(Clone::clone)));
-        let mut pictures: Vec<Picture> = scenes
-            .iter()
-            .map(|(scene, status)| Picture {
-                status,
-                words: &scene.words,
-                messages: &scene.messages,
-                ms: scene.read_ms(),
-            })
-            .collect();
-        if pictures.is_empty() {
-            pictures.push(Picture {
-                status: &now,
-                words: "",
-                messages: &[],
-                ms: 0,
-            });
-        }
-        let drawn = draw(&pictures);
-        action.run_anyway(async move { save_picture(&drawn) });
+        action.run_anyway(async move {
+            let picture = Picture::new(VIEWS).await?;
+            let scene = untrack(|| shown.scene());
+            if scene.is_some() && untrack(|| replay.runs()) {
+                replay
+                    .visit_scenes(async |scene| picture.add(&scene.words, scene.read_ms()).await)
+                    .await?;
+            } else {
+                picture
+                    .add(scene.as_ref().map_or("", |scene| &scene.words), 0)
+                    .await?;
+            }
+            picture.save()
+        })
     };
     view! {
         <button class="quiet" type="button" data-testid="save-picture" on:click=save
-            title="Saves the map and the logs as an SVG. During a replay, it is animated">
+            title="Saves the map, the logs and the messages as an SVG. While a replay plays, it is animated">
             "Save picture"
         </button>
     }

@@ -52,6 +52,7 @@ pub fn MapNode(
     choice: Choice,
 ) -> impl IntoView {
     let (at, radius) = ring.with_value(|it| (it.circle(id), it.card.radius));
+    let card = ring.read_value().body(id);
     let node = shown.node(id, follows);
     let campaign = Memo::new(move |_| node.with(|node| campaign(shown, node)));
     let look = Memo::new(move |_| node.with(Look::from_node));
@@ -77,13 +78,16 @@ pub fn MapNode(
                 <text class="id" class:long={short_id(id).chars().count() > 2} y=line>{short_id(id)}</text>
                 {move || votes.get().map(dots)}
             </g>
-            // On top of the rest of the node, so that it gets the clicks.
+            // On top of the whole card, so that it gets the clicks.
             {move || chosen.get().then(|| view! {
-                <path class=move || side.get().map_or_else(String::new, |it| format!("side side-{}", it.number()))
-                    d=outline data-testid=format!("map-side-{id}") use:own_swipes
+                <g class=move || side.get().map_or_else(String::new, |it| format!("side side-{}", it.number()))
+                    data-testid=format!("map-side-{id}") use:own_swipes
                     on:click=move |_| choice.turn(id)
                     on:pointerdown=move |event| choice.begin_drag(id, &event)
-                    on:pointerenter=move |event| choice.drag_to(id, event.buttons() & 1 == 1)></path>
+                    on:pointerenter=move |event| choice.drag_to(id, event.buttons() & 1 == 1)>
+                    <rect x=card.left - at.x y=card.top - at.y width=card.right - card.left height=card.bottom - card.top></rect>
+                    <path d=outline></path>
+                </g>
             })}
         </g>
     }

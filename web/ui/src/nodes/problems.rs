@@ -30,7 +30,7 @@ fn Problem(shown: Shown, controls: Controls, id: u64) -> impl IntoView {
 
     view! {
         <li class="trouble" id=format!("problem-{id}") hidden=move || text.with(String::is_empty)>
-            <b aria-hidden="true">{id}</b>
+            <b aria-hidden="true">{format!("Node {id}")}</b>
             <p class="problem" class:removed=move || !node.with(|n| n.member)
                 data-testid=format!("problem-{id}")>{text}</p>
             <Remedy node=controls.node(id) />

@@ -62,6 +62,12 @@ pub fn open_tool(selector: String) {
     request_animation_frame(move || {
         press(&selector);
         go_to(&selector);
+        // What a row's button opens is below it, and is drawn with the next frame.
+        request_animation_frame(move || {
+            if let Ok(Some(button)) = document().query_selector(&format!("td {selector}")) {
+                button.scroll_into_view();
+            }
+        });
     });
 }
 

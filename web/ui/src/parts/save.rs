@@ -2,13 +2,16 @@
 
 use std::time::Duration;
 
+use js_sys::{Array, Reflect};
 use leptos::prelude::*;
 use leptos::web_sys::{Blob, HtmlAnchorElement, Url};
-use wasm_bindgen::{JsCast, JsValue};
+use wasm_bindgen::prelude::*;
 
 use client::Cluster;
 use client::control::snapshots::{Backup, TIMEOUT_MS};
+use client::page::files::load_script;
 use model::ApiError;
+use view_model::text::bidi::isolated;
 use view_model::text::figures;
 
 /// How long the browser has to start saving before the file's URL is revoked.
@@ -59,16 +62,56 @@ pub async fn save_run(cluster: &Cluster) -> Result<String, ApiError> {
     ))
 }
 
-/// Saves an SVG.
-///
-/// # Errors
-/// Why the browser doesn't save the file.
-pub fn save_picture(svg: &str) -> Result<String, ApiError> {
-    const NAME: &str = "tabraft.svg";
-    let parts = js_sys::Array::of1(&svg.into());
-    let blob = Blob::new_with_str_sequence(&parts).map_err(not_saved)?;
-    download(&blob, NAME)?;
-    Ok(format!("Saved as {NAME}."))
+// From `www/picture.js`.
+#[wasm_bindgen(js_namespace = tabraftPicture)]
+extern "C" {
+    #[wasm_bindgen(js_name = frame, catch)]
+    async fn copy_views(selector: &str, caption: &str, ms: f64) -> Result<JsValue, JsValue>;
+
+    #[wasm_bindgen(js_name = file, catch)]
+    fn svg_file(frames: &Array) -> Result<JsValue, JsValue>;
+}
+
+/// A copy of views as the screen shows them, for an SVG file. Several frames become an animation.
+pub struct Picture {
+    selector: &'static str,
+    frames: Array,
+}
+
+impl Picture {
+    /// An empty picture of the views that match a CSS selector.
+    ///
+    /// # Errors
+    /// Why its script couldn't be loaded.
+    pub async fn new(selector: &'static str) -> Result<Self, ApiError> {
+        if Reflect::has(&window(), &"tabraftPicture".into()) != Ok(true) {
+            load_script("picture.js").await.map_err(not_saved)?;
+        }
+        Ok(Self {
+            selector,
+            frames: Array::new(),
+        })
+    }
+
+    /// Adds what the views show now. An animation shows it for `ms`.
+    ///
+    /// # Errors
+    /// The browser's.
+    pub async fn add(&self, caption: &str, ms: u64) -> Result<(), ApiError> {
+        let frame = copy_views(self.selector, &isolated(caption), ms as f64).await;
+        self.frames.push(&frame.map_err(not_saved)?);
+        Ok(())
+    }
+
+    /// # Errors
+    /// Why the browser doesn't save the file.
+    pub fn save(&self) -> Result<String, ApiError> {
+        const NAME: &str = "tabraft.svg";
+        let svg = svg_file(&self.frames).map_err(not_saved)?;
+        let blob = Blob::new_with_str_sequence(&Array::of1(&svg)).map_err(not_saved)?;
+        download(&blob, NAME)?;
+        Ok(format!("Saved as {NAME}."))
+    }
 }
 
 fn download(blob: &Blob, file_name: &str) -> Result<(), ApiError> {

@@ -13,7 +13,6 @@ mod words;
 
 use self::columns::Columns;
 use self::focus::Focus;
-pub use self::svg::as_file;
 use crate::history::History;
 use model::point::{Point, What};
 use model::simulated::Coming;

@@ -1,6 +1,6 @@
 //! Draws the columns as SVG: terms as bands, messages as arrows, and everything else as marks.
 //!
-//! The page's stylesheet gives the classes their look. A saved file has its own.
+//! The page's stylesheet gives the classes their look.
 
 use std::collections::BTreeSet;
 
@@ -22,20 +22,6 @@ const ARROWS_FROM: f64 = 4.0;
 const OPEN_END: f64 = 0.7;
 /// The room above the first lane and below the last, in pixels.
 const MARGIN: f64 = 12.0;
-
-const STYLE: &str = "text{font:12px system-ui,sans-serif;fill:#14191d;text-anchor:middle;paint-order:stroke;stroke:#fff;stroke-width:3px}\
-.name{text-anchor:start}path{fill:none;stroke:#14191d}.lane{stroke:#dbe0e4}.head,.disk{fill:#14191d}.open,.gap,.coming,.note{stroke-dasharray:4 3}\
-.lost,.end{stroke:#b3261e;stroke-width:2}.commit{fill:#15703b}.entry{stroke:#14191d}.future{opacity:.35}.cursor,.focus path{stroke:#0a58c2}\
-.paused{opacity:.4}.term-0{fill:#b9cdf7}.term-1{fill:#e9c2e4}.term-2{fill:#f3d59b}.term-3{fill:#a9d8ee}.term-4{fill:#f5c0ae}.term-5{fill:#cfc7ee}";
-
-/// A drawing of this size as a file of its own.
-pub fn as_file(drawing: &Drawing, (width, height): (f64, f64)) -> String {
-    format!(
-        "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width:.0}\" height=\"{height:.0}\"><style>{STYLE}</style>\
-         <rect width=\"100%\" height=\"100%\" fill=\"#fff\"/>{}</svg>",
-        drawing.svg
-    )
-}
 
 type Place = (f64, f64);
 

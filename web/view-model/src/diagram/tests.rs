@@ -22,7 +22,7 @@ fn view(script: &Script) -> View<'_> {
 
 /// The classes of all elements, and all visible texts. The file must be valid.
 fn read(view: &View<'_>) -> (Vec<String>, Vec<String>) {
-    let file = as_file(&view.draw(), view.size);
+    let file = format!("<svg>{}</svg>", view.draw().svg);
     let parsed = roxmltree::Document::parse(&file).expect("valid XML");
     let classes = parsed.descendants().filter_map(|it| it.attribute("class"));
     let texts = parsed

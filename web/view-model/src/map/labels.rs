@@ -1,17 +1,21 @@
-//! Places the texts of faulty links so that they cover no card and no other text. A text without
-//! room is left out. The list of links has it.
+//! Places the crosses and texts of faulty links.
+//!
+//! A text lies on its own link, and covers no card, cross or other text. If it can't keep clear of
+//! other links, it names its own. A text without room is left out. The list of links has it.
 
 use std::collections::BTreeSet;
 
 use super::impairment::short;
-use super::ring::{Area, Point, Ring};
-use super::ways::Ways;
+use super::ring::{Area, Link, Point, Ring};
+use super::ways::{Stretch, Ways};
 use model::FaultyLink;
 
-/// The size of a letter, with some room around it.
-const LETTER: (f64, f64) = (8.0, 16.0);
-/// How far a text may move along its link, as a part of its stretch.
-const SHIFTS: [f64; 7] = [0.0, 0.15, -0.15, 0.3, -0.3, 0.45, -0.45];
+/// The size of a letter and of a cross, with some room around them.
+const LETTER_WIDTH: f64 = 8.0;
+const LETTER_HEIGHT: f64 = 16.0;
+const CROSS: f64 = 12.0;
+/// How far a text may be above or below its line. It still touches the line.
+const LIFTS: [f64; 3] = [0.0, -8.0, 8.0];
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Label {
@@ -21,115 +25,280 @@ pub struct Label {
     pub middle: Point,
 }
 
-impl Label {
-    fn area(&self) -> Area {
-        let Point { x, y } = self.middle;
-        let half_width = self.text.chars().count() as f64 * LETTER.0 / 2.0;
-        Area {
-            left: x - half_width,
-            top: y - LETTER.1 / 2.0,
-            right: x + half_width,
-            bottom: y + LETTER.1 / 2.0,
-        }
+fn text_area(text: &str, middle: Point) -> Area {
+    Area::around(
+        middle,
+        text.chars().count() as f64 * LETTER_WIDTH,
+        LETTER_HEIGHT,
+    )
+}
+
+/// Positions on a link between `from` and `to`. Those nearest to `wanted` come first.
+pub(super) fn positions(wanted: f64, (from, to): (f64, f64)) -> impl Iterator<Item = f64> + Clone {
+    let shifts = (1..=40).map(|n| f64::from(n / 2) * if n % 2 == 0 { 0.04 } else { -0.04 });
+    shifts
+        .map(move |shift| wanted + shift)
+        .filter(move |position| (from..=to).contains(position))
+}
+
+/// The position of a cut's cross on its link. It keeps away from cards and, as far as there is room,
+/// from other links.
+#[inline(never)]
+pub fn cross(ring: &Ring, link: Link, stretch: &Stretch) -> f64 {
+    let links = ring.links();
+    let clear_by = |room: f64| {
+        positions(stretch.mark, stretch.part).find(|position| {
+            let area = |size| Area::around(link.at(*position), size, size);
+            !ring.ids().any(|id| ring.area(id).touches(area(CROSS)))
+                && links
+                    .iter()
+                    .all(|other| *other == link || !other.crosses(area(room)))
+        })
+    };
+    [2.0 * CROSS, CROSS, CROSS / 2.0]
+        .into_iter()
+        .find_map(clear_by)
+        .unwrap_or(stretch.mark)
+}
+
+struct Layout<'a> {
+    ring: &'a Ring,
+    taken: Vec<Area>,
+    labels: Vec<Label>,
+}
+
+impl Layout<'_> {
+    /// Adds a text at the first of `places` that is free. Returns whether there is one.
+    fn add(&mut self, text: &str, class: &'static str, places: &[Point], avoided: &[Link]) -> bool {
+        let lifted = |lift| {
+            places
+                .iter()
+                .map(move |&Point { x, y }| Point { x, y: y + lift })
+        };
+        let Some(middle) = LIFTS.into_iter().flat_map(lifted).find(|middle| {
+            let area = text_area(text, *middle);
+            area.left >= 0.0
+                && area.right <= self.ring.width
+                && !self.taken.iter().any(|other| other.touches(area))
+                && !avoided.iter().any(|link| link.crosses(area))
+        }) else {
+            return false;
+        };
+        self.taken.push(text_area(text, middle));
+        self.labels.push(Label {
+            text: text.to_owned(),
+            class,
+            middle,
+        });
+        true
     }
 }
 
-/// `apart` are the links that a partition has cut. They share one label.
+/// `apart` are the links that a partition has cut. They share one label, which touches no other link.
 #[inline(never)]
 pub fn place(ring: &Ring, faults: &[FaultyLink], apart: &BTreeSet<(u64, u64)>) -> Vec<Label> {
-    let mut taken: Vec<Area> = ring.ids().map(|id| ring.body(id)).collect();
-    let mut labels = Vec::new();
-    let mut add = |text: String, class, places: &[Point]| {
-        let mut label = Label {
-            text,
-            class,
-            middle: Point::default(),
+    let links = ring.links();
+    let (gap, drawn): (Vec<Link>, Vec<Link>) =
+        links.iter().partition(|link| apart.contains(&link.pair()));
+    let stretches = |link: Link| Ways::new(link.pair(), faults).stretches(link.pair());
+    let mut layout = Layout {
+        ring,
+        taken: ring.ids().map(|id| ring.area(id)).collect(),
+        labels: Vec::new(),
+    };
+    for &link in &drawn {
+        for cut in stretches(link)
+            .iter()
+            .filter(|stretch| stretch.fault.is_cut())
+        {
+            layout
+                .taken
+                .push(Area::around(link.at(cross(ring, link, cut)), CROSS, CROSS));
+        }
+    }
+
+    // The farther from the other links, the clearer it is that it doesn't mean them.
+    let mut places: Vec<Point> = positions(0.5, (0.0, 1.0))
+        .flat_map(|position| gap.iter().map(move |link| link.at(position)))
+        .collect();
+    places.sort_by_cached_key(|middle| {
+        let is_crossed = |room: &f64| {
+            drawn
+                .iter()
+                .any(|link| link.crosses(Area::around(*middle, 100.0 + room, *room)))
         };
-        for &middle in places {
-            label.middle = middle;
-            if !taken.iter().any(|other| other.touches(label.area())) {
-                taken.push(label.area());
-                return labels.push(label);
+        [28.0, 40.0, 56.0].into_iter().filter(is_crossed).count()
+    });
+    if !layout.add("no connection", "split", &places, &drawn) {
+        layout.add("cut", "split", &places, &drawn);
+    }
+
+    for &link in &drawn {
+        let others: Vec<Link> = links
+            .iter()
+            .copied()
+            .filter(|other| *other != link)
+            .collect();
+        for stretch in stretches(link) {
+            let fault = short(&stretch.fault);
+            if fault.is_empty() {
+                continue;
+            }
+            let named = match stretch.direction {
+                Some((from, to)) => format!("{from}→{to} {fault}"),
+                None => format!("{}–{} {fault}", link.a, link.b),
+            };
+            let text = if stretch.direction.is_some() {
+                &named
+            } else {
+                &fault
+            };
+            let class = if stretch.fault.is_cut() {
+                "how cut"
+            } else {
+                "how"
+            };
+            let places: Vec<Point> = positions(stretch.mark, (0.0, 1.0))
+                .map(|position| link.at(position))
+                .collect();
+            if !layout.add(text, class, &places, &others) {
+                layout.add(&named, class, &places, &[]);
             }
         }
-    };
-    if !apart.is_empty() {
-        add(
-            "no connection".to_owned(),
-            "split",
-            &gap_places(ring, apart),
-        );
     }
-    for link in ring
-        .links()
-        .into_iter()
-        .filter(|link| !apart.contains(&link.pair()))
-    {
-        let is_flat = (link.to.x - link.from.x).abs() > 2.0 * (link.to.y - link.from.y).abs();
-        for stretch in Ways::new(link.pair(), faults).stretches(link.pair()) {
-            let text = match (short(&stretch.fault), stretch.direction) {
-                (text, _) if text.is_empty() => continue,
-                (text, Some((from, to))) => format!("{from}→{to} {text}"),
-                (text, None) => text,
+    layout.labels
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::map::gap;
+    use crate::map::ring::tests::SIZES;
+    use model::LinkFault;
+
+    fn rings(counts: std::ops::RangeInclusive<u64>) -> impl Iterator<Item = Ring> {
+        counts.flat_map(|count| SIZES.map(|size| Ring::new(&Vec::from_iter(1..=count), size)))
+    }
+
+    fn both_ways(link: Link, fault: LinkFault) -> [FaultyLink; 2] {
+        [(link.a, link.b), (link.b, link.a)].map(|(from, to)| FaultyLink { from, to, fault })
+    }
+
+    /// The links below an area, found point by point.
+    fn below(ring: &Ring, area: Area) -> Vec<(u64, u64)> {
+        let is_below = |link: &Link| {
+            Area::around(link.from, 1.0, 1.0)
+                .with(Area::around(link.to, 1.0, 1.0))
+                .touches(area)
+                && (0..=400)
+                    .any(|n| Area::around(link.at(f64::from(n) / 400.0), 1e-9, 1e-9).touches(area))
+        };
+        ring.links()
+            .into_iter()
+            .filter(is_below)
+            .map(|link| link.pair())
+            .collect()
+    }
+
+    /// Reads the labels as a person would, and compares them with the faults.
+    fn check(ring: &Ring, faults: &[FaultyLink]) -> Vec<Label> {
+        let apart = gap::pairs(&Vec::from_iter(ring.ids()), faults);
+        let labels = place(ring, faults, &apart);
+        let mut taken: Vec<Area> = ring.ids().map(|id| ring.area(id)).collect();
+        for label in &labels {
+            let area = text_area(&label.text, label.middle);
+            let links = below(ring, area);
+            let describes = |FaultyLink { from, to, fault }: &FaultyLink| {
+                let (pair, words) = ((*from.min(to), *from.max(to)), short(fault));
+                let is_named = ['–', '→']
+                    .iter()
+                    .any(|sign| label.text == format!("{from}{sign}{to} {words}"));
+                (is_named && links.contains(&pair)) || (label.text == words && links == [pair])
             };
-            // A cut has its cross in the line.
-            let (class, below) = match (stretch.fault.is_cut(), is_flat) {
-                (true, _) => ("how cut", [16.0, -16.0]),
-                (_, true) => ("how", [-13.0, 13.0]),
-                (_, false) => ("how", [0.0, -13.0]),
+            let is_true = match label.class {
+                "split" => !links.is_empty() && links.iter().all(|pair| apart.contains(pair)),
+                _ => faults.iter().any(describes),
             };
-            let places = SHIFTS.map(|shift| {
-                let Point { x, y } =
-                    link.at(stretch.mark + shift * (stretch.part.1 - stretch.part.0));
-                below.map(|below| Point { x, y: y + below })
-            });
-            add(text, class, places.as_flattened());
+            assert!(is_true, "{label:?} is on {links:?} of {ring:?}");
+            assert!(!taken.iter().any(|other| other.touches(area)), "{label:?}");
+            taken.push(area);
+        }
+        labels
+    }
+
+    #[test]
+    fn the_label_of_any_partition_is_only_on_cut_links() {
+        for ring in rings(2..=9) {
+            let count = ring.ids().count();
+            for sides in 1..1_u32 << (count - 1) {
+                let side = |id: u64| (sides >> (id - 1)) & 1;
+                let cut = ring
+                    .links()
+                    .into_iter()
+                    .filter(|link| side(link.a) != side(link.b));
+                let labels = check(
+                    &ring,
+                    &Vec::from_iter(cut.flat_map(|link| both_ways(link, LinkFault::CUT))),
+                );
+                assert!(
+                    labels.len() == 1 || count > 5 || (count > 3 && ring.width < 600.0),
+                    "{sides:b} {ring:?}"
+                );
+            }
         }
     }
-    labels
-}
 
-/// Between these links, and from there to the map's middle.
-fn gap_places(ring: &Ring, pairs: &BTreeSet<(u64, u64)>) -> [Point; 11] {
-    let middles = || pairs.iter().map(|(a, b)| ring.link(*a, *b).at(0.5));
-    let mean = |of: fn(Point) -> f64| middles().map(of).sum::<f64>() / pairs.len() as f64;
-    let (x, y) = (mean(|middle| middle.x), mean(|middle| middle.y));
-    std::array::from_fn(|tenths| Point {
-        x: x + (ring.width / 2.0 - x) * tenths as f64 / 10.0,
-        y: y + (ring.height / 2.0 - y) * tenths as f64 / 10.0,
-    })
-}
+    #[test]
+    fn any_set_of_cuts_has_true_labels() {
+        for ring in rings(2..=5) {
+            let links = ring.links();
+            for set in 0..1_u32 << links.len() {
+                let cut = (0..links.len()).filter(|n| (set >> n) & 1 == 1);
+                check(
+                    &ring,
+                    &Vec::from_iter(cut.flat_map(|n| both_ways(links[n], LinkFault::CUT))),
+                );
+            }
+        }
+    }
 
-#[test]
-fn no_label_covers_a_card_or_another_label() {
-    let fault = model::LinkFault {
-        delay_ms: 50.0,
-        ..Default::default()
-    };
-    for (nodes, size) in [3, 4, 5, 9]
-        .into_iter()
-        .flat_map(|nodes| [(nodes, (380.0, 170.0)), (nodes, (880.0, 270.0))])
-    {
-        let ring = Ring::new(&Vec::from_iter(1..=nodes), size);
-        let both_ways = ring
-            .links()
-            .into_iter()
-            .flat_map(|link| [(link.a, link.b), (link.b, link.a)]);
-        let faults: Vec<_> = both_ways
-            .map(|(from, to)| FaultyLink { from, to, fault })
-            .collect();
-        let labels = place(&ring, &faults, &(2..=nodes).map(|id| (1, id)).collect());
-        assert_eq!(
-            [&labels[0].text, &labels[1].text],
-            ["no connection", "50 ms"]
-        );
-        let mut taken: Vec<Area> = ring.ids().map(|id| ring.body(id)).collect();
-        for label in labels {
-            assert!(
-                !taken.iter().any(|other| other.touches(label.area())),
-                "{nodes} nodes: {label:?}"
-            );
-            taken.push(label.area());
+    #[test]
+    fn mixed_faults_have_true_labels() {
+        for ring in rings(2..=12) {
+            for every in 1..=7 {
+                let faults = ring
+                    .links()
+                    .into_iter()
+                    .step_by(every)
+                    .enumerate()
+                    .flat_map(|(n, link)| {
+                        let slow = LinkFault {
+                            delay_ms: 1.0 + n as f64,
+                            ..LinkFault::default()
+                        };
+                        both_ways(link, if n % 3 == 1 { LinkFault::CUT } else { slow })
+                            .into_iter()
+                            .skip(n % 2)
+                    });
+                let labels = check(&ring, &Vec::from_iter(faults));
+                assert!(!labels.is_empty() || ring.width < 600.0, "{every} {ring:?}");
+            }
+        }
+    }
+
+    #[test]
+    fn a_cross_is_not_where_links_meet() {
+        for ring in rings(2..=6) {
+            for link in ring.links() {
+                let cut =
+                    Ways::new(link.pair(), &both_ways(link, LinkFault::CUT)).stretches(link.pair());
+                let middle = link.at(cross(&ring, link, &cut[0]));
+                assert_eq!(
+                    below(&ring, Area::around(middle, 5.0, 5.0)),
+                    [link.pair()],
+                    "{ring:?}"
+                );
+            }
         }
     }
 }

@@ -28,6 +28,15 @@ pub struct Area {
 }
 
 impl Area {
+    pub fn around(middle: Point, width: f64, height: f64) -> Self {
+        Self {
+            left: middle.x - width / 2.0,
+            top: middle.y - height / 2.0,
+            right: middle.x + width / 2.0,
+            bottom: middle.y + height / 2.0,
+        }
+    }
+
     pub fn with(self, other: Self) -> Self {
         Self {
             left: self.left.min(other.left),
@@ -149,13 +158,7 @@ impl Ring {
             .find(|(other, _)| *other == id)
             .map(|(_, at)| *at)
             .unwrap_or_default();
-        let (x, y) = (self.card.width / 2.0, self.card.height / 2.0);
-        Area {
-            left: at.x - x,
-            top: at.y - y,
-            right: at.x + x,
-            bottom: at.y + y,
-        }
+        Area::around(at, self.card.width, self.card.height)
     }
 
     /// The same without that room.
@@ -333,6 +336,20 @@ impl Link {
         }
     }
 
+    /// Whether the line passes through an area, or along its edge.
+    pub fn crosses(&self, area: Area) -> bool {
+        let (x, y) = (self.to.x - self.from.x, self.to.y - self.from.y);
+        let (width, height) = (area.right - area.left, area.bottom - area.top);
+        let (dx, dy) = (
+            area.middle().x - self.at(0.5).x,
+            area.middle().y - self.at(0.5).y,
+        );
+        // They are apart if a horizontal line, a vertical one or one parallel to the link separates them.
+        2.0 * dx.abs() <= width + x.abs()
+            && 2.0 * dy.abs() <= height + y.abs()
+            && 2.0 * (dx * y - dy * x).abs() <= width * y.abs() + height * x.abs()
+    }
+
     pub fn length(&self) -> f64 {
         (self.to.x - self.from.x).hypot(self.to.y - self.from.y)
     }
@@ -360,11 +377,11 @@ impl Link {
 }
 
 #[cfg(test)]
-mod tests {
+pub(super) mod tests {
     use super::*;
 
     /// The map of a phone, a tablet, a laptop and a large screen.
-    const SIZES: [(f64, f64); 4] = [
+    pub const SIZES: [(f64, f64); 4] = [
         (374.0, 168.0),
         (660.0, 240.0),
         (900.0, 250.0),

@@ -108,7 +108,9 @@ pub fn course(link: Link, part: (f64, f64), mark: f64, kind: ImpairmentKind) -> 
     };
     let gap = BREAK / link.length();
     match kind {
-        ImpairmentKind::Cut => line(part.0, mark - gap, 0.0) + &line(mark + gap, part.1, 0.0),
+        ImpairmentKind::Cut => {
+            line(part.0, part.0.max(mark - gap), 0.0) + &line(part.1.min(mark + gap), part.1, 0.0)
+        }
         ImpairmentKind::Doubling => line(part.0, part.1, apart) + &line(part.0, part.1, -apart),
         _ => line(part.0, part.1, 0.0),
     }

@@ -1,0 +1,210 @@
+//! Places the labels of messages on their links, so that none covers another, even while they move.
+//!
+//! Where words have no room, a label is a sign. Where a sign has none, the message is left out. The
+//! diagram has it.
+
+use super::labels::positions;
+use super::ring::{Area, Link, Point, Ring};
+use crate::text::bidi::isolated;
+use model::message::Message;
+
+/// Between more nodes than this, there is only room for signs.
+const LABELLED_MAX: usize = 5;
+/// The size of a label in the stylesheet.
+const LETTER_WIDTH: f64 = 8.0;
+const PADDING: f64 = 18.0;
+const HEIGHT: f64 = 22.0;
+const DOT: f64 = 18.0;
+/// How far a label may be above or below its link. Its edge is then at the line.
+const LIFTS: [f64; 3] = [0.0, -11.5, 11.5];
+
+/// A message on its link. Positions go from 0 at the sender to 1 at the receiver.
+#[derive(Clone, Copy)]
+pub struct Flight<'a> {
+    pub message: &'a Message,
+    pub position: f64,
+    /// How far its label moves to get there. All labels move at the same time.
+    pub travel: f64,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct MessageLabel {
+    /// Empty for a heartbeat, which is only a dot.
+    pub text: String,
+    pub from: Point,
+    pub to: Point,
+}
+
+/// What a label covers in each quarter of its movement.
+type Trail = [Area; 4];
+
+fn area(text: &str, middle: Point) -> Area {
+    match text.chars().filter(|letter| *letter != '\u{fe0e}').count() {
+        0 => Area::around(middle, DOT, DOT),
+        letters => Area::around(middle, letters as f64 * LETTER_WIDTH + PADDING, HEIGHT),
+    }
+}
+
+/// The label of each flight, if it has room. Heartbeats get what the others leave.
+pub fn place(ring: &Ring, flights: &[Flight<'_>]) -> Vec<Option<MessageLabel>> {
+    let has_words = ring.ids().count() <= LABELLED_MAX && ring.card.is_wide;
+    let worded = has_words.then(|| place_all(ring, flights, true));
+    // The words of one message must not take the room of another's sign.
+    let is_complete = |labels: &Vec<Option<MessageLabel>>| {
+        labels
+            .iter()
+            .zip(flights)
+            .all(|(label, Flight { message, .. })| {
+                label.is_some()
+                    || message.is_heartbeat()
+                    || ring.way(message.from, message.to).is_none()
+            })
+    };
+    worded
+        .filter(is_complete)
+        .unwrap_or_else(|| place_all(ring, flights, false))
+}
+
+fn place_all(ring: &Ring, flights: &[Flight<'_>], has_words: bool) -> Vec<Option<MessageLabel>> {
+    let mut labels = vec![None; flights.len()];
+    let mut taken = Vec::new();
+    let cards: Vec<Area> = ring.ids().map(|id| ring.body(id)).collect();
+    // Short links have the least room, so their messages choose first.
+    let mut order = Vec::from_iter(flights.iter().enumerate());
+    order.sort_by_key(|(_, Flight { message, .. })| {
+        (
+            message.is_heartbeat(),
+            ring.link(message.from, message.to).length() as u64,
+        )
+    });
+    for (n, flight) in order {
+        let message = flight.message;
+        let Some(way) = ring.way(message.from, message.to) else {
+            continue;
+        };
+        let text = match message.agrees {
+            _ if message.is_heartbeat() => String::new(),
+            _ if has_words => way.with_arrow(&isolated(&message.label)),
+            None if message.is_about_votes() => way.with_arrow("?"),
+            None => way.with_arrow("+"),
+            Some(true) => way.with_arrow("✓"),
+            Some(false) => way.with_arrow("✕"),
+        };
+        // Labels that share a link pass each other on both sides of it.
+        let sharing = flights.iter().filter(|Flight { message: other, .. }| {
+            [(other.from, other.to), (other.to, other.from)].contains(&way.pair())
+        });
+        let lifts = if sharing.count() > 1 {
+            &LIFTS[1..]
+        } else {
+            &LIFTS
+        };
+        labels[n] = [&cards[..], &[]]
+            .into_iter()
+            .find_map(|avoided| place_one(*flight, way, &text, lifts, avoided, &mut taken));
+    }
+    labels
+}
+
+/// Takes the free place nearest to the flight's position. The label doesn't end on `avoided`.
+fn place_one(
+    flight: Flight<'_>,
+    way: Link,
+    text: &str,
+    lifts: &[f64],
+    avoided: &[Area],
+    taken: &mut Vec<Trail>,
+) -> Option<MessageLabel> {
+    for position in positions(flight.position, (0.05, 0.95)) {
+        for travel in [flight.travel.min(position), 0.0] {
+            for lift in lifts {
+                let at = |quarters: usize| {
+                    let Point { x, y } = way.at(position - travel * (1.0 - quarters as f64 / 4.0));
+                    Point { x, y: y + lift }
+                };
+                let trail: Trail =
+                    std::array::from_fn(|n| area(text, at(n)).with(area(text, at(n + 1))));
+                let meets = |other: &Trail| {
+                    other
+                        .iter()
+                        .zip(trail)
+                        .any(|(theirs, own)| theirs.touches(own))
+                };
+                if !taken.iter().any(meets)
+                    && !avoided.iter().any(|card| card.touches(area(text, at(4))))
+                {
+                    taken.push(trail);
+                    return Some(MessageLabel {
+                        text: text.to_owned(),
+                        from: at(0),
+                        to: at(4),
+                    });
+                }
+            }
+        }
+    }
+    None
+}
+
+#[test]
+fn labels_never_cover_each_other() {
+    let ask = |from, to| Message {
+        from,
+        to,
+        kind: model::message::MessageKind::Vote,
+        agrees: None,
+        term: 2,
+        entries: (0, 0),
+        label: "vote for me?".to_owned(),
+    };
+    for size in super::ring::tests::SIZES {
+        for count in 2..=9 {
+            let ring = Ring::new(&Vec::from_iter(1..=count), size);
+            for candidates in ring.ids().flat_map(|id| [id..=id, 1..=id]) {
+                let messages: Vec<Message> = candidates
+                    .clone()
+                    .flat_map(|from| {
+                        ring.ids()
+                            .filter(move |to| *to != from)
+                            .map(move |to| ask(from, to))
+                    })
+                    .collect();
+                let flights = messages.iter().map(|message| Flight {
+                    message,
+                    position: 0.6,
+                    travel: 0.3,
+                });
+                let labels: Vec<_> = place(&ring, &Vec::from_iter(flights))
+                    .into_iter()
+                    .flatten()
+                    .collect();
+                if count <= 3 || candidates.clone().count() == 1 {
+                    assert_eq!(labels.len(), messages.len(), "{candidates:?} {ring:?}");
+                }
+                for tenths in 0..=10 {
+                    let now = |&MessageLabel { ref text, from, to }: &MessageLabel| {
+                        let area = area(
+                            text,
+                            Link {
+                                a: 0,
+                                b: 0,
+                                from,
+                                to,
+                            }
+                            .at(f64::from(tenths) / 10.0),
+                        );
+                        // Labels may lie edge to edge, and positions are rounded.
+                        Area {
+                            top: area.top + 0.01,
+                            ..area
+                        }
+                    };
+                    for label in &labels {
+                        let covered = labels.iter().filter(|other| now(other).touches(now(label)));
+                        assert_eq!(covered.count(), 1, "{label:?} {ring:?}");
+                    }
+                }
+            }
+        }
+    }
+}
