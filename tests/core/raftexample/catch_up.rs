@@ -58,7 +58,7 @@ fn in_chunks_of_bounded_size() {
     let mut cluster = lagging(1, false, COMBOS[0]);
     cluster.world.network.heal();
     let lines = cluster.until_told("3 installed the snapshot");
-    let mut chunks = lines.iter().filter(|line| line.contains("bytes"));
+    let mut chunks = lines.iter().filter(|line| line.contains(", bytes "));
     assert_eq!(chunks.clone().count(), 5, "{lines:#?}");
     assert!(chunks.all(|line| !line.contains("on the sender's disk")));
     caught_up(&mut cluster);

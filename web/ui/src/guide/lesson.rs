@@ -175,7 +175,7 @@ fn Now(
             // The browser may block the tab that it opens.
             linked(&now().missing)
         } else {
-            now().missing.into_any()
+            sentence(&now().missing)
         }
     };
     let told = Memo::new(move |_| {
