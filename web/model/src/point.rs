@@ -25,8 +25,8 @@ pub struct Point {
     pub node: u64,
     /// The points of a turn are reported together, in their order.
     pub turn: Turn,
-    /// The departure of the message that the node got last, or the end that it has noticed.
-    pub cause: Option<Cause>,
+    /// What the node has heard since its last point: the last departure from each other node, or its end.
+    pub causes: Vec<Cause>,
     pub what: What,
     /// The node just after it. `None` for messages, and if somebody else has reported the point.
     pub state: Option<NodeState>,
@@ -117,7 +117,7 @@ impl Point {
             at_ms,
             node,
             turn: Turn { epoch, stamp },
-            cause: None,
+            causes: Vec::new(),
             what,
             state: None,
             checkpoint: None,

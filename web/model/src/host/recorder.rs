@@ -27,6 +27,8 @@ const CALM_MS: f64 = 300.0;
 
 /// The most new entries whose commands are recorded.
 const COMMANDS_MAX: u64 = 8;
+/// More than a cluster has nodes. An envelope may name any sender.
+const CAUSES_MAX: usize = 32;
 
 /// Records one epoch of a node. For each input, call [`Recorder::begin_turn`], record the message
 /// that has arrived, let the node handle it, call [`Recorder::look`], and record its outputs.
@@ -40,7 +42,7 @@ pub struct Recorder {
     tab: String,
     turn: Turn,
     /// What the next point comes after.
-    cause: Option<Cause>,
+    causes: Vec<Cause>,
     state: Option<NodeState>,
     checkpoint: Option<Arc<NodeStatus>>,
     points: Vec<Point>,
@@ -75,7 +77,17 @@ impl Recorder {
             self.add(What::Gap, self.state);
             (self.busy_ms, self.used) = (Some(now_ms), 0.0);
         }
-        self.cause = departure.or(self.cause);
+        departure
+            .into_iter()
+            .for_each(|departure| self.add_cause(departure));
+    }
+
+    fn add_cause(&mut self, new: Cause) {
+        if let Some(known) = self.causes.iter_mut().find(|known| known.node == new.node) {
+            known.turn = known.turn.max(new.turn);
+        } else if self.causes.len() < CAUSES_MAX {
+            self.causes.push(new);
+        }
     }
 
     pub fn turn(&self) -> Turn {
@@ -209,7 +221,7 @@ impl Recorder {
             epoch,
             What::Ended(Ending::Unknown),
         );
-        self.cause = Some(Cause {
+        self.add_cause(Cause {
             node: other,
             turn: end.position(),
         });
@@ -234,7 +246,7 @@ impl Recorder {
         }
         let point = Point {
             state,
-            cause: self.cause.take(),
+            causes: std::mem::take(&mut self.causes),
             ..Point::new(self.turn.stamp.ms(), self.node, self.turn.epoch, what)
         };
         self.used += match (&point.what, state) {

@@ -95,6 +95,37 @@ impl Lanes {
         lane.flat_map(move |lane| lane.range(lane.partition_point(|known| known.at_ms <= at_ms)..))
     }
 
+    /// Points that say what is known at a moment. A record that lacks its beginning starts with them.
+    pub fn restate(&self, at_ms: f64) -> Vec<Point> {
+        let mut points = Vec::new();
+        for (id, known) in self.ids().filter_map(|id| Some((id, self.at(id, at_ms)?))) {
+            let point = |at_ms, what| Point::new(at_ms, id, known.position.epoch, what);
+            points.extend(known.state.map(|(turn, state)| Point {
+                state: Some(state),
+                checkpoint: known.checkpoint.clone().map(|(_, status)| status),
+                ..point(
+                    turn.stamp.ms(),
+                    if known.is_gap {
+                        What::Gap
+                    } else {
+                        What::Changed
+                    },
+                )
+            }));
+            points.extend(
+                known
+                    .ending
+                    .map(|ending| point(known.at_ms, What::Ended(ending))),
+            );
+            points.extend(known.is_wiped.then(|| point(known.at_ms, What::Wiped)));
+        }
+        let links = self.links.iter().rfind(|(since_ms, _)| *since_ms <= at_ms);
+        points.extend(links.map(|(since_ms, links)| {
+            Point::new(*since_ms, CLIENT, 0, What::Links(links.to_vec()))
+        }));
+        points
+    }
+
     /// The faulty links at a moment, if they have changed before it.
     pub(super) fn links_at(&self, at_ms: f64) -> Option<&Arc<[FaultyLink]>> {
         let later = self

@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use super::History;
 use super::lanes::Known;
+use crate::nodes::log_range::is_log_unknown;
 use model::point::{Ending, NodeState};
 use model::{FaultyLink, NodeStatus, Role, State, Status};
 
@@ -73,7 +74,9 @@ impl History {
         // The page may have taken the end of an earlier epoch for that of this one.
         let lacks_end = sampled.state == State::Stopped
             && known.is_some_and(|known| {
-                !known.is_gap && known.position.epoch < sampled.as_of.turn.epoch
+                let can_stand_in =
+                    known.checkpoint.is_some() || known.position.epoch < sampled.epoch;
+                can_stand_in && !known.is_gap && known.position < sampled.as_of.turn
             });
         let sampled = if is_ahead || lacks_end {
             &unknown
@@ -195,6 +198,12 @@ fn set_state(node: &mut NodeStatus, state: &NodeState) {
     if (node.role, node.term) != (state.role, state.term) {
         node.progress.clear();
     }
+    (node.role, node.term, node.vote, node.leader) =
+        (state.role, state.term, state.vote, state.leader);
+    // Only a status says where a log begins.
+    if is_log_unknown(node) {
+        return;
+    }
     node.first_index = node.first_index.min(state.last.saturating_add(1));
     node.terms.retain(|(first, _)| *first <= state.last);
     let last_term = node.terms.last().map(|(_, term)| *term);
@@ -213,8 +222,6 @@ fn set_state(node: &mut NodeStatus, state: &NodeState) {
     } else if node.applied != state.applied {
         node.digest.clear();
     }
-    (node.role, node.term, node.vote, node.leader) =
-        (state.role, state.term, state.vote, state.leader);
     (node.last_index, node.commit, node.applied) = (state.last, state.commit, state.applied);
     node.as_of.unstored = state.last.saturating_sub(state.stored);
 }

@@ -205,7 +205,7 @@ impl Queues {
     }
 
     fn waits(&self, point: &Point) -> bool {
-        point.cause.is_some_and(|cause| {
+        point.causes.iter().any(|cause| {
             let next = self.0.get(&cause.node).and_then(VecDeque::front);
             next.is_some_and(|next| next.position() <= cause.turn)
         })

@@ -149,6 +149,8 @@ fn place_one(
 #[test]
 fn labels_never_cover_each_other() {
     let ask = |from, to| Message {
+        sent: Default::default(),
+        request: 0,
         from,
         to,
         kind: model::message::MessageKind::Vote,

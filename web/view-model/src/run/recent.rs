@@ -14,7 +14,6 @@ const SHARED_SAMPLES_MAX: usize = 200;
 pub fn encode<'a>(history: &History, events: impl Iterator<Item = &'a Event>) -> Vec<u8> {
     let too_old = history.points.iter().nth_back(POINTS_MAX);
     let too_old_ms = too_old.map_or(0.0, |point| point.at_ms);
-    // It begins with a sample, which says what the nodes were like then.
     let count = history.samples.len();
     let first = history
         .samples
@@ -32,6 +31,7 @@ pub fn encode<'a>(history: &History, events: impl Iterator<Item = &'a Event>) ->
         .filter(|_| first > 0)
         .unwrap_or(0.0)
         .max(too_old_ms);
+    recent.points.add(history.points.lanes.restate(from_ms));
     for point in history.points.after(from_ms) {
         recent.points.push(point.clone());
     }

@@ -44,7 +44,11 @@ impl<'a> Facts<'a> {
         let is_voter = |id: u64| newest.is_none_or(|n| n.voters.contains(&id));
         let is_learner = |id: u64| newest.is_some_and(|n| n.learners.contains(&id));
         let members = || status.nodes.iter().filter(|n| n.member);
-        let voters: Vec<_> = members().filter(|n| is_voter(n.id)).collect();
+        let voters: Vec<_> = status
+            .nodes
+            .iter()
+            .filter(|n| is_voter(n.id) && (n.member || newest.is_some()))
+            .collect();
         let running = voters
             .iter()
             .copied()
@@ -54,7 +58,9 @@ impl<'a> Facts<'a> {
             .filter(|n| (is_voter(n.id) || is_learner(n.id)) && n.state != State::Running)
             .collect();
         // A status without a quorum has no membership yet. Use a majority of the known voters.
-        let quorum = if status.quorum > 0 {
+        let quorum = if let Some(newest) = newest {
+            newest.voters.len() as u64 / 2 + 1
+        } else if status.quorum > 0 {
             status.quorum
         } else {
             voters.len() as u64 / 2 + 1
@@ -125,6 +131,16 @@ impl<'a> Facts<'a> {
         removed.map(|n| n.id).collect()
     }
 
+    /// While the members change, a leader may count other voters than the rest of the cluster.
+    fn has_own_majority(&self, leader: &NodeStatus) -> bool {
+        let reached = self.status.nodes.iter().filter(|node| {
+            leader.voters.contains(&node.id)
+                && node.state == State::Running
+                && self.connected(leader.id, node.id)
+        });
+        leader.voters.is_empty() || 2 * reached.count() > leader.voters.len()
+    }
+
     /// Whether a voter that a leader reaches is in a later term. The leader steps down when it
     /// hears that.
     pub fn is_outdated(&self, leader: &NodeStatus) -> bool {
@@ -143,7 +159,9 @@ impl<'a> Facts<'a> {
             .copied()
             .filter(|n| n.role == Role::Leader);
         claims
-            .filter(|n| self.reach(n.id) >= self.quorum && !self.is_outdated(n))
+            .filter(|n| {
+                self.reach(n.id) >= self.quorum && self.has_own_majority(n) && !self.is_outdated(n)
+            })
             .max_by_key(|n| n.term)
     }
 }

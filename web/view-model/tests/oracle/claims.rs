@@ -40,8 +40,9 @@ fn is_true(shown: &NodeStatus, fact: &Fact) -> bool {
     let has_true_state = if shown.is_hosted() {
         (shown.state, shown.role, shown.vote, shown.leader)
             == (fact.state, role_of(real.role), real.vote, real.leader)
-            && (shown.last_index, shown.commit, shown.applied)
-                == (real.last_index, real.commit, real.applied)
+            && (is_log_unknown(shown)
+                || (shown.last_index, shown.commit, shown.applied)
+                    == (real.last_index, real.commit, real.applied))
     } else {
         shown.last_index <= fact.durable && shown.commit <= real.commit
     };
@@ -188,15 +189,14 @@ fn check_moment(
             .last
             .zip(next)
             .is_some_and(|(last, next)| last.epoch == next.epoch);
-        let shown = status
-            .nodes
-            .iter()
-            .find(|node| node.id == id && !is_log_unknown(node));
+        let shown = status.nodes.iter().find(|node| node.id == id);
         ensure!(
             !goes_on || shown.is_some_and(NodeStatus::is_hosted),
             "node {id} is shown as down, but it runs"
         );
-        let Some(shown) = shown else { continue };
+        let Some(shown) = shown.filter(|node| node.is_hosted() || !is_log_unknown(node)) else {
+            continue;
+        };
         let facts = facts_between(truth, id, lane.last, next);
         // The point of a gap has the state from before its turn.
         let facts = match lane.last.filter(|_| lane.is_gap) {
@@ -214,9 +214,9 @@ fn check_moment(
             return Err(format!("{:?} is shown as {shown:?}", facts.first()));
         };
         if goes_on && !lane.is_gap {
-            let missed = facts
-                .iter()
-                .find(|fact| !is_true(shown, fact) || !has_true_details(shown, fact));
+            let missed = facts.iter().find(|fact| {
+                !is_true(shown, fact) || !(is_log_unknown(shown) || has_true_details(shown, fact))
+            });
             ensure!(
                 missed.is_none(),
                 "without a gap, {missed:?} is shown as {shown:?}"
