@@ -227,7 +227,7 @@ declare namespace Tabraft {
     mend(): Promise<void>;
   };
 
-  /** The top of experiments/lab.js describes the fields of an experiment and of its steps. */
+  /** The top of www/experiments/lab.js, in the sources, describes the fields of an experiment and of its steps. */
   type Experiment = {
     id: string; title: string; about: string; nodes: number; orMore?: boolean; query?: string;
     settings?: Partial<LiveSettings>; destroys?: boolean; real?: boolean; salvages?: boolean; speed?: number;

@@ -6,6 +6,7 @@ use std::path::Path;
 
 use anyhow::{Context, Result};
 
+use crate::comments::stripped;
 use crate::number::{PAGE, digest};
 
 /// How Trunk writes a link to a style sheet.
@@ -20,7 +21,7 @@ pub fn join_styles(folder: &Path) -> Result<()> {
             lines.push(line);
             continue;
         };
-        styles += &fs::read_to_string(folder.join(name))?;
+        styles += &stripped(&fs::read_to_string(folder.join(name))?);
         fs::remove_file(folder.join(name))?;
         place = Some(lines.len());
     }
