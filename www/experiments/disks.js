@@ -1,14 +1,17 @@
 // Disks: full, damaged, and shared by two nodes.
 
-import { NO_PUT, addVoter, crashLeader, ending, logEnd, put, putAfter, settings, start, stopFollower } from "./hands.js";
+import { NO_PUT, addVoter, crashLeader, ending, hasHad, lastEvent, logEnd, put, putAfter, settings, start, stopFollower } from "./hands.js";
 import { nothingLost, readKey } from "./keys.js";
 import { followersOf, leaderOf, membersOf, ms, nodeOf, restore, restoreWithDisks } from "./lab.js";
 import { HEALTHY, aLeader, diskEvent, notRestarted, settingsAre, working } from "./needs.js";
 
 const isOutOfRoom = ({ state, problemCode }) => state === "failed" && problemCode === "STORAGE_FULL";
 
-const staysFull = async ({ victim: { id } }, status) =>
-  !isOutOfRoom(nodeOf(status, id)) && (await diskEvent(id))?.code !== "disk-full" && { words: `The disk of node ${id} has room again.`, back: 0 };
+const staysFull = async ({ victim: { id, epoch } }, status) => {
+  const node = nodeOf(status, id);
+  const isFull = isOutOfRoom(node) || (node.epoch === epoch && (await diskEvent(id))?.code === "disk-full");
+  return !isFull && { words: `The disk of node ${id} got room again.`, back: 0 };
+};
 
 export const fullDisk = {
   id: "full-disk",
@@ -25,11 +28,14 @@ export const fullDisk = {
         const [follower] = followersOf(status);
         return follower ? `more-${follower.id} full-disk-${follower.id}` : "";
       },
+      before: async (lab) => {
+        lab.since = await lastEvent();
+      },
       act: async (lab) => tabraft.disk(followersOf(await lab.status())[0].id, { full: true }),
       seen: async (lab, status) => {
-        for (const { id } of membersOf(status)) {
-          lab.victim = { id };
-          if ((await diskEvent(id))?.code === "disk-full") return `Node ${id} will notice it at its next write.`;
+        for (const { id, epoch } of membersOf(status)) {
+          lab.victim = { id, epoch };
+          if (await hasHad(lab, id, ["disk-full"])) return `Node ${id} will notice it at its next write.`;
         }
       },
       why: "A node only needs its disk when there is something to store.",

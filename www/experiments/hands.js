@@ -210,7 +210,7 @@ const REPORT_MS = 2_000;
 export const checkCrashed = async (lab, id, back) => {
   const end = performance.now() + REPORT_MS;
   while (!(await hasHad(lab, id, ["crashed", "tab-closed"]))) {
-    if (performance.now() > end) throw new Astray(`Node ${id} has ended, but this step needs Crash.`, back);
+    if (performance.now() > end) throw new Astray(`Node ${id} ended, but not by Crash.`, back);
     await sleep(EVERY_MS);
   }
 };

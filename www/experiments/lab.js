@@ -86,10 +86,13 @@ export class Astray extends Error {
 /** Whether an error comes from the state of the cluster, so that another try may succeed. */
 export const isSetback = (error) => error instanceof Astray || (Boolean(error?.code) && !(error instanceof Stopped));
 
+/** What the guide says about a setback. It stays while the cluster changes. */
+export const noticeOf = (error) => (error instanceof Astray ? error.message : `The last try failed: “${error.message}”`);
+
 /** Goes back to step `back` if `work` fails because of the cluster. */
 export const orBack = (work, back, words) =>
   work.catch((error) => {
-    throw isSetback(error) && error.back === undefined ? new Astray(words ?? error.message, back) : error;
+    throw isSetback(error) && error.back === undefined ? new Astray(words ?? noticeOf(error), back) : error;
   });
 
 /** For each lab, a function of the status that throws if the current step lacks something. */

@@ -1,7 +1,7 @@
 // Runs an experiment from its first step to its outcome, and goes back if a step must be taken again.
 
 import { Moved } from "./changes.js";
-import { Astray, Lab, isSetback, isSimulated, obstacle, valueOf } from "./lab.js";
+import { Astray, Lab, isSetback, isSimulated, noticeOf, obstacle, valueOf } from "./lab.js";
 import { Attempt } from "./step.js";
 
 /** @typedef {import("./changes.js").Turn} Turn */
@@ -123,7 +123,7 @@ export const run = async (experiment, how, report, guidance, turn) => {
       } catch (error) {
         if (!experiment.steps[n].needs || !isSetback(error) || (how.byItself && ++setbacks > SETBACKS_MAX)) throw error;
         const back = error instanceof Astray ? error.back : undefined;
-        await goBack(typeof back === "number" ? Math.min(back, n) : n, /** @type {Error} */ (error).message);
+        await goBack(typeof back === "number" ? Math.min(back, n) : n, noticeOf(error));
       }
     }
     return await experiment.outcome(lab);

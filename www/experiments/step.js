@@ -1,6 +1,6 @@
 // Takes one step of an experiment, and leads back to what the step needs whenever that is lacking.
 
-import { Astray, EVERY_MS, PATIENCE_MS, clock, guards, isSetback, sleep, valueOf } from "./lab.js";
+import { Astray, EVERY_MS, PATIENCE_MS, clock, guards, isSetback, noticeOf, sleep, valueOf } from "./lab.js";
 import { HEALTHY, firstLack, fits, memberIds, sameRun, settingsAre } from "./needs.js";
 
 /** How often a repair may fail before the page gives up. */
@@ -97,7 +97,7 @@ export class Attempt {
         if (!isSetback(error)) throw error;
         if (++failures < REPAIRS_MAX) continue;
         if (how.byItself) throw error;
-        progress.notice = /** @type {Error} */ (error).message;
+        progress.notice = noticeOf(error);
         guidance.wantsHelp = false;
       }
     }
@@ -154,7 +154,7 @@ export class Attempt {
         this.#say(step.wait?.(lab, status) || "Not done yet.", valueOf(step.at, lab, status));
       } catch (error) {
         if (!step.needs || !isSetback(error) || (error instanceof Astray && error.back !== undefined)) throw error;
-        progress.notice = /** @type {Error} */ (error).message;
+        progress.notice = noticeOf(error);
         this.#say("Not done yet.");
       }
     }

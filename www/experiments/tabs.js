@@ -31,10 +31,9 @@ const nextToMove = (lab, status) => {
   if (nodeOf(status, own)?.here) lab.homes = { ...lab.homes, [own]: nodeOf(status, own).tab };
   /** @param {Tabraft.NodeStatus} node */
   const rank = ({ id, tab }) => (id === own || lab.homes?.[id] === tab ? 2 : Number(id === status.leader));
-  const nodes = [...homeless(status), ...sharing(status)];
-  // Its arrival will leave the other node of its tab alone.
-  const isComing = sharing(status).length === 2 && sharing(status).some(({ id, here }) => id === own && !here);
-  return isComing && nodes.length === 2 ? own : nodes.sort((a, b) => rank(a) - rank(b))[0]?.id;
+  // If it leaves only one node behind, no other has to move.
+  if (sharing(status).length === 2 && sharing(status).some(({ id, here }) => id === own && !here && !lab.homes?.[own])) return own;
+  return [...homeless(status), ...sharing(status)].sort((a, b) => rank(a) - rank(b))[0]?.id;
 };
 
 /** The address of a tab for this node. @param {number} id */
