@@ -198,7 +198,7 @@ export const lostQuorum = {
       seen: async (lab, status) => {
         lab.lost = await wiped(membersOf(status).map(({ id }) => id));
         lab.left = membersOf(status).find(({ id }) => !lab.lost.includes(id));
-        if (!lab.left) throw new Error("All nodes were wiped, so the experiment can't go on.");
+        if (!lab.left) throw new Error("Too few nodes have their data: all were wiped. The experiment can't go on.");
         return lab.lost.length === 2 && `Only node ${lab.left.id} still has its data.`;
       },
       wait: (lab, status) => `Not wiped yet: ${list(toWipe(lab, status).map(({ id }) => id))}.`,

@@ -34,7 +34,11 @@ async function useTabs(endpoints) {
     outcome: (lab) => [{ theory: "It takes time.", seen: `${lab.took} ms.`, holds: lab.took > 0 }],
   });
   await tabraftExperiments.run("write");
-  tabraftExperiments.add({ id: "large", title: "", about: "", nodes: 9, steps: [], outcome: () => [] });
+  /** @type {Tabraft.Lack} */
+  const lack = record("Lack", { words: "Press Heal.", at: "heal", repair: tabraft.heal, passes: false, back: 0 });
+  const step = { look: () => "", broken: () => undefined, needs: [() => lack] };
+  tabraftExperiments.add({ id: "large", title: "", about: "", nodes: 9, steps: [step], outcome: () => [] });
+  tabraftExperiments.of("large");
   await tabraftExperiments.obstacle("large", 0);
   await tabraft.stop(1);
   await tabraftExperiments.obstacle("write", 0);
