@@ -60,8 +60,10 @@
   /** Chooses a control, with numbers from 0 to 1. @param {{ area: number, control: number, part: number }} dice */
   const choose = (dice) => {
     // Without a preference, few presses would get as far as a node's menu and its question.
-    const areas = [`${DIALOGS}, .tools`, DIALOGS, ".map", ".guide .acts", "body"];
-    const area = dice.area < 0.5 && all(DIALOGS).some(isShown) ? DIALOGS : areas[Math.floor(dice.area * areas.length)];
+    const opened = [DIALOGS, ".tools"].find((selector) => all(selector).some(isShown));
+    const areas = [".map", ".map", ".guide .acts", byIds("tools", "details", "map-add-node"), byIds("key", "value", "put"), "body", "body"];
+    if (opened) areas.push(...areas.map(() => opened));
+    const area = areas[Math.floor(dice.area * areas.length)];
     const usable = all(CONTROLS).filter((control) => isUsable(control) && !isOffLimits(control));
     for (const controls of [usable.filter((control) => control.closest(area)), usable]) {
       while (controls.length) {
@@ -92,6 +94,7 @@
 
   /** Closes what covers the views, and makes them show the present. */
   const showPresent = () => {
+    the("partition-cut")?.dispatchEvent(new KeyboardEvent("keydown", { key: "Escape", bubbles: true }));
     for (const button of all(byIds("keys-close", "tools-close", "map-menu-close", "replay-skip", "live", "entry-close", "diagram-newest"))) {
       if (isUsable(button)) button.click();
     }
@@ -164,6 +167,8 @@
 
   /** What the guide says, and the button that leads on. */
   const guide = () => {
+    // The list of experiments covers the one that runs.
+    if (the("experiments")?.ariaExpanded === "true") the("experiments")?.click();
     showPresent();
     const button = ["next-it", "help-it"].flatMap((id) => all(byIds(id))).find(isUsable);
     const target = button && reach(button);
