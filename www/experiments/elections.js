@@ -92,7 +92,7 @@ export const firstElection = {
       },
       wait: (_, status) => {
         const running = runningOf(status).length;
-        const missing = running < status.quorum ? `A majority is ${majorityOf(status)}.` : "They have no leader yet.";
+        const missing = running < status.quorum ? `A majority is ${majorityOf(status)}.` : "Not all follow a leader yet.";
         return `${runs(running, membersOf(status).length)}. ${missing}`;
       },
     },

@@ -315,7 +315,7 @@ export const salvage = {
         lab.isRead = termAt(lab.next, lab.end) === lab.old.term;
         return `Node ${lab.next.id} leads in term ${lab.next.term}.`;
       },
-      wait: (lab) => (lab.crashed ? "There is no new leader yet." : `Node ${lab.old.id} has them, and still runs.`),
+      wait: (lab) => (lab.crashed ? "No new leader has committed an entry yet." : `Node ${lab.old.id} has them, and still runs.`),
     },
     {
       title: "Look for e4 and e5",

@@ -36,7 +36,7 @@ const nodesRun = (down) => (lab, status) => {
   const lost = idle.find(isLost);
   if (lost) checkMajorityHasData(status);
   // Replacing it takes a majority, which later steps may not have.
-  if (lost && lab.memberIds) return { words: `Node ${lost.id} has lost its data.`, back: 0 };
+  if (lost && lab.memberIds) return { words: `Node ${lost.id} lost its data.`, back: 0 };
   const node = idle.find((other) => !isLost(other)) ?? lost;
   if (!node) return;
   const { id, state } = node;

@@ -87,7 +87,7 @@ const spread = {
   wait: ({ moving }, status) => {
     if (opening && opening.id === moving) return opening.words;
     if (sharing(status).length) return `${capitalized(list(idsOf(sharing(status))))} share a tab.`;
-    return moving ? `Node ${moving} runs in no tab.` : "There is no leader yet.";
+    return moving ? `Node ${moving} runs in no tab.` : "Not all nodes follow a leader yet.";
   },
 };
 
@@ -101,7 +101,7 @@ const hasMajority = (status) => members(status).filter(({ state }) => state === 
 const ownTabs = (lab, status) => {
   if (closed(lab, status) && hasMajority(status)) return;
   const other = homeless(status).find(({ id }) => id !== lab.led?.id);
-  if (other) return { words: `Node ${other.id} has ended, and the experiment needs it.`, back: 1 };
+  if (other) return { words: `Node ${other.id} went down while the experiment needed it.`, back: 1 };
   // The tab of a node that hasn't reported yet isn't known.
   return Boolean(sharing(status)[0]?.tab) && { words: "The nodes no longer have a tab each.", back: 1 };
 };
@@ -144,7 +144,7 @@ const close = {
   },
   wait: (lab, status) => {
     const [leader, old] = [nodeOf(status, status.leader), closed(lab, status)];
-    if (old) return `Node ${old.id} is gone. The others elect a leader.`;
+    if (old) return `Node ${old.id} is gone. Waiting until the others follow a new leader.`;
     return leader ? `Node ${leader.id} leads, and runs in ${leader.here ? "this" : "another"} tab.` : "There is no leader yet.";
   },
 };
