@@ -3,8 +3,8 @@
 use super::{Scene, WriteProgress, after_sending, messages};
 use crate::history::History;
 use crate::text::node_names::{nodes, subject};
+use model::Role;
 use model::point::{Point, What};
-use model::{Role, State};
 
 /// How many of the newest points are searched for the write.
 const SEARCHED: usize = 2_048;
@@ -80,6 +80,13 @@ fn follow(history: &History, index: u64) -> Option<Vec<Scene>> {
     };
     let entries = messages(&points[..=sent], |it| it.has_entry(index));
     let receivers: Vec<u64> = entries.iter().map(|(message, _)| message.to).collect();
+    let lost = entries.iter().filter(|(_, is_lost)| *is_lost);
+    let lost: Vec<u64> = lost.map(|(message, _)| message.to).collect();
+    let loss = if lost.is_empty() {
+        String::new()
+    } else {
+        format!(" It is lost on the way to {}.", nodes(&lost))
+    };
     let answers = messages(&points[sent..committed], |it| {
         it.agrees == Some(true) && it.entries.1 >= index
     });
@@ -95,7 +102,7 @@ fn follow(history: &History, index: u64) -> Option<Vec<Scene>> {
         scene(
             sent,
             format!(
-                "Node {leader} sends entry {index} to {}.",
+                "Node {leader} sends entry {index} to {}.{loss}",
                 nodes(&receivers)
             ),
             entries,
@@ -116,17 +123,21 @@ fn follow(history: &History, index: u64) -> Option<Vec<Scene>> {
     ];
     if learned > after_sending(points, committed) {
         let away: Vec<u64> = members()
-            .filter(|node| node.state != State::Running)
+            .filter(|node| {
+                !points
+                    .iter()
+                    .any(|point| point.node == node.id && commits(point))
+            })
             .map(|node| node.id)
             .collect();
         let later = match away.len() {
             0 => String::new(),
-            1 => format!(" {} gets it later.", subject(&away)),
-            _ => format!(" {} get it later.", subject(&away)),
+            1 => format!(" {} learns of it later.", subject(&away)),
+            _ => format!(" {} learn of it later.", subject(&away)),
         };
         scenes.push(scene(
             learned,
-            format!("The others learn of the commit with the next heartbeat.{later}"),
+            format!("The others learn of the commit with the leader's next message.{later}"),
             Vec::new(),
         ));
     }
