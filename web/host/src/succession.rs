@@ -111,10 +111,13 @@ impl Replica {
         }
         self.0.succession.borrow_mut().dead_leader = Some((leader, term));
         let settings = self.0.settings.get();
-        self.tell(Occurrence::LeaderEnded {
-            leader,
-            succeeds: settings.succession,
-        });
+        // A paused node starts no election now, and may have missed a later leader.
+        if self.0.backlog.borrow().is_none() {
+            self.tell(Occurrence::LeaderEnded {
+                leader,
+                succeeds: settings.succession,
+            });
+        }
         if settings.salvage
             && let Err(error) = self.salvage(leader, log).await
         {

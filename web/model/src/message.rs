@@ -94,10 +94,10 @@ impl Message {
                 request_content(requests)
             }
             Body::Replies { replies, .. } => reply_content(replies),
-            Body::Hello => other(None, "I am back"),
+            Body::Hello => other(None, "hello"),
             Body::Snapshot { .. } => other(None, "snapshot"),
             Body::SnapshotAnswer { .. } => other(Some(true), "snapshot reply"),
-            Body::NotMember { .. } => other(Some(false), "you are removed"),
+            Body::NotMember { .. } => other(Some(false), "not on my list"),
         };
         content.map(|content| new(0, content)).into_iter().collect()
     }

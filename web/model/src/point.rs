@@ -33,7 +33,8 @@ pub struct Point {
     /// The node's whole status, if more has changed than `state` can say: its members, the terms in
     /// its log, or its snapshot.
     pub checkpoint: Option<Arc<NodeStatus>>,
-    /// Whether its message confirms a read that the page made only to draw itself. The record sets this.
+    /// Whether it is hidden with the heartbeats: it confirms a read that the page made only to draw
+    /// itself, or it repeats the faulty links. The record sets this.
     #[serde(skip)]
     pub is_routine: bool,
 }

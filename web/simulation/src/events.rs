@@ -182,10 +182,10 @@ fn message(body: &Body) -> String {
             [one] => reply(one),
             many => format!("{} answers", many.len()),
         },
-        Body::Hello => "“I have restarted”".to_owned(),
+        Body::Hello => "“Hello”".to_owned(),
         Body::Snapshot { .. } => "a snapshot".to_owned(),
         Body::SnapshotAnswer { .. } => "an answer about a snapshot".to_owned(),
-        Body::NotMember { .. } => "“You are no longer a member”".to_owned(),
+        Body::NotMember { .. } => "“You are not on my list of members”".to_owned(),
     }
 }
 

@@ -116,9 +116,17 @@ fn brief(content: &Content, term: u64) -> String {
             ..
         } => format!("{} = {}", text(key.as_bytes()), text(value)),
         Content::Write {
-            op: Op::Cas { key, value, .. },
+            op:
+                Op::Cas {
+                    key,
+                    value,
+                    expected,
+                },
             ..
-        } => format!("swap {} = {}", text(key.as_bytes()), text(value)),
+        } => {
+            let expected = expected.as_deref().map_or("absent".to_owned(), text);
+            format!("if {expected}: {} = {}", text(key.as_bytes()), text(value))
+        }
         Content::Membership(changes) => match changes[..] {
             [MemberChange::AddVoter(id)] => format!("voter {id}"),
             [MemberChange::AddLearner(id)] => format!("learner {id}"),

@@ -31,6 +31,7 @@ pub fn RecentKeys(shown: Shown, source: KeySource) -> impl IntoView {
                     {move || match count.get() {
                         // The count isn't known for each scene of a replay.
                         _ if !shown.capabilities.details || shown.scene().is_some() => String::new(),
+                        n if n > 0 && newest.with(Vec::is_empty) => format!("{} in total, not read", figures::grouped(n)),
                         n if source.has_more() => {
                             format!("{} in total, some shown", figures::grouped(n))
                         }

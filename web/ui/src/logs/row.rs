@@ -8,6 +8,7 @@ use model::{NodeStatus, Progress, State};
 use view_model::history::commands::without_path;
 use view_model::logs::segments::{LOOKS, Segment, SegmentKind, known_words, segments, words};
 use view_model::logs::window::Window;
+use view_model::nodes::log_range::is_log_unknown;
 use view_model::nodes::progress;
 use view_model::text::bidi::isolated;
 use view_model::text::figures::{grouped, short_id};
@@ -49,8 +50,13 @@ pub fn Row(shown: Shown, id: u64, scroll: Scroll, follows: Memo<bool>) -> impl I
     let matched = move || mark("match", known.get().and_then(|p| after(p.matched)));
     let next = move || mark("next", known.get().map(|p| p.next));
     let gone = move || node.with(|n| matches!(n.state, State::Stopped | State::Failed));
+    // An empty row would say that its entries are gone.
+    let is_unknown = Memo::new(move |_| {
+        let is_any_known = shown.status(|status| !status.nodes.iter().all(is_log_unknown));
+        is_any_known && node.with(|node| is_log_unknown(node) && node.state == State::Stopped)
+    });
     view! {
-        <li class:gone=gone data-node=id data-testid=format!("log-{id}")>
+        <li class:unread=is_unknown class:gone=gone data-node=id data-testid=format!("log-{id}")>
             <span class="name"><span class="unseen">"node "</span>{short_id(id)}</span>
             <div class="track" aria-hidden="true" translate="no">
                 {move || parts.get().into_iter().map(draw).collect_view()}

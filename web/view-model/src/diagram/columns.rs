@@ -2,6 +2,7 @@
 //! lanes at about the same time shares a column.
 
 use super::View;
+use model::message::CLIENT;
 use model::point::{Point, What};
 
 /// How many points after the view are searched for the other ends of its messages.
@@ -89,6 +90,17 @@ impl<'a> Columns<'a> {
 /// Whether a point can join a column whose lanes end with these points. With `has_labels`, each
 /// change of a log has one.
 fn fits(point: &Point, used: &[&Point], has_labels: bool) -> bool {
+    // An end or a change of the links divides the diagram into before and after.
+    let divides =
+        |point: &Point| point.is_end() || point.node == CLIENT && point.message().is_none();
+    // The arrow of a request begins before its column.
+    let is_request = matches!(&point.what, What::Received(message) if message.from == CLIENT);
+    if used
+        .first()
+        .is_some_and(|first| is_request || divides(first) || divides(point))
+    {
+        return false;
+    }
     let has = |node: u64| used.iter().find(|it| it.node == node);
     let is_reaction = |before: &Point| match (&before.what, &point.what) {
         (

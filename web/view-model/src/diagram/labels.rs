@@ -1,10 +1,43 @@
-//! Places texts so that none covers another. A text without a place is left out.
+//! Places texts so that none covers another, or seems to belong to another arrow. A text without a
+//! place is left out.
 
 /// The width of a letter and the height of a line, in pixels. Few fonts are wider.
 const LETTER: f64 = 7.3;
 const LINE: f64 = 13.0;
 /// The room on each side of a text, so that two aren't read as one.
 const SPACE: f64 = 4.0;
+
+/// How much nearer a label must be to its own arrow than to any other.
+const NEARER: f64 = 12.0;
+
+/// An arrow, and what its label says.
+pub struct Line {
+    pub from: (f64, f64),
+    pub to: (f64, f64),
+    pub text: String,
+}
+
+impl Line {
+    /// How far it passes to the left or right of a place, if it gets to that height.
+    fn distance(&self, (x, y): (f64, f64)) -> Option<f64> {
+        let ((x0, y0), (x1, y1)) = (self.from, self.to);
+        let part = (y - y0) / (y1 - y0);
+        (0.0..=1.0)
+            .contains(&part)
+            .then(|| (x0 + part * (x1 - x0) - x).abs())
+    }
+}
+
+/// Whether people would take a label at this place for that of an arrow with the same text.
+pub fn is_clear(lines: &[Line], text: &str, place: (f64, f64)) -> bool {
+    let nearest = |is_own: bool| {
+        let lines = lines.iter().filter(|line| (line.text == text) == is_own);
+        lines
+            .filter_map(|line| line.distance(place))
+            .fold(f64::INFINITY, f64::min)
+    };
+    nearest(true) + NEARER < nearest(false)
+}
 
 pub struct Labels {
     /// Left, top, right and bottom of the room for texts, and of those that are placed.

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use super::arrows::{Arrow, Fate, arrows};
 use super::columns::{Columns, Placed};
-use super::labels::Labels;
+use super::labels::{Labels, Line, is_clear};
 use super::{Drawing, LISTED_MAX, NAMES, View, words};
 use crate::logs::segments::LOOKS;
 use crate::text::figures::{duration, short_id};
@@ -20,6 +20,8 @@ const LABELS_FROM: f64 = 22.0;
 const ARROWS_FROM: f64 = 4.0;
 /// How many columns a message takes whose other end wasn't recorded.
 const OPEN_END: f64 = 0.7;
+/// After which part of its way a lost message has its cross.
+const LOST_AT: f64 = 0.65;
 /// The room above the first lane and below the last, in pixels.
 const MARGIN: f64 = 12.0;
 
@@ -32,6 +34,7 @@ struct Label {
     text: String,
     class: String,
     places: Vec<Place>,
+    is_of_arrow: bool,
 }
 
 struct Painter<'a> {
@@ -42,6 +45,7 @@ struct Painter<'a> {
     column_width: f64,
     svg: String,
     labels: Vec<Label>,
+    lines: Vec<Line>,
     room: Labels,
     /// The messages whose arrival is among the coming events.
     under_way: Vec<Arrow<'a>>,
@@ -78,6 +82,7 @@ pub fn draw(view: &View<'_>, columns: &Columns<'_>) -> Drawing {
         column_width: (width - NAMES) / columns.count,
         svg: String::new(),
         labels: Vec::new(),
+        lines: Vec::new(),
         room: Labels::new([NAMES - 8.0, 0.0, width, height]),
         under_way: Vec::new(),
     };
@@ -327,7 +332,7 @@ impl<'a> Painter<'a> {
         let ((a, b), (x, y)) = (
             at(start),
             at(if is_lost {
-                0.65_f64.max(start)
+                LOST_AT.max(start)
             } else {
                 1.0 - 5.0 / length
             }),
@@ -352,6 +357,11 @@ impl<'a> Painter<'a> {
             class.replace("lost", "dropped"),
             escaped(title)
         );
+        self.lines.push(Line {
+            from: (a, b),
+            to: (x, y),
+            text: message.label.clone(),
+        });
         let half = Labels::half_width(&message.label);
         let beside = |part: f64| {
             [half + 7.0, -half - 7.0, 0.0].map(|aside| (at(part).0 + aside, at(part).1))
@@ -359,8 +369,9 @@ impl<'a> Painter<'a> {
         let lanes = ((y1 - y0).abs() / (self.view.size.1 / self.lanes.len() as f64))
             .round()
             .max(1.0);
-        let places = [0.5 / lanes, 1.0 - 0.5 / lanes, 0.5]
+        let places = [0.5 / lanes, 1.0 - 0.5 / lanes, 0.5, 0.25, 0.75]
             .into_iter()
+            .filter(|part| !is_lost || *part < LOST_AT)
             .flat_map(beside)
             .collect();
         let rank = match (message.is_heartbeat(), message.agrees) {
@@ -380,6 +391,7 @@ impl<'a> Painter<'a> {
                 rank,
                 text: message.label.clone(),
                 class: class.to_owned(),
+                is_of_arrow: true,
                 places,
             });
         }
@@ -404,6 +416,7 @@ impl<'a> Painter<'a> {
                     rank: 0,
                     text: text.to_owned(),
                     class: "strong wrong".to_owned(),
+                    is_of_arrow: false,
                     places: vec![(x, y), (x, y - 12.0), (x, y + 12.0)],
                 });
             }
@@ -501,6 +514,7 @@ impl<'a> Painter<'a> {
                 rank,
                 text,
                 class: format!("strong {class}{emphasis}"),
+                is_of_arrow: false,
                 places,
             });
         }
@@ -574,10 +588,14 @@ impl<'a> Painter<'a> {
                 text,
                 class,
                 places,
+                is_of_arrow,
                 ..
             } in self.labels.iter().filter(|label| label.rank == rank)
             {
-                if let Some((x, y)) = self.room.place(text, places.iter().copied()) {
+                let rounded = places.iter().map(|(x, y)| (x.round(), y.round()));
+                let clear =
+                    rounded.filter(|place| !is_of_arrow || is_clear(&self.lines, text, *place));
+                if let Some((x, y)) = self.room.place(text, clear) {
                     let class = class.replace("lost", "dropped");
                     self.svg += &format!(
                         "<text class=\"{class}\" x=\"{x:.0}\" y=\"{:.0}\">{}</text>",

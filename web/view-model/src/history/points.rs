@@ -86,11 +86,7 @@ impl Points {
                     What::Ended(Ending::Unknown),
                 ));
             }
-            let is_known = matches!(&point.what, What::Links(links)
-                if **links == *self.lanes.links_at(f64::INFINITY).cloned().unwrap_or_default());
-            if !is_known {
-                self.push(point);
-            }
+            self.push(point);
         }
         self.limit();
     }
@@ -106,9 +102,19 @@ impl Points {
     /// Adds a point after all others.
     pub fn push(&mut self, mut point: Point) {
         point.at_ms = point.at_ms.max(self.last_ms() + APART_MS);
-        point.is_routine = point
-            .message()
-            .is_some_and(|message| self.is_routine(point.node, message));
+        point.is_routine = match &point.what {
+            What::Links(links) => {
+                **links
+                    == *self
+                        .lanes
+                        .links_at(f64::INFINITY)
+                        .cloned()
+                        .unwrap_or_default()
+            }
+            _ => point
+                .message()
+                .is_some_and(|message| self.is_routine(point.node, message)),
+        };
         self.lanes.apply(&point);
         self.all.push_back(point);
     }

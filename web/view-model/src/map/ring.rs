@@ -126,10 +126,23 @@ impl Ring {
         let [worded @ .., tiny] = CARDS;
         let rings = worded.into_iter().map(|card| with(card, on_ellipse));
         let rows = std::iter::once_with(|| with(worded[worded.len() - 1], in_two_rows));
-        rings
+        let clear = rings
+            .clone()
+            .filter(|ring| ring.card.is_wide && !ring.hides_a_link());
+        clear
+            .chain(rings)
             .chain(rows)
             .find(Self::has_room)
             .unwrap_or_else(|| with(tiny, on_ellipse))
+    }
+
+    /// A link that passes behind a card looks like two links of that node.
+    fn hides_a_link(&self) -> bool {
+        self.nodes.len() > 3
+            && self.links().iter().any(|link| {
+                let mut others = self.ids().filter(|id| ![link.a, link.b].contains(id));
+                others.any(|id| link.crosses(self.body(id)))
+            })
     }
 
     fn has_room(&self) -> bool {

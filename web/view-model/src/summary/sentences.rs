@@ -64,14 +64,11 @@ impl Facts<'_> {
     }
 
     pub fn torn(&self) -> Summary {
-        let why = if self.down.is_empty() {
-            "Links are cut:"
-        } else {
-            "Links are cut and nodes are down:"
-        };
         let text = format!(
-            "{why} no {} nodes can reach each other. Writes wait until links are restored.",
-            self.quorum
+            "Links are cut: no {} {}nodes can reach each other.{} Writes wait until links are restored.",
+            self.quorum,
+            if self.down.is_empty() { "" } else { "running " },
+            self.down_words()
         );
         Summary::new(Badge::NoQuorum, text).with_help(Some(Help::Heal))
     }

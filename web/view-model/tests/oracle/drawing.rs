@@ -50,12 +50,52 @@ pub fn check(history: &History, rng: &mut Rng) -> Result<(), String> {
             check_lane(mark, &names)?;
         }
         check_labels(&labels)?;
+        for label in labels.iter().filter(|label| !has_class(**label, "strong")) {
+            check_arrow(*label)?;
+        }
     }
     Ok(())
 }
 
 fn number(element: Node<'_, '_>, attribute: &str) -> Option<f64> {
     element.attribute(attribute)?.parse().ok()
+}
+
+fn has_class(element: Node<'_, '_>, class: &str) -> bool {
+    element
+        .attribute("class")
+        .is_some_and(|all| all.contains(class))
+}
+
+/// The arrow that passes nearest to a label is of a message with these words.
+fn check_arrow(label: Node<'_, '_>) -> Result<(), String> {
+    let [x, baseline] = ["x", "y"].map(|axis| number(label, axis).unwrap_or(0.0));
+    let text = label
+        .text()
+        .unwrap_or_default()
+        .trim_start_matches("again: ");
+    let passes = |arrow: Node<'_, '_>| {
+        let is_own = arrow.first_child()?.text()?.contains(text);
+        let path = arrow.children().find_map(|child| child.attribute("d"))?;
+        let ends: Vec<f64> = path[1..]
+            .split(' ')
+            .filter_map(|number| number.parse().ok())
+            .collect();
+        let part = (baseline - LINE / 3.0 - ends[1]) / (ends[3] - ends[1]);
+        let distance = (ends[0] + part * (ends[2] - ends[0]) - x).abs();
+        // The drawing's numbers are rounded.
+        let reach = if is_own { 0.52 } else { 0.48 };
+        ((part - 0.5).abs() <= reach).then_some((distance as u64, !is_own))
+    };
+    let arrows = label
+        .prev_siblings()
+        .filter(|element| has_class(*element, "arrow"));
+    let nearest = arrows.filter_map(passes).min();
+    ensure!(
+        nearest.is_some_and(|(_, is_other)| !is_other),
+        "the label “{text}” lies on another arrow"
+    );
+    Ok(())
 }
 
 /// The nearest name to a mark is that of its node.
