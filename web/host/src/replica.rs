@@ -364,10 +364,21 @@ impl Replica {
             let written = me.0.disk.write(&batch).await;
             me.0.writing_since_ms.set(None);
             match written {
-                Ok(()) => me.input(Input::Persisted(batch.seq)),
+                Ok(()) if me.lives() => me.input(Input::Persisted(batch.seq)),
+                Ok(()) => me.record_last_write(batch.seq),
                 Err(error) => me.fail(error.into()),
             }
         });
+    }
+
+    /// Records what a node that is stopping has stored. Its outputs are no longer carried out.
+    fn record_last_write(&self, seq: u64) {
+        let (mut node, mut recorder) = (self.0.node.borrow_mut(), self.0.recorder.borrow_mut());
+        node.handle(Input::Persisted(seq));
+        recorder.begin_turn(clock::unix_ms(), None);
+        recorder.add_last_write(node.marks().persisted);
+        drop((node, recorder));
+        self.publish_points();
     }
 
     fn fail(&self, failure: ApiError) {

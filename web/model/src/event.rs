@@ -261,9 +261,11 @@ impl Occurrence {
             ),
             Self::LeaderEnded { leader, succeeds } => match succeeds {
                 true => format!(
-                    "Node {leader}, the leader, stopped running. Node {node} starts an election."
+                    "Node {leader}, the last leader that node {node} knew, stopped running. Node {node} starts an election."
                 ),
-                false => format!("Node {leader}, the leader, stopped running."),
+                false => format!(
+                    "Node {leader}, the last leader that node {node} knew, stopped running."
+                ),
             },
             Self::Salvaged { leader, entries } => match entries {
                 0 => format!("Node {node} read node {leader}'s log and was missing nothing."),

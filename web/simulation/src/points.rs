@@ -116,7 +116,12 @@ impl Stage {
             match &host.state {
                 HostState::Up(node) => recorder.look(node, State::Running, has_stored),
                 HostState::Paused(node) => recorder.look(node, State::Paused, false),
-                HostState::Down => ended.push(host.id),
+                HostState::Down => {
+                    if self.stopped.contains(&host.id) {
+                        recorder.add_last_write(host.disk.durable.last_index);
+                    }
+                    ended.push(host.id);
+                }
             }
             for sent in sent.iter().filter(|sent| is_new && sent.from == host.id) {
                 let fate = if sent.is_lost { What::Lost } else { What::Sent };

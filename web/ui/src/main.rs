@@ -57,7 +57,7 @@ use self::live::{Client, Live, Reports, updates};
 use self::logs::Logs;
 use self::logs::entry::Entry;
 use self::map::Map;
-use self::parts::action::Viewing;
+use self::parts::action::{Situation, Viewing};
 use self::parts::highlight::mark_node;
 use self::parts::program::Later;
 use self::parts::{focus, program};
@@ -130,6 +130,7 @@ fn App(client: Client) -> impl IntoView {
     updates::subscribe(cluster, live, reports, move || player.forget_past());
     live::recent::share(client, live);
     provide_context(Viewing(shown.viewing));
+    provide_context(Situation(Memo::new(move |_| live.situation())));
 
     let room = cluster.room().map(|_| room::follow(client));
     let is_offline = move || room.is_some_and(|room| !room.read().is_connected);

@@ -196,6 +196,9 @@ impl Replay {
     pub fn dismiss(self) {
         self.requests.update_value(|count| *count += 1);
         self.end();
+        if !self.player.shown.viewing.get_untracked() {
+            self.player.back_to_now();
+        }
     }
 
     /// Follows a write that this page has just made, to the entry at this index.

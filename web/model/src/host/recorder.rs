@@ -204,6 +204,17 @@ impl Recorder {
         }
     }
 
+    /// Records that the write with which a node ends has stored the entries up to this index.
+    pub fn add_last_write(&mut self, stored: u64) {
+        if let Some(state) = self
+            .state
+            .filter(|state| state.stored < stored && stored <= state.last)
+        {
+            self.busy_ms = None;
+            self.add(What::Stored, Some(NodeState { stored, ..state }));
+        }
+    }
+
     /// Records an event of the node, if it is about a snapshot or the members.
     pub fn add_event(&mut self, event: &Event) {
         let (what, term) = occurrence_of(event);

@@ -24,7 +24,7 @@ use model::reset::Stage;
 use model::settings::Settings;
 use model::simulated::{Moment, ToSimulation};
 use model::speed::{Figures, Load};
-use model::{Event, FaultyLink, NodeStatus, Status, Work};
+use model::{Event, FaultyLink, NodeStatus, State, Status, Work};
 use view_model::history::moment::PRESENT;
 use view_model::history::pace::Pace;
 use view_model::history::{History, events};
@@ -95,6 +95,8 @@ pub struct Live {
     pub history: StoredValue<History>,
     /// Notifies when it has new points, marks or commands.
     pub recorded: Trigger,
+    /// Notifies when a simulated cluster has gone to another moment.
+    pub jumped: Trigger,
     /// Is set after each election: whether this page had seen another leader before.
     pub elected: RwSignal<Option<bool>>,
     /// The first and the last entry whose commands the logs have room for.
@@ -120,6 +122,7 @@ impl Live {
             busy: RwSignal::default(),
             history: StoredValue::default(),
             recorded: Trigger::new(),
+            jumped: Trigger::new(),
             entries_in_view: StoredValue::default(),
             elected: RwSignal::default(),
         };
@@ -134,6 +137,16 @@ impl Live {
         let now_ms = clock::cluster_ms();
         let (status, faults) = (self.status.read_untracked(), self.faults.read_untracked());
         self.history.write_value().record(now_ms, &status, &faults);
+    }
+
+    /// The leader, and how many nodes run and links are faulty.
+    pub fn situation(self) -> (u64, usize, usize) {
+        let status = self.status.read();
+        let running = status
+            .nodes
+            .iter()
+            .filter(|node| node.state == State::Running);
+        (status.leader, running.count(), self.faults.read().len())
     }
 
     fn update_present(self) {

@@ -74,6 +74,7 @@ pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl F
             model::Update::Measured(load, figures) => reports.measured.set(Some((*load, *figures))),
             model::Update::Jumped { keeps_ms, past } => {
                 updates.jump(*keeps_ms, past);
+                live.jumped.notify();
                 on_jump();
             }
             _ => {

@@ -38,6 +38,10 @@ const REASON: &str =
 #[derive(Clone, Copy)]
 pub struct Viewing(pub Memo<bool>);
 
+/// The leader, and how many nodes run and links are faulty. The page provides it as a context.
+#[derive(Clone, Copy)]
+pub struct Situation(pub Memo<(u64, usize, usize)>);
+
 /// How long a passing place shows that an action succeeded.
 const TOLD_FOR: Duration = Duration::from_secs(8);
 
@@ -169,6 +173,13 @@ impl ActionStatus {
         self.tell(self.next(), Outcome::Nothing);
     }
 
+    /// Clears the result of an action that has succeeded.
+    pub fn forget_success(self) {
+        if matches!(*self.outcome.read_untracked(), Outcome::Done(_)) {
+            self.clear();
+        }
+    }
+
     /// The number of the next action. `None` if the place is gone: removing a node removes its
     /// row, and opening another experiment replaces the guide.
     fn next(self) -> Option<u64> {
@@ -207,7 +218,7 @@ impl ActionStatus {
 /// changes.
 #[component]
 pub fn ActionMessage(action: ActionStatus, #[prop(optional)] hook: &'static str) -> impl IntoView {
-    let outcome = action.outcome;
+    let (outcome, situation) = (action.outcome, use_context::<Situation>());
     let class = move || match outcome.get() {
         Outcome::Failed(_) => "told bad",
         _ => "told",
@@ -225,7 +236,11 @@ pub fn ActionMessage(action: ActionStatus, #[prop(optional)] hook: &'static str)
                     view! { {visible_text::sentence(&sentence)} {link} }.into_any()
                 }
                 Outcome::Failed(error) => {
-                    view! { {linked(&error.message)} " " <code translate="no">{error.code.name()}</code> }.into_any()
+                    // These errors describe the cluster as it was then.
+                    let is_diagnosis = matches!(error.code, Code::Timeout | Code::NoLeader | Code::NoQuorum);
+                    let now = move || situation.filter(|_| is_diagnosis).map(|situation| situation.0.get());
+                    let then = untrack(now);
+                    view! { {move || (now() != then).then_some("Earlier: ")} {linked(&error.message)} " " <code translate="no">{error.code.name()}</code> }.into_any()
                 }
             }}
         </p>

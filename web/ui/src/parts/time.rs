@@ -27,6 +27,9 @@ pub fn time_of_day(at_ms: f64) -> String {
                 .map_or(all.clone(), |(_, time)| time.to_owned());
         }
         Times::SinceBeginning => return format!("{:.3} s", at_ms / 1_000.0),
+        Times::Simulated(began_ms) => {
+            return format!("{:.3} s", (at_ms - began_ms as f64) / 1_000.0);
+        }
         Times::Lines => return format!("line {:.0}", (at_ms / 1_000.0).floor()),
     }
     let at = Date::new(&JsValue::from_f64(at_ms));

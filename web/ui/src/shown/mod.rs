@@ -200,6 +200,11 @@ impl Shown {
         }
     }
 
+    /// Makes the caller run again when a simulated cluster has gone to another moment.
+    pub fn track_jumps(self) {
+        self.live.jumped.track();
+    }
+
     /// How fast this tab's calls were answered.
     pub fn pace(self) -> Pace {
         let past = self.past.read().as_ref().map(|past| past.pace);

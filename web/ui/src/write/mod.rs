@@ -139,7 +139,7 @@ pub fn Write(
         replay.dismiss();
         typed.set_value(key.clone());
 
-        action.run(timed(async move {
+        action.run(timed(client, async move {
             let w = cluster
                 .data
                 .put(&key, value.into(), choice.options())
@@ -152,7 +152,7 @@ pub fn Write(
         replay.dismiss();
         let (cluster, key) = (client.cluster(), key.get_untracked());
         let options = choice.options();
-        action.run(timed(async move {
+        action.run(timed(client, async move {
             let found = cluster.data.get(&key, options).await?;
             let how = word(options.consistency);
             let sentence = match found {
@@ -165,7 +165,7 @@ pub fn Write(
     let delete = move |_| {
         replay.dismiss();
         let (cluster, key) = (client.cluster(), key.get_untracked());
-        action.run(timed(async move {
+        action.run(timed(client, async move {
             let w = cluster.data.delete(&key, choice.options()).await?;
             let what = if w.effect {
                 "Deleted"
@@ -176,6 +176,13 @@ pub fn Write(
         }));
     };
 
+    if shown.capabilities.time {
+        // After a jump, the last answer may be from a future that no longer happens.
+        Effect::new(move |_| {
+            shown.track_jumps();
+            action.forget_success();
+        });
+    }
     // Whether the moment that is shown comes before the answer.
     let is_early = Memo::new(move |_| {
         let is_open =
@@ -305,7 +312,7 @@ fn CompareAndSwap(
         replay.dismiss();
         let (cluster, key, value) = (client.cluster(), key.get_untracked(), value.get_untracked());
         let expected = (!absent.get_untracked()).then(|| expected.get_untracked());
-        action.run(timed(async move {
+        action.run(timed(client, async move {
             let w = cluster
                 .data
                 .cas(
@@ -364,10 +371,18 @@ fn quoted(value: &[u8]) -> String {
 }
 
 /// Adds the duration and the full stop.
-async fn timed(call: impl Future<Output = Result<Said, ApiError>>) -> Result<Said, ApiError> {
-    let start = clock::ticking_ms();
+async fn timed(
+    client: Client,
+    call: impl Future<Output = Result<Said, ApiError>>,
+) -> Result<Said, ApiError> {
+    let now_ms = if client.capabilities().time {
+        clock::cluster_ms
+    } else {
+        clock::ticking_ms
+    };
+    let start = now_ms();
     let mut said = call.await?;
-    let took = figures::duration(clock::ticking_ms() - start);
+    let took = figures::duration(now_ms() - start);
     said.sentence += &format!(", {took}.");
     Ok(said)
 }

@@ -20,8 +20,8 @@ const LABELS_FROM: f64 = 22.0;
 const ARROWS_FROM: f64 = 4.0;
 /// How many columns a message takes whose other end wasn't recorded.
 const OPEN_END: f64 = 0.7;
-/// After which part of its way a lost message has its cross.
-const LOST_AT: f64 = 0.65;
+/// How far before its receiver a lost message has its cross, in lanes.
+const LOST_BEFORE: f64 = 0.35;
 /// The room above the first lane and below the last, in pixels.
 const MARGIN: f64 = 12.0;
 
@@ -326,13 +326,16 @@ impl<'a> Painter<'a> {
         let (y0, y1) = (self.y(message.from)?, self.y(message.to)?);
         let at = |part: f64| (x0 + (x1 - x0) * part, y0 + (y1 - y0) * part);
         let length = (x1 - x0).hypot(y1 - y0).max(1.0);
+        let lane = |id| self.lanes.iter().position(|other| *other == id);
+        let lanes = lane(message.from)?.abs_diff(lane(message.to)?).max(1) as f64;
+        let lost_at = 1.0 - LOST_BEFORE / lanes;
         let is_lost = class.starts_with("lost");
         // It may have begun before the view.
         let start = ((NAMES - x0) / (x1 - x0).max(1.0)).clamp(0.0, 1.0);
         let ((a, b), (x, y)) = (
             at(start),
             at(if is_lost {
-                LOST_AT.max(start)
+                lost_at.max(start)
             } else {
                 1.0 - 5.0 / length
             }),
@@ -366,12 +369,9 @@ impl<'a> Painter<'a> {
         let beside = |part: f64| {
             [half + 7.0, -half - 7.0, 0.0].map(|aside| (at(part).0 + aside, at(part).1))
         };
-        let lanes = ((y1 - y0).abs() / (self.view.size.1 / self.lanes.len() as f64))
-            .round()
-            .max(1.0);
         let places = [0.5 / lanes, 1.0 - 0.5 / lanes, 0.5, 0.25, 0.75]
             .into_iter()
-            .filter(|part| !is_lost || *part < LOST_AT)
+            .filter(|part| !is_lost || *part < lost_at)
             .flat_map(beside)
             .collect();
         let rank = match (message.is_heartbeat(), message.agrees) {

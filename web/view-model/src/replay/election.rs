@@ -53,16 +53,25 @@ impl<'a> Election<'a> {
         points.reverse();
         points.push(won);
         let last_term = won.state?.term;
+        // A node that is cut off may campaign for a term that another has won.
+        let is_led = |term: u64, at_ms: f64| {
+            let nodes = history.status_at(at_ms, "").unwrap_or_default().nodes;
+            nodes
+                .iter()
+                .any(|node| node.role == Role::Leader && node.term >= term)
+        };
         let campaign = |(at, point): (usize, &&Point)| {
             let state = point.became(Role::Candidate)?;
             let is_near =
                 won.at_ms - point.at_ms < FAILED_BEFORE_MS && state.term + FAILED_MAX >= last_term;
-            (is_near && state.term <= last_term).then_some(Campaign {
-                node: point.node,
-                term: state.term,
-                at,
-                state,
-            })
+            (is_near && state.term <= last_term && !is_led(state.term, point.at_ms)).then_some(
+                Campaign {
+                    node: point.node,
+                    term: state.term,
+                    at,
+                    state,
+                },
+            )
         };
         let campaigns = points.iter().enumerate().filter_map(campaign).collect();
         let nodes = history.status_at(won.at_ms, "")?.nodes;

@@ -312,3 +312,15 @@ fn a_replaced_entry_has_its_new_term_at_once() {
         [None, Some(2), Some(3)]
     );
 }
+
+#[test]
+fn a_term_that_has_a_leader_is_not_said_to_have_none() {
+    let mut script = Script::new();
+    script.campaign(3, 2);
+    script.elect(3);
+    assert!(
+        !words(&election::scenes(&script.history))
+            .concat()
+            .contains("Term 2")
+    );
+}

@@ -9,6 +9,8 @@ pub enum Times {
     OfDayExactly,
     /// They begin when a program begins.
     SinceBeginning,
+    /// Seconds of simulated time, which began at this Unix millisecond.
+    Simulated(u64),
     /// The program has written none, so its lines stand for them: each for a second.
     Lines,
 }

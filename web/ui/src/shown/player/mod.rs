@@ -48,6 +48,15 @@ impl Player {
             reading,
         };
         client.cluster().runs.set_recorder(Rc::new(player));
+        if shown.capabilities.time {
+            Effect::new(move |_| {
+                let has_begun = shown.live.virtual_time.with(|_| true);
+                let unix_zero_ms = client.cluster().time.virtual_ms(0.0);
+                if let Some(ms) = unix_zero_ms.filter(|_| has_begun && !shown.viewing.get()) {
+                    write_times_as(Times::Simulated(-ms as u64));
+                }
+            });
+        }
         player
     }
 
