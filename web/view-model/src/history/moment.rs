@@ -170,6 +170,8 @@ fn combine(sampled: &NodeStatus, known: &Known) -> NodeStatus {
     node.state = match (known.ending, sampled.state) {
         (Some(_), State::Failed) => State::Failed,
         (Some(_), _) => State::Stopped,
+        // A tab may freeze after points that are newer than its last status.
+        (None, state) if sampled.problem_code == Some(model::Code::TabAsleep) => state,
         (None, state) if is_current && (state != State::Stopped || known.is_gap) => state,
         (None, _) => known.state.map_or(sampled.state, |(_, state)| state.state),
     };
