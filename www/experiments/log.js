@@ -58,7 +58,7 @@ export const aWrite = {
         }, STEPS_MS);
         lab.steps = await orBack(complete, 0, "Not all nodes can tell when they stored that write.");
         // All clocks are on one machine, and are accurate to about a millisecond.
-        lab.stored = lab.steps.filter(({ step, atMs }) => step === "persisted" && atMs <= lab.committed + 1).length;
+        lab.stored = lab.steps.filter(({ step, atMs }) => step === "persisted" && atMs <= lab.committed).length;
         const stored = `${lab.stored} of ${lab.size} nodes had stored it`;
         return `No. A majority is enough: when the leader committed it, after ${since(lab, lab.committed)}, ${stored}.`;
       },

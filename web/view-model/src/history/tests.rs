@@ -124,3 +124,14 @@ fn memory_is_bounded_and_changes_stay_longest() {
     }
     assert!(history.first_ms() > Some(4e6));
 }
+
+#[test]
+fn a_tab_that_freezes_after_its_last_points_is_shown_as_frozen() {
+    let mut script = crate::replay::tests::Script::new();
+    script.write(5);
+    let mut status = led(1, 2);
+    status.nodes[0].state = State::Paused;
+    status.nodes[0].problem_code = Some(model::Code::TabAsleep);
+    let present = script.history.fold(status, moment::PRESENT);
+    assert_eq!((present.leader, present.nodes[0].state), (0, State::Paused));
+}

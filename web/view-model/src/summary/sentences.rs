@@ -25,12 +25,13 @@ impl Facts<'_> {
         }
         let asleep: Vec<_> = self.voters.iter().filter(|n| is_asleep(n)).collect();
         if let [first, others @ ..] = &asleep[..] {
-            text += match others
+            text += if others
                 .iter()
                 .all(|n| !n.tab.is_empty() && n.tab == first.tab)
             {
-                true => " Writes wait until that tab is shown.",
-                false => " Writes wait until those tabs are shown.",
+                " Writes wait until that tab is shown."
+            } else {
+                " Writes wait until those tabs are shown."
             };
             return Summary::new(Badge::NoQuorum, text);
         }

@@ -22,9 +22,12 @@ pub fn isolated(text: &str) -> String {
 
 #[inline(never)]
 fn isolate_fields(text: &str) -> String {
-    let signed = text.chars().map(|c| match is_override(c) {
-        true => invisible::plain(&c.to_string()),
-        false => c.to_string(),
+    let signed = text.chars().map(|c| {
+        if is_override(c) {
+            invisible::plain(&c.to_string())
+        } else {
+            c.to_string()
+        }
     });
     let signed: String = signed.collect();
     signed
@@ -40,14 +43,16 @@ fn isolate_field(field: &str) -> String {
         return field.to_owned();
     };
     let has_english = |text: &str| text.contains(|c: char| c.is_ascii_alphabetic());
-    let start = match has_english(&field[..first]) {
-        true => field[..first].trim_end_matches(char::is_alphanumeric).len(),
-        false => field.len() - field.trim_start().len(),
+    let start = if has_english(&field[..first]) {
+        field[..first].trim_end_matches(char::is_alphanumeric).len()
+    } else {
+        field.len() - field.trim_start().len()
     };
     let is_in_word = |c: char| c.is_alphanumeric() || is_right_to_left(c);
-    let end = match has_english(&field[last..]) {
-        true => field.len() - field[last..].trim_start_matches(is_in_word).len(),
-        false => field.trim_end_matches(SEPARATORS).trim_end().len(),
+    let end = if has_english(&field[last..]) {
+        field.len() - field[last..].trim_start_matches(is_in_word).len()
+    } else {
+        field.trim_end_matches(SEPARATORS).trim_end().len()
     };
     format!(
         "{}\u{2068}{}\u{2069}{}",
