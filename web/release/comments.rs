@@ -1,11 +1,14 @@
-//! Leaves comments and indentation out of the experiments and the styles, which every first visit downloads.
+//! Leaves comments and indentation out of scripts and styles that every first visit downloads.
 
 use std::fs;
 use std::path::Path;
 
 use anyhow::Result;
 
-pub fn strip_experiments(folder: &Path) -> Result<()> {
+/// Scripts with a digest in their name stay as they are, because caches may have them under that name.
+pub fn strip_scripts(folder: &Path) -> Result<()> {
+    let worker = folder.join("worker.js");
+    fs::write(&worker, stripped(&fs::read_to_string(&worker)?))?;
     for entry in fs::read_dir(folder.join("experiments"))? {
         let path = entry?.path();
         if path.extension().is_some_and(|ending| ending == "js") {
@@ -17,7 +20,7 @@ pub fn strip_experiments(folder: &Path) -> Result<()> {
 
 /// Without indentation and the comments that begin a line. Lines keep their numbers, for stack traces. The source must
 /// have no string of several lines.
-pub(crate) fn stripped(source: &str) -> String {
+pub fn stripped(source: &str) -> String {
     let (mut kept, mut is_in_comment) = (String::new(), false);
     for line in source.lines().map(str::trim_start) {
         if is_in_comment || line.starts_with("/*") {

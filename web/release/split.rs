@@ -129,6 +129,7 @@ async fn split(program: &Program, page: &str) -> Result<()> {
     let [first, rest] = [fs::read(first)?, fs::read(rest)?];
     let imports = format!("{IMPORTS}        \"rest\": placeholders,\n");
     let script = program.script_with(IMPORTS, &imports, include_str!("rest.js"))?;
+    let script = tabraft_release::stripped(&script);
 
     // A name with a digest identifies the content of all three files.
     let mut digest = DefaultHasher::new();
