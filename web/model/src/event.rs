@@ -157,7 +157,7 @@ impl Occurrence {
     }
 
     /// The event's kind in the console API.
-    pub fn kind(&self) -> &'static str {
+    fn kind(&self) -> &'static str {
         match self {
             Self::Role { .. } | Self::SteppedDown { .. } => "role",
             Self::SnapshotTaken { .. } | Self::SnapshotInstalled { .. } => "snapshot",

@@ -128,7 +128,7 @@ fn App(client: Client) -> impl IntoView {
     let guide = GuideState::default();
     guide.experiment.set(cluster.page.settings().experiment);
     updates::subscribe(cluster, live, reports, move || player.forget_past());
-    live::recent::share(client, live);
+    live::recent::share(client, live, draws_all);
     provide_context(Viewing(shown.viewing));
     provide_context(Situation(Memo::new(move |_| live.situation())));
 

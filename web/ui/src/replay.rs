@@ -101,9 +101,14 @@ impl Replay {
             }
         });
         Effect::new(move |_| {
-            // A menu acts on the present, so people must see that before they choose.
-            if guide.asks.get() || selected.get().is_some() {
+            if guide.asks.get() {
                 replay.end();
+            }
+        });
+        Effect::new(move |_| {
+            // A menu acts on the present, so people must see that before they choose.
+            if selected.get().is_some() {
+                replay.show_present();
             }
         });
         // What changes now is what people want to see.
@@ -195,6 +200,10 @@ impl Replay {
     /// by itself any more.
     pub fn dismiss(self) {
         self.requests.update_value(|count| *count += 1);
+        self.show_present();
+    }
+
+    fn show_present(self) {
         self.end();
         if !self.player.shown.viewing.get_untracked() {
             self.player.back_to_now();

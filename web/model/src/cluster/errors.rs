@@ -160,7 +160,7 @@ fn request_error(error: Error) -> ApiError {
         ),
         Error::NoLeader => (
             Code::NoLeader,
-            "No node could be asked in time: none is running, or none knows a leader. Nothing was sent.",
+            "No node could be asked in time: none is running, or none knows a leader. The request had no effect.",
         ),
         Error::SessionExpired => (
             Code::SessionExpired,

@@ -11,7 +11,7 @@ use tabraft::wire::{Address, Body};
 use super::entry;
 use crate::message::Message;
 use crate::point::{Ending, NodeState, Point, What};
-use crate::report::{occurrence_of, role_of, status_of};
+use crate::report::{role_of, status_of};
 use crate::turn::{AsOf, Cause, Stamp, Turn};
 use crate::{NodeStatus, State};
 
@@ -217,10 +217,20 @@ impl Recorder {
 
     /// Records an event of the node, if it is about a snapshot or the members.
     pub fn add_event(&mut self, event: &Event) {
-        let (what, term) = occurrence_of(event);
-        if ["snapshot", "conf"].contains(&what.kind()) {
-            self.add(What::Note(what.sentence(self.node, term)), None);
-        }
+        let (does, index) = match *event {
+            Event::SnapshotTaken { index, .. } => ("takes a snapshot", index),
+            Event::SnapshotInstalled { index } => ("installs the leader's snapshot", index),
+            Event::MembershipChanged { index, .. } => ("applies the change of members", index),
+            Event::Removed { index } => ("learns of its removal", index),
+            Event::Changed { .. }
+            | Event::Salvaged { .. }
+            | Event::NotSalvaged { .. }
+            | Event::SteppedDown { .. } => return,
+        };
+        self.add(
+            What::Note(format!("Node {} {does} at index {index}.", self.node)),
+            None,
+        );
     }
 
     /// Records that this node has noticed the end of another. What it does next comes after that.

@@ -6,15 +6,13 @@ use leptos::prelude::*;
 use wasm_bindgen_futures::spawn_local;
 
 use super::{Client, Live};
-use crate::parts::program::whole;
 use client::control::recent::RecentRecord;
 use view_model::history::events;
 use view_model::run::recent;
 
 /// Begins when the page's whole program is there, so that the first picture doesn't wait for it.
 /// The devices of a room don't take part, because each would send its record to all that join.
-pub fn share(client: Client, live: Live) {
-    let is_whole = whole();
+pub fn share(client: Client, live: Live, is_whole: RwSignal<bool>) {
     Effect::new(move |has_begun: Option<bool>| {
         if has_begun != Some(true) && is_whole.get() && client.capabilities().disks {
             spawn_local(async move {

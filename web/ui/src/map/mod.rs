@@ -54,7 +54,7 @@ pub fn Map(
     let size = size_of(stage);
     let note = Memo::new(move |_| {
         (shown.capabilities.disks && !shown.is_past())
-            .then(|| shown.status(own_tab))
+            .then(|| shown.faults(|links| shown.status(|status| own_tab(status, links))))
             .flatten()
     });
     // The geometry depends only on the membership and the size. Everything else updates by itself.

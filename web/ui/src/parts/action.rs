@@ -240,7 +240,7 @@ pub fn ActionMessage(action: ActionStatus, #[prop(optional)] hook: &'static str)
                     let is_diagnosis = matches!(error.code, Code::Timeout | Code::NoLeader | Code::NoQuorum);
                     let now = move || situation.filter(|_| is_diagnosis).map(|situation| situation.0.get());
                     let then = untrack(now);
-                    view! { {move || (now() != then).then_some("Earlier: ")} {linked(&error.message)} " " <code translate="no">{error.code.name()}</code> }.into_any()
+                    view! { {move || (now() != then).then_some("When you tried: ")} {linked(&error.message)} " " <code translate="no">{error.code.name()}</code> }.into_any()
                 }
             }}
         </p>

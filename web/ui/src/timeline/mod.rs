@@ -117,6 +117,8 @@ impl View {
             };
             let gone_on =
                 clock::cluster_ms() - span.to_ms >= least_ms.max(span.length_ms() * PIXEL);
+            // Simulated time may stand still, or go back.
+            let gone_on = gone_on || player.shown.capabilities.time && has_news.get_value();
             // Until a node is drawn, the panel doesn't have its final height.
             let no_node = picture.with_untracked(|p| p.rows.len() < 2);
             if !stands && (no_node || (gone_on && !document().hidden())) {

@@ -231,7 +231,7 @@ pub fn Write(
                 // The result contains keys and values.
                 <div class="answer" translate="no" class:early=is_early>
 
-                    <p class="waits" hidden=move || !is_early.get()>"Not committed yet at this moment."</p>
+                    <p class="waits" hidden=move || !is_early.get()>{move || format!("Entry {} isn't committed yet at this moment.", action.entry().unwrap_or(0))}</p>
                     <ActionMessage action hook="result" />
                     {client.capabilities().logs.then(|| view! {
                         <button class="quiet" type="button" data-testid="steps-open" hidden=move || action.entry().is_none()

@@ -136,5 +136,12 @@ fn fits(point: &Point, used: &[&Point], has_labels: bool) -> bool {
     let arrives_too_early = point
         .message()
         .is_some_and(|it| it.to == point.node && has(it.from).is_some());
-    !arrives_too_early && has(point.node).is_none_or(|before| is_reaction(before))
+    // A follower may learn of a commit from a heartbeat that isn't drawn.
+    let commits_too_early = matches!(point.what, What::Committed { .. })
+        && point
+            .state
+            .is_some_and(|state| state.leader != point.node && has(state.leader).is_some());
+    !arrives_too_early
+        && !commits_too_early
+        && has(point.node).is_none_or(|before| is_reaction(before))
 }

@@ -475,7 +475,7 @@ impl<'a> Painter<'a> {
             }
             What::Note(_) | What::Links(_) if point.node == CLIENT => {
                 let text = words::sentence(point);
-                label = Some((6, model::message::shortened(text.trim_end_matches('.'), 28)));
+                label = Some((1, model::message::shortened(text.trim_end_matches('.'), 28)));
                 (
                     format!(
                         "<path class=\"note\" d=\"M{x:.1} 0V{:.0}\"/>",
@@ -510,13 +510,22 @@ impl<'a> Painter<'a> {
             let places = places
                 .chain([(x + half + 8.0, y), (x - half - 8.0, y)])
                 .collect();
-            self.labels.push(Label {
-                rank,
-                text,
-                class: format!("strong {class}{emphasis}"),
-                is_of_arrow: false,
-                places,
-            });
+            // Of two changes of the links, the later one still holds. So it chooses first.
+            let place = if point.node == CLIENT {
+                0
+            } else {
+                self.labels.len()
+            };
+            self.labels.insert(
+                place,
+                Label {
+                    rank,
+                    text,
+                    class: format!("strong {class}{emphasis}"),
+                    is_of_arrow: false,
+                    places,
+                },
+            );
         }
     }
 

@@ -95,7 +95,7 @@ pub fn label(point: &Point, entry: Option<(u64, u64)>) -> Option<(u8, String)> {
                 ..
             },
             None,
-        ) => (0, format!("replaces {first}")),
+        ) => (0, format!("replaces from {first}")),
         (What::Appended { .. }, Some(entry)) => {
             (if leads { 1 } else { 2 }, format!("adds {entry}"))
         }

@@ -2,11 +2,11 @@
 
 use crate::text::node_names::nodes;
 use model::simulated::PLACE;
+use model::{FaultyLink, Role, Status};
 use model::{NodeStatus, State};
-use model::{Role, Status};
 
 /// What this tab is and what closing it will do, if it runs some of the nodes, but not all.
-pub fn own_tab(status: &Status) -> Option<String> {
+pub fn own_tab(status: &Status, links: &[FaultyLink]) -> Option<String> {
     let running = || {
         status
             .nodes
@@ -20,6 +20,9 @@ pub fn own_tab(status: &Status) -> Option<String> {
         .count() as u64;
     let then = match (left >= status.quorum, own.contains(&status.leader)) {
         (false, _) => "no majority is left",
+        _ if links.iter().any(|link| link.fault.is_cut()) => {
+            "the others go on only if a majority is connected"
+        }
         (true, true) => "the others elect a new leader",
         (true, false) => "the others go on",
     };

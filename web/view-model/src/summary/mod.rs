@@ -116,7 +116,22 @@ pub struct Faults<'a> {
 
 /// Describes the state of the cluster.
 pub fn sentence(status: &Status, faults: &Faults<'_>) -> Summary {
-    let mut summary = state_of(status, faults);
+    // The map has no links to a node that has left, and the cluster doesn't need them.
+    let is_member = |id: u64| {
+        status
+            .nodes
+            .iter()
+            .any(|node| node.id == id && (node.member || node.is_hosted()))
+    };
+    let mut links = faults.links.to_vec();
+    links.retain(|link| is_member(link.from) && is_member(link.to));
+    let mut summary = state_of(
+        status,
+        &Faults {
+            links: &links,
+            ..*faults
+        },
+    );
     // No button brings back a device that is away.
     let can_start = |node: &&NodeStatus| {
         node.state != State::Running && node.problem_code != Some(Code::Unreachable)

@@ -41,6 +41,9 @@ impl Facts<'_> {
             (_, 1) => " Writes wait until one more node starts.".to_owned(),
             (_, more) => format!(" Writes wait until {more} more nodes start."),
         };
+        if self.faults.iter().any(|link| link.fault.is_cut()) {
+            text += " Links are cut, too.";
+        }
         Summary::new(Badge::NoQuorum, text).with_help(help)
     }
 

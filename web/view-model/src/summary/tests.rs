@@ -395,6 +395,13 @@ fn a_removed_node_is_named_until_it_is_wiped() {
     let text = "Node 2 leads in term 5. Node 4 was removed.";
     check(&status, &[], Badge::Healthy, text, None);
     assert!(summary(&status, &[]).hint.starts_with("wipe node 4"));
+    check(
+        &status,
+        &[crate::history::tests::cut(2, 4)],
+        Badge::Healthy,
+        text,
+        None,
+    );
 }
 
 #[test]

@@ -7,10 +7,12 @@ use leptos::prelude::*;
 use super::KeySource;
 use crate::parts::time::time_of_day;
 use model::ApiError;
+use model::point::{Point, What};
 use view_model::history::readings::{Pair, ROWS_MAX, Then};
 use view_model::keys::compare::{Marked, Stands};
 use view_model::keys::recent::{by_changes, by_log};
 use view_model::keys::{past_remark, sentences};
+use view_model::replay::WriteProgress;
 
 impl KeySource {
     /// Calls `read` with what is known about a moment of the past, and its time. `None` for the
@@ -18,9 +20,17 @@ impl KeySource {
     fn with_past<T>(self, read: impl FnOnce(Then<'_>, f64) -> T) -> Option<T> {
         // The keys of a scene are read only after its write.
         let write = self.shown.scene().and_then(|scene| scene.write);
+        let until_next_entry = |write: WriteProgress| {
+            let is_next = |point: &&Point| matches!(point.what, What::Appended { first, .. } if first > write.index);
+            let from_ms = self.shown.past_ms().unwrap_or(0.0);
+            let next_ms = self
+                .shown
+                .history(|history| Some(history.points.after(from_ms).find(is_next)?.at_ms));
+            next_ms.unwrap_or_else(browser::clock::cluster_ms)
+        };
         let scene_ms = write
-            .filter(|it| it.is_committed)
-            .map(|_| browser::clock::cluster_ms());
+            .filter(|write| write.is_committed)
+            .map(until_next_entry);
         let at_ms = scene_ms.or_else(|| self.shown.past_ms())?;
         Some(
             self.shown
