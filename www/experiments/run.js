@@ -99,10 +99,9 @@ export const run = async (experiment, how, report, guidance, turn) => {
     await advance({ hasBegun: false, isPaused: how.paced && !step.goesOn, notice: "" });
     // In slow motion, the picture stays while a person reads about it.
     const holdsTime = how.paced && step.page && experiment.speed !== undefined && isSimulated();
-    if (holdsTime) await tabraft.time({ plays: false });
     try {
       tell(n, "done", seen, why);
-      await pauseIfDue();
+      await Promise.all([pauseIfDue(), holdsTime && tabraft.time({ plays: false })]);
     } finally {
       if (holdsTime) await tabraft.time({ plays: true });
     }

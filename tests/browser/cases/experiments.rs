@@ -75,6 +75,8 @@ async fn step_by_step(tab: &Tab, it: &Listed, problems: &mut Vec<String>) -> Res
                 const free = (id) => button(id) && button(id).ariaDisabled !== 'true';
                 const text = document.querySelector('.lesson .page').innerText;
                 if (text.includes('The page is doing it.')) return ['', text];
+                // The page may stop simulated time for a moment, and then offers to start it.
+                if (text.includes('Time has stopped.') && !free('next-it')) return ['', text];
                 return [['let-me', 'next-experiment', 'next-it', 'help-it'].find(free) ?? '', text]";
             let (waits, text): (String, String) = tab.query(look).await?;
             let is_same = text == before || waits == "help-it" && waits == pressed;

@@ -214,7 +214,7 @@ async fn look_alikes(tab: &Tab) -> Result<()> {
     tab.focus("prefix").await?;
     // Each key as it is copied, then the row's cells as they are displayed.
     let look = "
-        const shown = (it) => [...it.childNodes].map((n) => n.dataset?.sign ?? n.data ?? '').join('');
+        const shown = (it) => [...(it.querySelector('bdi') ?? it).childNodes].map((n) => n.dataset?.sign ?? n.data ?? '').join('');
         return args.map((key) => {
             const row = document.querySelector(`[data-key='${key}']`);
             if (!row) return [];
