@@ -238,6 +238,20 @@ pub async fn stopped_is_not_revived(case: &Case) -> Result<()> {
             .await?;
         client.healthy(2).await?;
     }
+    // A tab that is opened for a stopped node undoes the stop, too.
+    client.call("stop", json!([follower])).await?;
+    client.sees_state(follower, "stopped").await?;
+    case.open("main", &format!("&nodes=2&host={follower}"))
+        .await?;
+    client.healthy(2).await?;
+    let epoch = client.status().await?.node(follower)?.epoch;
+    client.call("crash", json!([follower])).await?;
+    client
+        .sees("it to be revived", |status| {
+            Ok(status.node(follower)?.epoch > epoch)
+        })
+        .await?;
+    client.healthy(2).await?;
     client.put("after", "1").await?;
     client.agreement(2).await?;
     let value = client.get("before").await?.context("the key was lost")?;

@@ -112,7 +112,7 @@ impl Nodes {
         }
     }
 
-    async fn set_stopped(&self, node: u64, stopped: bool) -> Result<(), ApiError> {
+    pub(crate) async fn set_stopped(&self, node: u64, stopped: bool) -> Result<(), ApiError> {
         let peers = self.peers;
         let is_new = peers.state().record.stopped.contains(&node) != stopped;
         if is_new {

@@ -4,8 +4,7 @@ use futures_util::future::join_all;
 use gloo_timers::future::TimeoutFuture;
 use wasm_bindgen_futures::spawn_local;
 
-use crate::control::local::LocalNodes;
-use crate::control::peers::Peers;
+use crate::control::Control;
 use crate::page::reload;
 use crate::workers::Phase;
 use browser::clock::{wall_ms, within};
@@ -20,19 +19,16 @@ const RELOAD_MS: f64 = 2_000.0;
 /// How long other tabs wait while one decides what to host, in milliseconds.
 const DECISION_MS: u32 = 10_000;
 
-pub async fn decide(
-    peers: &'static Peers,
-    local: &'static LocalNodes,
-    record: &ClusterRecord,
-) -> Result<(), ApiError> {
+pub async fn decide(control: &'static Control, record: &ClusterRecord) -> Result<(), ApiError> {
+    let peers = control.peers;
     let ids = match peers.page.settings().host {
         Hosting::None => Vec::new(),
         Hosting::Nodes(ids) => ids,
-        Hosting::Auto => return host_automatically(peers, local, record.to_run()).await,
+        Hosting::Auto => return host_automatically(control, record.to_run()).await,
     };
     for id in ids {
         if record.members.contains(&id) {
-            take_over(peers, local, id, true);
+            take_over(control, id, true);
         } else if record.removed.contains(&id) {
             peers.page.notices.add(format!(
                 "The address says host={id}. {}",
@@ -49,11 +45,8 @@ pub async fn decide(
 
 /// Hosts all `members` if no tab hosts any. Otherwise, a reloaded tab takes back the nodes that it
 /// hosted before. One tab at a time decides.
-async fn host_automatically(
-    peers: &'static Peers,
-    local: &'static LocalNodes,
-    members: Vec<u64>,
-) -> Result<(), ApiError> {
+async fn host_automatically(control: &'static Control, members: Vec<u64>) -> Result<(), ApiError> {
+    let (peers, local) = (control.peers, control.local);
     if members.is_empty() {
         let sentence =
             "You had stopped all nodes, so none was started. Start the ones that you need.";
@@ -96,7 +89,7 @@ async fn host_automatically(
         TimeoutFuture::new(20).await;
     };
     for id in before.hosted.iter().copied().filter(is_in_other_tab) {
-        take_over(peers, local, id, false);
+        take_over(control, id, false);
     }
     join_all(ids.iter().map(|id| local.try_start(*id, false))).await;
     if ids.len() == members.len() {
@@ -106,12 +99,19 @@ async fn host_automatically(
 }
 
 /// Hosts a node here as soon as its lock is free, and asks its current host to hand it over.
-fn take_over(peers: &'static Peers, local: &'static LocalNodes, id: u64, pinned: bool) {
+fn take_over(control: &'static Control, id: u64, pinned: bool) {
+    let (peers, local) = (control.peers, control.local);
+    let was_stopped = peers.state().record.stopped.contains(&id);
     spawn_local(async move {
         let start = async {
             let mut assignment = local.assignment(id)?;
             assignment.wait = true;
-            local.workers.start(assignment, pinned).await
+            local.workers.start(assignment, pinned).await?;
+            // Otherwise it would not be revived after a crash.
+            if was_stopped {
+                control.nodes.set_stopped(id, false).await?;
+            }
+            Ok::<(), ApiError>(())
         };
         if let Err(error) = start.await {
             local.show_start_error(id, &error);

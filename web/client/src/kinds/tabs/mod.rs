@@ -110,7 +110,7 @@ impl TabCluster {
         control.watch_locks();
         peers.follow_nodes();
         peers.query_locks().await;
-        hosting::decide(peers, control.local, &record).await
+        hosting::decide(control, &record).await
     }
 
     /// The similar cluster has the same settings and number of voters, but no data. It has a name
