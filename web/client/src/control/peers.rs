@@ -178,7 +178,8 @@ impl Peers {
                 // An answer names no turn, and doesn't say what is stored.
                 let last = self.state().node(report.id);
                 status.as_of = last.as_of;
-                status.as_of.unstored += status.last_index.saturating_sub(last.last_index);
+                let appended = status.last_index.saturating_sub(last.last_index);
+                status.as_of.unstored = last.as_of.unstored.saturating_add(appended);
                 self.on_status(tab, status);
             }
         }

@@ -175,6 +175,7 @@ impl Recorder {
                 members.voters != known.voters || members.learners != known.learners
             };
             (known.first_index, known.snapshot_index) != (node.log().first(), node.snapshot().0)
+                || known.terms.is_empty() && node.log().first() <= node.log().last()
                 || has_applied && has_other_members()
         })
     }

@@ -8,6 +8,9 @@ use model::point::{Ending, NodeState, Point, What};
 use model::turn::Turn;
 use model::{FaultyLink, NodeStatus};
 
+/// The most nodes that get a lane. Files and other tabs may name any number of them.
+pub const NODES_MAX: usize = 1_024;
+
 /// What the points up to a moment say about a node.
 #[derive(Clone, Debug, Default)]
 pub struct Known {
@@ -36,7 +39,7 @@ impl Lanes {
             What::Links(links) => self.links.push_back((point.at_ms, links[..].into())),
             What::Gap if point.node == CLIENT => {
                 for lane in self.nodes.values_mut() {
-                    let Some(mut known) = lane.back().cloned() else {
+                    let Some(mut known) = lane.back().filter(|known| !known.is_gap).cloned() else {
                         continue;
                     };
                     known.position.stamp = known.position.stamp.max(point.turn.stamp);
@@ -51,6 +54,9 @@ impl Lanes {
     }
 
     fn apply_to_node(&mut self, point: &Point) {
+        if self.nodes.len() >= NODES_MAX && !self.nodes.contains_key(&point.node) {
+            return;
+        }
         let lane = self.nodes.entry(point.node).or_default();
         let is_wiped = point.what == What::Wiped;
         let before = lane

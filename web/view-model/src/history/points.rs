@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use super::lanes::Lanes;
+use super::lanes::{Lanes, NODES_MAX};
 use model::NodeStatus;
 use model::message::{CLIENT, Message, MessageKind};
 use model::point::{APART_MS, Ending, NodeState, Point, What};
@@ -177,6 +177,9 @@ struct Queues(BTreeMap<u64, VecDeque<Point>>);
 
 impl Queues {
     fn insert(&mut self, point: Point) {
+        if self.0.len() >= NODES_MAX && !self.0.contains_key(&point.node) {
+            return;
+        }
         let queue = self.0.entry(point.node).or_default();
         let place = queue.partition_point(|other| other.position() <= point.position());
         // Several have noticed the same end.

@@ -135,3 +135,14 @@ fn a_tab_that_freezes_after_its_last_points_is_shown_as_frozen() {
     let present = script.history.fold(status, moment::PRESENT);
     assert_eq!((present.leader, present.nodes[0].state), (0, State::Paused));
 }
+
+#[test]
+fn lanes_are_bounded_whatever_the_points_name() {
+    let mut points = Points::default();
+    for node in 1..=2 * lanes::NODES_MAX as u64 {
+        points.push(Point::new(1.0, node, 1, What::Wiped));
+        points.push(Point::new(1.0, model::message::CLIENT, 0, What::Gap));
+    }
+    assert_eq!(points.lanes.ids().count(), lanes::NODES_MAX);
+    assert_eq!(points.lanes.after(1, 0.0).count(), 2);
+}

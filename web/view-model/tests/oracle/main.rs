@@ -53,6 +53,11 @@ fn check(seed: u64) -> Result<(), String> {
 }
 
 #[test]
+fn entries_that_arrive_while_a_snapshot_is_stored_have_their_terms() {
+    assert_eq!(check(7_675), Ok(()));
+}
+
+#[test]
 fn the_views_say_only_what_happened() {
     let number = |name| {
         env::var(name)
