@@ -80,7 +80,10 @@ async fn step_by_step(tab: &Tab, it: &Listed, problems: &mut Vec<String>) -> Res
                 return [['let-me', 'next-experiment', 'next-it', 'help-it'].find(free) ?? '', text]";
             let (waits, text): (String, String) = tab.query(look).await?;
             let is_same = text == before || waits == "help-it" && waits == pressed;
-            ensure!(!waits.is_empty() && !is_same, "it is busy");
+            ensure!(
+                !waits.is_empty() && !is_same,
+                "after `{pressed}` it offers `{waits}`, and says {text:?}"
+            );
             Ok((waits, text))
         })
         .await?;
