@@ -34,10 +34,11 @@ export class Attempt {
 
   /** Returns what was seen. Throws `Astray` if this step or an earlier one must be taken again. */
   async take() {
-    const { lab, guidance, progress } = this.#run;
+    const { lab, how, guidance, progress } = this.#run;
     const step = this.#step;
     guidance.wantsNext = false;
-    this.#say("");
+    // Without words, the guide offers Show me. It must not do that before the needs are met.
+    this.#say(how.paced && step.page && step.needs ? "The page looks at the cluster." : "");
     guards.set(lab, async (/** @type {Tabraft.Status} */ status) => {
       const lack = await this.#lack(status);
       if (lack && !lack.passes) throw new Astray(lack.back === undefined ? "The step was interrupted." : lack.words, lack.back);

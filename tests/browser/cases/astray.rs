@@ -281,3 +281,20 @@ async fn undone(tab: &Tab, before: &Value) -> Result<()> {
     .await?;
     tab.agreement(3).await.map(drop)
 }
+
+/// The page offers to take its step only when it can. A press on a button that is withdrawn again would be lost.
+pub async fn step_is_not_offered_early(case: &Case) -> Result<()> {
+    let tab = case.open("main", "&engine=sim&nodes=3").await?;
+    let leader = tab.healthy(3).await?;
+    let run = "await tabraft.time({ plays: false });
+        await tabraft.crash(args);
+        await tabraft.start(args);
+        const told = [];
+        return new Promise((done, failed) => {
+            const tell = (_step, _state, words) => told.push(words) && words.includes('on a leader') && done(told);
+            tabraftExperiments.run('split-vote', false, tell, true).catch(failed);
+        })";
+    let told: Vec<String> = tab.eval(run, json!(leader)).await?;
+    ensure!(!told.contains(&String::new()), "{told:?}");
+    Ok(())
+}

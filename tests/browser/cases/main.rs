@@ -156,6 +156,7 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, astray::wrong_tab_closed),
     entry!(CHROMIUM, astray::first_button_on_a_phone),
     entry!(CHROMIUM, astray::another_experiment),
+    entry!(CHROMIUM, astray::step_is_not_offered_early),
     entry!(CHROMIUM of BOTH, astray::experiment_cut_short),
     entry!(CHROMIUM, experiments::experiments_of_ones_own),
     entry!(CHROMIUM, losses::torn_browser_log),
