@@ -60,6 +60,10 @@ pub async fn room_lesson(case: &Case) -> Result<()> {
         teacher.call("transferLeader", json!([4])).await?;
         phone.put("mine", "1").await?;
         lock(&phone, true).await?;
+        // The map shows it although nobody has asked for the status.
+        teacher
+            .until("!/leader|follower/.test(the('map-role-4').textContent)")
+            .await?;
         teacher.leader_other_than(&[4]).await?;
         teacher
             .sees("why", |it| {

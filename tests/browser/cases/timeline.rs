@@ -124,15 +124,8 @@ pub async fn look_back(case: &Case) -> Result<()> {
     })
     .await?;
 
-    // An action affects the present. The result is visible after the return to the present.
+    // An action affects the present, so the page returns there.
     tab.press(&format!("start-{old}")).await?;
-    tab.healthy(3).await?;
-    let sentence = tab.text("sentence").await?;
-    ensure!(
-        sentence.contains(&then),
-        "the page left the past: {sentence}"
-    );
-    tab.press("live").await?;
     let now = tab.healthy(3).await?;
     let words = format!("Node {now} leads in term");
     let sentence = tab.says("sentence", &words).await?;

@@ -222,7 +222,7 @@ fn failed(error: &JsValue) -> ApiError {
     match name.and_then(|name| name.as_string()).as_deref() {
         Some("Stopped") => ApiError::new(
             Code::Stopped,
-            "Ended. Faults and settings were undone. Keys and members stay as they are.",
+            "Ended. The experiment's faults and settings were undone. Keys and members stay as they are.",
         ),
         Some("Moved") => ApiError::new(Code::Stopped, message),
         _ => ApiError::new(Code::Experiment, message),

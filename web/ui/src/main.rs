@@ -129,7 +129,11 @@ fn App(client: Client) -> impl IntoView {
     guide.experiment.set(cluster.page.settings().experiment);
     updates::subscribe(cluster, live, reports, move || player.forget_past());
     live::recent::share(client, live, draws_all);
-    provide_context(Viewing(shown.viewing));
+    provide_context(Viewing {
+        is_saved_run: shown.viewing,
+        is_past: Memo::new(move |_| shown.is_past()),
+        show_present: Callback::new(move |()| player.back_to_now()),
+    });
     provide_context(Situation(Memo::new(move |_| live.situation())));
 
     let room = cluster.room().map(|_| room::follow(client));

@@ -59,7 +59,7 @@ impl ClusterState {
             };
             let remedy = match count(State::Paused) {
                 0 => "Start",
-                1 => "1 is paused. Resume it, or start",
+                1 => "Resume the paused node, or start",
                 _ => "Others are paused. Resume or start",
             };
             match needed - running {

@@ -56,10 +56,11 @@ pub fn Row(shown: Shown, id: u64, scroll: Scroll, follows: Memo<bool>) -> impl I
         is_any_known && node.with(|node| is_log_unknown(node) && node.state == State::Stopped)
     });
     view! {
-        <li class:unread=is_unknown class:gone=gone data-node=id data-testid=format!("log-{id}")>
+        <li class:gone=gone data-node=id data-testid=format!("log-{id}")>
             <span class="name"><span class="unseen">"node "</span>{short_id(id)}</span>
             <div class="track" aria-hidden="true" translate="no">
                 {move || parts.get().into_iter().map(draw).collect_view()}
+                {move || is_unknown.get().then(|| view! { <span class="unread">"not known while it is down"</span> })}
                 {applied}
                 {matched}
                 {next}

@@ -34,9 +34,14 @@ impl From<String> for Said {
 const REASON: &str =
     "A saved run is shown and cannot be changed. Go back to the live cluster first.";
 
-/// Whether a saved run is shown. The page provides it as a context, and actions are refused then.
+/// What the page shows, if not the present. The page provides it as a context.
 #[derive(Clone, Copy)]
-pub struct Viewing(pub Memo<bool>);
+pub struct Viewing {
+    /// Actions are refused then.
+    pub is_saved_run: Memo<bool>,
+    pub is_past: Memo<bool>,
+    pub show_present: Callback<()>,
+}
 
 /// The leader, and how many nodes run and links are faulty. The page provides it as a context.
 #[derive(Clone, Copy)]
@@ -64,7 +69,6 @@ pub struct ActionStatus {
     passing: bool,
     /// Whether results name the node, because they aren't next to it.
     names_nodes: bool,
-    /// Refuses actions while a saved run is shown.
     viewing: Option<Viewing>,
 }
 
@@ -96,10 +100,11 @@ impl ActionStatus {
         }
     }
 
-    /// Runs an action, unless a saved run is shown. `action` resolves to the sentence that says
-    /// what it did.
+    /// Runs an action, unless a saved run is shown. It acts on the present, so the page returns
+    /// there. `action` resolves to the sentence that says what it did.
     pub fn run<S: Into<Said>>(self, action: impl Future<Output = Result<S, ApiError>> + 'static) {
         if self.may_act() {
+            self.viewing.inspect(|viewing| viewing.show_present.run(()));
             self.run_anyway(action);
         }
     }
@@ -115,7 +120,8 @@ impl ActionStatus {
 
     /// Whether a saved run is shown.
     pub fn is_refused(self) -> bool {
-        self.viewing.is_some_and(|viewing| viewing.0.get())
+        self.viewing
+            .is_some_and(|viewing| viewing.is_saved_run.get())
     }
 
     /// The attribute `aria-disabled` for controls that change the live cluster.
@@ -219,6 +225,14 @@ impl ActionStatus {
 #[component]
 pub fn ActionMessage(action: ActionStatus, #[prop(optional)] hook: &'static str) -> impl IntoView {
     let (outcome, situation) = (action.outcome, use_context::<Situation>());
+    // "Node 4 is cut off." must not stand below a picture from before that.
+    if let Some(viewing) = action.viewing.filter(|_| action.passing) {
+        Effect::new(move |_| {
+            if viewing.is_past.get() {
+                action.forget_success();
+            }
+        });
+    }
     let class = move || match outcome.get() {
         Outcome::Failed(_) => "told bad",
         _ => "told",

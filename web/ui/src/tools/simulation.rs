@@ -18,7 +18,7 @@ pub fn SlowMotion(client: Client, settings: RwSignal<Settings>) -> impl IntoView
             <h2 id="simulation-title">"Simulate this cluster"</h2>
             <p>
                 "Copies the nodes and their logs into a simulator in a new tab. There, you can slow time down, stop it, \
-                 go back, and lose single messages. All nodes start again from their disks. This cluster isn't affected."
+                 go back, and lose single messages. All nodes start again from their disks, and all links work. This cluster isn't affected."
             </p>
             <p><a data-testid="slow-motion" target="_blank" rel="noopener" href=link>"Open a simulated copy"</a></p>
         </section>

@@ -14,6 +14,8 @@ use model::FaultyLink;
 const LETTER_WIDTH: f64 = 8.0;
 const LETTER_HEIGHT: f64 = 16.0;
 const CROSS: f64 = 12.0;
+/// A text that is nearer than this above or below another link would be read as its label.
+const CLEARANCE: f64 = 10.0;
 /// How far a text may be above or below its line. It still touches the line.
 const LIFTS: [f64; 3] = [0.0, -8.0, 8.0];
 
@@ -161,7 +163,12 @@ pub fn place(ring: &Ring, faults: &[FaultyLink], apart: &BTreeSet<(u64, u64)>) -
             let places: Vec<Point> = positions(stretch.mark, (0.0, 1.0))
                 .map(|position| link.at(position))
                 .collect();
-            if !layout.add(text, class, &places, &others) {
+            let is_clear = |middle: &Point| {
+                let around = Area::around(*middle, CROSS, LETTER_HEIGHT + 2.0 * CLEARANCE);
+                !others.iter().any(|other| other.crosses(around))
+            };
+            let clear: Vec<Point> = places.iter().copied().filter(is_clear).collect();
+            if !layout.add(text, class, &clear, &others) {
                 layout.add(&named, class, &places, &[]);
             }
         }
@@ -282,6 +289,25 @@ mod tests {
                     });
                 let labels = check(&ring, &Vec::from_iter(faults));
                 assert!(!labels.is_empty() || ring.width < 600.0, "{every} {ring:?}");
+            }
+        }
+    }
+
+    #[test]
+    fn a_text_does_not_sit_on_top_of_a_crossing_link() {
+        for ring in rings(4..=4) {
+            let link = |pair| {
+                ring.links()
+                    .into_iter()
+                    .find(|link| link.pair() == pair)
+                    .unwrap()
+            };
+            for label in check(&ring, &both_ways(link((1, 3)), LinkFault::CUT)) {
+                let distance = (label.middle.y - link((2, 4)).from.y).abs();
+                assert!(
+                    label.text != "cut" || distance >= LETTER_HEIGHT,
+                    "{label:?} {ring:?}"
+                );
             }
         }
     }

@@ -38,6 +38,7 @@ impl Facts<'_> {
         let help = self.revive();
         text += &match (help, missing) {
             (Some(Help::Resume(id)), 1) => format!(" Writes wait until node {id} resumes."),
+            (Some(Help::Resume(_)), more) => format!(" Writes wait until {more} more nodes run."),
             (_, 1) => " Writes wait until one more node starts.".to_owned(),
             (_, more) => format!(" Writes wait until {more} more nodes start."),
         };
@@ -157,18 +158,20 @@ impl Facts<'_> {
             .map(|n| n.id)
             .collect();
         if !away.is_empty() {
-            let (do_not, their) = if away.len() == 1 {
-                ("does not", "its")
+            let do_not = if away.len() == 1 {
+                "does not"
             } else {
-                ("do not", "their")
+                "do not"
             };
             let mut text = format!(
                 "A minority is cut off: {} {do_not} reach the leader. {leads} and writes continue.",
                 nodes(&away)
             );
             text += &self.down_words();
-            let hint =
-                format!("put a key and watch {their} index stay behind, then heal the links.");
+            let hint = format!(
+                "put a key and watch {} fall behind, then heal the links.",
+                nodes(&away)
+            );
             return Summary::new(Badge::Degraded, text)
                 .with_help(Some(Help::Heal))
                 .with_hint(hint);
@@ -247,7 +250,7 @@ impl Facts<'_> {
         let learner = self.learners(leader).find(|id| !behind.contains(id));
         let mut guide = None;
         let hint = if let Some(id) = removed.first() {
-            format!("wipe node {id}: the cluster no longer needs its data.")
+            format!("wipe node {id} (in Tools, under Nodes): the cluster no longer needs its data.")
         } else if let Some(id) = learner {
             format!("promote node {id} (click it, then More) to let it vote.")
         } else if self.voters.len() > 1 {
