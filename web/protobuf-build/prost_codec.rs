@@ -1,40 +1,53 @@
 //! The messages for prost. raft-rs is written for rust-protobuf, so they also get its accessors and traits.
+//!
+//! prost-build could write the types, but it would add 20 crates to everybody's first build.
 
 use std::path::Path;
 use std::{fs, io};
 
-use protobuf::Message as _;
 use protobuf::descriptor::{
-    DescriptorProto, FieldDescriptorProto, FieldDescriptorProto_Label as Label,
-    FieldDescriptorProto_Type as Type, FileDescriptorSet,
+    DescriptorProto, EnumDescriptorProto, FieldDescriptorProto,
+    FieldDescriptorProto_Label as Label, FieldDescriptorProto_Type as Type,
 };
 
 pub fn generate(folder: &Path, proto: &Path, out: &Path) -> io::Result<()> {
     let mut files =
         protobuf_codegen_pure::parse_and_typecheck(&[folder], &[proto])?.file_descriptors;
     files.retain(|it| it.get_package() == "eraftpb");
-    let mut code = "pub mod eraftpb {\ninclude!(\"eraftpb.rs\");\n".to_owned();
-    for message in files.iter_mut().flat_map(|it| it.mut_message_type()) {
-        code += &methods(message)?;
-        // The parser gives each field empty options, which prost takes for "not packed".
-        for field in message.mut_field() {
-            field.clear_options();
+    let mut code = "pub mod eraftpb {\n".to_owned();
+    for file in &files {
+        code.extend(file.get_enum_type().iter().map(enumeration));
+        for message in file.get_message_type() {
+            code += &structure(message)?;
         }
     }
-    fs::write(out.join("mod.rs"), code + "}\n")?;
-
-    let mut set = FileDescriptorSet::new();
-    set.set_file(files.into());
-    let set = prost::Message::decode(&*set.write_to_bytes()?)?;
-    prost_build::Config::new().out_dir(out).compile_fds(set)
+    fs::write(out.join("mod.rs"), code + "}\n")
 }
 
-fn methods(message: &DescriptorProto) -> io::Result<String> {
+fn enumeration(description: &EnumDescriptorProto) -> String {
+    let name = description.get_name();
+    let variants: Vec<String> = description
+        .get_value()
+        .iter()
+        .map(|variant| format!("{} = {}", variant.get_name(), variant.get_number()))
+        .collect();
+    format!(
+        "#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+        #[repr(i32)]
+        pub enum {name} {{ {} }}\n",
+        variants.join(", ")
+    )
+}
+
+fn structure(message: &DescriptorProto) -> io::Result<String> {
     let name = message.get_name();
-    let fields = message.get_field().iter().map(accessors);
-    let accessors = fields.collect::<io::Result<String>>()?;
+    let fields = || message.get_field().iter();
+    let declarations = fields().map(declaration).collect::<io::Result<String>>()?;
+    let accessors = fields().map(accessors).collect::<io::Result<String>>()?;
     Ok(format!(
-        "impl {name} {{
+        "#[derive(Clone, PartialEq, ::prost::Message)]
+        pub struct {name} {{ {declarations} }}
+        impl {name} {{
             pub fn new_() -> Self {{ Self::default() }}
             pub fn default_ref() -> &'static Self {{ ::protobuf::Message::default_instance() }}
             {accessors}
@@ -72,10 +85,10 @@ const NOT_IN_PROST: &str = "
     fn mut_unknown_fields(&mut self) -> &mut ::protobuf::UnknownFields { unimplemented!() }
     fn descriptor(&self) -> &'static ::protobuf::reflect::MessageDescriptor { unimplemented!() }";
 
-fn accessors(field: &FieldDescriptorProto) -> io::Result<String> {
+/// The Rust type of a field, or of its items if it has several.
+fn item_type(field: &FieldDescriptorProto) -> io::Result<&str> {
     let name = field.get_name();
-    let kind = field.get_field_type();
-    let item = match kind {
+    Ok(match field.get_field_type() {
         Type::TYPE_BOOL => "bool",
         Type::TYPE_BYTES => "u8",
         Type::TYPE_INT64 => "i64",
@@ -84,7 +97,30 @@ fn accessors(field: &FieldDescriptorProto) -> io::Result<String> {
             field.get_type_name().trim_start_matches(".eraftpb.")
         }
         other => return Err(io::Error::other(format!("{name} has the type {other:?}"))),
+    })
+}
+
+fn declaration(field: &FieldDescriptorProto) -> io::Result<String> {
+    let (name, tag, item) = (field.get_name(), field.get_number(), item_type(field)?);
+    let kind = field.get_field_type();
+    // prost calls TYPE_UINT64 uint64, and so on.
+    let encoding = format!("{kind:?}").replace("TYPE_", "").to_lowercase();
+    let (attribute, rust_type) = match kind {
+        _ if field.get_label() == Label::LABEL_REPEATED => {
+            (format!("{encoding}, repeated"), format!("Vec<{item}>"))
+        }
+        Type::TYPE_BYTES => ("bytes = \"vec\"".to_owned(), format!("Vec<{item}>")),
+        Type::TYPE_ENUM => (format!("enumeration = \"{item}\""), "i32".to_owned()),
+        Type::TYPE_MESSAGE => (format!("{encoding}, optional"), format!("Option<{item}>")),
+        _ => (encoding, item.to_owned()),
     };
+    Ok(format!(
+        "#[prost({attribute}, tag = \"{tag}\")] pub {name}: {rust_type},\n"
+    ))
+}
+
+fn accessors(field: &FieldDescriptorProto) -> io::Result<String> {
+    let (name, kind, item) = (field.get_name(), field.get_field_type(), item_type(field)?);
     let accessors = match kind {
         _ if kind == Type::TYPE_BYTES || field.get_label() == Label::LABEL_REPEATED => format!(
             "#[inline] pub fn get_{name}(&self) -> &[{item}] {{ &self.{name} }}
