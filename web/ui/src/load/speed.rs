@@ -13,6 +13,11 @@ use view_model::text::figures::{duration, grouped};
 /// (writes in flight, number of operations): some seconds on most machines.
 const OPS: [(u64, u64); 4] = [(1, 300), (16, 3_000), (64, 10_000), (256, 20_000)];
 const SIZES: [(u64, &str); 3] = [(16, "16 B"), (256, "256 B"), (4_096, "4 KiB")];
+const BUILD: &str = if cfg!(debug_assertions) {
+    "This page is a development build, so it is slower than a release. For a release, run make serve PROFILE=release."
+} else {
+    "This page is a release build."
+};
 
 #[component]
 pub fn Speed(client: Client, measured: RwSignal<Option<(Load, Figures)>>) -> impl IntoView {
@@ -64,7 +69,7 @@ pub fn Speed(client: Client, measured: RwSignal<Option<(Load, Figures)>>) -> imp
             </div>
             <p class="hint">
                 "Measures this cluster from this tab for a few seconds, with keys "<code translate="no">"bench/…"</code>
-                ", and compares it with what this browser does without a cluster."
+                ", and compares it with what this browser does without a cluster. "{BUILD}
             </p>
             {move || measured.get().map(|(load, figures)| view! { <Bars load figures name=client.capabilities().words.measured /> })}
             <ActionMessage action hook="speed-told" />
