@@ -8,6 +8,7 @@ use anyhow::{Context, Result};
 fn main() -> Result<()> {
     let folder = env::var_os("TRUNK_STAGING_DIR").context("only Trunk runs this")?;
     if env::var("TRUNK_PROFILE")? == "release" {
+        tabraft_release::name_program(Path::new(&folder))?;
         tabraft_release::join_styles(Path::new(&folder))?;
         tabraft_release::strip_scripts(Path::new(&folder))?;
         tabraft_release::number_imports(Path::new(&folder))?;
