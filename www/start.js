@@ -7,6 +7,12 @@ const here = (name) => new URL(name, document.baseURI);
 const parameters = new URLSearchParams(location.search);
 const room = parameters.get("room");
 
+/// Scripts may use `tabraftExperiments` as soon as `tabraft` is there. Some hosting services run this file after the event.
+const scriptsHaveRun = new Promise((done) => {
+  for (const name of ["DOMContentLoaded", "load", "tabraftexperiments"]) addEventListener(name, done);
+  if (document.readyState === "complete") done();
+});
+
 let completed;
 const whole = new Promise((done) => (completed = done));
 /// Until the whole program is there, the page holds a lock that keeps service workers from taking it over.
@@ -26,6 +32,23 @@ async function compile(address) {
 let workerProgram;
 /// The workers' program, compiled once for all of them: workers/connection.rs
 globalThis.tabraftWorkerProgram = (address) => (workerProgram ??= compile(address));
+
+/// A worker that was started before the page's program, and has not failed.
+let earlyWorker;
+/// A worker that waits for its first message: workers/connection.rs
+globalThis.tabraftWorker = (address) => {
+  const worker = earlyWorker ?? new Worker(address, { type: "module" });
+  earlyWorker = undefined;
+  return worker;
+};
+
+/// If this tab was opened for a node, somebody waits for that node. So its worker starts beside the page's program.
+function startWorkerEarly() {
+  if (!/^\d/.test(parameters.get("host")) || ["engine", "etcd", "room"].some((name) => parameters.has(name))) return;
+  tabraftWorkerProgram(here(`worker_bg.wasm?build=${build}`)).catch(() => {});
+  earlyWorker = globalThis.tabraftWorker(here(`worker_loader.js?build=${build}`));
+  earlyWorker.addEventListener("error", () => (earlyWorker = undefined));
+}
 
 /// Loads the workers' files while the page's program starts, if this page will probably host nodes.
 function preloadWorkers() {
@@ -68,14 +91,16 @@ async function open() {
   try {
     // Let the browser open its database storage in the meantime.
     self.indexedDB?.databases?.().catch(() => {});
+    startWorkerEarly();
   } catch {
-    // The program reports problems with the browser's storage.
+    // The program reports problems with the browser's storage and workers.
   }
   const { default: start, fetchRest, loadRest } = await loaded;
   await isHeld;
   const rest = needsAll() && fetchRest?.(compile).catch(() => {});
   const module = await compiled;
   await rest;
+  await scriptsHaveRun;
   // A prerendered page may never be shown, so it must not host nodes or hold locks.
   if (document.prerendering) {
     await new Promise((shown) => document.addEventListener("prerenderingchange", shown, { once: true }));

@@ -4,7 +4,7 @@ use js_sys::{Object, Promise, Reflect};
 use serde::Serialize;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
-use web_sys::{ErrorEvent, MessageEvent, Worker, WorkerOptions, WorkerType};
+use web_sys::{ErrorEvent, MessageEvent, Worker};
 
 use crate::error::{browser_error, warn_if_failed};
 use crate::page::files;
@@ -16,6 +16,10 @@ extern "C" {
     /// From `www/start.js`.
     #[wasm_bindgen(js_name = tabraftWorkerProgram)]
     fn worker_program(address: &str) -> Promise;
+
+    /// From `www/start.js`, which may have started it already.
+    #[wasm_bindgen(js_name = tabraftWorker, catch)]
+    fn new_worker(address: &str) -> Result<Worker, JsValue>;
 }
 
 /// The workers' program, compiled once for all of them.
@@ -40,9 +44,7 @@ pub struct Connection {
 impl Connection {
     /// Starts a worker, which sends [`FromWorker::Ready`].
     pub fn spawn() -> Result<Self, ApiError> {
-        let options = WorkerOptions::new();
-        options.set_type(WorkerType::Module);
-        let worker = Worker::new_with_options(&files::address("worker_loader.js"), &options);
+        let worker = new_worker(&files::address("worker_loader.js"));
         let worker = worker.map_err(browser_error("No worker could be started"))?;
         files::explain_errors(
             &worker,
