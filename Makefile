@@ -206,7 +206,8 @@ fuzz: setup-rust ## Fuzz everything that reads bytes from outside (FUZZ_SECONDS=
 bench: ## Measure tabraft, the limit of the browser and etcd (QUICK=1, PARTS="limit failover", PARTS=grid)
 	@web/setup.sh bench
 	@[ -n "$${TABRAFT_DIST:-}" ] || $(MAKE) build
-	@cargo run --profile measure -p tabraft-bench -- $(if $(QUICK),--quick) $(PARTS)
+	@trunk build $(DEV_FEATURES) --dist target/page
+	@TABRAFT_DIST="$${TABRAFT_DIST:-$(CURDIR)/dist}" cargo run --profile measure -p tabraft-bench -- $(if $(QUICK),--quick) $(PARTS)
 
 .PHONY: bench-core
 bench-core: setup-rust ## Measure the parts of the core natively

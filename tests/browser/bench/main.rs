@@ -2,11 +2,12 @@
 //! run on one machine: `make bench`. `docs/speed.md` explains the figures.
 //!
 //! - [`tabraft`], [`limit`], [`etcd`], [`databases`]: the same load for each of them
-//! - [`turns`]: runs the first three in turns
+//! - [`turns`]: runs the first three in turns; [`builds`]: does that with several builds of tabraft
 //! - [`failover`], [`restart`], [`long`], [`hidden`], [`front`], [`frames`], [`work`], [`download`]: everything else
 //! - [`cell`], [`results`], [`summary`]: the figures; [`report`]: prints them
 //! - [`stage`]: opens browsers and tabs, and checks the benchmark against the cluster
 
+mod builds;
 mod cell;
 mod databases;
 mod download;
@@ -99,6 +100,7 @@ impl Bench {
             "failover" => self.failover().await,
             "restart" => self.restart().await,
             "load" => self.load().await,
+            "builds" => self.builds().await,
             "long" => self.long().await,
             "hidden" => self.hidden().await,
             "front" => self.front().await,
@@ -112,6 +114,13 @@ impl Bench {
         let has_etcd = self.all.machine.etcd.is_some();
         let (rounds, checks) = turns::measure(&self.options, has_etcd, &self.progress).await?;
         self.all.rounds = rounds;
+        self.all.checks.extend(checks);
+        Ok(())
+    }
+
+    async fn builds(&mut self) -> Result<()> {
+        let (rounds, checks) = builds::measure(&self.options, &self.progress).await?;
+        self.all.builds = rounds;
         self.all.checks.extend(checks);
         Ok(())
     }

@@ -30,7 +30,7 @@ pub struct Options {
 }
 
 /// The names of the parts, with descriptions.
-pub const PARTS: [(&str, &str); 15] = [
+pub const PARTS: [(&str, &str); 16] = [
     (
         "limit",
         "the limit of this browser, tabraft and etcd, in turns",
@@ -50,6 +50,10 @@ pub const PARTS: [(&str, &str); 15] = [
     ),
     ("restart", "a replica with a long log started again"),
     ("load", "download and cold load"),
+    (
+        "builds",
+        "the build of `make serve` and the release, in turns",
+    ),
     ("long", "a long run"),
     ("hidden", "all tabs hidden"),
     ("front", "the page in front, and a client without views"),

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::builds;
 use crate::cell::{BUSY, BUSY_READS, Cell, Durability, Shape, Who};
 use crate::download::Download;
 use crate::failover::Downtimes;
@@ -24,6 +25,8 @@ pub struct Results {
     pub options: Options,
     #[serde(default)]
     pub rounds: Vec<Round>,
+    #[serde(default)]
+    pub builds: Vec<builds::Round>,
     pub cells: Vec<Cell>,
     pub failover_worker: Option<Downtimes>,
     pub failover_renderer: Option<Downtimes>,
@@ -49,6 +52,7 @@ impl Results {
             machine,
             options,
             rounds: vec![],
+            builds: vec![],
             cells: vec![],
             failover_worker: None,
             failover_renderer: None,

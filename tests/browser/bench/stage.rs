@@ -1,5 +1,6 @@
 //! What a measurement runs in: a browser with its own profile, tabs for the replicas, and a client.
 
+use std::path::Path;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
@@ -7,7 +8,7 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use tabraft_browser_tests::browser::{Kind, Purpose};
-use tabraft_browser_tests::case::{Case, Home};
+use tabraft_browser_tests::case::{Case, Home, dist};
 use tabraft_browser_tests::status::{Agreement, Status};
 use tabraft_browser_tests::tab::Tab;
 use tabraft_browser_tests::wait::eventually;
@@ -20,16 +21,25 @@ const CATCH_UP: Duration = Duration::from_secs(120);
 /// Runs `body` in a browser with an empty profile. The browser always ends afterwards, because it would
 /// disturb the next measurement.
 pub async fn play<T>(body: impl AsyncFnOnce(&Case) -> Result<T>) -> Result<T> {
-    play_for(Purpose::Measurement, body).await
+    play_with(&dist(), body).await
+}
+
+/// Does the same with the build in this folder.
+pub async fn play_with<T>(build: &Path, body: impl AsyncFnOnce(&Case) -> Result<T>) -> Result<T> {
+    play_for(Purpose::Measurement, build, body).await
 }
 
 /// Does the same in a browser with tracing.
 pub async fn play_traced<T>(body: impl AsyncFnOnce(&Case) -> Result<T>) -> Result<T> {
-    play_for(Purpose::Trace, body).await
+    play_for(Purpose::Trace, &dist(), body).await
 }
 
-async fn play_for<T>(purpose: Purpose, body: impl AsyncFnOnce(&Case) -> Result<T>) -> Result<T> {
-    let case = Case::start_in(Home::new(purpose, Kind::Chromium).await?, "bench").await?;
+async fn play_for<T>(
+    purpose: Purpose,
+    build: &Path,
+    body: impl AsyncFnOnce(&Case) -> Result<T>,
+) -> Result<T> {
+    let case = Case::start_with(build, Home::new(purpose, Kind::Chromium).await?, "bench").await?;
     let outcome = body(&case).await;
     let complaints = case.ensure_clean().await;
     case.end().await?;

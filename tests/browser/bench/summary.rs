@@ -2,7 +2,7 @@
 
 use crate::cell::{Who, median, sorted};
 use crate::results::Results;
-use crate::turns::{Round, Turn};
+use crate::turns::Turn;
 
 pub struct Row {
     pub what: &'static str,
@@ -21,13 +21,7 @@ pub fn figure(value: f64) -> String {
 }
 
 /// The median of the rounds' ratios, the lowest and the highest, and the median figures of both sides.
-fn ratios(
-    rounds: &[Round],
-    other: fn(&Round) -> Option<&Turn>,
-    of: fn(&Turn) -> Option<f64>,
-    unit: &str,
-) -> Option<String> {
-    let pair = |round: &Round| Some((of(&round.ours)?, of(other(round)?)?));
+fn ratios<R>(rounds: &[R], pair: impl Fn(&R) -> Option<(f64, f64)>, unit: &str) -> Option<String> {
     let pairs: Vec<(f64, f64)> = rounds.iter().filter_map(pair).collect();
     let all = sorted(pairs.iter().map(|(ours, theirs)| ours / theirs));
     Some(format!(
@@ -55,8 +49,21 @@ fn ms(value: f64) -> String {
 }
 
 pub fn rows(all: &Results) -> Vec<Row> {
-    let against_limit = |of, unit| ratios(&all.rounds, |it| Some(&it.limit), of, unit);
-    let against_etcd = |of, unit| ratios(&all.rounds, |it| it.etcd.as_ref(), of, unit);
+    type Figure = fn(&Turn) -> Option<f64>;
+    let against_limit = |of: Figure, unit| {
+        ratios(
+            &all.rounds,
+            |round| of(&round.ours).zip(of(&round.limit)),
+            unit,
+        )
+    };
+    let against_etcd = |of: Figure, unit| {
+        ratios(
+            &all.rounds,
+            |round| of(&round.ours).zip(of(round.etcd.as_ref()?)),
+            unit,
+        )
+    };
     let worker = all.failover_worker.as_ref();
     let lone_ms = median(all.rounds.iter().filter_map(|it| it.ours.lone.p50_ms));
     let (download, work, hidden, front) = (
@@ -91,8 +98,50 @@ pub fn rows(all: &Results) -> Vec<Row> {
             "from opening the page to the first write",
             download.map(|it| ms(it.first_write_ms)),
         ),
+        (
+            "puts/s with `make serve`, relative to the release",
+            ratios(
+                &all.builds,
+                |round| {
+                    Some((
+                        round.development.puts_per_second,
+                        round.release.puts_per_second,
+                    ))
+                },
+                "/s",
+            ),
+        ),
     ];
     let others = [
+        (
+            "wait for a node in a new tab with `make serve`, relative to the release",
+            ratios(
+                &all.builds,
+                |round| Some((round.development.new_tab_ms, round.release.new_tab_ms)),
+                " ms",
+            ),
+        ),
+        (
+            "that wait in the release, relative to the baseline",
+            ratios(
+                &all.builds,
+                |round| Some((round.release.new_tab_ms, round.baseline?.new_tab_ms)),
+                " ms",
+            ),
+        ),
+        (
+            "puts/s of the release, relative to the baseline",
+            ratios(
+                &all.builds,
+                |round| {
+                    Some((
+                        round.release.puts_per_second,
+                        round.baseline?.puts_per_second,
+                    ))
+                },
+                "/s",
+            ),
+        ),
         (
             "latency with 256 in flight, p99, relative to the limit",
             against_limit(|it| it.busy.p99_ms, " ms"),

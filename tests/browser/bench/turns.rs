@@ -79,7 +79,7 @@ pub async fn measure(
     Ok((rounds, checks))
 }
 
-async fn of_tabraft(case: &Case, options: &Options) -> Result<(Turn, Check)> {
+pub async fn of_tabraft(case: &Case, options: &Options) -> Result<(Turn, Check)> {
     let stage = Stage::tabs(case, 3, Durability::Strict, "").await?;
     // The limit has nothing left to load either.
     stage

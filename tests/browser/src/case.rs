@@ -77,10 +77,15 @@ pub struct Case {
 
 impl Case {
     pub async fn start_in(home: Home, name: &str) -> Result<Self> {
+        Self::start_with(&dist(), home, name).await
+    }
+
+    /// Does the same with the build in this folder.
+    pub async fn start_with(build: &Path, home: Home, name: &str) -> Result<Self> {
         Ok(Self {
             name: name.to_owned(),
             seed: None,
-            server: Server::start(&dist(), MOUNT).await?,
+            server: Server::start(build, MOUNT).await?,
             browser: home.browser.clone(),
             tabs: Mutex::default(),
             folder: folder()?,
