@@ -455,8 +455,8 @@ impl Node {
             self.raw.raft.state as u64,
             self.campaigns,
         ];
-        for (chunk, number) in bytes.chunks_exact_mut(8).zip(state) {
-            chunk.copy_from_slice(&number.to_le_bytes());
+        for (chunk, number) in bytes.as_chunks_mut::<8>().0.iter_mut().zip(state) {
+            *chunk = number.to_le_bytes();
         }
         let patience = self.patience_for_disks();
         let spread = (xxh3_64(&bytes) % ELECTION_TICKS as u64) as usize;

@@ -211,7 +211,7 @@ impl Theater {
             "delete" => self.write(Op::Delete { key }),
             "cas" => self.write(Op::Cas {
                 key,
-                expected: Some(value).filter(|_| text(1) != "nothing"),
+                expected: (text(1) != "nothing").then_some(value),
                 value: text(2).to_owned().into(),
             }),
             "again" => self.last_write.clone().expect("no write to repeat"),
