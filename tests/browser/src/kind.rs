@@ -1,12 +1,11 @@
 //! Finds the installed browsers and their drivers.
 
-use std::env::consts::EXE_SUFFIX;
 use std::path::PathBuf;
 
 use anyhow::Result;
 
 use crate::runner::Missing;
-use crate::webkit;
+use crate::{locate, webkit};
 
 const CHROME_FOR_TESTING: [&str; 2] = [
     "chrome",
@@ -86,12 +85,11 @@ pub(crate) fn program(variable: &str, names: &[&str]) -> Result<PathBuf> {
         return Ok(path.into());
     }
     let path = std::env::var_os("PATH").unwrap_or_default();
-    let found = names.iter().find_map(|name| {
-        std::env::split_paths(&path)
-            .map(|folder| folder.join(format!("{name}{EXE_SUFFIX}")))
-            .find(|it| it.is_file())
-    });
-    let lack =
-        || format!("{variable} wasn't found: run `make setup`, or set that variable to its path");
+    let found = locate::on_path(&path, names);
+    let lack = || {
+        format!(
+            "{variable} wasn't found, or is a snap: run `make setup`, or set that variable to its path"
+        )
+    };
     Ok(found.ok_or_else(|| Missing(lack()))?)
 }

@@ -35,6 +35,7 @@ pub mod etcd;
 pub mod http;
 pub mod kind;
 pub mod load;
+mod locate;
 pub mod operations;
 pub mod page;
 pub mod port;

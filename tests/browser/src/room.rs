@@ -80,10 +80,7 @@ fn copy_page(case: &Case) -> Result<()> {
 }
 
 fn program() -> Result<PathBuf> {
-    let found = std::env::current_exe()?
-        .with_file_name(format!("../tabraft{}", std::env::consts::EXE_SUFFIX));
-    found
-        .canonicalize()
+    crate::locate::built_with(&std::env::current_exe()?, "tabraft")
         .context("the program is missing: run `cargo build` first")
 }
 

@@ -63,7 +63,7 @@ pub fn mini_browser() -> Result<PathBuf> {
         ["webkit2gtk-4.1", "webkit2gtk-4.0", "webkitgtk-6.0"]
             .map(|version| folder.join(version).join("MiniBrowser"))
     });
-    let lack = "there is no MiniBrowser of WebKitGTK: install webkit2gtk-driver and xvfb";
+    let lack = "there is no MiniBrowser of WebKitGTK: run `make setup`, or set WEBKIT to its path";
     Ok(places.find(|it| it.is_file()).ok_or(Missing(lack.into()))?)
 }
 
