@@ -6,7 +6,8 @@
 #   web/setup.sh rust      Rust with the target wasm32, clippy and rustfmt
 #   web/setup.sh lint      also ESLint and TypeScript
 #   web/setup.sh serve     Rust, Trunk and wasm-bindgen, for `make serve` and `trunk serve`
-#   web/setup.sh build     also what makes a release build smaller: wasm-opt, wasm-split, and the browsers that split it
+#   web/setup.sh build     also what makes a release build smaller: wasm-opt and wasm-split. It never uses sudo
+#   web/setup.sh browsers  also the three browsers that split a release build
 #   web/setup.sh test      what `make test` needs: as for `serve`, and Chromium with its driver
 #   web/setup.sh test-all  everything: also axe-core and etcd
 #   web/setup.sh bench     also Dexie, which the benchmark compares with tabraft
@@ -21,9 +22,13 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 TARGET=wasm32-unknown-unknown
+# After changing a version, put the hashes of its downloads into web/downloads.sha256.
 TRUNK=0.21.14
+TRUNK_OLDEST=0.21
+TRUNK_UNTRIED=0.23
+CHROME=153.0.8010.12
 WASM_SPLIT=118 # npm's Binaryen has none, and conda-forge's is older than wasm-opt must be
-GECKODRIVER=0.37.1
+GECKODRIVER_VERSION=0.37.1
 AXE=4.14.1
 ESLINT=9.39.5 # later ones need a newer Node.js than Debian and Ubuntu have
 TYPESCRIPT=7.1.2
@@ -33,6 +38,7 @@ WASM_BINDGEN=$(awk '$0 == "name = \"wasm-bindgen\"" { getline; gsub(/[^0-9.]/, "
 WASM_OPT=$(sed -n 's/^wasm_opt = "version_\(.*\)"/\1/p' Trunk.toml)
 RUST=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
 
+goal=${1:-serve}
 option=${2:-}
 bin=${CARGO_HOME:-$HOME/.cargo}/bin
 share=${XDG_DATA_HOME:-$HOME/.local/share}/tabraft
@@ -42,6 +48,8 @@ mkdir -p "$bin" "$share"
 say() { printf 'setup: %s\n' "$*"; }
 die() { say "$*" >&2; exit 1; }
 have() { command -v "$1" >/dev/null 2>&1; }
+is_root() { [ "$(id -u)" = 0 ]; }
+sha256() { if have sha256sum; then sha256sum; else shasum -a 256; fi | cut -d ' ' -f 1; }
 version() { "$@" --version 2>/dev/null | grep -oE '[0-9]+(\.[0-9]+)*' | head -n 1 || true; }
 # at_least WANTED FOUND
 at_least() { [ -n "$2" ] && [ "$(printf '%s\n' "$@" | sort -t . -k 1,1n -k 2,2n -k 3,3n | head -n 1)" = "$1" ]; }
@@ -57,8 +65,18 @@ case $(uname -sm) in
   *) die "make needs Linux or macOS. Elsewhere, run 'trunk serve' and 'cargo test', as the README says." ;;
 esac
 
-# Gives up if the server can't be reached, or stops sending.
-download() { curl -fsL --connect-timeout 5 --speed-limit 1000 --speed-time 30 "$@"; }
+# download ADDRESS FILE: gives up if the server can't be reached, or stops sending. A wrong hash ends the script.
+download() {
+  local expected
+  curl -fsL --connect-timeout 5 --speed-limit 1000 --speed-time 30 -o "$2" "$1" || return 1
+  expected=$(awk -v address="$1" '$2 == address { print $1 }' web/downloads.sha256)
+  if [ -z "$expected" ]; then
+    say "no hash is known for $1, so it is not checked"
+  elif [ "$(sha256 <"$2")" != "$expected" ]; then
+    rm -f "$2"
+    die "$1 doesn't have the hash in web/downloads.sha256, so it was deleted. Start again, or install that tool yourself."
+  fi
+}
 
 # from_github ADDRESS PROGRAM...: takes programs from a release, if GitHub can be reached. They may need its other files.
 from_github() {
@@ -66,7 +84,9 @@ from_github() {
   shift
   folder=$share/$(basename "$address" .tar.gz)
   mkdir -p "$folder"
-  download "https://github.com/$address" | tar -xzf - -C "$folder" 2>/dev/null || { rm -rf "$folder"; return 1; }
+  { download "https://github.com/$address" "$folder/archive" && tar -xzf "$folder/archive" -C "$folder"; } ||
+    { rm -rf "$folder"; return 1; }
+  rm "$folder/archive"
   for program in "$@"; do
     found=$(find "$folder" -name "$program" -type f)
     "$found" --version >/dev/null 2>&1 || return 1
@@ -79,15 +99,20 @@ from_binaryen() { from_github "WebAssembly/binaryen/releases/download/version_$1
 
 # Takes Chrome for Testing and its driver from Google. The tests and the driver look for the browser beside the driver.
 from_google() {
-  local folder=$share/chrome newest part
-  [ -n "$chrome" ] && newest=$(download https://googlechromelabs.github.io/chrome-for-testing/LATEST_RELEASE_STABLE) || return 1
-  say "Chrome for Testing $newest"
+  local folder=$share/chrome part
+  [ -n "$chrome" ] || return 1
+  have unzip || { say "Chrome for Testing can't be unpacked without unzip"; return 1; }
+  say "Chrome for Testing $CHROME"
   rm -rf "$folder"
   mkdir -p "$folder"
   for part in chrome chromedriver; do
-    download -o "$folder/$part.zip" "https://storage.googleapis.com/chrome-for-testing-public/$newest/$chrome/$part-$chrome.zip" &&
+    download "https://storage.googleapis.com/chrome-for-testing-public/$CHROME/$chrome/$part-$chrome.zip" "$folder/$part.zip" &&
       unzip -q "$folder/$part.zip" -d "$folder" && rm "$folder/$part.zip" || return 1
   done
+  if [ "$chrome" = linux64 ] && ! "$folder/chrome-$chrome/chrome" --version >/dev/null; then
+    say "Chrome for Testing doesn't start. 'ldd $folder/chrome-$chrome/chrome' shows the libraries that it lacks"
+    return 1
+  fi
   mv "$folder/chromedriver-$chrome/chromedriver" "$folder/chrome-$chrome/" &&
     ln -sfn "$folder/chrome-$chrome/chromedriver" "$bin/chromedriver"
 }
@@ -107,25 +132,46 @@ from_crate() {
   local install=(env CARGO_PROFILE_RELEASE_OPT_LEVEL=0 CARGO_PROFILE_RELEASE_LTO=off CARGO_PROFILE_RELEASE_CODEGEN_UNITS=16
     cargo install --quiet --force "$crate" "$@")
   # Some registries lack the newest versions that the crate's own lock file names.
-  "${install[@]}" --locked 2>/dev/null || "${install[@]}"
+  "${install[@]}" --locked 2>/dev/null || { say "that failed with its lock file, so Cargo now chooses its dependencies"; "${install[@]}"; }
 }
 
 # from_npm PACKAGE VERSION: installs it in $share.
 from_npm() {
   local folder=$share/$1
   if grep -qs "\"version\": \"$2\"" "$folder/node_modules/$1/package.json"; then return; fi
-  have npm || from_apt nodejs npm || { say "$1 comes from npm: install Node.js to have it"; return 1; }
+  have npm || from_apt "$1" nodejs npm || { say "$1 comes from npm: install Node.js to have it"; return 1; }
   mkdir -p "$folder"
   npm install --prefix "$folder" --no-audit --no-fund --loglevel=error "$1@$2" >/dev/null
 }
 
-as_root() { if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi; }
+# allow_apt REASON: fails if apt can't be used, and says why if it takes sudo.
+allow_apt() {
+  have apt-get || return 1
+  ! is_root || return 0
+  [ "$goal" != build ] && have sudo || return 1
+  say "using sudo to $1. To do without, press Ctrl-C and see docs/systems.md"
+}
+
+as_root() { if is_root; then "$@"; else sudo "$@"; fi; }
 
 apt_get() { as_root env DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=600 "$@"; }
 
-# from_apt PACKAGE...: installs Debian's or Ubuntu's packages.
-from_apt() {
+apt_update() { allow_apt "update apt's list of packages" && apt_get update; }
+
+# apt_has PACKAGE: whether it exists, and does more than install a snap.
+apt_has() {
+  local record
   have apt-get || return 1
+  if is_root || ! apt-cache policy | grep ' Packages$' >/dev/null; then apt_update || true; fi
+  record=$(apt-cache show --no-all-versions "$1" 2>/dev/null) &&
+    grep -q '^Package:' <<<"$record" && ! grep -q 'Depends:.*snapd' <<<"$record"
+}
+
+# from_apt PURPOSE PACKAGE...: installs Debian's or Ubuntu's packages.
+from_apt() {
+  local purpose=$1
+  shift
+  allow_apt "install $* with apt, for $purpose" || return 1
   say "installing $*"
   apt_get update || true
   apt_get install -y --no-install-recommends "$@" >/dev/null
@@ -138,8 +184,11 @@ from_deb() {
   local folder=$share/$1
   rm -rf "$folder"
   mkdir -p "$folder"
-  apt_get update || true
-  (cd "$folder" && apt-get -qq download "$1" 2>/dev/null && dpkg -x ./*.deb . && rm ./*.deb) && ln -sfn "$folder/usr/bin/$2" "$bin/$2"
+  (
+    cd "$folder" || exit
+    apt-get -qq download "$1" 2>/dev/null || { apt_update; apt-get -qq download "$1" 2>/dev/null; } || exit
+    dpkg -x ./*.deb . && rm ./*.deb
+  ) && ln -sfn "$folder/usr/bin/$2" "$bin/$2"
 }
 
 # --- tools ----------------------------------------------------------------------
@@ -172,7 +221,13 @@ get_wasm_bindgen() {
 }
 
 get_trunk() {
-  ! at_least 0.21 "$(version trunk)" || return 0
+  local found
+  found=$(version trunk)
+  # make runs this script with the option and then without it, and should say this once.
+  if [ -z "$option" ] && at_least "$TRUNK_UNTRIED" "$found"; then
+    say "Trunk $found is untried. If the build fails, run 'cargo install --locked --force trunk@$TRUNK'."
+  fi
+  ! at_least "$TRUNK_OLDEST" "$found" || return 0
   say "trunk $TRUNK"
   from_github "trunk-rs/trunk/releases/download/v$TRUNK/trunk-${triple/musl/gnu}.tar.gz" trunk ||
     from_conda trunk "$TRUNK" trunk || from_crate trunk "$TRUNK" --no-default-features --features rustls
@@ -192,33 +247,61 @@ get_wasm_split() {
   from_binaryen "$WASM_SPLIT" wasm-split || from_conda binaryen "$WASM_SPLIT" wasm-split
 }
 
+# Drivers can't start a snap: it is a link or a script, and can't read a profile in /tmp. tests/browser/src/locate.rs has the same rule.
+is_snap() {
+  [[ $(readlink -f "$1" 2>/dev/null) == */snap ]] ||
+    { head -c 2 "$1" | grep -q '#!' && grep -qE 'exec /snap/|snap run ' "$1"; }
+}
+
+# usable VARIABLE NAME...: whether the variable names a program, or else one of these is there and isn't a snap.
+usable() {
+  local named=${!1:-} file
+  shift
+  if [ -n "$named" ]; then have "$named"; return; fi
+  while read -r file; do
+    [ -n "$file" ] || continue
+    is_snap "$file" || return 0
+    say "passing over $file, because it is a snap"
+  done <<<"$(type -ap "$@")"
+  return 1
+}
+
+chromium_from_apt() { apt_has chromium && from_apt "the browser tests" chromium chromium-driver; }
+
 # tests/browser/src/kind.rs looks in the same places.
 get_chromium() {
-  local browser
-  if have "${CHROMEDRIVER:-chromedriver}"; then
-    for browser in "${CHROMIUM:-chromium}" chromium-browser google-chrome google-chrome-stable \
-      "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome" "$share/chrome/chrome-$chrome/chromedriver"; do
-      if have "$browser"; then return; fi
-    done
-  fi
-  from_apt chromium chromium-driver || from_google
+  if usable CHROMEDRIVER chromedriver && usable CHROMIUM "$share/chrome/chrome-$chrome/chromedriver" chromium chromium-browser \
+    google-chrome google-chrome-stable "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome"; then return; fi
+  # Google's needs no sudo. apt's brings its libraries, which a container lacks.
+  if is_root; then chromium_from_apt || from_google; else from_google || chromium_from_apt; fi
 }
 
-get_firefox() {
-  have "${FIREFOX:-firefox-esr}" || have firefox || [ -d /Applications/Firefox.app ] || from_apt firefox-esr || return 1
-  [ -n "$(version geckodriver)" ] || from_conda geckodriver "$GECKODRIVER" geckodriver || from_crate geckodriver "$GECKODRIVER"
+have_firefox() { usable FIREFOX firefox-esr firefox /Applications/Firefox.app/Contents/MacOS/firefox; }
+
+get_geckodriver() {
+  usable GECKODRIVER geckodriver || from_conda geckodriver "$GECKODRIVER_VERSION" geckodriver || from_crate geckodriver "$GECKODRIVER_VERSION"
 }
 
-get_webkit() { { have WebKitWebDriver && have Xvfb; } || from_apt webkit2gtk-driver xvfb; }
+get_firefox() { have_firefox || { apt_has firefox-esr && from_apt "the browser tests" firefox-esr; }; }
+
+get_webkit() {
+  if have WebKitWebDriver && have Xvfb; then return; fi
+  local package
+  # Ubuntu 26.04 has only the second name.
+  for package in webkit2gtk-driver webkitgtk-webdriver; do
+    if apt_has "$package"; then from_apt "the browser tests" "$package" xvfb; return; fi
+  done
+  return 1
+}
 
 get_etcd() { { have etcd || from_deb etcd-server etcd; } && { have etcdctl || from_deb etcd-client etcdctl; }; }
 
 # `cargo test` runs the manual's functions in these languages. Only CI must have all of them.
 get_languages() {
-  have go || from_apt golang-go
-  have javac || from_apt default-jdk-headless
-  have python3 || from_apt python3
-  have g++ || from_apt g++
+  have go || from_apt "the manual's tests" golang-go
+  have javac || from_apt "the manual's tests" default-jdk-headless
+  have python3 || from_apt "the manual's tests" python3
+  have g++ || from_apt "the manual's tests" g++
 }
 
 get_linters() { from_npm eslint "$ESLINT" && from_npm typescript "$TYPESCRIPT"; }
@@ -226,35 +309,45 @@ get_linters() { from_npm eslint "$ESLINT" && from_npm typescript "$TYPESCRIPT"; 
 # optional NAME COMMAND...: goes on without a tool. The build and the tests say what that costs, and fail in CI.
 optional() { "${@:2}" || say "$1 could not be installed"; }
 
-for_lint() { get_rust; get_linters || die "ESLint and TypeScript could not be installed."; }
+for_lint() {
+  get_rust
+  [[ $(version rustc). == "$RUST".* ]] || say "the lints are those of Rust $RUST. Rust $(version rustc) may report more."
+  get_linters || die "ESLint and TypeScript could not be installed."
+}
 for_serve() { get_rust; get_trunk; get_wasm_bindgen; }
 for_build() {
   for_serve
   get_wasm_opt
   optional wasm-split get_wasm_split
+  if have_firefox; then optional geckodriver get_geckodriver; fi
+}
+for_browsers() {
+  get_rust
   optional Chromium get_chromium
   optional Firefox get_firefox
   optional WebKitGTK get_webkit
+  for_build
 }
 for_test() {
   for_serve
-  get_chromium || die "the browser tests need Chrome or Chromium, and its chromedriver: install them, then start again."
+  get_chromium || die "the browser tests need Chrome or Chromium, and its chromedriver, but not as snaps: install them, then start again."
   [ -z "${CI:-}" ] || optional "a language" get_languages
 }
 for_all() {
-  for_build
+  for_browsers
   optional "ESLint and TypeScript" get_linters
   optional axe-core from_npm axe-core "$AXE"
   optional etcd get_etcd
 }
 
-case ${1:-serve} in
+case $goal in
   rust) get_rust ;;
   lint) for_lint ;;
   serve) for_serve ;;
   build) for_build ;;
+  browsers) for_browsers ;;
   test) for_test ;;
   test-all) for_all ;;
   bench) for_all; optional Dexie from_npm dexie "$DEXIE" ;;
-  *) die "unknown part '$1': use rust, lint, serve, build, test, test-all or bench" ;;
+  *) die "unknown part '$1': use rust, lint, serve, build, browsers, test, test-all or bench" ;;
 esac
