@@ -11,22 +11,16 @@ permissions:
 
 jobs:
   page:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
           persist-credentials: false
 
       - uses: ./.github/actions/rust
 
-      # web/setup.sh gets geckodriver with it.
-      - uses: mamba-org/setup-micromamba@v2
-
-      - name: Name the browser
-        run: |
-          echo "CHROMIUM=$(command -v google-chrome)" >> "$GITHUB_ENV"
-          echo "CHROMEDRIVER=$(command -v "${CHROMEWEBDRIVER:+$CHROMEWEBDRIVER/}chromedriver")" >> "$GITHUB_ENV"
+      - uses: ./.github/actions/browsers
 
       - name: Check that the tag is the version
         run: grep -qx "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
@@ -38,13 +32,13 @@ jobs:
       - name: Pack the page
         run: tar -czf "target/package/tabraft-page-${GITHUB_REF_NAME#v}.tar.gz" -C dist .
 
-      - uses: actions/upload-artifact@v7
+      - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
           name: page
           path: dist
           if-no-files-found: error
 
-      - uses: actions/upload-artifact@v7
+      - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
           name: release-package
           path: target/package/*.tar.gz
@@ -54,12 +48,13 @@ jobs:
   program:
     needs: page
     strategy:
+      fail-fast: false
       matrix:
         include:
-          - { system: linux-x86_64, os: ubuntu-latest, target: x86_64-unknown-linux-musl }
-          - { system: macos-apple-silicon, os: macos-latest, target: aarch64-apple-darwin }
+          - { system: linux-x86_64, os: ubuntu-24.04, target: x86_64-unknown-linux-musl }
+          - { system: macos-apple-silicon, os: macos-15, target: aarch64-apple-darwin }
           - { system: macos-intel, os: macos-15-intel, target: x86_64-apple-darwin }
-          - { system: windows, os: windows-latest, target: x86_64-pc-windows-msvc }
+          - { system: windows, os: windows-2025, target: x86_64-pc-windows-msvc }
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     defaults:
@@ -70,13 +65,13 @@ jobs:
       TRIPLE: ${{ matrix.target }}
       CARGO_TARGET_X86_64_PC_WINDOWS_MSVC_RUSTFLAGS: -C target-feature=+crt-static
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
           persist-credentials: false
 
       - uses: ./.github/actions/rust
 
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@37930b1c2abaa49bbe596cd826c3c89aef350131 # v7.0.0
         with:
           name: page
           path: dist
@@ -104,7 +99,7 @@ jobs:
             tar -czf "../../published/tabraft-$SYSTEM.tar.gz" ./*
           fi
 
-      - uses: actions/upload-artifact@v7
+      - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
           name: release-${{ matrix.system }}
           path: target/published
@@ -112,12 +107,12 @@ jobs:
 
   publish:
     needs: program
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@37930b1c2abaa49bbe596cd826c3c89aef350131 # v7.0.0
         with:
           pattern: release-*
           merge-multiple: true

@@ -1,12 +1,13 @@
 name: Rust
-description: Installs Rust with all that web/setup.sh would add
+description: Installs the Rust that Cargo.toml names, with all that web/setup.sh would add
 
 runs:
   using: composite
   steps:
     - shell: bash
       run: |
-        rustup toolchain install stable --profile minimal --no-self-update \
+        version=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
+        rustup toolchain install "$version" --profile minimal --no-self-update \
           --component clippy,rustfmt --target wasm32-unknown-unknown
-        rustup default stable
+        rustup default "$version"
         echo "RUST_VERSION=$(rustc --version | cut -d' ' -f2)" >> "$GITHUB_ENV"
