@@ -125,7 +125,7 @@ fn check_tools() -> Result<()> {
         return Err("Rust's library for WebAssembly is missing: run `rustup target add wasm32-unknown-unknown`.".into());
     }
     if said("trunk", &["--version"]).is_none() {
-        return Err("Trunk is missing: run `cargo install --locked trunk`.".into());
+        return Err("Trunk is missing: run `cargo install --locked trunk@0.21.14`.".into());
     }
     Ok(())
 }
