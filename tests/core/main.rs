@@ -19,10 +19,13 @@ mod released;
 mod released_items;
 mod replay;
 mod room;
+#[cfg(target_os = "linux")]
+mod setup;
 mod steer;
 mod trace;
 mod transcripts;
 mod two_replicas;
+mod versions;
 mod wal_format;
 
 use std::path::Path;
