@@ -54,11 +54,13 @@ help: ## List these commands
 setup: ## Install all tools that are missing: Trunk, wasm-bindgen, browsers, etcd and others
 	@web/setup.sh test-all
 
-.PHONY: setup-rust setup-build
+.PHONY: setup-rust setup-build setup-browsers
 setup-rust:
 	@web/setup.sh rust
 setup-build:
 	@web/setup.sh build
+setup-browsers:
+	@web/setup.sh browsers
 
 .PHONY: serve
 serve: ## Build the page, serve it on http://127.0.0.1:8080 and rebuild on changes (PORT=9000, PROFILE=release)
@@ -162,22 +164,22 @@ sim-mutants: setup-rust ## Plant one bug at a time and check that the simulated 
 	@cargo test --quiet --test mutants
 
 .PHONY: animation
-animation: build ## Make the animation of the README from the real page
+animation: setup-browsers build ## Make the animation of the README from the real page
 	@$(BROWSER_TESTS) -- chromium/animation
 
 .PHONY: nemesis
-nemesis: build ## Crash nodes and cut links in a browser for an hour, then check linearizability (NEMESIS_SECONDS, NEMESIS_SEED)
+nemesis: setup-browsers build ## Crash nodes and cut links in a browser for an hour, then check linearizability (NEMESIS_SECONDS, NEMESIS_SEED)
 	@NEMESIS_SECONDS=$${NEMESIS_SECONDS:-3600} CASE_SECONDS=$$(( $${NEMESIS_SECONDS:-3600} + 900 )) \
 	  $(BROWSER_TESTS) -- nemesis
 
 # A seed often waits, so more of them run at once than other cases do.
 .PHONY: monkey
 monkey: ## Press buttons at random in real tabs, and check what the page says (MONKEY_SEEDS=200, MONKEY_SEED=17: one)
-	@[ -n "$${TABRAFT_DIST:-}" ] || $(MAKE) build
+	@[ -n "$${TABRAFT_DIST:-}" ] || $(MAKE) setup-browsers build
 	@MONKEY_SEEDS=$(or $(MONKEY_SEEDS),$(if $(MONKEY_SEED),1,200)) $(BROWSER_TESTS) -- --jobs 4 monkey
 
 .PHONY: room-nemesis
-room-nemesis: build ## Kill, freeze and cut off five browsers of a room and its server for ten minutes (ROOM_SECONDS, ROOM_SEED)
+room-nemesis: setup-browsers build ## Kill, freeze and cut off five browsers of a room and its server for ten minutes (ROOM_SECONDS, ROOM_SEED)
 	@cargo build --quiet
 	@ROOM_SECONDS=$${ROOM_SECONDS:-600} CASE_SECONDS=$$(( $${ROOM_SECONDS:-600} + 900 )) $(BROWSER_TESTS) -- room_faults
 
