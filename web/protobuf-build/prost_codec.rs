@@ -1,6 +1,6 @@
 //! The messages for prost. raft-rs is written for rust-protobuf, so they also get its accessors and traits.
 //!
-//! prost-build could write the types, but it would add 20 crates to everybody's first build.
+//! prost-build could write the types, but it would add more than a dozen crates to everybody's first build.
 
 use std::path::Path;
 use std::{fs, io};

@@ -169,17 +169,24 @@ impl Peers {
             return self.time.settled().await.map(drop);
         }
         self.query_locks().await;
-        let ask = |id| self.request(Operation::Other(Ask::Status), Some(id), STATUS_TIMEOUT_MS);
+        let ask = |id| async move {
+            let asked = self.state().node(id).as_of.turn;
+            (
+                asked,
+                self.request(Operation::Other(Ask::Status), Some(id), STATUS_TIMEOUT_MS)
+                    .await,
+            )
+        };
         let answers = join_all(self.state().running().map(ask));
-        for answer in answers.await {
-            if let Ok(Answer::Status(report)) = answer {
-                let tab = self.state().tab_of(report.id).cloned().unwrap_or_default();
-                let mut status = status_of(&report, State::Running, report.epoch);
-                // An answer names no turn, and doesn't say what is stored.
-                let last = self.state().node(report.id);
-                status.as_of = last.as_of;
-                let appended = status.last_index.saturating_sub(last.last_index);
-                status.as_of.unstored = last.as_of.unstored.saturating_add(appended);
+        for (asked, answer) in answers.await {
+            let Ok(Answer::Status(report)) = answer else {
+                continue;
+            };
+            let tab = self.state().tab_of(report.id).cloned().unwrap_or_default();
+            let status = self
+                .state()
+                .place_answer(status_of(&report, State::Running, report.epoch), asked);
+            if let Some(status) = status {
                 self.on_status(tab, status);
             }
         }

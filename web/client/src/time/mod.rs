@@ -44,10 +44,15 @@ pub struct Time {
 
 impl Time {
     pub(crate) fn new(page: &'static PageState) -> Self {
+        let began_ms = clock::wall_ms();
+        if page.capabilities.time {
+            // What the page records while the simulation loads must not lie in its future.
+            clock::set_cluster_ms(began_ms);
+        }
         Self {
             page,
             worker: OnceCell::new(),
-            began_ms: clock::wall_ms(),
+            began_ms,
             moment: RefCell::default(),
             mistakes: RefCell::default(),
             commands: Cell::default(),
@@ -112,7 +117,6 @@ impl Time {
     }
 
     pub(crate) fn begin(&self, speed: f64, start: Start) -> Result<(), ApiError> {
-        clock::set_cluster_ms(self.began_ms);
         let (cluster, unix_ms) = (self.page.name.clone(), self.began_ms);
         self.post(&ToSimulation::Begin(Box::new(Beginning {
             cluster,

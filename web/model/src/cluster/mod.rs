@@ -17,6 +17,7 @@ use tabraft::node::Role as RaftRole;
 pub use self::record::ClusterRecord;
 use crate::merged::Links;
 use crate::names::TabId;
+use crate::turn::Turn;
 use crate::{ApiError, NodeStatus, Role, State};
 
 /// After this time without a status, a running node counts as asleep, in milliseconds. Nodes send
@@ -88,6 +89,28 @@ impl ClusterState {
                 },
             );
         }
+    }
+
+    /// Places the answer to a request for a node's status, which names no turn and doesn't say what is stored. `asked` is the
+    /// node's last turn before the request. Returns `None` if the node has reported since, and the answer is no further.
+    pub fn place_answer(&self, mut answer: NodeStatus, asked: Turn) -> Option<NodeStatus> {
+        let last = self.node(answer.id);
+        let progress = |node: &NodeStatus| {
+            (
+                node.epoch,
+                node.term,
+                node.commit,
+                node.applied,
+                node.last_index,
+            )
+        };
+        if last.as_of.turn != asked && progress(&answer) <= progress(&last) {
+            return None;
+        }
+        answer.as_of = last.as_of;
+        let appended = answer.last_index.saturating_sub(last.last_index);
+        answer.as_of.unstored = last.as_of.unstored.saturating_add(appended);
+        Some(answer)
     }
 
     pub fn on_started(&mut self, id: u64) {

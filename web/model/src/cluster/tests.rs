@@ -108,3 +108,18 @@ fn a_status_from_before_a_failure_does_not_undo_it() {
     assert_eq!(cluster.node(1).state, State::Running);
     assert!(cluster.take_recovered(1));
 }
+
+#[test]
+fn a_late_answer_does_not_undo_an_election() {
+    let mut cluster = cluster(3);
+    let answer = cluster.node(2);
+    let asked = answer.as_of.turn;
+    assert!(cluster.place_answer(answer.clone(), asked).is_some());
+    let mut elected = answer.clone();
+    elected.term += 1;
+    elected.as_of.turn.epoch += 1;
+    cluster.on_status(0.0, "A".into(), elected.clone());
+    assert_eq!(cluster.place_answer(answer, asked), None);
+    elected.commit += 1;
+    assert!(cluster.place_answer(elected, asked).is_some());
+}

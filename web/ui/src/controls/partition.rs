@@ -144,7 +144,7 @@ pub fn PartitionForm(controls: Controls, choice: Choice, told: ActionStatus) -> 
         controls
             .live
             .status
-            .with(|status| sides::outlook(&sides, &sides::voters(&status.nodes)))
+            .with(|status| sides::outlook(&sides, &status.nodes))
     });
     let cut = move |event: SubmitEvent| {
         event.prevent_default();
@@ -161,6 +161,12 @@ pub fn PartitionForm(controls: Controls, choice: Choice, told: ActionStatus) -> 
         });
     };
     let escape = on_escape(move || choice.selected.close());
+    // The focus may be anywhere, because people choose the sides on the map.
+    window_event_listener(ev::keydown, move |event| {
+        if untrack(|| choice.is_open()) {
+            on_escape(|| choice.selected.close())(event);
+        }
+    });
     view! {
         <div id="partition" class="over-map" hidden=move || !choice.is_open() on:keydown=escape>
             <Show when=move || choice.is_open()>

@@ -139,14 +139,20 @@ impl Live {
         self.history.write_value().record(now_ms, &status, &faults);
     }
 
-    /// The leader, and how many nodes run and links are faulty.
-    pub fn situation(self) -> (u64, usize, usize) {
+    /// The leader, the sum of the running nodes' epochs, and how many links are faulty.
+    pub fn situation(self) -> (u64, u64, usize) {
         let status = self.status.read();
         let running = status
             .nodes
             .iter()
             .filter(|node| node.state == State::Running);
-        (status.leader, running.count(), self.faults.read().len())
+        (
+            status.leader,
+            running
+                .map(|node| node.epoch.max(1))
+                .fold(0, u64::wrapping_add),
+            self.faults.read().len(),
+        )
     }
 
     fn update_present(self) {

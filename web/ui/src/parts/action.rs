@@ -43,9 +43,9 @@ pub struct Viewing {
     pub show_present: Callback<()>,
 }
 
-/// The leader, and how many nodes run and links are faulty. The page provides it as a context.
+/// Changes with the leader, the hosts that run, and the number of faulty links. The page provides it as a context.
 #[derive(Clone, Copy)]
-pub struct Situation(pub Memo<(u64, usize, usize)>);
+pub struct Situation(pub Memo<(u64, u64, usize)>);
 
 /// How long a passing place shows that an action succeeded.
 const TOLD_FOR: Duration = Duration::from_secs(8);
@@ -251,7 +251,7 @@ pub fn ActionMessage(action: ActionStatus, #[prop(optional)] hook: &'static str)
                 }
                 Outcome::Failed(error) => {
                     // These errors describe the cluster as it was then.
-                    let is_diagnosis = matches!(error.code, Code::Timeout | Code::NoLeader | Code::NoQuorum);
+                    let is_diagnosis = matches!(error.code, Code::Timeout | Code::NoLeader | Code::NoQuorum | Code::NotRunning | Code::PopupBlocked);
                     let now = move || situation.filter(|_| is_diagnosis).map(|situation| situation.0.get());
                     let then = untrack(now);
                     view! { {move || (now() != then).then_some("When you tried: ")} {linked(&error.message)} " " <code translate="no">{error.code.name()}</code> }.into_any()

@@ -13,7 +13,7 @@ pub fn shape(look: Look, mark: &'static str) -> AnyView {
         Look::Candidate | Look::Precandidate => {
             view! { <circle class="body dashed" r="10"></circle> }.into_any()
         }
-        Look::Learner => view! { <circle class="body" r="6"></circle> }.into_any(),
+        Look::Learner => view! { <circle class="body thin" r="7.5"></circle> }.into_any(),
         Look::Stopped | Look::Unknown => {
             view! { <circle class="body thin" r="10"></circle> }.into_any()
         }

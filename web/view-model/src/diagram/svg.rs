@@ -409,6 +409,14 @@ impl<'a> Painter<'a> {
                 .at(id, first.at_ms.next_down());
             let before =
                 before.filter(|known| self.view.cursor_ms.is_none_or(|at_ms| known.at_ms <= at_ms));
+            // Beside a lane that runs again, it would read as the node's state.
+            let runs_again = self.columns.points.iter().any(|placed| {
+                placed.point.node == id
+                    && placed.point.what == What::Started
+                    && (self.columns.first..=self.columns.last).contains(&placed.column)
+                    && !self.is_hidden(placed.point)
+            });
+            let before = before.filter(|_| !runs_again);
             if let (Some(ending), Some(y)) = (before.and_then(|known| known.ending), self.y(id)) {
                 let text = words::ending(ending);
                 let x = NAMES + Labels::half_width(text);

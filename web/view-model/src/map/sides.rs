@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::ways::Ways;
-use model::{FaultyLink, NodeStatus};
+use model::{FaultyLink, NodeStatus, State};
 
 /// One side. Each has its own number and shape.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -120,15 +120,26 @@ pub fn voters(nodes: &[NodeStatus]) -> Vec<u64> {
 }
 
 /// What a cut between the sides would lead to.
-pub fn outlook(sides: &Sides, voters: &[u64]) -> String {
-    let groups = groups(sides);
+pub fn outlook(sides: &Sides, nodes: &[NodeStatus]) -> String {
+    let (groups, voters) = (groups(sides), voters(nodes));
     if groups.len() < 2 {
         return "All nodes are on one side: there is nothing to cut.".to_owned();
     }
     let all = voters.len();
     let votes = |ids: &[u64]| ids.iter().filter(|id| voters.contains(id)).count();
     let majority = groups.iter().find(|(_, ids)| 2 * votes(ids) > all);
+    let running = |ids: &[u64]| {
+        let counts = |node: &&NodeStatus| {
+            node.state == State::Running && ids.contains(&node.id) && voters.contains(&node.id)
+        };
+        nodes.iter().filter(counts).count()
+    };
     match majority {
+        Some((side, ids)) if 2 * running(ids) <= all => format!(
+            "Side {} has {} of {all} votes, but too few of them run: nothing can be committed.",
+            side.number(),
+            votes(ids)
+        ),
         Some((side, ids)) => format!(
             "Side {} has {} of {all} votes, a majority: a leader there can commit.",
             side.number(),
@@ -235,6 +246,7 @@ mod tests {
 
     #[test]
     fn the_outlook_counts_votes() {
+        const CRASHED: u64 = 9;
         let of = |first: &[u64], members: &[u64], voters: &[u64]| {
             let side = |id: &u64| {
                 if first.contains(id) {
@@ -243,8 +255,24 @@ mod tests {
                     Side::Second
                 }
             };
-            outlook(&members.iter().map(|id| (*id, side(id))).collect(), voters)
+            let node = |&id: &u64| NodeStatus {
+                state: if id == CRASHED {
+                    State::Stopped
+                } else {
+                    State::Running
+                },
+                voters: voters.to_vec(),
+                ..NodeStatus::unknown(id)
+            };
+            outlook(
+                &members.iter().map(|id| (*id, side(id))).collect(),
+                &Vec::from_iter(members.iter().map(node)),
+            )
         };
+        assert!(
+            of(&[1], &[1, 2, 3, CRASHED], &[1, 2, CRASHED]).ends_with("nothing can be committed.")
+        );
+        assert!(of(&[CRASHED], &[1, 2, CRASHED], &[1, 2, CRASHED]).ends_with("can commit."));
         assert!(of(&[1], &[1, 2, 3], &[1, 2, 3]).starts_with("Side 2 has 2 of 3 votes"));
         assert!(of(&[1, 2], &[1, 2, 3, 4], &[1, 2, 3]).starts_with("Side 1 has 2 of 3 votes"));
         assert!(of(&[1, 2], &[1, 2, 3, 4], &[1, 2, 3, 4]).starts_with("No side"));

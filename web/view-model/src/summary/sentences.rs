@@ -13,12 +13,27 @@ fn is_asleep(node: &NodeStatus) -> bool {
 }
 
 impl Facts<'_> {
+    /// What to call a voter. Learners and removed nodes are nodes too, but don't count for a majority.
+    fn voter(&self) -> &'static str {
+        let drawn = self
+            .status
+            .nodes
+            .iter()
+            .filter(|node| node.member || node.is_hosted());
+        if drawn.count() > self.voters.len() {
+            "voter"
+        } else {
+            "node"
+        }
+    }
+
     pub fn too_few(&self) -> Summary {
         let running = self.running.len() as u64;
         let total = self.voters.len();
         let missing = self.quorum - running;
         let is = if running == 1 { "is" } else { "are" };
-        let mut text = format!("{running} of {total} nodes {is} running.");
+        let voter = self.voter();
+        let mut text = format!("{running} of {total} {voter}s {is} running.");
         text += &self.state_words(&self.voters, &[State::Paused, State::Failed]);
         if !self.can_recover() {
             return self.lost_majority(text);
@@ -38,9 +53,11 @@ impl Facts<'_> {
         let help = self.revive();
         text += &match (help, missing) {
             (Some(Help::Resume(id)), 1) => format!(" Writes wait until node {id} resumes."),
-            (Some(Help::Resume(_)), more) => format!(" Writes wait until {more} more nodes run."),
-            (_, 1) => " Writes wait until one more node starts.".to_owned(),
-            (_, more) => format!(" Writes wait until {more} more nodes start."),
+            (Some(Help::Resume(_)), more) => {
+                format!(" Writes wait until {more} more {voter}s run.")
+            }
+            (_, 1) => format!(" Writes wait until one more {voter} starts."),
+            (_, more) => format!(" Writes wait until {more} more {voter}s start."),
         };
         if self.faults.iter().any(|link| link.fault.is_cut()) {
             text += " Links are cut, too.";
@@ -69,10 +86,16 @@ impl Facts<'_> {
     }
 
     pub fn torn(&self) -> Summary {
+        // Starting a node may help, too.
+        let (running, until) = if self.down.is_empty() {
+            ("", " until links are restored")
+        } else {
+            ("running ", "")
+        };
         let text = format!(
-            "Links are cut: no {} {}nodes can reach each other.{} Writes wait until links are restored.",
+            "Links are cut: no {} {running}{}s can reach each other.{} Writes wait{until}.",
             self.quorum,
-            if self.down.is_empty() { "" } else { "running " },
+            self.voter(),
             self.down_words()
         );
         Summary::new(Badge::NoQuorum, text).with_help(Some(Help::Heal))
@@ -163,8 +186,18 @@ impl Facts<'_> {
             } else {
                 "do not"
             };
+            let is_mute = |id: &u64| {
+                self.faults
+                    .iter()
+                    .any(|link| (link.from, link.to) == (*id, leader.id) && link.fault.is_cut())
+            };
+            let reach = if away.iter().all(is_mute) {
+                "reach"
+            } else {
+                "have a two-way link to"
+            };
             let mut text = format!(
-                "A minority is cut off: {} {do_not} reach the leader. {leads} and writes continue.",
+                "A minority is cut off: {} {do_not} {reach} the leader. {leads} and writes continue.",
                 nodes(&away)
             );
             text += &self.down_words();
@@ -179,6 +212,7 @@ impl Facts<'_> {
         if !self.down.is_empty() {
             let spare = self.reach(leader.id) - self.quorum;
             let left = match spare {
+                0 if self.voter() != "node" => "Losing one more voter stops writes.".to_owned(),
                 0 => "One more loss stops writes.".to_owned(),
                 1 => "One more may fail.".to_owned(),
                 n => format!("Up to {n} more may fail."),
@@ -367,12 +401,15 @@ impl Facts<'_> {
     /// Resuming is cheapest. A node that failed may fail again, but if several failed at once, they
     /// have a common cause, and one click brings all of them back.
     fn revive(&self) -> Option<Help> {
-        // Only its own tab can wake a node whose tab sleeps.
+        let missing = self.quorum.saturating_sub(self.running.len() as u64);
+        // Only its own tab can wake a node whose tab sleeps, and a learner brings no majority back.
         let first = |state| {
-            let mut down = self.down.iter().filter(|n| !is_asleep(n));
+            let helps = |node: &NodeStatus| {
+                missing == 0 || self.voters.iter().any(|voter| voter.id == node.id)
+            };
+            let mut down = self.down.iter().filter(|n| !is_asleep(n) && helps(n));
             down.find(|n| n.state == state).map(|n| n.id)
         };
-        let missing = self.quorum.saturating_sub(self.running.len() as u64);
         let failed = failed(&self.down);
         if let Some(id) = first(State::Paused) {
             return Some(Help::Resume(id));

@@ -444,3 +444,16 @@ fn a_lost_node_is_replaced_and_a_failed_one_started() {
     check(&status, &[], Badge::Degraded, text, None);
     assert!(summary(&status, &[]).hint.starts_with("replace node 3"));
 }
+
+#[test]
+fn a_learner_neither_counts_nor_helps() {
+    let mut status = with(cluster(4), &[(2, State::Stopped), (3, State::Stopped)]);
+    for node in &mut status.nodes {
+        (node.voters, node.learners) = (vec![1, 2, 3], vec![4]);
+    }
+    let text = "1 of 3 voters is running. Writes wait until one more voter starts.";
+    for state in [State::Running, State::Paused] {
+        let status = with(status.clone(), &[(4, state)]);
+        check(&status, &[], Badge::NoQuorum, text, Some(Help::Start(2)));
+    }
+}

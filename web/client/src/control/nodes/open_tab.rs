@@ -59,8 +59,9 @@ impl Nodes {
         Err(ApiError::new(
             Code::PopupBlocked,
             format!(
-                "No new tab took over node {id}. If the browser blocked it, allow pop-ups for this \
-                 page, or open {url} yourself."
+                "No new tab took over node {id} within {} seconds. It may be slow to load. If the browser \
+                 blocked it, allow pop-ups for this page, or open {url} yourself.",
+                OPEN_TAB_TIMEOUT_MS as u32 / 1_000
             ),
         ))
     }
