@@ -33,9 +33,9 @@ pub async fn from_the_page(case: &Case) -> Result<()> {
     .await?;
     tab.press("more-4").await?;
     tab.press("promote-4").await?;
-    tab.says("node-4", "It is a voter.").await?;
+    tab.says("node-4", "Promoted.").await?;
     tab.press("transfer-4").await?;
-    tab.says("node-4", "It leads.").await?;
+    tab.says("node-4", "It became leader.").await?;
     tab.says("sentence", "Node 4 leads").await?;
 
     // The page asks first. Answering no changes nothing.

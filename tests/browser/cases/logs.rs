@@ -68,7 +68,7 @@ pub async fn logs_scroll(case: &Case) -> Result<()> {
     go_to(&tab, "100").await?;
     tab.says_all(
         "logs-told",
-        &["Entry 100 is compacted", "the logs contain entries "],
+        &["Entry 100 is compacted", "the logs had entries "],
     )
     .await?;
     stays_at(&tab, around_100).await?;
@@ -123,12 +123,12 @@ async fn by_index(tab: &Tab, last: u64) -> Result<()> {
     .await?;
     stays_at(tab, 1_500 - seen(tab).await?.room() / 2).await?;
     for (typed, words) in [
-        ("999999", "No log has entry 999,999 yet"),
+        ("999999", "No log had entry 999,999 yet"),
         ("somewhere", "Type the index of an entry"),
         ("0", "Type the index of an entry"),
     ] {
         go_to(tab, typed).await?;
-        let there = format!("contain entries 2 to {}", grouped(last));
+        let there = format!("had entries 2 to {}", grouped(last));
         tab.says_all("logs-told", &[words, &there]).await?;
     }
     stays_at(tab, 1_500 - seen(tab).await?.room() / 2).await

@@ -20,6 +20,8 @@ type Typed = RwSignal<BTreeMap<&'static str, String>>;
 pub fn SettingsPanel(client: Client, settings: RwSignal<Settings>) -> impl IntoView {
     let action = ActionStatus::keeping();
     let typed = Typed::new(BTreeMap::new());
+    // Only a cluster in this browser stores its settings.
+    let are_kept = client.capabilities().disks;
     let apply = move |event: SubmitEvent| {
         event.prevent_default();
         let mut change = Change::default();
@@ -42,7 +44,12 @@ pub fn SettingsPanel(client: Client, settings: RwSignal<Settings>) -> impl IntoV
             set_if_changed(settings, cluster.page.settings());
             // Keep what was typed in the meantime.
             typed.update(|typed| typed.retain(|s, value| typing.get(s) != Some(value)));
-            Ok("Applied in all tabs, and kept for this cluster.".to_owned())
+            let done = if are_kept {
+                "Applied in all tabs, and kept for this cluster."
+            } else {
+                "Applied."
+            };
+            Ok(done.to_owned())
         });
     };
     let switch_replays = move |event| {
@@ -58,7 +65,7 @@ pub fn SettingsPanel(client: Client, settings: RwSignal<Settings>) -> impl IntoV
                     <div class="list">
                         {Setting::live().map(|setting| view! { <Row settings setting typed /> }).collect_view()}
                     </div>
-                    <p class="hint">"Changes apply at once in all tabs, and are kept for your next \
+                    <p class="hint" hidden=!are_kept>"Changes apply at once in all tabs, and are kept for your next \
                                      visit to this cluster."</p>
                     <div class="acts">
                         <button class="primary" type="submit" data-testid="settings-apply"

@@ -59,7 +59,7 @@ impl ClusterState {
             };
             let remedy = match count(State::Paused) {
                 0 => "Start",
-                1 => "Resume the paused node, or start",
+                1 => "Another is paused. Resume or start",
                 _ => "Others are paused. Resume or start",
             };
             match needed - running {
@@ -119,7 +119,7 @@ impl ClusterState {
         {
             "Some links are cut or impaired.".to_owned()
         } else if matches!(error, Error::NoSession(_)) && silent_for(timeout_ms / 2.0).is_none() {
-            "A majority has slow disks or slow links.".to_owned()
+            "A majority may have slow disks or links.".to_owned()
         } else {
             return explained;
         };

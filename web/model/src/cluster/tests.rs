@@ -46,6 +46,10 @@ fn a_lost_quorum_is_told_in_numbers() {
     let mut five = cluster(5);
     five.set_running(BTreeSet::new());
     assert!(sentence(&five).ends_with("; none is running. Start 3 more."));
+    let mut five = cluster(5);
+    report(&mut five, 0.0, 2, State::Paused);
+    (3..=5).for_each(|id| five.on_ended(id, None));
+    assert!(sentence(&five).ends_with("Another is paused. Resume or start 2 more."));
 }
 
 #[test]
@@ -80,7 +84,7 @@ fn disks_are_blamed_only_if_the_leader_keeps_reporting() {
         "{asleep}"
     );
     (1..=3).for_each(|id| report(&mut cluster, 8_000.0, id, State::Running));
-    assert!(why(&cluster, 9_000.0).ends_with("A majority has slow disks or slow links."));
+    assert!(why(&cluster, 9_000.0).ends_with("A majority may have slow disks or links."));
 }
 
 #[test]

@@ -14,7 +14,7 @@ fn add(controls: Controls, action: ActionStatus, learner: bool) {
             .change(model::membership::Goal::Add { id: None, learner })
             .await?;
         Ok(format!(
-            "Node {id} has joined and is a {}.",
+            "Node {id} has joined as a {}.",
             if learner { "learner" } else { "voter" }
         ))
     });

@@ -34,6 +34,14 @@ pub(super) fn VerbButton(
         }
         asks.get()
     });
+    // "Node 1 is running: stop it first." must go when the node stops.
+    let has_refused = StoredValue::new(false);
+    Effect::new(move |_| {
+        obstacle.with(|_| ());
+        if has_refused.try_update_value(std::mem::take) == Some(true) {
+            action.forget_success();
+        }
+    });
     let act = move |_| {
         let (verb, was_asking) = (verb.get_untracked(), asks.get_untracked());
         asked.set(None);
@@ -41,6 +49,7 @@ pub(super) fn VerbButton(
             return;
         }
         if let Some(why) = obstacle.get_untracked() {
+            has_refused.set_value(true);
             action.say(format!("Node {id} {why}."));
         } else if allowed.with_untracked(|allowed| warning(verb, allowed).is_none()) {
             node.order(action, verb);

@@ -26,7 +26,7 @@ pub fn Followers(node: Memo<NodeStatus>) -> impl IntoView {
                     <th scope="col">"follower"</th>
                     <th scope="col" title="The newest entry known to be on its disk">"match"</th>
                     <th scope="col" title="The next entry that the leader sends it">"next"</th>
-                    <th scope="col" title="Entries it still lacks">"behind"</th>
+                    <th scope="col" title="Entries not confirmed">"behind"</th>
                 </tr>
             </thead>
             <tbody>

@@ -324,8 +324,8 @@ fn CompareAndSwap(
                 .await?;
             let what = match (w.effect, expected) {
                 (true, _) => "Swapped",
-                (false, None) => "Not swapped because the key exists; decided",
-                (false, Some(_)) => "Not swapped because the key has another value; decided",
+                (false, None) => "Not swapped because the key existed; decided",
+                (false, Some(_)) => "Not swapped because the value did not match; decided",
             };
             Ok(written(client, what, w))
         }));

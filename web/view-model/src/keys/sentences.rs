@@ -35,7 +35,7 @@ pub fn sentence(stands: &Stands, counted: Option<&Counted>) -> String {
     if others.is_empty() {
         sentences.push("There is no other node to compare with.".to_owned());
     } else if others.iter().all(|other| other.stand == Stand::Same) {
-        sentences.push(all_same(others.len() + 1, *keys));
+        sentences.push(all_same(others.len() + 1, away.is_empty(), *keys));
     }
     for other in others {
         sentences.extend(one(other, counted));
@@ -62,8 +62,9 @@ pub fn past(stands: &Stands) -> String {
     words
 }
 
-fn all_same(count: usize, keys: u64) -> String {
+fn all_same(count: usize, is_everyone: bool, keys: u64) -> String {
     let who = match count {
+        _ if !is_everyone => format!("{count} nodes"),
         2 => "Both nodes".to_owned(),
         _ => format!("All {count} nodes"),
     };

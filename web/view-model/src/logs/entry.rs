@@ -18,7 +18,7 @@ pub fn known(
             _ if n.last_index == 0 => "has not reported its log",
             true if index <= n.applied => "in its log, applied",
             true if index <= n.commit => "in its log, committed",
-            true => "in its log, not committed",
+            true => "in its log, not known to be committed",
             false if index < n.first_index => "compacted: in the snapshot",
             false => "not in its log",
         };
@@ -111,6 +111,6 @@ mod tests {
         ];
         assert_eq!(sentences(&known(&status, 5, |_| None)), wanted);
         let newest = &sentences(&known(&status, 9, |_| None))[0];
-        assert_eq!(newest, "Node 1: in its log, not committed. Term 3.");
+        assert_eq!(newest, "Node 1: in its log, not known to be committed. Term 3.");
     }
 }

@@ -11,15 +11,15 @@ pub fn wanted(typed: &str, kept: Kept) -> Result<u64, String> {
     match index {
         Ok(index) if kept.has(index) => Ok(index),
         Ok(index) if index > kept.last => Err(format!(
-            "No log has entry {} yet: the logs contain entries {first} to {last}.",
+            "No log had entry {} yet: the logs had entries {first} to {last}.",
             grouped(index)
         )),
         Ok(index) if index > 0 => Err(format!(
-            "Entry {} is compacted into a snapshot: the logs contain entries {first} to {last}.",
+            "Entry {} is compacted into a snapshot: the logs had entries {first} to {last}.",
             grouped(index)
         )),
         _ => Err(format!(
-            "Type the index of an entry: the logs contain entries {first} to {last}."
+            "Type the index of an entry: the logs had entries {first} to {last}."
         )),
     }
 }
@@ -49,8 +49,8 @@ mod tests {
         assert_eq!(wanted("1,000", kept), Ok(1_000));
         assert_eq!(wanted("1.000", kept), Ok(1_000));
         let told = |typed: &str| wanted(typed, kept).unwrap_err();
-        let contents = "the logs contain entries 301 to 1,000.";
-        assert!(told("1001").starts_with("No log has entry 1,001 yet: "));
+        let contents = "the logs had entries 301 to 1,000.";
+        assert!(told("1001").starts_with("No log had entry 1,001 yet: "));
         assert!(told("300").starts_with("Entry 300 is compacted"));
         for typed in [
             "",

@@ -61,7 +61,7 @@ impl Verb {
         }
     }
 
-    /// Says that it has succeeded.
+    /// Says that it has succeeded. This stays on the page, so it must not describe the present.
     pub fn done(self) -> &'static str {
         self.words().done
     }
@@ -77,7 +77,7 @@ impl Verb {
             Self::Stop => (
                 "Stop",
                 "stop",
-                "Ends it in good order: it finishes its writes, and hands over the lead",
+                "Ends it cleanly: it finishes its writes, and may hand over the lead",
                 "Stopped.",
             ),
             Self::Start => (
@@ -103,13 +103,13 @@ impl Verb {
                 "Transfer leadership here",
                 "transfer",
                 "The leader brings this node up to date, then has it start an election at once",
-                "It leads.",
+                "It became leader.",
             ),
             Self::Promote => (
                 "Promote",
                 "promote",
                 "Gives a vote to a learner that has caught up",
-                "It is a voter.",
+                "Promoted.",
             ),
             Self::Remove => (
                 "Remove",
@@ -139,25 +139,25 @@ impl Verb {
                 "Slow disk",
                 "slow-disk",
                 "Delays every write by 200 ms",
-                "Its disk is slow: every write starts 200 ms late.",
+                "Disk slowed by 200 ms. A restart undoes that.",
             ),
             Self::FullDisk => (
                 "Full disk",
                 "full-disk",
                 "Every write fails as if the disk were full",
-                "Its disk is full.",
+                "Disk filled. A restart undoes that.",
             ),
             Self::FailNextWrite => (
                 "Fail next write",
                 "fail-next",
                 "The browser aborts the next transaction",
-                "Its next write will be aborted.",
+                "One write was set to fail.",
             ),
             Self::MendDisk => (
                 "Disk works again",
                 "mend-disk",
                 "Removes all faults from this node's disk",
-                "Its disk works.",
+                "Faults removed.",
             ),
             Self::DamageWalLast => (
                 "Damage log, last",

@@ -296,6 +296,8 @@ impl<'a> Election<'a> {
             return waited.then(|| format!("Node {id} knows no leader."));
         };
         let leader = old.id;
+        let is_asked = |point: &&Point| matches!(&point.what, What::Received(message) if message.to == id && message.label == TAKE_OVER);
+        let was_asked = self.points[..=before].iter().any(is_asked);
         let fate = match (old.state, self.history.ending(leader, at_ms)) {
             (State::Running, _) if waited => {
                 return Some(format!(
@@ -303,8 +305,7 @@ impl<'a> Election<'a> {
                 ));
             }
             (State::Running, _) => {
-                let is_asked = |point: &&Point| matches!(&point.what, What::Received(message) if message.to == id && message.label == TAKE_OVER);
-                return self.points[..=before].iter().any(is_asked).then(|| format!(
+                return was_asked.then(|| format!(
                     "Node {leader}, the leader, gives up the lead. It asks node {id} to take over."
                 ));
             }
@@ -316,6 +317,8 @@ impl<'a> Election<'a> {
         };
         let then = if waited {
             format!("Node {id} hears nothing from it until its election timeout ends.")
+        } else if was_asked {
+            format!("It had asked node {id} to take over.")
         } else {
             format!("The browser tells node {id} at once, so it skips its election timeout.")
         };

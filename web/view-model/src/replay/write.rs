@@ -91,6 +91,8 @@ fn follow(history: &History, index: u64) -> Option<Vec<Scene>> {
         it.agrees == Some(true) && it.entries.1 >= index
     });
     let count = majority.len();
+    let has_learners = members().count() > all;
+    let counted = if has_learners { "voters" } else { "nodes" };
     let mut scenes = vec![
         scene(
             0,
@@ -110,7 +112,7 @@ fn follow(history: &History, index: u64) -> Option<Vec<Scene>> {
         scene(
             committed - 1,
             format!(
-                "{} have it on their disks: {count} of {all} nodes are a majority.",
+                "{} have it on their disks: {count} of {all} {counted} are a majority.",
                 subject(&majority)
             ),
             answers,

@@ -177,6 +177,16 @@ fn who_is_on_its_way_is_not_said_to_be_behind() {
 }
 
 #[test]
+fn the_nodes_that_run_are_not_called_all() {
+    let mut now = nodes(&[(1, 9, TWO), (2, 9, TWO), (3, 9, TWO), (4, 9, TWO)]);
+    now[3].state = State::Stopped;
+    assert_eq!(
+        past(&Stands::new(&now, 1, None).unwrap()),
+        "3 nodes hold the same 2 keys, by their digests. Node 4 is not running."
+    );
+}
+
+#[test]
 fn it_says_what_is_not_known() {
     let newer: Pairs<'_> = &[("a", "2")];
     let mut now = nodes(&[(2, 10, newer), (1, 10, newer), (3, 9, TWO), (4, 8, TWO)]);
