@@ -35,7 +35,7 @@ export const fullDisk = {
       seen: async (lab, status) => {
         for (const { id, epoch } of membersOf(status)) {
           lab.victim = { id, epoch };
-          if (await hasHad(lab, id, ["disk-full"])) return `Node ${id} will notice it at its next write.`;
+          if (await hasHad(lab, id, ["disk-full"])) return `The disk of node ${id} was filled.`;
         }
       },
       why: "A node only needs its disk when there is something to store.",
@@ -48,7 +48,7 @@ export const fullDisk = {
       ask: "Press Put.",
       at: "put",
       why: ({ victim }) =>
-        `Node ${victim.id} couldn't store the entry. The others did, and they are a majority.`,
+        `Node ${victim.id} couldn't store the entry. The others did, and were a majority.`,
       terms: ["majority"],
       before: async (lab) => {
         lab.from = await logEnd(lab);
@@ -59,7 +59,7 @@ export const fullDisk = {
         lab.wrote ??= await putAfter(status, lab.from);
         const { state, problem, problemCode } = nodeOf(status, lab.victim.id);
         Object.assign(lab, { problem, problemCode });
-        return lab.wrote && state === "failed" && `Yes. The others committed the write as entry ${lab.wrote.index}. Node ${lab.victim.id} has failed.`;
+        return lab.wrote && state === "failed" && `Yes. The others committed the write as entry ${lab.wrote.index}. Node ${lab.victim.id} failed.`;
       },
       wait: (lab) => (lab.wrote ? `Node ${lab.victim.id} still runs.` : NO_PUT),
     },
@@ -67,15 +67,15 @@ export const fullDisk = {
       "victim",
       {
         ask: "Click the failed node, then press Start. Or wait until it restarts.",
-        why: "Its disk has room again. The leader sent what it had missed.",
+        why: "Its disk had room again. The leader sent what it had missed.",
       },
-      (lab) => `Node ${lab.victim.id} runs and has caught up.`,
+      (lab) => `Node ${lab.victim.id} started and caught up.`,
     ),
   ],
   outcome: (lab) => [
     {
       theory: "A node that can't write stops, and says why.",
-      seen: lab.problem,
+      seen: `“${lab.problem}”`,
       holds: lab.problemCode === "STORAGE_FULL",
     },
     {
@@ -85,7 +85,7 @@ export const fullDisk = {
     },
     {
       theory: "Once there is room again, the node catches up.",
-      seen: lab.equal ? "It has the same data as the leader." : "Its data differs from the leader's.",
+      seen: lab.equal ? "It had the same data as the leader." : "Its data differs from the leader's.",
       holds: lab.equal,
     },
   ],
@@ -124,7 +124,7 @@ export const damagedLog = {
       seen: (lab, status) => {
         const { state, problem, problemCode } = nodeOf(status, lab.victim.id);
         Object.assign(lab, { problem, problemCode });
-        return state === "failed" && `No. Node ${lab.victim.id} refuses to start, because a record fails its checksum.`;
+        return state === "failed" && `No. Node ${lab.victim.id} refused to start, because a record failed its checksum.`;
       },
       wait: (lab, status) => {
         const { id, state } = nodeOf(status, lab.victim.id);
@@ -142,7 +142,7 @@ export const damagedLog = {
         lab.voters = leaderOf(status).voters;
         if (lab.voters.includes(lab.victim.id) || lab.voters.length < lab.victim.voters.length) return;
         lab.written = await tabraft.put("experiment/damaged", "1");
-        return `The members are now nodes ${lab.voters.join(", ")}.`;
+        return `The voters became nodes ${lab.voters.join(", ")}.`;
       },
       wait: ({ voters, victim: { id } }) => `Node ${id} ${voters.includes(id) ? "is still a member" : "has left. A new voter must take its place"}.`,
     },
@@ -157,7 +157,7 @@ export const damagedLog = {
       },
       {
         theory: "A new node with a new id takes its place.",
-        seen: `The members are now nodes ${lab.voters.join(", ")}.`,
+        seen: `The voters became nodes ${lab.voters.join(", ")}.`,
         holds: !lab.voters.includes(lab.victim.id) && lab.voters.some((id) => !lab.victim.voters.includes(id)),
       },
       {
@@ -200,11 +200,11 @@ export const twoNodes = {
       },
       async (lab) => {
         lab.alone = await lab.refusal(tabraft.put("experiment/two", "alone", { timeoutMs: 1_500 }));
-        return `${lab.alone === "acknowledged" ? "Yes" : "No"}. Node ${lab.old.id} has crashed, and a write ${ending(lab.alone)}.`;
+        return `${lab.alone === "acknowledged" ? "Yes" : "No"}. Node ${lab.old.id} crashed, and a write ${ending(lab.alone)}.`;
       },
     ),
     start("old", { why: "Two of two nodes are a majority, so they could elect a leader." }, (_, __, status) =>
-      `Both nodes run, and node ${status.leader} leads.`),
+      `Both nodes ran, and node ${status.leader} led.`),
     settings(
       { revive: "auto" },
       {
@@ -228,7 +228,7 @@ export const twoNodes = {
         const status = await lab.status();
         lab.revived = nodeOf(status, lab.next.id);
         lab.kept = await readKey(status, lab.two, 4);
-        return `No. Node ${lab.next.id} has crashed, and the next write took ${ms(lab.took)}.`;
+        return `No. Node ${lab.next.id} crashed, and the next write took ${ms(lab.took)}.`;
       },
     ),
   ],

@@ -41,7 +41,7 @@ export const firstElection = {
       seen: (lab, status) => {
         // A leader that stops hands over first, so there may have been several.
         lab.before = Math.max(...lab.leaders.keys());
-        return membersOf(status).every(({ state }) => state === "stopped") && "All nodes are stopped. There is no leader.";
+        return membersOf(status).every(({ state }) => state === "stopped") && "All nodes were stopped, so none led.";
       },
       wait: (_, status) => `${runningOf(status).length} of ${membersOf(status).length} nodes still run.`,
     },
@@ -63,7 +63,7 @@ export const firstElection = {
         const running = runningOf(status);
         lab.needed = majorityOf(status);
         lab.alone = running.length === 1 && running.find(({ role }) => role === "precandidate");
-        return lab.alone && `No. Node ${lab.alone.id} is alone, and only a precandidate. It stays in term ${lab.alone.term}.`;
+        return lab.alone && `No. Node ${lab.alone.id} was alone, and only a precandidate. It kept term ${lab.alone.term}.`;
       },
       wait: (_, status) => {
         const running = runningOf(status);
@@ -88,7 +88,7 @@ export const firstElection = {
         const leader = leaderOf(status);
         if (!leader || runningOf(status).length < status.quorum) return;
         Object.assign(lab, { leader, voters: votersOf(status, leader), size: membersOf(status).length });
-        return `Node ${leader.id} leads in term ${leader.term}, with the votes of ${list(lab.voters)}.`;
+        return `Node ${leader.id} won term ${leader.term}, with the votes of ${list(lab.voters)}.`;
       },
       wait: (_, status) => {
         const running = runningOf(status).length;
@@ -104,15 +104,15 @@ export const firstElection = {
       at: (_, status) => buttons("start", idleOf(status)),
       why: ({ leader, next }) =>
         next.term === leader.term
-          ? `Node ${leader.id} sends heartbeats all the time. A node that gets them follows the leader and starts no election.`
+          ? `Node ${leader.id} sent heartbeats all the time. A node that gets them follows the leader and starts no election.`
           : `Node ${leader.id} stopped leading in term ${leader.term}. A node that gets a leader's heartbeats starts no election by itself.`,
       terms: ["heartbeat", "election timeout"],
       act: async (lab) => startAll(idleOf(await lab.status())),
       seen: (lab, status) => {
         lab.next = leaderOf(status);
         if (!lab.next || idleOf(status).length) return;
-        const [answer, still] = lab.next.term === lab.leader.term ? ["No", "still leads"] : ["Yes", "now leads"];
-        return `${answer}. All nodes run, and node ${lab.next.id} ${still} in term ${lab.next.term}.`;
+        const [answer, still] = lab.next.term === lab.leader.term ? ["No", "still led"] : ["Yes", "led"];
+        return `${answer}. All nodes ran, and node ${lab.next.id} ${still} in term ${lab.next.term}.`;
       },
       wait: (_, status) => `${runs(runningOf(status).length, membersOf(status).length)}.`,
     },
@@ -128,7 +128,7 @@ export const firstElection = {
       },
       {
         theory: "An election starts a new term.",
-        seen: `There was a leader in term ${lab.before}. The new one leads in term ${leader.term}.`,
+        seen: `There was a leader in term ${lab.before}. The new one won term ${leader.term}.`,
         holds: leader.term > lab.before,
       },
       {
@@ -170,7 +170,7 @@ export const leaderCrash = {
       async (lab) => {
         lab.took = await lab.writes("experiment/after");
         lab.successor = await lab.leader();
-        return `Yes. Node ${lab.old.id} has crashed, and the next write took ${ms(lab.took)}.`;
+        return `Yes. Node ${lab.old.id} crashed, and the next write took ${ms(lab.took)}.`;
       },
     ),
     {
@@ -186,7 +186,7 @@ export const leaderCrash = {
           if (leader) lab.voters = votersOf(status, leader);
           return leader;
         });
-        return `Node ${lab.next.id} leads in term ${lab.next.term}, with the votes of ${list(lab.voters)}.`;
+        return `Node ${lab.next.id} won term ${lab.next.term}, with the votes of ${list(lab.voters)}.`;
       },
     },
     start(
@@ -198,7 +198,7 @@ export const leaderCrash = {
       },
       async (lab, { id }, status) => {
         lab.kept = await readKey(status, lab.before, 0);
-        return `${status.leader === id ? "Yes" : "No"}. Node ${status.leader} leads. Node ${id} has the same data as the others again.`;
+        return `${status.leader === id ? "Yes" : "No"}. Node ${status.leader} led. Node ${id} had the leader's data again.`;
       },
     ),
   ],
@@ -213,7 +213,7 @@ export const leaderCrash = {
       nothingLost(lab.kept),
       {
         theory: "The restarted node gets the same data as the others.",
-        seen: lab.equal ? "The hashes of their data are equal." : "The hashes of their data differ.",
+        seen: lab.equal ? "The hashes of their data matched." : "The hashes of their data differ.",
         holds: lab.equal,
       },
     ];
@@ -245,7 +245,7 @@ export const staleLeader = {
       ask: "Click the leader, then press Cut off. The page then writes a key to it.",
       at: ({ old: { id } }) => `map-node-${id} cut-off-${id}`,
       why: ({ old, isLeft }) =>
-        (isLeft ? `Node ${old.id} has stored the write, twice if the page sent it again, but can't commit it. ` : "") +
+        (isLeft ? `Node ${old.id} stored the write, twice if the page sent it again, but couldn't commit it. ` : "") +
         "A leader that hears from no majority steps down.",
       terms: ["majority", "precandidate"],
       before: async (lab) => {
@@ -272,7 +272,7 @@ export const staleLeader = {
         const value = await tabraft.get(lab.first.key, { node: id, consistency: "stale" });
         if (value !== null) lab.first = { ...lab.first, value: shortened(value) };
         const answer = lab.write === "acknowledged" ? "Yes" : "No";
-        return `${answer}. The write ${ending(lab.write)}. Node ${lab.next.id} now leads the others, in term ${lab.next.term}.`;
+        return `${answer}. The write ${ending(lab.write)}. Node ${lab.next.id} then led the others, in term ${lab.next.term}.`;
       },
       wait: (lab) =>
         lab.isCutOff ? "The others have no leader yet." : `Node ${lab.old.id} led when this step began, and is not cut off yet.`,
@@ -281,7 +281,7 @@ export const staleLeader = {
       "later",
       {
         needs: OLD_CUT_OFF,
-        why: "The connected nodes are a majority, so the write is committed.",
+        why: "The other nodes were a majority, so the write was committed.",
         terms: ["commit"],
       },
       { again: "first" },
@@ -316,7 +316,7 @@ export const staleLeader = {
         if (!leader || old.term !== leader.term || !caughtUp(status, old.id)) return;
         lab.kept = await readKey(status, lab.later, 1);
         const isKept = lab.isLeft && termAt(old, lab.end) === lab.old.term;
-        return `${isKept ? "Yes" : "No"}. Node ${old.id} is a ${old.role} in term ${leader.term}, with the same data as the others.`;
+        return `${isKept ? "Yes" : "No"}. Node ${old.id} became a ${old.role} in term ${leader.term}, and was up to date.`;
       },
     ),
   ],
@@ -362,7 +362,7 @@ export const pausedLeader = {
         const { id } = lab.old;
         lab.next = status.nodes.find((it) => it.id !== id && it.role === "leader" && it.state === "running");
         const sleeps = nodeOf(status, id).state === "paused";
-        return sleeps && lab.next && `No. Node ${id} sleeps, and node ${lab.next.id} leads in term ${lab.next.term}.`;
+        return sleeps && lab.next && `No. Node ${id} slept, and node ${lab.next.id} won term ${lab.next.term}.`;
       },
       wait: (lab, status) => {
         const { id, state } = nodeOf(status, lab.old.id);
@@ -371,7 +371,7 @@ export const pausedLeader = {
     },
     put(
       "woken",
-      { needs: [...OLD_PAUSED, staysPaused], why: "The nodes that are awake are a majority, so the new leader could commit the write." },
+      { needs: [...OLD_PAUSED, staysPaused], why: "The other nodes were a majority, so the new leader could commit the write." },
       { again: "sleep" },
     ),
     {
@@ -380,7 +380,7 @@ export const pausedLeader = {
       predict: "Will the old leader return the old value?",
       ask: "Click the sleeping node, then press Resume. The page then asks it for the key.",
       at: ({ old: { id } }) => `resume-${id}`,
-      why: "Before a linearizable read, a majority must confirm that the leader still leads. The others are in a later term, so they never would.",
+      why: "Before a linearizable read, a majority must confirm that the leader still leads. The others, in a later term, never would.",
       terms: ["linearizable"],
       // Asked at the same moment, before it can have heard from the others.
       act: async (lab) => {
@@ -395,7 +395,7 @@ export const pausedLeader = {
         if (leader.id === old.id) throw new Astray(`Node ${old.id} was elected again.`, 1);
         lab.role = old.role;
         const { isRight, value } = lab.answer;
-        return `${isRight ? "No" : "Yes"}. Node ${old.id} answered with ${quoted(value)}, and now follows node ${leader.id}.`;
+        return `${isRight ? "No" : "Yes"}. Node ${old.id} answered with ${quoted(value)}, and followed node ${leader.id}.`;
       },
       wait: (lab) => `Node ${lab.old.id} still sleeps, or doesn't follow the new leader yet.`,
     },
@@ -408,12 +408,12 @@ export const pausedLeader = {
     },
     {
       theory: "When it wakes, it doesn't answer with its old value.",
-      seen: `It answered that ${lab.answer.words}.`,
+      seen: `It answered with ${quoted(lab.answer.value)}.`,
       holds: lab.answer.isRight,
     },
     {
       theory: "It steps down when it hears of the later term.",
-      seen: `It is now a ${lab.role}.`,
+      seen: `It became a ${lab.role}.`,
       holds: lab.role === "follower",
     },
   ],

@@ -64,7 +64,7 @@ export const figure8 = {
       title: "(a) Write to a minority",
       page: "The page cuts off the leader with one follower, and writes a key there.",
       at: "logs",
-      why: "Two of five nodes are no majority, so the entry isn't committed. The log may have it twice, if the page sent it again.",
+      why: "Two of five nodes are no majority, so the entry wasn't committed. A log may have it twice, if the page sent it again.",
       terms: ["majority"],
       look: async (lab) => {
         const { tickMs } = lab.now;
@@ -81,7 +81,7 @@ export const figure8 = {
         await lab.until("the second node has no entry", (status) =>
           lab.pair.every((id) => termAt(nodeOf(status, id), lab.index) === lab.term));
         if (nodeOf(await lab.status(), leader).commit >= lab.index) throw new Astray("Another write came between.");
-        return `Only ${list([leader, second])} have entry ${lab.index} of term ${lab.term}. The write ${ending(lab.write)}.`;
+        return `Only ${list([leader, second])} had entry ${lab.index} of term ${lab.term}. The write ${ending(lab.write)}.`;
       },
     }),
     part({
@@ -89,7 +89,7 @@ export const figure8 = {
       page: "The other three nodes elect a leader. The page crashes it before its first entry reaches another node.",
       at: ({ others, index }) => `${buttons("map-node", others.map((id) => ({ id })))} entry-${index}`,
       why: ({ index, term, rivalTerm }) =>
-        `There are now two different entries ${index}: one from term ${term}, and one from term ${rivalTerm}. Neither is committed.`,
+        `There were two different entries ${index}: one from term ${term}, and one from term ${rivalTerm}. Neither was committed.`,
       terms: ["log"],
       look: async (lab) => {
         await arrange(lab, () => slowly(lab, lab.others));
@@ -116,7 +116,7 @@ export const figure8 = {
       page: "The page connects the first two nodes with a third. Their leader sends it the entry from (a), but nothing newer.",
       at: ({ voters, index }) => `log-${voters[0]} entry-${index}`,
       why: ({ term, backTerm }) =>
-        `The entry is from term ${term}, but the leader is in term ${backTerm}. A leader counts copies only of entries from ` +
+        `The entry was from term ${term}, but the leader in term ${backTerm}. A leader counts copies only of entries from ` +
         "its own term. Step (d) shows why.",
       terms: ["commit"],
       look: async (lab) => {
@@ -131,7 +131,7 @@ export const figure8 = {
         await lab.atOnce("the third node gets no entry", hasOld, () => arrange(lab, cut));
         const confirmed = (status) => {
           const node = nodeOf(status, lab.back);
-          if (node.role !== "leader") throw new Astray(`Node ${node.id} no longer leads.`);
+          if (node.role !== "leader") throw new Astray(`Node ${node.id} stepped down.`);
           const has = node.progress.filter(({ match }) => match >= lab.index).map(({ id }) => id);
           const { match } = node.progress.find(({ id }) => id === lab.third) ?? {};
           return has.length >= 3 && { has, match, commit: node.commit, term: node.term };
@@ -141,7 +141,7 @@ export const figure8 = {
         if (lab.counted.match > lab.index) throw new Astray(`${TOO_LATE} entry ${lab.index + 1} was sent together with the one before it.`);
         const { has, commit } = lab.counted;
         const answer = commit < lab.index ? "No" : "Yes";
-        return `${answer}. ${capitalized(list(has))} have entry ${lab.index}. The leader, node ${lab.back}, has committed entries only up to ${commit}.`;
+        return `${answer}. ${capitalized(list(has))} had entry ${lab.index}. The leader, node ${lab.back}, had committed entries only up to ${commit}.`;
       },
     }),
     part({
@@ -161,7 +161,7 @@ export const figure8 = {
           const found = newLeader(status, lab.others, lab.backTerm);
           return found && found.commit > lab.index && termAt(nodeOf(status, lab.third), lab.index) === lab.rivalTerm && found;
         });
-        return `Node ${lab.last.id} leads in term ${lab.last.term}. It has replaced entry ${lab.index} on node ${lab.third} with its own.`;
+        return `Node ${lab.last.id} won term ${lab.last.term}. It replaced entry ${lab.index} on node ${lab.third} with its own.`;
       },
     }),
     {
@@ -180,7 +180,7 @@ export const figure8 = {
         lab.terms = new Set(nodes.map((node) => termAt(node, lab.index)));
         if (nodes.some(({ firstIndex }) => firstIndex > lab.index)) throw new Astray(`A snapshot has replaced entry ${lab.index}.`, 1);
         lab.value = await tabraft.get(KEY);
-        return `All nodes have the same log. Entry ${lab.index} is from term ${[...lab.terms].join(", ")}.`;
+        return `All nodes had the same data. Entry ${lab.index} is from term ${[...lab.terms].join(", ")}.`;
       },
       wait: (_, status) => {
         const idle = membersOf(status).filter(({ state }) => state !== "running").map(({ id }) => id);
@@ -206,7 +206,7 @@ export const figure8 = {
     },
     {
       theory: "The lost write was never acknowledged.",
-      seen: `It ${ending(lab.write)}, and the key has ${lab.value === "old" ? "its old value" : quoted(lab.value)}.`,
+      seen: `It ${ending(lab.write)}, and the key had ${lab.value === "old" ? "its old value" : quoted(lab.value)}.`,
       holds: lab.write !== "acknowledged" && lab.value !== newValue(),
     },
   ],

@@ -91,7 +91,7 @@ export const settings = (wanted, texts, before) => ({
   act: () => tabraft.configure(wanted),
   seen: async (lab) => {
     lab.now = await tabraft.settings();
-    return !wrongSettings(wanted, lab.now) && "The settings apply to all nodes.";
+    return !wrongSettings(wanted, lab.now) && "All nodes got the settings.";
   },
   wait: (lab) => `${wrongSettings(wanted, lab.now)}.`,
 });
@@ -166,7 +166,7 @@ export const stopFollower = (name, texts) => ({
   seen: (lab, status) => {
     lab[name] = stoppedFollower(lab, status);
     if (!lab[name]) lab.followers = followersOf(status).map(({ id }) => id);
-    return lab[name] && `Node ${lab[name].id} is stopped. Its log ends at entry ${lab[name].lastIndex}.`;
+    return lab[name] && `Node ${lab[name].id} stopped. Its log ended at entry ${lab[name].lastIndex}.`;
   },
   wait: () => "All nodes run.",
 });

@@ -130,13 +130,13 @@ export const sameId = {
           const { held } = await navigator.locks.query();
           return held.every((it) => it.name !== name);
         });
-        return `No. Node ${lab.id} has failed: “${lab.lockLost}”`;
+        return `No. Node ${lab.id} failed: “${lab.lockLost}”`;
       },
     },
     start("host", { ask: FAILED, why: "Each new host first raises the epoch, a counter in the node's database.", terms: ["epoch"] }, (lab, node) => {
       lab.next = node.epoch;
       lab.failing = undefined;
-      return `Node ${lab.id} runs again. Its epoch was ${lab.epoch} and is now ${node.epoch}.`;
+      return `Node ${lab.id} ran again. Its epoch went from ${lab.epoch} to ${node.epoch}.`;
     }),
     {
       title: "Raise the epoch",
@@ -152,12 +152,12 @@ export const sameId = {
         lab.fenced = await failed(lab, lab.id, "LOST_EPOCH");
         await goOn();
         lab.after = await stored(lab.cluster, lab.id);
-        return `Yes. Node ${lab.id} has failed: “${lab.fenced}”`;
+        return `Yes. Node ${lab.id} failed: “${lab.fenced}”`;
       },
     },
     start("host", { title: "Start it again", ask: FAILED, why: "The newest host has the highest epoch, so it may write." }, (lab, node) => {
       lab.last = node.epoch;
-      return `Node ${lab.id} runs again. Its epoch is now ${node.epoch}.`;
+      return `Node ${lab.id} ran again. Its epoch was ${node.epoch}.`;
     }),
   ],
   outcome: (lab) => [

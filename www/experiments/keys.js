@@ -90,9 +90,9 @@ export const readKey = async (before, put, back, options = {}) => {
     throw new Astray(`${key} has changed, and too much was written to tell by which entry.`, back);
   }
   const words = () => {
-    if (!source) return `${key} has ${quoted(value)}, which its last write did not set`;
-    if (source.index === put.index) return `${key} is still ${quoted(value)}`;
-    return value === null ? `${key} stays deleted, as entry ${source.index} asked` : `${key} is ${quoted(value)}, as entry ${source.index} set it`;
+    if (!source) return `${key} had ${quoted(value)}, which its last write did not set`;
+    if (source.index === put.index) return `${key} was still ${quoted(value)}`;
+    return value === null ? `${key} was deleted, as entry ${source.index} asked` : `${key} was ${quoted(value)}, as entry ${source.index} set it`;
   };
   return { value, isRight: Boolean(source), isRewritten: writes.length > 1, words: words() };
 };

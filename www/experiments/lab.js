@@ -400,7 +400,7 @@ const inTheWay = async ({ nodes: wanted, orMore = false, destroys = false, real 
     if (state === "paused") return { words: `Node ${id} is paused. Resume it first.`, help: "resume", node: id };
     return { words: `Node ${id} ${state === "failed" ? "has failed" : "isn't running"}. Start it first.`, help: "start", node: id };
   }
-  if ((await tabraft.links()).length > 0) return { words: "Some links don't work. Heal them first.", help: "heal" };
+  if ((await tabraft.links()).length > 0) return { words: "Some links are faulty. Heal them first.", help: "heal" };
   if ((await tabraft.loadFigures())?.running) return { words: "The load is running. Stop it first.", help: "unload" };
 };
 

@@ -103,7 +103,7 @@ export const compaction = {
         if (nodes.some(({ firstIndex }) => firstIndex <= lab.old.index)) return;
         lab.folded = nodes;
         lab.length = leader.lastIndex - leader.firstIndex + 1;
-        return `The leader's log now begins at entry ${leader.firstIndex}. Entry ${lab.old.index} is gone.`;
+        return `The leader's log then began at entry ${leader.firstIndex}. Entry ${lab.old.index} is gone.`;
       },
     ),
     {
@@ -120,7 +120,7 @@ export const compaction = {
       seen: async (lab, status) => {
         lab.crashed = lab.hosts.find((host) => hasEnded(status, host));
         if (lab.crashed) await checkCrashed(lab, lab.crashed.id, true);
-        return lab.crashed && `Node ${lab.crashed.id} has crashed.`;
+        return lab.crashed && `Node ${lab.crashed.id} crashed.`;
       },
       wait: () => "All nodes run.",
     },
@@ -135,7 +135,7 @@ export const compaction = {
         lab.kept = await readKey(status, lab.old, 1, { node: node.id, consistency: "stale" });
         const { isRight, isRewritten, value } = lab.kept;
         if (isRight && isRewritten) throw new Astray("Your key was written again, so the log has an entry with it.", 1);
-        return `${isRight ? "Yes" : "No"}. Node ${node.id} has ${quoted(value)}, and its log begins at entry ${node.firstIndex}.`;
+        return `${isRight ? "Yes" : "No"}. Node ${node.id} had ${quoted(value)}, and its log began at entry ${node.firstIndex}.`;
       },
     ),
   ],
@@ -145,7 +145,7 @@ export const compaction = {
     return [
       {
         theory: "Data survives when its log entry is deleted.",
-        seen: `${isGone ? "No log has" : "A log still has"} entry ${index}. Node ${id} has ${quoted(kept.value)}.`,
+        seen: `${isGone ? "No log has" : "A log still has"} entry ${index}. Node ${id} had ${quoted(kept.value)}.`,
         holds: kept.isRight && isGone,
       },
       {
@@ -169,20 +169,20 @@ export const farBehind = {
   orMore: true,
   steps: [
     shortLog,
-    stopFollower("away", { why: "A stopped node gets no more entries. The others are a majority and continue." }),
+    stopFollower("away", { why: "A stopped node gets no more entries. The others were still a majority." }),
     writeMany(
       "experiment/behind",
       "a log still has what the follower needs",
       {
         needs: [...working({ down: ended("away"), load: true }), notRestarted("away", 1)],
         predict: "Will the leader keep everything that the follower misses?",
-        why: ({ away }) => `The leader has deleted entry ${away.lastIndex + 1}, which the follower needs next.`,
+        why: ({ away }) => `The leader has deleted entry ${away.lastIndex + 1}, the follower's next one.`,
       },
       (lab, status, leader) => {
         lab.first = leader.firstIndex;
         // Any of them may lead when the follower returns.
         const isGone = [leader, ...followersOf(status)].every(({ firstIndex }) => firstIndex > lab.away.lastIndex + 1);
-        return isGone && `No. The leader's log now begins at entry ${lab.first}.`;
+        return isGone && `No. The leader's log then began at entry ${lab.first}.`;
       },
     ),
     start(
@@ -194,7 +194,7 @@ export const farBehind = {
       },
       (lab, node) => {
         lab.back = node;
-        return `Node ${node.id} has a snapshot up to entry ${node.snapshotIndex}, and all later entries.`;
+        return `Node ${node.id} had a snapshot up to entry ${node.snapshotIndex}, and all later entries.`;
       },
     ),
   ],
@@ -208,7 +208,7 @@ export const farBehind = {
       },
       {
         theory: "With a snapshot, the follower gets the same data.",
-        seen: hasSnapshot ? `It installed a snapshot, and has the leader's data.` : "It installed no snapshot.",
+        seen: hasSnapshot ? `It installed a snapshot, and had the leader's data.` : "It installed no snapshot.",
         holds: hasSnapshot && lab.equal,
       },
     ];
@@ -253,7 +253,7 @@ export const salvage = {
         lab.missing = ["e1", "e2", "e3"].filter((_, n) => (found[n] ?? null) === null);
         const equal = status.nodes.every(({ id, member }) => !member || caughtUp(status, id));
         lab.unequal = !equal;
-        return !lab.missing.length && equal && leader.applied >= lab.from + 3 && `All nodes have e1, e2 and e3. Node ${leader.id} leads.`;
+        return !lab.missing.length && equal && leader.applied >= lab.from + 3 && `All nodes had e1, e2 and e3. Node ${leader.id} led.`;
       },
       wait: (lab) => {
         if (lab.missing?.length) return `Missing: ${lab.missing.join(", ")}.`;
@@ -265,7 +265,7 @@ export const salvage = {
       needs: arranged(1),
       page: "The page cuts all links, and at once writes e4 and e5 to the leader.",
       at: (_, { leader }) => `log-${leader}`,
-      why: "The leader can't reach a majority, so it can neither commit these entries nor acknowledge the writes.",
+      why: "The leader reached no majority, so it could neither commit these entries nor acknowledge the writes.",
       terms: ["commit"],
       look: async (lab) => {
         lab.salvages = (await tabraft.settings()).salvage !== false;
@@ -284,7 +284,7 @@ export const salvage = {
         lab.puts = ["e4", "e5"].map((key) => puts.findLast((entry) => entry.key === key && entry.value === lab.value));
         if (lab.puts.includes(undefined)) throw new Astray(`Node ${lab.old.id} did not store both writes.`);
         lab.end = lastIndex;
-        return `Only node ${lab.old.id} has these entries. ${endings(lab.codes)}`;
+        return `Only node ${lab.old.id} had these entries. ${endings(lab.codes)}`;
       },
     },
     {
@@ -295,7 +295,7 @@ export const salvage = {
       why: ({ salvages, isRead }) =>
         isRead
           ? "Another node first read the crashed leader's log from its disk. This is called salvage. To Raft, it is a late message."
-          : `Salvage, which reads a crashed leader's disk, ${salvages ? "did not succeed" : "is off"}. So the new leader lacks e4 and e5.`,
+          : `Salvage, which reads a crashed leader's disk, ${salvages ? "did not succeed" : "was off"}. The new leader lacked e4 and e5.`,
       terms: ["salvage"],
       act: (lab) => lab.crashed || tabraft.crash(lab.old.id),
       seen: async (lab, status) => {
@@ -313,7 +313,7 @@ export const salvage = {
         lab.next = rest.find(({ role, state, term }) => role === "leader" && state === "running" && term > lab.old.term);
         if (!lab.next || termAt(lab.next, lab.next.commit) !== lab.next.term) return;
         lab.isRead = termAt(lab.next, lab.end) === lab.old.term;
-        return `Node ${lab.next.id} leads in term ${lab.next.term}.`;
+        return `Node ${lab.next.id} won term ${lab.next.term}.`;
       },
       wait: (lab) => (lab.crashed ? "No new leader has committed an entry yet." : `Node ${lab.old.id} has them, and still runs.`),
     },
@@ -334,7 +334,7 @@ export const salvage = {
         if (readings.some(({ isRewritten }) => isRewritten)) throw new Astray("e4 or e5 was written again.", 1);
         lab.found = readings.map(({ value }) => value);
         const [e4, e5] = lab.found.map((value) => (value === lab.value ? "there" : "lost"));
-        return `${e4 === "there" && e5 === "there" ? "No" : "Yes"}. e4 is ${e4}, and e5 is ${e5}.`;
+        return `${e4 === "there" && e5 === "there" ? "No" : "Yes"}. e4 was ${e4}, e5 was ${e5}.`;
       },
     },
   ],
@@ -350,7 +350,7 @@ export const salvage = {
         theory: lab.salvages
           ? "The new leader commits what the crashed leader had stored."
           : "Entries that no majority has may be lost.",
-        seen: both ? "Both keys are there." : "At least one of them is lost.",
+        seen: both ? "Both keys survived." : "At least one was lost.",
         holds: !lab.salvages || both,
       },
     ];

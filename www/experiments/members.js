@@ -24,7 +24,7 @@ const onlyLeaderLeaves = ({ old, led }, status) => {
 export const members = {
   id: "members",
   title: "A node joins, a node leaves",
-  about: "A new node joins, and then the leader leaves. Writes go on all the time.",
+  about: "A new node joins, and then the leader leaves. Writes still work.",
   nodes: 3,
   orMore: true,
   steps: [
@@ -47,7 +47,7 @@ export const members = {
         lab.joined = leader.voters.find((id) => !lab.voters.includes(id));
         lab.most = leader.voters.length;
         lab.needed = status.quorum;
-        return lab.joined && `Node ${lab.joined} has joined. A majority is now ${lab.needed} of ${lab.most} nodes.`;
+        return lab.joined && `Node ${lab.joined} joined. A majority was then ${lab.needed} of ${lab.most} nodes.`;
       },
       wait: (lab, status) => {
         const [learner] = leaderOf(status)?.learners ?? [];
@@ -55,7 +55,7 @@ export const members = {
       },
     },
     put("first", {
-      why: ({ needed, most }) => `The leader now commits a write once ${needed} of ${most} nodes have stored it.`,
+      why: ({ needed, most }) => `The leader committed the write once ${needed} of ${most} nodes had stored it.`,
       terms: ["majority"],
     }),
     {
@@ -69,7 +69,7 @@ export const members = {
         const node = nodeOf(status, lab.joined);
         const leader = leaderOf(status);
         lab.has = ["keys", "digest", "applied"].every((name) => node[name] === leader[name]);
-        return `Node ${node.id} has ${keys(node.keys)}, and the leader has ${keys(leader.keys)}.`;
+        return `Node ${node.id} had ${keys(node.keys)}, and the leader had ${keys(leader.keys)}.`;
       },
     },
     {
@@ -95,7 +95,7 @@ export const members = {
         lab.led.add(lab.next.id);
         lab.gone = lab.old.voters.find((id) => !lab.next.voters.includes(id));
         lab.memberIds = memberIds(status);
-        return lab.gone && lab.gone !== lab.next.id && `Yes. Node ${lab.gone} has left, and node ${lab.next.id} leads.`;
+        return lab.gone && lab.gone !== lab.next.id && `Yes. Node ${lab.gone} has left, and node ${lab.next.id} led.`;
       },
       wait: (_, { leader }) => `Node ${leader} leads and is still a member.`,
     },
@@ -107,12 +107,12 @@ export const members = {
   outcome: (lab) => [
     {
       theory: "A new node gets all existing data.",
-      seen: `Node ${lab.joined} ${lab.has ? "has" : "lacks"} what the leader has.`,
+      seen: `Node ${lab.joined} ${lab.has ? "had" : "lacked"} the leader's data.`,
       holds: lab.has,
     },
     {
       theory: "Only current members count towards a majority.",
-      seen: `There were ${lab.most} voters, and now there are ${lab.next.voters.length}.`,
+      seen: `There were ${lab.most} voters, and then ${lab.next.voters.length}.`,
       holds: lab.next.voters.length === lab.most - 1,
     },
     {
@@ -175,7 +175,7 @@ export const lostQuorum = {
       seen: (lab, status) => {
         lab.ended = leaderOf(status);
         if (lab.ended.keys < lab.saved.keys) throw new Astray("A key of the file was deleted.", 1);
-        return lab.ended.keys > lab.saved.keys && `The cluster has ${keys(lab.ended.keys)}, and the file ${keys(lab.saved.keys)}.`;
+        return lab.ended.keys > lab.saved.keys && `The cluster had ${keys(lab.ended.keys)}, and the file ${keys(lab.saved.keys)}.`;
       },
       wait: (lab) => `The cluster still has ${keys(lab.saved.keys)}, like the file.`,
     },
@@ -199,7 +199,7 @@ export const lostQuorum = {
         lab.lost = await wiped(membersOf(status).map(({ id }) => id));
         lab.left = membersOf(status).find(({ id }) => !lab.lost.includes(id));
         if (!lab.left) throw new Error("Too few nodes have their data: all were wiped. The experiment can't go on.");
-        return lab.lost.length === 2 && `Only node ${lab.left.id} still has its data.`;
+        return lab.lost.length === 2 && `Only node ${lab.left.id} still had its data.`;
       },
       wait: (lab, status) => `Not wiped yet: ${list(toWipe(lab, status).map(({ id }) => id))}.`,
     },
@@ -223,7 +223,7 @@ export const lostQuorum = {
         const answer = lab.write === "acknowledged" ? "Yes" : "No";
         return lab.back.every(refused)
           ? `${answer}. Both wiped nodes refuse to run, and a write ${ending(lab.write)}.`
-          : `${answer}. A wiped node runs again, and a write ${ending(lab.write)}.`;
+          : `${answer}. A wiped node ran again, and a write ${ending(lab.write)}.`;
       },
       wait: (lab) => {
         const idle = lab.back.filter(({ state }) => state !== "running" && state !== "failed");
@@ -239,7 +239,7 @@ export const lostQuorum = {
       look: async (lab) => {
         const name = `restored-${Date.now().toString(36)}`;
         lab.made = await tabraft.restore(lab.file, { cluster: name });
-        return `The new cluster has ${keys(lab.made.keys)}. Open it at ?cluster=${name}.`;
+        return `The new cluster got ${keys(lab.made.keys)}. Open it at ?cluster=${name}.`;
       },
     },
   ],
@@ -258,7 +258,7 @@ export const lostQuorum = {
       },
       {
         theory: "The file restores what existed when it was saved, and nothing later.",
-        seen: `The lost cluster had ${keys(lab.ended.keys)}, the file ${keys(lab.saved.keys)}, and the new cluster has ${keys(lab.made.keys)}.`,
+        seen: `The lost cluster had ${keys(lab.ended.keys)}, the file ${keys(lab.saved.keys)}, and the new cluster got ${keys(lab.made.keys)}.`,
         holds: lab.made.keys === lab.saved.keys && lab.made.index >= lab.kept.index && lab.made.index < lab.ended.applied,
       },
     ];

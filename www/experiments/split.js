@@ -39,7 +39,7 @@ export const splitVote = {
       predict: "Each of two candidates votes for itself. Will one of them win?",
       page: "The page makes both followers start an election at once, and blocks their messages to the leader.",
       at: (_, status) => buttons("map-node", followersOf(status)),
-      why: "Each node has one vote per term, and the third heard nothing. So this term has no leader: a split vote.",
+      why: "Each node has one vote per term, and the third heard nothing. So this term had no leader: a split vote.",
       terms: ["split vote", "vote", "candidate"],
       look: async (lab) => {
         const { tickMs } = await tabraft.settings();
@@ -77,7 +77,7 @@ export const splitVote = {
           if (leadersIn(lab, lab.split.term).length) throw new Astray("A late vote has decided the election.", 0);
           if (!leader || leader.term <= lab.split.term) return;
           lab.resolved = { ...leader, votes: votesIn(status, leader.term).filter(({ vote }) => vote === leader.id) };
-          return `Node ${leader.id} leads in term ${leader.term}, with the votes of ${list(idsOf(lab.resolved.votes))}.`;
+          return `Node ${leader.id} won term ${leader.term}, with the votes of ${list(idsOf(lab.resolved.votes))}.`;
         }),
     },
     {
@@ -96,7 +96,7 @@ export const splitVote = {
         const alone = lab.apart && nodes.every(({ role }) => role !== "leader" && role !== "candidate");
         lab.since = await lastEvent();
         lab.before = Math.max(...nodes.map(({ term }) => term));
-        return alone && "Each node is alone, and nobody leads.";
+        return alone && "Each node was alone, and nobody led.";
       },
       wait: (lab) => (lab.apart ? "A node still believes that it leads, or asks for votes." : "Some links still work."),
     },
@@ -111,21 +111,21 @@ export const splitVote = {
         await lab.until("time stands still", async () => (await clock()) >= end);
         const nodes = membersOf(await lab.status());
         lab.during = Math.max(...nodes.map(({ term }) => term));
-        return `The term was ${lab.before}. After another ${APART_MS / 1_000} s, it is ${lab.during === lab.before ? "still" : "now"} ${lab.during}.`;
+        return `The term was ${lab.before}. After another ${APART_MS / 1_000} s, it was ${lab.during === lab.before ? "still " : ""}${lab.during}.`;
       },
     },
     {
       ...heal(
         {
           predict: "Will the next leader lead in a new term?",
-          why: "The nodes can reach a majority again, so one of them wins an election. Each election starts a new term.",
+          why: "A majority was connected again, so one node won an election. Each election starts a new term.",
         },
         async (lab, status) => {
           const leader = leaderOf(status);
           lab.next = leader;
           const now = await clock();
           lab.took = now - (lab.healed ?? now);
-          return leader && `${leader.term > lab.before ? "Yes" : "No"}. Node ${leader.id} leads in term ${leader.term}.`;
+          return leader && `${leader.term > lab.before ? "Yes" : "No"}. Node ${leader.id} won term ${leader.term}.`;
         },
       ),
       act: async (lab) => {

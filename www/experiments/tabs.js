@@ -1,6 +1,6 @@
 // Tabs: each node gets its own, and the leader's is closed.
 
-import { capitalized, list, put, runs } from "./hands.js";
+import { capitalized, list, put } from "./hands.js";
 import { nothingLost, readKey } from "./keys.js";
 import { followersOf, isLost, leaderOf, membersOf, nodeOf, restore } from "./lab.js";
 import { ended, working } from "./needs.js";
@@ -58,7 +58,7 @@ const spread = {
   button: "Open a tab",
   goesOn: true,
   at: ({ moving }) => (moving ? `map-node-${moving}` : ""),
-  why: "Each tab is now like a server: it can fail alone.",
+  why: "Each tab is like a server: it can fail alone.",
   before: async (lab) => {
     lab.led = opening = undefined;
     lab.moving = nextToMove(lab, await lab.status());
@@ -82,7 +82,7 @@ const spread = {
   seen: (lab, status) => {
     lab.moving = nextToMove(lab, status);
     lab.size = members(status).length;
-    return !lab.moving && leaderOf(status) && `${lab.size} nodes run in ${lab.size} tabs.`;
+    return !lab.moving && leaderOf(status) && `${lab.size} nodes ran in ${lab.size} tabs.`;
   },
   wait: ({ moving }, status) => {
     if (opening && opening.id === moving) return opening.words;
@@ -112,7 +112,7 @@ const close = {
   needs: [...TABS_MAY_END, ownTabs],
   ask: "Press × on the leader's tab, or close it in your browser.",
   at: (lab, status) => (closed(lab, status) ? "" : `close-tab-${status.leader}`),
-  why: "A majority had stored your write. The nodes that are left elected a leader that has it.",
+  why: "A majority had stored your write. The other nodes elected a leader that has it.",
   terms: ["majority"],
   before: async (lab) => {
     const { id, term } = await lab.leader();
@@ -153,7 +153,7 @@ const close = {
 const again = put("second", {
   title: "Writes go on",
   ask: "Press Put again.",
-  why: (/** @type {Tabraft.Lab} */ { running, size }) => `${runs(running, size)}. That is a majority, so the write is committed.`,
+  why: (/** @type {Tabraft.Lab} */ { running, size }) => `${running} of ${size} nodes ran. That is a majority, so the write is committed.`,
   terms: ["majority", "commit"],
 });
 

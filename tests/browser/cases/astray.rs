@@ -71,7 +71,7 @@ async fn crashed_and_healed(tab: &Tab) -> Result<()> {
     done(tab, 3).await?;
     help_with(tab, 4..5).await?;
     let rows = holds(tab).await?;
-    ensure!(rows[2].1.contains("stays deleted"), "{rows:?}");
+    ensure!(rows[2].1.contains("was deleted"), "{rows:?}");
     Ok(())
 }
 
@@ -136,7 +136,7 @@ pub async fn wrong_tab_closed(case: &Case) -> Result<()> {
     }
     help_with(&last, 2..4).await?;
     let rows = holds(&last).await?;
-    ensure!(rows[1].1.contains("is “again”, as entry"), "{rows:?}");
+    ensure!(rows[1].1.contains("was “again”, as entry"), "{rows:?}");
     third
         .says("experiment-told", "has ended in another tab")
         .await

@@ -74,7 +74,7 @@ pub async fn close_the_leaders_tab(case: &Case) -> Result<()> {
     let (new, _) = tab.leader_other_than(&[old]).await?;
     tab.says(
         "guide-now",
-        &format!("Node {new} took over, and “greeting” is still “hello”."),
+        &format!("Node {new} took over, and “greeting” was still “hello”."),
     )
     .await?;
     tab.says(&format!("frame-{old}"), &format!("Tab {name} closed"))

@@ -10,11 +10,11 @@ pub const WHOLE: Duration = Duration::from_secs(45);
 /// Words of the guide, and what the page must show with them.
 const SHOWN: [(&str, &str); 2] = [
     (
-        "log now begins at entry",
+        "log then began at entry",
         "!!document.querySelector('.outline .named, .track .committed')",
     ),
     (
-        "alone, and nobody leads",
+        "alone, and nobody led",
         "!document.querySelector('.map').textContent.includes('voted')",
     ),
 ];
