@@ -6,6 +6,9 @@ const program = meta("program");
 const here = (name) => new URL(name, document.baseURI);
 const parameters = new URLSearchParams(location.search);
 const room = parameters.get("room");
+const hasTabs = !["engine", "etcd", "room"].some((name) => parameters.has(name));
+/// Whether this tab was opened for a node. Somebody waits for that node then.
+const isForNode = hasTabs && /^\d/.test(parameters.get("host"));
 
 /// Scripts may use `tabraftExperiments` as soon as `tabraft` is there. Some hosting services run this file after the event.
 const scriptsHaveRun = new Promise((done) => {
@@ -42,9 +45,8 @@ globalThis.tabraftWorker = (address) => {
   return worker;
 };
 
-/// If this tab was opened for a node, somebody waits for that node. So its worker starts beside the page's program.
+/// Starts a node's worker beside the page's program.
 function startWorkerEarly() {
-  if (!/^\d/.test(parameters.get("host")) || ["engine", "etcd", "room"].some((name) => parameters.has(name))) return;
   tabraftWorkerProgram(here(`worker_bg.wasm?build=${build}`)).catch(() => {});
   earlyWorker = globalThis.tabraftWorker(here(`worker_loader.js?build=${build}`));
   earlyWorker.addEventListener("error", () => (earlyWorker = undefined));
@@ -52,7 +54,7 @@ function startWorkerEarly() {
 
 /// Loads the workers' files while the page's program starts, if this page will probably host nodes.
 function preloadWorkers() {
-  if (!build || ["engine", "etcd", "room", "host"].some((name) => parameters.has(name))) return;
+  if (!build || !hasTabs || parameters.has("host")) return;
   // The workers report what is wrong with them.
   tabraftWorkerProgram(here(`worker_bg.wasm?build=${build}`)).catch(() => {});
   for (const name of ["worker_loader.js", "worker.js"]) {
@@ -91,7 +93,7 @@ async function open() {
   try {
     // Let the browser open its database storage in the meantime.
     self.indexedDB?.databases?.().catch(() => {});
-    startWorkerEarly();
+    if (isForNode) startWorkerEarly();
   } catch {
     // The program reports problems with the browser's storage and workers.
   }
@@ -116,7 +118,8 @@ async function open() {
     clearTimeout(reloading);
     await enter(room);
   }
-  if (!loadRest) announceWhole();
+  // Drawing the hidden views would hold up the node.
+  if (!loadRest && !isForNode) announceWhole();
   await start({ module_or_path: module });
   return loadRest;
 }

@@ -74,12 +74,7 @@ use self::timeline::verdict::Findings;
 use self::tools::Tools;
 use self::write::Write;
 use self::write::judge::Verdict;
-use browser::clock::within;
 use client::Cluster;
-use model::settings::Hosting;
-
-/// How long the views wait for the node that their tab was opened for, in milliseconds.
-const NODE_FIRST_MS: u32 = 1_000;
 
 /// What a page without views says.
 const PLAIN: &str = "This page shows no views because its address says view=none. Use window.tabraft in the \
@@ -110,29 +105,10 @@ fn mount(cluster: Cluster) {
         }
         return;
     }
-    mount_to_body(move || view! { <App client=Client::new(cluster) /> });
-}
-
-/// Becomes true when the views should replace the loading text. A tab that was opened for a node starts that first,
-/// because drawing would hold up each step of the handover.
-fn may_draw(cluster: Cluster) -> RwSignal<bool> {
-    let may_draw = RwSignal::new(false);
-    let draw = move || {
-        if let Some(loading) = document().get_element_by_id("loading") {
-            loading.remove();
-        }
-        may_draw.set(true);
-    };
-    if matches!(cluster.page.settings().host, Hosting::Nodes(_)) {
-        spawn_local(async move {
-            // The views show what has gone wrong.
-            _ = within(cluster.page.ready(), NODE_FIRST_MS).await;
-            draw();
-        });
-    } else {
-        draw();
+    if let Some(loading) = document().get_element_by_id("loading") {
+        loading.remove();
     }
-    may_draw
+    mount_to_body(move || view! { <App client=Client::new(cluster) /> });
 }
 
 #[component]
@@ -187,53 +163,49 @@ fn App(client: Client) -> impl IntoView {
         }
     });
     let all = move || draws_all.get();
-    let views = move || {
-        view! {
-            <Bar shown controls summary tab_name tools is_guided=guide.runs>
-                {capabilities.control.then(|| view! { <LibraryButton guide /> })}
-            </Bar>
-            <Notices client notices=reports.notices />
-            {room.map(|room| view! { <RoomBar shown room tools /> })}
-            <RunBar player />
-            <main class="lab" class:machines=!capabilities.control class:foreign=shown.foreign class:messages=has_diagram
-                on:pointerover=move |event| {
-                    if program::is_whole() {
-                        mark_node(&event);
-                    }
-                }>
-                <Map shown controls replay selected details />
-                {capabilities.logs.then(|| view! {
-                    <Logs shown selection named=guide.entry details>
-                        <button class="quiet swap-view" type="button" data-testid="show-diagram" aria-controls="diagram"
-                            aria-expanded=move || has_diagram.get().to_string() on:click=move |_| has_diagram.update(|it| *it = !*it)>
-                            "Messages"
-                        </button>
-                        <DetailsButton details />
-                    </Logs>
-                })}
-                <Later or=move || capabilities.time || shown.viewing.get() || has_diagram.get() || details.get() until=EmptyDiagram>
-                    <Diagram player client selection selected details />
-                </Later>
-                <div class="column">
-                    <Show when=move || shown.foreign.get()><Findings player selection /></Show>
-                    {capabilities.control.then(|| view! { <Guide guide client controls player virtual_time summary /> })}
-                    <div class="data-panel">
-                        <Write client shown controls typed=keys.typed replay show_steps=move |index| selection.ask(index) />
-                        <RecentKeys shown source=keys />
-                        <Verdict verdict=reports.verdict />
-                    </div>
-                    <Show when=move || all() || selection.index().is_some()><Entry shown selection /></Show>
+    view! {
+        <Bar shown controls summary tab_name tools is_guided=guide.runs>
+            {capabilities.control.then(|| view! { <LibraryButton guide /> })}
+        </Bar>
+        <Notices client notices=reports.notices />
+        {room.map(|room| view! { <RoomBar shown room tools /> })}
+        <RunBar player />
+        <main class="lab" class:machines=!capabilities.control class:foreign=shown.foreign class:messages=has_diagram
+            on:pointerover=move |event| {
+                if program::is_whole() {
+                    mark_node(&event);
+                }
+            }>
+            <Map shown controls replay selected details />
+            {capabilities.logs.then(|| view! {
+                <Logs shown selection named=guide.entry details>
+                    <button class="quiet swap-view" type="button" data-testid="show-diagram" aria-controls="diagram"
+                        aria-expanded=move || has_diagram.get().to_string() on:click=move |_| has_diagram.update(|it| *it = !*it)>
+                        "Messages"
+                    </button>
+                    <DetailsButton details />
+                </Logs>
+            })}
+            <Later or=move || capabilities.time || shown.viewing.get() || has_diagram.get() || details.get() until=EmptyDiagram>
+                <Diagram player client selection selected details />
+            </Later>
+            <div class="column">
+                <Show when=move || shown.foreign.get()><Findings player selection /></Show>
+                {capabilities.control.then(|| view! { <Guide guide client controls player virtual_time summary /> })}
+                <div class="data-panel">
+                    <Write client shown controls typed=keys.typed replay show_steps=move |index| selection.ask(index) />
+                    <RecentKeys shown source=keys />
+                    <Verdict verdict=reports.verdict />
                 </div>
-                <TimeBar player client virtual_time time summary replay />
-                <Show when=all>
-                    <Tools open=tools client player time replay virtual_time controls keys shortcuts settings work=reports.work
-                        measured=reports.measured history=live.history experiment=guide.experiment />
-                </Show>
-            </main>
-            <Show when=all><ShortcutsDialog shortcuts /></Show>
-            <Show when=all><ResetScreen reset=reports.reset /></Show>
-        }
-    };
-    let may_draw = may_draw(cluster);
-    move || may_draw.get().then(|| untrack(views))
+                <Show when=move || all() || selection.index().is_some()><Entry shown selection /></Show>
+            </div>
+            <TimeBar player client virtual_time time summary replay />
+            <Show when=all>
+                <Tools open=tools client player time replay virtual_time controls keys shortcuts settings work=reports.work
+                    measured=reports.measured history=live.history experiment=guide.experiment />
+            </Show>
+        </main>
+        <Show when=all><ShortcutsDialog shortcuts /></Show>
+        <Show when=all><ResetScreen reset=reports.reset /></Show>
+    }
 }

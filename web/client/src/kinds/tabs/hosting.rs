@@ -1,6 +1,5 @@
 //! Decides which nodes this tab hosts when it opens, and takes them over from other tabs.
 
-use futures_channel::oneshot;
 use futures_util::future::join_all;
 use gloo_timers::future::TimeoutFuture;
 use wasm_bindgen_futures::spawn_local;
@@ -19,8 +18,6 @@ use model::{ApiError, Code, names};
 const RELOAD_MS: f64 = 2_000.0;
 /// How long other tabs wait while one decides what to host, in milliseconds.
 const DECISION_MS: u32 = 10_000;
-/// How long a tab waits for the node that it was opened for, before it is ready without it.
-const HANDOVER_MS: u32 = 1_000;
 
 pub async fn decide(control: &'static Control, record: &ClusterRecord) -> Result<(), ApiError> {
     let peers = control.peers;
@@ -29,10 +26,9 @@ pub async fn decide(control: &'static Control, record: &ClusterRecord) -> Result
         Hosting::Nodes(ids) => ids,
         Hosting::Auto => return host_automatically(control, record.to_run()).await,
     };
-    let mut starts = Vec::new();
     for id in ids {
         if record.members.contains(&id) {
-            starts.push(take_over(control, id, true));
+            take_over(control, id, true);
         } else if record.removed.contains(&id) {
             peers.page.notices.add(format!(
                 "The address says host={id}. {}",
@@ -42,12 +38,6 @@ pub async fn decide(control: &'static Control, record: &ClusterRecord) -> Result
             peers.page.notices.add(format!(
                 "The address says host={id}, but the cluster has no node {id}. It was ignored."
             ));
-        }
-    }
-    for start in starts {
-        // Another tab may keep the node for as long as it likes.
-        if within(start, HANDOVER_MS).await.is_none() {
-            break;
         }
     }
     Ok(())
@@ -99,7 +89,7 @@ async fn host_automatically(control: &'static Control, members: Vec<u64>) -> Res
         TimeoutFuture::new(20).await;
     };
     for id in before.hosted.iter().copied().filter(is_in_other_tab) {
-        drop(take_over(control, id, false));
+        take_over(control, id, false);
     }
     join_all(ids.iter().map(|id| local.try_start(*id, false))).await;
     if ids.len() == members.len() {
@@ -108,10 +98,8 @@ async fn host_automatically(control: &'static Control, members: Vec<u64>) -> Res
     Ok(())
 }
 
-/// Hosts a node here as soon as its lock is free, and asks its current host to hand it over. The
-/// result resolves when the node has started or failed.
-fn take_over(control: &'static Control, id: u64, pinned: bool) -> oneshot::Receiver<()> {
-    let (starting, started) = oneshot::channel();
+/// Hosts a node here as soon as its lock is free, and asks its current host to hand it over.
+fn take_over(control: &'static Control, id: u64, pinned: bool) {
     let (peers, local) = (control.peers, control.local);
     let was_stopped = peers.state().record.stopped.contains(&id);
     spawn_local(async move {
@@ -119,7 +107,6 @@ fn take_over(control: &'static Control, id: u64, pinned: bool) -> oneshot::Recei
             let mut assignment = local.assignment(id)?;
             assignment.wait = true;
             local.workers.start(assignment, pinned).await?;
-            drop(starting);
             // Otherwise it would not be revived after a crash.
             if was_stopped {
                 control.nodes.set_stopped(id, false).await?;
@@ -143,5 +130,4 @@ fn take_over(control: &'static Control, id: u64, pinned: bool) -> oneshot::Recei
             local.set_waiting(id, &error.message);
         }
     });
-    started
 }
