@@ -82,7 +82,7 @@ const spread = {
   seen: (lab, status) => {
     lab.moving = nextToMove(lab, status);
     lab.size = members(status).length;
-    return !lab.moving && leaderOf(status) && `${lab.size} nodes ran in ${lab.size} tabs.`;
+    return !lab.moving && leaderOf(status) && `${lab.size} nodes got ${lab.size} tabs.`;
   },
   wait: ({ moving }, status) => {
     if (opening && opening.id === moving) return opening.words;

@@ -133,6 +133,7 @@ fn App(client: Client) -> impl IntoView {
         is_saved_run: shown.viewing,
         is_past: Memo::new(move |_| shown.is_past()),
         show_present: Callback::new(move |()| player.back_to_now()),
+        acted: Trigger::new(),
     });
     provide_context(Situation(Memo::new(move |_| live.situation())));
 

@@ -52,7 +52,7 @@ pub fn CutOffButton(
         if cut.get_untracked() {
             actions.run(reconnect(controls, id, ids, apart));
         } else {
-            actions.run(cut_off(controls, id, ids, apart));
+            actions.run(cut_off(controls, id, ids));
         }
     };
     view! {
@@ -63,25 +63,12 @@ pub fn CutOffButton(
     }
 }
 
-/// Nodes that are cut off already stay so: each of them is a group of its own.
-async fn cut_off(
-    controls: Controls,
-    id: u64,
-    ids: Vec<u64>,
-    apart: Vec<u64>,
-) -> Result<String, ApiError> {
-    let (out, rest): (Vec<u64>, Vec<u64>) =
-        ids.into_iter().partition(|n| *n == id || apart.contains(n));
-    let mut groups: Vec<Vec<u64>> = out.into_iter().map(|n| vec![n]).collect();
-    if !rest.is_empty() {
-        groups.push(rest);
-    }
+/// Other links keep their faults.
+async fn cut_off(controls: Controls, id: u64, ids: Vec<u64>) -> Result<String, ApiError> {
+    let others = ids.into_iter().filter(|other| *other != id);
+    let directions = others.flat_map(|other| [(id, other), (other, id)]);
     controls
-        .client
-        .cluster()
-        .control()?
-        .links
-        .partition(groups)
+        .set_links(directions.collect(), LinkFault::CUT)
         .await?;
     Ok(format!("Node {id} is cut off."))
 }

@@ -41,6 +41,8 @@ pub struct Viewing {
     pub is_saved_run: Memo<bool>,
     pub is_past: Memo<bool>,
     pub show_present: Callback<()>,
+    /// Notifies when an action begins anywhere.
+    pub acted: Trigger,
 }
 
 /// Changes with the leader, the hosts that run, and the number of faulty links. The page provides it as a context.
@@ -104,7 +106,10 @@ impl ActionStatus {
     /// there. `action` resolves to the sentence that says what it did.
     pub fn run<S: Into<Said>>(self, action: impl Future<Output = Result<S, ApiError>> + 'static) {
         if self.may_act() {
-            self.viewing.inspect(|viewing| viewing.show_present.run(()));
+            if let Some(viewing) = self.viewing {
+                viewing.show_present.run(());
+                viewing.acted.notify();
+            }
             self.run_anyway(action);
         }
     }
@@ -225,10 +230,12 @@ impl ActionStatus {
 #[component]
 pub fn ActionMessage(action: ActionStatus, #[prop(optional)] hook: &'static str) -> impl IntoView {
     let (outcome, situation) = (action.outcome, use_context::<Situation>());
-    // "Node 4 is cut off." must not stand below a picture from before that.
+    // "Node 4 is cut off." must not stand below a picture from before that, or after *Heal*.
     if let Some(viewing) = action.viewing.filter(|_| action.passing) {
-        Effect::new(move |_| {
-            if viewing.is_past.get() {
+        Effect::new(move |before: Option<()>| {
+            viewing.acted.track();
+            viewing.is_past.track();
+            if before.is_some() {
                 action.forget_success();
             }
         });
@@ -251,7 +258,7 @@ pub fn ActionMessage(action: ActionStatus, #[prop(optional)] hook: &'static str)
                 }
                 Outcome::Failed(error) => {
                     // These errors describe the cluster as it was then.
-                    let is_diagnosis = matches!(error.code, Code::Timeout | Code::NoLeader | Code::NoQuorum | Code::NotRunning | Code::PopupBlocked);
+                    let is_diagnosis = matches!(error.code, Code::Timeout | Code::NoLeader | Code::NoQuorum | Code::Busy | Code::Paused | Code::TabAsleep | Code::NotRunning | Code::PopupBlocked);
                     let now = move || situation.filter(|_| is_diagnosis).map(|situation| situation.0.get());
                     let then = untrack(now);
                     view! { {move || (now() != then).then_some("When you tried: ")} {linked(&error.message)} " " <code translate="no">{error.code.name()}</code> }.into_any()

@@ -111,6 +111,9 @@ mod tests {
         ];
         assert_eq!(sentences(&known(&status, 5, |_| None)), wanted);
         let newest = &sentences(&known(&status, 9, |_| None))[0];
-        assert_eq!(newest, "Node 1: in its log, not known to be committed. Term 3.");
+        assert_eq!(
+            newest,
+            "Node 1: in its log, not known to be committed. Term 3."
+        );
     }
 }
