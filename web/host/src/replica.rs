@@ -304,7 +304,8 @@ impl Replica {
         self.answer_snapshots();
         if had_event {
             self.watch_leader();
-            self.publish_now();
+            self.publish_points_if_due();
+            self.publish(Audience::All);
         }
         if let Some(index) = removed {
             self.retire(index);
@@ -429,6 +430,12 @@ impl Replica {
             .recorder
             .borrow_mut()
             .add_end(clock::unix_ms(), &self.0.node.borrow(), id, epoch);
+    }
+
+    pub(super) fn publish_points_if_due(&self) {
+        if !self.0.recorder.borrow().holds_back() {
+            self.publish_points();
+        }
     }
 
     pub(super) fn publish_points(&self) {

@@ -68,7 +68,7 @@ impl Replica {
 
     fn after_ticks(&self) {
         self.0.net.forget_clients();
-        self.publish_points();
+        self.publish_points_if_due();
         self.publish_if_due();
         self.set_timer();
     }

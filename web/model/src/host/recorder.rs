@@ -24,6 +24,8 @@ const HEARTBEAT_COST: f64 = 0.25;
 const APPEND_COST_MAX: f64 = 32.0;
 /// A node is calm when its log hasn't changed for this long, in milliseconds.
 const CALM_MS: f64 = 300.0;
+/// How long points are held back after a gap, in milliseconds. Most elections are shorter.
+const HOLD_MS: f64 = 150.0;
 
 /// The most new entries whose commands are recorded.
 const COMMANDS_MAX: u64 = 8;
@@ -51,6 +53,8 @@ pub struct Recorder {
     used: f64,
     /// During a gap, when the node last changed.
     busy_ms: Option<f64>,
+    /// When the last gap ended.
+    gap_end_ms: Option<f64>,
 }
 
 impl Recorder {
@@ -163,7 +167,15 @@ impl Recorder {
         }
     }
 
+    /// Whether the points should be published later. An election under load ends a gap, and a message to all tabs at each of
+    /// its steps would make the writes wait longer.
+    pub fn holds_back(&self) -> bool {
+        self.gap_end_ms
+            .is_some_and(|end_ms| (end_ms..end_ms + HOLD_MS).contains(&self.now_ms))
+    }
+
     fn end_gap(&mut self, state: NodeState) {
+        self.gap_end_ms = Some(self.now_ms);
         (self.busy_ms, self.checkpoint) = (None, None);
         self.add(What::GapEnd, Some(state));
     }
@@ -347,5 +359,8 @@ mod tests {
             [after(100.0), after(CALM_MS + 1.0)],
             [vec![], vec![What::GapEnd, What::Changed]]
         );
+        assert!(recorder.holds_back());
+        recorder.begin_turn(1_001.0 + CALM_MS + HOLD_MS, None);
+        assert!(!recorder.holds_back());
     }
 }
