@@ -400,7 +400,8 @@ const inTheWay = async ({ nodes: wanted, orMore = false, destroys = false, real 
     if (state === "paused") return { words: `Node ${id} is paused. Resume it first.`, help: "resume", node: id };
     return { words: `Node ${id} ${state === "failed" ? "has failed" : "isn't running"}. Start it first.`, help: "start", node: id };
   }
-  if ((await tabraft.links()).length > 0) return { words: "Some links are faulty. Heal them first.", help: "heal" };
+  const isUsed = ({ from, to }) => [from, to].every((id) => nodeOf(status, id)?.member);
+  if ((await tabraft.links()).some(isUsed)) return { words: "Some links are faulty. Heal them first.", help: "heal" };
   if ((await tabraft.loadFigures())?.running) return { words: "The load is running. Stop it first.", help: "unload" };
 };
 

@@ -60,6 +60,8 @@ pub struct Replay {
     seen: StoredValue<Vec<What>>,
     /// Number of calls to [`Replay::dismiss`].
     requests: StoredValue<u64>,
+    /// Number of calls to [`Replay::begin_write`].
+    writes: StoredValue<u64>,
 }
 
 impl Replay {
@@ -88,6 +90,7 @@ impl Replay {
             timer: StoredValue::new(0),
             seen: StoredValue::new(Vec::new()),
             requests: StoredValue::new(0),
+            writes: StoredValue::new(0),
         };
         Effect::new(move |_| {
             if let Some(is_watched) = live.elected.get() {
@@ -203,6 +206,13 @@ impl Replay {
         self.show_present();
     }
 
+    /// A person writes. A replay of the write before would seem to be about this one, which may fail.
+    pub fn begin_write(self) {
+        self.dismiss();
+        self.writes.update_value(|count| *count += 1);
+        self.latest.write().take_if(|tape| tape.what == What::Write);
+    }
+
     fn show_present(self) {
         self.end();
         if !self.player.shown.viewing.get_untracked() {
@@ -216,8 +226,11 @@ impl Replay {
         if !self.client.capabilities().logs || live.busy.get_untracked() {
             return;
         }
-        let requests = self.requests.get_value();
+        let (requests, writes) = (self.requests.get_value(), self.writes.get_value());
         self.soon(move || {
+            if self.writes.get_value() != writes {
+                return;
+            }
             let scenes = write::scenes(&live.history.read_value(), index);
             self.keep(
                 Tape::new(What::Write, scenes),

@@ -132,7 +132,9 @@ impl Actions {
                     if is_open {
                         self.selected.close();
                     }
-                    self.below.say(said.clone());
+                    if !self.below.is_past() {
+                        self.below.say(said.clone());
+                    }
                 }
                 Err(error) if !is_open => self.below.fail(error.clone()),
                 Err(_) => {}

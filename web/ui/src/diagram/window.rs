@@ -146,12 +146,7 @@ impl Window {
         } else {
             self.inputs.with(|view| {
                 let ahead = view.room() * if view.hides_future { AHEAD.0 } else { AHEAD.1 };
-                view.filter.step(view.history, Some(at_ms), ahead).or(view
-                    .history
-                    .points
-                    .iter()
-                    .next_back()
-                    .map(|it| it.at_ms))
+                Some(view.end_after(at_ms, ahead))
             })
         };
         set_if_changed(self.inputs.end_ms, end_ms);

@@ -29,6 +29,7 @@ pub fn RecentKeys(shown: Shown, source: KeySource) -> impl IntoView {
                 <h2 id="recent-title">"Keys"</h2>
                 <span class="count">
                     {move || match count.get() {
+                        n if n > 0 && shown.scene().is_some() && newest.with(Vec::is_empty) => "not read by then".to_owned(),
                         // The count isn't known for each scene of a replay.
                         _ if !shown.capabilities.details || shown.scene().is_some() => String::new(),
                         n if n > 0 && newest.with(Vec::is_empty) => format!("{} in total, not read", figures::grouped(n)),

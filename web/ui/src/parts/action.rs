@@ -110,8 +110,21 @@ impl ActionStatus {
                 viewing.show_present.run(());
                 viewing.acted.notify();
             }
-            self.run_anyway(action);
+            self.run_anyway(async move {
+                let said: Said = action.await?.into();
+                Ok(if self.passing && self.is_past() {
+                    String::new().into()
+                } else {
+                    said
+                })
+            });
         }
+    }
+
+    /// Whether the page shows the past. A person may have gone there while an action was running.
+    pub fn is_past(self) -> bool {
+        self.viewing
+            .is_some_and(|viewing| viewing.is_past.get_untracked())
     }
 
     /// Whether the live cluster is shown, so that actions are possible. If not, says why.
@@ -260,8 +273,9 @@ pub fn ActionMessage(action: ActionStatus, #[prop(optional)] hook: &'static str)
                     // These errors describe the cluster as it was then.
                     let is_diagnosis = matches!(error.code, Code::Timeout | Code::NoLeader | Code::NoQuorum | Code::Busy | Code::Paused | Code::TabAsleep | Code::NotRunning | Code::PopupBlocked);
                     let now = move || situation.filter(|_| is_diagnosis).map(|situation| situation.0.get());
+                    let is_past = move || is_diagnosis && action.viewing.is_some_and(|viewing| viewing.is_past.get());
                     let then = untrack(now);
-                    view! { {move || (now() != then).then_some("When you tried: ")} {linked(&error.message)} " " <code translate="no">{error.code.name()}</code> }.into_any()
+                    view! { {move || (now() != then || is_past()).then_some("When you tried: ")} {linked(&error.message)} " " <code translate="no">{error.code.name()}</code> }.into_any()
                 }
             }}
         </p>

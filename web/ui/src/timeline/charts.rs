@@ -29,7 +29,7 @@ pub fn Charts(picture: RwSignal<Picture>) -> impl IntoView {
                     <path class="area" d=move || charts.with(|c| c.writes.clone())></path>
                 </svg>
                 <span class="top" title="The top of the scale">{most}</span>
-                <span class="none" hidden=move || !none()>"This tab wrote nothing in this period."</span>
+                <span class="none" hidden=move || !none()>"No write of this tab is recorded here."</span>
             </div>
         </div>
         <div class="chart" data-testid="timeline-latency">

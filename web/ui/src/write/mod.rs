@@ -136,7 +136,7 @@ pub fn Write(
     let put = move |event: SubmitEvent| {
         event.prevent_default();
         let (cluster, key, value) = (client.cluster(), key.get_untracked(), value.get_untracked());
-        replay.dismiss();
+        replay.begin_write();
         typed.set_value(key.clone());
 
         action.run(timed(client, async move {
@@ -163,7 +163,7 @@ pub fn Write(
         }));
     };
     let delete = move |_| {
-        replay.dismiss();
+        replay.begin_write();
         let (cluster, key) = (client.cluster(), key.get_untracked());
         action.run(timed(client, async move {
             let w = cluster.data.delete(&key, choice.options()).await?;
@@ -231,7 +231,7 @@ pub fn Write(
                 // The result contains keys and values.
                 <div class="answer" translate="no" class:early=is_early>
 
-                    <p class="waits" hidden=move || !is_early.get()>{move || format!("Entry {} isn't committed yet at this moment.", action.entry().unwrap_or(0))}</p>
+                    <p class="waits" hidden=move || !is_early.get()>"Your last write was answered after this moment."</p>
                     <ActionMessage action hook="result" />
                     {client.capabilities().logs.then(|| view! {
                         <button class="quiet" type="button" data-testid="steps-open" hidden=move || action.entry().is_none()
@@ -309,7 +309,7 @@ fn CompareAndSwap(
     let expected = RwSignal::new(String::new());
     let absent = RwSignal::new(false);
     let swap = move |_| {
-        replay.dismiss();
+        replay.begin_write();
         let (cluster, key, value) = (client.cluster(), key.get_untracked(), value.get_untracked());
         let expected = (!absent.get_untracked()).then(|| expected.get_untracked());
         action.run(timed(client, async move {

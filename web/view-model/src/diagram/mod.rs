@@ -118,6 +118,36 @@ impl View<'_> {
         (self.history.points.iter().len() as f64 * self.zoom / self.room()).max(1.0)
     }
 
+    /// An `end_ms` that has a moment in view, with about `ahead` columns after it.
+    pub fn end_after(&self, at_ms: f64, mut ahead: f64) -> f64 {
+        let last_ms = self
+            .history
+            .points
+            .iter()
+            .next_back()
+            .map_or(at_ms, |point| point.at_ms);
+        // `step` only estimates how many points share a column.
+        while ahead >= 1.0 {
+            let end_ms = self
+                .filter
+                .step(self.history, Some(at_ms), ahead)
+                .unwrap_or(last_ms);
+            let columns = Columns::new(&Self {
+                end_ms: Some(end_ms),
+                ..*self
+            });
+            let shown = columns
+                .points
+                .iter()
+                .rfind(|placed| placed.point.at_ms <= at_ms);
+            if columns.first == 0 || shown.is_some_and(|placed| placed.column > columns.first) {
+                return end_ms;
+            }
+            ahead *= 0.7;
+        }
+        at_ms
+    }
+
     pub fn draw(&self) -> Drawing {
         svg::draw(self, &Columns::new(self))
     }

@@ -228,3 +228,27 @@ fn it_scrolls_and_zooms_through_100_000_messages() {
     .draw();
     assert!(whole.columns[0].1 < 4_000.0 && whole.columns.len() <= 900 && whole.svg.len() < 50_000);
 }
+
+#[test]
+fn a_moment_is_in_view_however_few_points_share_the_later_columns() {
+    let mut script = Script::new();
+    script.write(5);
+    let at_ms = script.now_ms;
+    let note = |n| {
+        Point::new(
+            at_ms + f64::from(n),
+            model::message::CLIENT,
+            0,
+            What::Note(format!("{n}")),
+        )
+    };
+    script.history.add_points((10..90).map(note).collect());
+    let mut view = View {
+        cursor_ms: Some(at_ms),
+        ..view(&script)
+    };
+    view.end_ms = Some(view.end_after(at_ms, 0.7 * view.room()));
+    let (classes, _) = read(&view);
+    assert_eq!(count(&classes, "cursor"), 1);
+    assert!(count(&classes, "note") > 3);
+}

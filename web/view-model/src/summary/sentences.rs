@@ -51,7 +51,10 @@ impl Facts<'_> {
             return Summary::new(Badge::NoQuorum, text);
         }
         let help = self.revive();
+        let has_cuts = self.faults.iter().any(|link| link.fault.is_cut());
         text += &match (help, missing) {
+            // More nodes may not be enough.
+            _ if has_cuts => " Links are cut, too. Writes wait.".to_owned(),
             (Some(Help::Resume(id)), 1) => format!(" Writes wait until node {id} resumes."),
             (Some(Help::Resume(_)), more) => {
                 format!(" Writes wait until {more} more {voter}s run.")
@@ -59,9 +62,6 @@ impl Facts<'_> {
             (_, 1) => format!(" Writes wait until one more {voter} starts."),
             (_, more) => format!(" Writes wait until {more} more {voter}s start."),
         };
-        if self.faults.iter().any(|link| link.fault.is_cut()) {
-            text += " Links are cut, too.";
-        }
         Summary::new(Badge::NoQuorum, text).with_help(help)
     }
 

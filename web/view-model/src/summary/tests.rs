@@ -177,7 +177,7 @@ fn no_quorum_and_all_data_intact() {
     // Two of three failed, and the third is behind a partition: it may lack writes that they
     // acknowledged.
     let text = "1 of 3 nodes is running. Nodes 1 and 2 failed; see Tools. Their data is \
-                intact. Writes wait until one more node starts. Links are cut, too.";
+                intact. Links are cut, too. Writes wait.";
     let status = failed_by(with(cluster(3), &down[..2]), Code::StorageFull);
     let faults = cut(&[(1, 3), (2, 3)]);
     check(&status, &faults, Badge::NoQuorum, text, help);
