@@ -131,11 +131,11 @@ pub async fn replay_only_if_wanted(case: &Case) -> Result<()> {
     let tab = case.open("gone-on", "").await?;
     tab.healthy(3).await?;
     tab.allow_replays().await?;
-    let put_and_delete = "const the = (id) => document.querySelector(`[data-testid=${id}]`);
+    let put_and_get = "const the = (id) => document.querySelector(`[data-testid=${id}]`);
         the('put').click();
         while (!the('result').textContent.includes('Written')) await new Promise((done) => setTimeout(done));
-        the('delete').click()";
-    tab.execute(put_and_delete).await?;
+        the('get').click()";
+    tab.execute(put_and_get).await?;
     only_offered(&tab).await?;
 
     // If the panel was drawn while replays were off, the first click switches them on.
