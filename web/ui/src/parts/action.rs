@@ -247,7 +247,8 @@ pub fn ActionMessage(action: ActionStatus, #[prop(optional)] hook: &'static str)
     if let Some(viewing) = action.viewing.filter(|_| action.passing) {
         Effect::new(move |before: Option<()>| {
             viewing.acted.track();
-            viewing.is_past.track();
+            // A memo that is tracked but not read is never calculated.
+            viewing.is_past.with(|_| ());
             if before.is_some() {
                 action.forget_success();
             }
