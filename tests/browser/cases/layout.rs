@@ -61,7 +61,8 @@ async fn swipe_up_from_the_time_bar(tab: &Tab) -> Result<()> {
 pub async fn zoomed_and_printed(case: &Case) -> Result<()> {
     let tab = case.open("main", "").await?;
     tab.on_screen(Screen::new(640, 400, false)).await?;
-    tab.reload().await?;
+    // A reload may restore the position that the smaller screen has scrolled to.
+    tab.go_to(&case.url("zoomed", "")).await?;
     tab.put("printed", "1").await?;
     tab.until("the('recent-keys').textContent.includes('printed')")
         .await?;
