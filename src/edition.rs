@@ -34,6 +34,8 @@ pub(crate) enum Change {
     LateNews,
     /// In scenarios, idle nodes get several ticks at once, and clients take breaks.
     IdleNodes,
+    /// A leader hands over to a voter that it still hears, if there is one.
+    HandoverSkipsSilent,
 }
 
 thread_local! {
@@ -58,7 +60,7 @@ pub fn get() -> u8 {
 /// Whether this thread repeats a run from before a change.
 pub(crate) fn replays_without(change: Change) -> bool {
     match change {
-        Change::LateNews | Change::IdleNodes => get() < 4,
+        Change::LateNews | Change::IdleNodes | Change::HandoverSkipsSilent => get() < 4,
         Change::RealClient => get() < 3,
         _ => get() < 2,
     }

@@ -90,6 +90,7 @@ pub use report::{Election, Event, Marks};
 use rules::RefusedVotes;
 pub use rules::Rules;
 
+use crate::edition::{self, Change};
 use crate::frame::FrameError;
 use crate::kv::Store;
 use crate::wal::{Recovered, Snapshot, WriteBatch};
@@ -119,7 +120,7 @@ pub enum Input {
     /// that there is no leader. The pre-vote phase still applies (Raft thesis, section 9.6).
     Campaign,
     /// Transfer leadership to this node, or to the voter with the most complete log if `None`.
-    /// Ignored unless this node leads.
+    /// Then voters that still answer come first. Ignored unless this node leads.
     TransferLeader(Option<NodeId>),
     /// Take a snapshot now.
     Snapshot,
@@ -464,9 +465,11 @@ impl Node {
         let most_of_log = || {
             let voters = conf.voters.iter().filter(|id| **id != me);
             let matched = |id: &u64| self.raw.raft.prs().get(*id).map_or(0, |pr| pr.matched);
+            let answers =
+                |id: &u64| self.hears(*id) || edition::replays_without(Change::HandoverSkipsSilent);
             voters
                 .copied()
-                .max_by_key(|id| (matched(id), u64::MAX - id))
+                .max_by_key(|id| (answers(id), matched(id), u64::MAX - id))
         };
         if let Some(to) = to.or_else(most_of_log) {
             self.raw.transfer_leader(to);

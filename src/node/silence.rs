@@ -18,6 +18,13 @@ impl Node {
         }
     }
 
+    /// Whether this leader has heard from a follower within an election timeout.
+    pub(super) fn hears(&self, id: NodeId) -> bool {
+        self.heard.get(&id).is_some_and(|&(term, tick)| {
+            term == self.raw.raft.term && self.tick - tick < ELECTION_TICKS as u64
+        })
+    }
+
     /// Sends followers no more entries if they have been silent for an election timeout.
     pub(super) fn give_up_on_silent(&mut self) {
         if !self.is_leader() || edition::replays_without(Change::SilentFollowers) {

@@ -1,7 +1,7 @@
 //! Tests that a cluster stays available whenever it can have a leader: with slow or hanging disks,
 //! and when members are removed at a bad moment.
 
-use tabraft::node::INFLIGHT_MAX;
+use tabraft::node::{INFLIGHT_MAX, Input};
 use tabraft::wire::{Ask, MemberChange};
 
 use crate::steer::{Steered, leads, removed, settings};
@@ -26,6 +26,18 @@ fn the_last_voter_leads_after_the_other_was_removed() {
     cluster.world.network.heal();
     cluster.put("after", "1");
     cluster.all_is_there();
+}
+
+#[test]
+fn a_leader_hands_over_to_a_voter_that_it_hears() {
+    for (silent, other) in [(2, 3), (3, 2)] {
+        let mut cluster = Steered::led(settings(1), 3);
+        cluster.all_is_there();
+        cluster.isolate(silent);
+        cluster.run(2_000);
+        cluster.world.input(1, Input::TransferLeader(None));
+        cluster.until("the other voter leads", |world| leads(world, other));
+    }
 }
 
 /// A node that was removed while it was cut off learns of its removal from the others.
