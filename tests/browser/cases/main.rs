@@ -213,6 +213,7 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, idle::idle_heartbeats),
     entry!(CHROMIUM of BOTH, timeline::look_back_at_keys),
     entry!(CHROMIUM of ALL, simulated::back_in_time),
+    entry!(CHROMIUM, simulated::keys_of_the_future),
     entry!(CHROMIUM of BOTH, simulated::links_to_runs),
     entry!(CHROMIUM, simulated::scenarios_cut_links),
     entry!(CHROMIUM, simulated::simulated_in_a_frame),

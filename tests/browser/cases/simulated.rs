@@ -101,6 +101,16 @@ pub async fn simulated_cluster(case: &Case) -> Result<()> {
     Ok(())
 }
 
+/// Before the first election, no leader can say that the keys are gone.
+pub async fn keys_of_the_future(case: &Case) -> Result<()> {
+    let tab = case.open("main", "&engine=sim&nodes=3&seed=7").await?;
+    tab.healthy(3).await?;
+    tab.put("later", "1").await?;
+    tab.says("recent-keys", "later").await?;
+    time(&tab, json!({ "to": 0 })).await?;
+    tab.until("the('recent-keys').textContent === ''").await
+}
+
 /// People go back to before a crash and continue differently. Both runs stay as they were, and a link opens one
 /// of them elsewhere at the same moment.
 pub async fn back_in_time(case: &Case) -> Result<()> {

@@ -7,7 +7,7 @@ use crate::parts::visible_text;
 use crate::shown::Shown;
 use crate::shown::keys::KeySource;
 use view_model::text::bidi::isolated;
-use view_model::text::{figures, invisible};
+use view_model::text::invisible;
 
 /// How many keys are listed.
 const LISTED: usize = 24;
@@ -27,22 +27,7 @@ pub fn RecentKeys(shown: Shown, source: KeySource) -> impl IntoView {
         <section class="recent" aria-labelledby="recent-title" class:empty=move || count.get() == 0 && newest.with(Vec::is_empty)>
             <div class="head">
                 <h2 id="recent-title">"Keys"</h2>
-                <span class="count">
-                    {move || match count.get() {
-                        n if n > 0 && shown.scene().is_some() && newest.with(Vec::is_empty) => "not read by then".to_owned(),
-                        // The count isn't known for each scene of a replay.
-                        _ if !shown.capabilities.details || shown.scene().is_some() => String::new(),
-                        n if n > 0 && newest.with(Vec::is_empty) => format!("{} in total, not read", figures::grouped(n)),
-                        // The keys and their count arrive separately.
-                        n if n < newest.with(Vec::len) as u64 => String::new(),
-                        n if source.has_more() => {
-                            format!("{} in total, some shown", figures::grouped(n))
-                        }
-                        n if shown.is_past() => format!("{} in total, by name", figures::grouped(n)),
-                        n if source.is_order_known() => format!("{} in total, newest first", figures::grouped(n)),
-                        n => format!("{} in total", figures::grouped(n)),
-                    }}
-                </span>
+                <span class="count">{move || source.listing().caption(count.get())}</span>
                 <button class="quiet" type="button" data-testid="all-keys"
                     on:click=move |_| open_tool("[data-testid=prefix]".to_owned())>"All keys"</button>
             </div>

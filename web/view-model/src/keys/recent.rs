@@ -1,8 +1,47 @@
-//! The order of the keys that changed last.
+//! The list of the keys that changed last: their order, and its caption.
 
 use std::sync::Arc;
 
-use crate::history::readings::Pair;
+use crate::history::readings::{Pair, Source};
+use crate::text::figures::grouped;
+
+/// What is known about a list of keys.
+#[derive(Clone, Default)]
+pub struct Listing {
+    pub source: Source,
+    /// How many keys were read, and whether the node has more.
+    pub count: usize,
+    pub has_more: bool,
+    /// Whether the keys may have changed between the read and the moment that is shown.
+    pub is_old: bool,
+    pub is_newest_first: bool,
+}
+
+impl Listing {
+    /// `total` is the number of keys in a status, or 0. That arrives separately, so it only counts for keys that weren't read.
+    pub fn caption(&self, total: u64) -> String {
+        let (count, is_all) = (self.count as u64, self.source.prefix.is_empty());
+        let mut words = match (self.has_more, is_all) {
+            (true, true) if total > count && self.source.node.is_none() => {
+                format!("{} in total", grouped(total))
+            }
+            (true, true) => format!("more than {count}"),
+            (false, true) if self.is_old && count == 0 => return "not read yet".to_owned(),
+            (false, true) => format!("{count} in total"),
+            (_, false) => "only those with the prefix in Tools".to_owned(),
+        };
+        if let Some(id) = self.source.node {
+            words += &format!(" on node {id}");
+        }
+        words
+            + match () {
+                () if self.is_old => ", read earlier",
+                () if self.has_more => ", some shown",
+                () if self.is_newest_first => ", newest first",
+                () => "",
+            }
+    }
+}
 
 /// Sorts rows as the log says, so that all tabs agree, whenever they have read them. `newest` has
 /// the keys of its last writes, newest first. The other rows follow, from the last name to the
@@ -41,6 +80,28 @@ mod tests {
 
     fn keys(rows: &[Arc<Pair>]) -> String {
         rows.iter().map(|row| row.key.as_str()).collect()
+    }
+
+    #[test]
+    fn the_caption_describes_the_keys_that_are_listed() {
+        let mut list = Listing {
+            count: 2,
+            is_newest_first: true,
+            ..Listing::default()
+        };
+        for total in [0, 2, 3] {
+            assert_eq!(list.caption(total), "2 in total, newest first");
+        }
+        (list.count, list.has_more) = (100, true);
+        assert_eq!(list.caption(1_200), "1,200 in total, some shown");
+        assert_eq!(list.caption(7), "more than 100, some shown");
+        (list.is_old, list.source.node) = (true, Some(3));
+        assert_eq!(list.caption(1_200), "more than 100 on node 3, read earlier");
+        list.source.prefix = "a".to_owned();
+        assert!(
+            list.caption(1_200)
+                .starts_with("only those with the prefix")
+        );
     }
 
     #[test]

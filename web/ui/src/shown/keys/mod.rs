@@ -25,7 +25,8 @@ use crate::live::Client;
 use crate::signal::set_if_changed;
 use browser::clock;
 use model::{ApiError, CallOptions, Consistency, NodeStatus, State, Status};
-use view_model::history::readings::{Pair, ROWS_MAX, Source};
+use view_model::history::moment::PRESENT;
+use view_model::history::readings::{Pair, ROWS_MAX, Source, Then};
 use view_model::keys::cells::pair;
 use view_model::keys::compare::{self, Compared, Held, Stand, Stands, Versions};
 use view_model::summary::machines::hides_leader;
@@ -54,6 +55,8 @@ struct Ask {
 /// The result of a read.
 #[derive(Clone, Debug, Default, PartialEq)]
 struct Rows {
+    /// `None` if nothing has been read.
+    source: Option<Source>,
     rows: Vec<Arc<Pair>>,
     more: bool,
     /// If there are more: those of them that this page has written last.
@@ -132,6 +135,12 @@ impl KeySource {
                 look: true,
             });
         });
+        if shown.capabilities.time {
+            Effect::new(move |_| {
+                shown.track_jumps();
+                source.forget_future();
+            });
+        }
         // The nodes to compare and their progress, or `None` while the comparison isn't visible.
         let replicas = Memo::new(move |_| {
             (source.compares.get() && seen.get() && !shown.is_past()).then(|| {
@@ -148,6 +157,25 @@ impl KeySource {
             false => source.compared.set(Compared::default()),
         });
         source
+    }
+
+    /// After a jump, the rows may be from a future that no longer happens, and there may be no leader to read others from.
+    fn forget_future(self) {
+        let rows = match self.shown.live.history.read_value().readings.at(PRESENT) {
+            Then::Was(reading) | Then::HadBeen(reading, _) => Rows {
+                source: Some((*reading.source).clone()),
+                rows: reading.rows.clone(),
+                more: reading.more,
+                newest: self.latest.read_untracked().newest.clone(),
+                ..Rows::default()
+            },
+            Then::Unread | Then::Forgotten => Rows::default(),
+        };
+        set_if_changed(self.latest, rows);
+        self.make_due(Due {
+            read: true,
+            look: true,
+        });
     }
 
     /// Records that the keys may have changed.
@@ -234,6 +262,11 @@ impl KeySource {
             .scan(&ask.prefix, ROWS_MAX as u32 + 1, options)
             .await;
         let failed = found.is_err();
+        let source = Source {
+            prefix: ask.prefix.clone(),
+            node: ask.node,
+            stale: ask.consistency == Consistency::Stale,
+        };
         let next = match found {
             Ok(pairs) => {
                 let held = Arc::new(Held::new(&pairs));
@@ -251,6 +284,7 @@ impl KeySource {
                     nodes.newest_keys(ask.replica).await.ok()
                 };
                 Rows {
+                    source: Some(source.clone()),
                     newest: newest.await,
                     own: self
                         .own
@@ -271,11 +305,6 @@ impl KeySource {
             }
         };
         if !failed {
-            let source = Source {
-                prefix: ask.prefix.clone(),
-                node: ask.node,
-                stale: ask.consistency == Consistency::Stale,
-            };
             let (now_ms, history) = (clock::cluster_ms(), self.shown.live.history);
             history
                 .write_value()

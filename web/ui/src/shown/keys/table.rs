@@ -10,7 +10,7 @@ use model::ApiError;
 use model::point::{Point, What};
 use view_model::history::readings::{Pair, ROWS_MAX, Then};
 use view_model::keys::compare::{Marked, Stands};
-use view_model::keys::recent::{by_changes, by_log, is_order_known};
+use view_model::keys::recent::{Listing, by_changes, by_log, is_order_known};
 use view_model::keys::{past_remark, sentences};
 use view_model::replay::WriteProgress;
 
@@ -80,16 +80,34 @@ impl KeySource {
         Memo::new(move |_| self.past_rows().unwrap_or_else(|| present.get()))
     }
 
-    /// Whether the order of [`Self::newest`] is more than a guess.
-    pub fn is_order_known(self) -> bool {
-        let latest = self.latest.read();
-        is_order_known(&latest.rows, latest.newest.as_deref().unwrap_or_default())
-    }
-
-    /// Whether there are more keys than were read.
-    pub fn has_more(self) -> bool {
-        let past = self.with_past(|then, _| matches!(then, Then::Was(reading) | Then::HadBeen(reading, _) if reading.more));
-        past.unwrap_or_else(|| self.latest.read().more)
+    /// Describes the keys of [`Self::newest`].
+    pub fn listing(self) -> Listing {
+        let past = self.with_past(|then, _| match then {
+            Then::Was(reading) | Then::HadBeen(reading, _) => Listing {
+                source: (*reading.source).clone(),
+                count: reading.rows.len(),
+                has_more: reading.more,
+                is_old: matches!(then, Then::HadBeen(..)),
+                is_newest_first: false,
+            },
+            Then::Unread | Then::Forgotten => Listing {
+                is_old: true,
+                ..Listing::default()
+            },
+        });
+        past.unwrap_or_else(|| {
+            let latest = self.latest.read();
+            Listing {
+                source: latest.source.clone().unwrap_or_default(),
+                count: latest.rows.len(),
+                has_more: latest.more,
+                is_old: self.is_outdated() || latest.source.is_none(),
+                is_newest_first: is_order_known(
+                    &latest.rows,
+                    latest.newest.as_deref().unwrap_or_default(),
+                ),
+            }
+        })
     }
 
     /// Whether the keys can't be read now, so that the rows are old.
