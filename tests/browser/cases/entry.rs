@@ -153,7 +153,8 @@ async fn disagreed(tab: &Tab) -> Result<()> {
     let found = entry(tab, index).await?;
     let same = |it: &EntryAt| it.term == term && !it.text.contains("alone");
     ensure!(found.iter().all(same), "{found:?}");
-    Ok(())
+    // The open entry follows.
+    is(tab, index, "Nodes 1, 2, 3 and 4: ").await.map(drop)
 }
 
 /// A node that has crashed doesn't answer, but the page still knows its steps.

@@ -1,4 +1,4 @@
-//! The entry of the log that a person has chosen. The nodes are asked for it only then. For a
+//! The entry of the log that a person has chosen. The nodes are asked for it then, and when it changes. For a
 //! moment of the past, no node is asked.
 
 use leptos::prelude::*;
@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use super::Shown;
 use crate::live::Client;
 use crate::parts::action::ActionStatus;
-use model::EntryAt;
+use model::{EntryAt, NodeStatus};
 use view_model::text::node_names::subject;
 
 /// The chosen entry.
@@ -20,6 +20,8 @@ pub struct EntrySelection {
     pub cursor: RwSignal<Option<u64>>,
     /// The moment and the entry of the finding that is chosen, in the run of another program.
     pub finding: RwSignal<Option<(f64, Option<u64>)>>,
+    /// The entry that was chosen last. It is shown once the nodes have answered.
+    wanted: StoredValue<Option<u64>>,
     /// The entry that is shown, with the nodes' answers, or `None` if no node was asked.
     entry: RwSignal<Option<(u64, Option<Vec<EntryAt>>)>>,
 }
@@ -32,13 +34,26 @@ impl EntrySelection {
             finding: RwSignal::new(None),
             action: ActionStatus::keeping(),
             cursor: RwSignal::new(None),
+            wanted: StoredValue::new(None),
             entry: RwSignal::new(None),
         };
-        // Back in the present, ask the nodes for the entry that was chosen in the past.
+        // What the answers depend on. For an entry that a node lacks, they name an end of its log.
+        let versions = Memo::new(move |_| {
+            let index = selection.index().filter(|_| !shown.is_past())?;
+            let version = |node: &NodeStatus| {
+                let snapshot = (index < node.first_index).then_some(node.snapshot_index);
+                (
+                    node.state,
+                    node.term_at(index),
+                    node.last_index.min(index),
+                    snapshot,
+                )
+            };
+            Some(shown.status(|status| Vec::from_iter(status.nodes.iter().map(version))))
+        });
         Effect::new(move |_| {
-            if let (false, Some((index, None))) = (shown.is_past(), selection.entry.get_untracked())
-            {
-                selection.ask(index);
+            if let (true, Some(index)) = (versions.read().is_some(), selection.wanted.get_value()) {
+                selection.fetch(index);
             }
         });
         selection
@@ -57,16 +72,20 @@ impl EntrySelection {
     pub fn ask(self, index: u64) {
         let index = index.max(1);
         self.cursor.set(Some(index));
+        self.wanted.set_value(Some(index));
+        self.fetch(index);
+    }
 
+    fn fetch(self, index: u64) {
         let is_past = self.shown.past.with_untracked(Option::is_some);
         let (false, Ok(control)) = (is_past, self.client.cluster().control()) else {
             self.entry.set(Some((index, None)));
             return self.action.clear();
         };
-        self.action.run(async move {
+        self.action.run_anyway(async move {
             let told = control.nodes.entry(index).await;
             // Otherwise, another entry or none has been chosen in the meantime.
-            if self.cursor.try_get_untracked().flatten() == Some(index) {
+            if self.wanted.try_get_value().flatten() == Some(index) {
                 let found = told.as_deref().unwrap_or_default().to_vec();
                 self.entry.set(Some((index, Some(found))));
             }
@@ -86,6 +105,7 @@ impl EntrySelection {
 
     pub fn close(self) {
         self.cursor.set(None);
+        self.wanted.set_value(None);
         self.entry.set(None);
 
         self.action.clear();
