@@ -1,6 +1,8 @@
 //! Says what has just happened and lists what comes next, in words.
 
+use tabraft::kv::Op;
 use tabraft::node::{Refused, Rules};
+use tabraft::sim::World;
 use tabraft::sim::agenda::Happening;
 use tabraft::sim::meddling::Meddling;
 use tabraft::sim::narrate;
@@ -45,7 +47,14 @@ impl What {
 }
 
 /// Whether people want to know of an event. The others only matter inside the simulation.
-pub fn is_told(it: &Happening) -> bool {
+pub fn is_told(it: &Happening, world: &World) -> bool {
+    // A write ends with its node.
+    if let Happening::Written { id, life, .. } = it {
+        return world
+            .hosts
+            .get(id)
+            .is_some_and(|host| host.life() == *life && host.node().is_some());
+    }
     !matches!(
         it,
         Happening::Again { .. } | Happening::Wake(_) | Happening::ArriveAtZombie { .. }
@@ -101,7 +110,8 @@ impl Stage {
             return;
         }
         let coming = self.world.agenda.coming();
-        let coming = coming.filter(|(_, _, it)| is_told(it) && !matches!(it, Happening::Tick(_)));
+        let coming = coming
+            .filter(|(_, _, it)| is_told(it, &self.world) && !matches!(it, Happening::Tick(_)));
         // One move of a puzzle delivers all that waits on a link.
         let mut links = std::collections::BTreeSet::new();
         let coming = coming.filter(|(.., it)| {
@@ -165,10 +175,12 @@ fn words(it: &Happening, rules: Rules) -> (String, String) {
             }
             Err(_) => plain(format!("A damaged message arrives at {}", name(*to))),
         },
-        Happening::Written { id, .. } => plain(format!("Node {id}: its write is on its disk")),
+        Happening::Written { id, .. } => plain(format!("Node {id}: its write to its disk ends")),
         Happening::Tick(id) => plain(format!("Node {id}: its timer ticks")),
         Happening::Start(id) | Happening::Revival(id) => plain(format!("Node {id} starts")),
-        Happening::Death { of, .. } => plain(format!("The others learn that node {of} has ended")),
+        Happening::Death { of, .. } => plain(format!(
+            "Node {of} has ended: one more follower is told, if it still has one"
+        )),
         Happening::Fetched { to, from, .. } => {
             plain(format!("Node {to} has read node {from}'s snapshot"))
         }
@@ -227,8 +239,10 @@ fn meaning(message: &RaftMessage) -> String {
     match message.kind {
         RaftKind::RequestPreVote => format!("“Could I win term {term}?”"),
         RaftKind::RequestVote => format!("“Vote for me in term {term}”"),
-        RaftKind::RequestPreVoteResponse if message.reject => "“You could not win”".to_owned(),
-        RaftKind::RequestPreVoteResponse => "“You could win”".to_owned(),
+        RaftKind::RequestPreVoteResponse if message.reject => {
+            "“I would not vote for you”".to_owned()
+        }
+        RaftKind::RequestPreVoteResponse => "“I would vote for you”".to_owned(),
         RaftKind::RequestVoteResponse if message.reject => "“You don't get my vote”".to_owned(),
         RaftKind::RequestVoteResponse => format!("“You have my vote in term {term}”"),
         RaftKind::Append => match &message.entries[..] {
@@ -255,6 +269,10 @@ fn meaning(message: &RaftMessage) -> String {
 fn request(request: &Request) -> String {
     match &request.ask {
         Ask::OpenSession => "“I am a new client”".to_owned(),
+        Ask::Write {
+            op: Op::Delete { key },
+            ..
+        } => format!("“Delete {key}”"),
         Ask::Write { op, .. } => format!("“Write {}”", op.key()),
         Ask::Get { key, .. } => format!("“Read {key}”"),
         Ask::Scan { .. } => "“Read the keys”".to_owned(),
@@ -287,7 +305,7 @@ mod tests {
         };
         assert_eq!(
             words(&written, Rules::PAPER).0,
-            "Node 2: its write is on its disk"
+            "Node 2: its write to its disk ends"
         );
         let garbage = Happening::Arrive {
             to: Address::Node(3),

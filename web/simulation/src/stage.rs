@@ -408,7 +408,7 @@ impl Stage {
     fn happen(&mut self) {
         let next = self.world.agenda.peek();
         let is_tick = matches!(next, Some(Happening::Tick(_)));
-        let told = next.filter(|it| is_told(it)).cloned();
+        let told = next.filter(|it| is_told(it, &self.world)).cloned();
         let place = self.place();
         let before = (self.world.story.hash(), self.world.events.len());
         if let Some(event) = &told {
@@ -607,6 +607,30 @@ pub mod tests {
             stage.moment.step
         );
         assert_eq!(run(&mut stage, 3_000), run(&mut untouched, 3_000));
+    }
+
+    #[test]
+    fn a_crashed_node_has_no_coming_write() {
+        let mut stage = stage();
+        let writer = |stage: &mut Stage| {
+            stage.list_events();
+            Some(
+                stage
+                    .moment
+                    .coming
+                    .iter()
+                    .find(|it| it.what.contains("its write"))?
+                    .node,
+            )
+        };
+        let id = loop {
+            stage.handle(ToSimulation::Step);
+            if let Some(id) = writer(&mut stage) {
+                break id;
+            }
+        };
+        stage.act(Act::Call(id, Action::Crash));
+        assert_ne!(writer(&mut stage), Some(id));
     }
 
     #[test]
