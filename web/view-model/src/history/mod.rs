@@ -244,6 +244,13 @@ impl History {
         self.samples.front().map(|s| s.at_ms)
     }
 
+    /// The last point of a simulated cluster before any time has passed. Its clock counts whole milliseconds.
+    pub fn set_up_ms(&self) -> Option<f64> {
+        let first = self.points.iter().next().filter(|_| self.is_fine)?;
+        let is_at_once = |point: &&Point| point.turn.stamp.ms() - first.turn.stamp.ms() < 1.0;
+        Some(self.points.iter().take_while(is_at_once).last()?.at_ms)
+    }
+
     /// When nodes became leaders, in milliseconds since the Unix epoch.
     pub fn elected_ms(&self) -> impl Iterator<Item = f64> {
         let elected = self

@@ -146,3 +146,17 @@ fn lanes_are_bounded_whatever_the_points_name() {
     assert_eq!(points.lanes.ids().count(), lanes::NODES_MAX);
     assert_eq!(points.lanes.after(1, 0.0).count(), 2);
 }
+
+#[test]
+fn a_simulation_begins_when_all_its_nodes_have_started() {
+    let mut history = History {
+        is_fine: true,
+        ..History::default()
+    };
+    for (node, at_ms) in [(1, 1_000.25), (2, 1_000.5), (3, 1_001.0), (4, 1_001.25)] {
+        history
+            .points
+            .push(Point::new(at_ms, node, 1, What::Started));
+    }
+    assert_eq!(history.set_up_ms(), Some(1_001.0));
+}

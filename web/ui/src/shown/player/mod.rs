@@ -108,9 +108,6 @@ impl Player {
     /// Shows a moment that somebody pointed at, in milliseconds since the Unix epoch. The last
     /// moments before now are hard to tell from the present, so they show the present.
     pub fn look_back(self, at_ms: f64) {
-        // A simulated cluster is set up within its first half millisecond.
-        let first_ms = self.history(|history| history.first_ms().filter(|_| history.is_fine));
-        let at_ms = first_ms.map_or(at_ms, |first_ms| at_ms.max(first_ms + 0.4));
         // If time can be stopped, its last milliseconds matter.
         let now_ms = if self.shown.capabilities.time {
             0.0
@@ -128,7 +125,8 @@ impl Player {
     /// Shows exactly this moment, such as that of an event, however recent. For a moment before the
     /// first known one, shows that one.
     pub fn look_at(self, at_ms: f64) {
-        self.show(at_ms.min(self.latest_ms()), None);
+        let first_ms = self.history(History::set_up_ms).unwrap_or(f64::MIN);
+        self.show(at_ms.min(self.latest_ms()).max(first_ms), None);
     }
 
     /// Shows the moment of a point. The clock of its node may be a little ahead of this page's.
