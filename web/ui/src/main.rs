@@ -212,7 +212,7 @@ fn App(client: Client) -> impl IntoView {
                 <Show when=move || all() || selection.index().is_some()><Entry shown selection /></Show>
             </div>
             <TimeBar player client virtual_time time summary replay>
-                {capabilities.disks.then(|| view! { <StopTime controls has_crashed=move |id| shown.ending(id) == model::point::Ending::Crashed /> })}
+                {capabilities.disks.then(|| view! { <StopTime controls /> })}
             </TimeBar>
             <Show when=all>
                 <Tools open=tools client player time replay virtual_time controls keys shortcuts settings work=reports.work

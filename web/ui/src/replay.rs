@@ -92,6 +92,11 @@ impl Replay {
             requests: StoredValue::new(0),
             writes: StoredValue::new(0),
         };
+        // After a jump, it may not have happened.
+        Effect::new(move |_| {
+            live.jumped.track();
+            replay.latest.set(None);
+        });
         Effect::new(move |_| {
             if let Some(is_watched) = live.elected.get() {
                 replay.soon(move || {
@@ -245,6 +250,10 @@ impl Replay {
     /// Keeps what was recorded, and shows it if people expect that.
     fn keep(self, tape: Tape, is_watched: bool) {
         if tape.scenes.is_empty() {
+            // An earlier one would pass for this one.
+            self.latest
+                .write()
+                .take_if(|earlier| earlier.what == tape.what);
             return;
         }
         let what = tape.what;

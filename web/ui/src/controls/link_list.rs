@@ -63,7 +63,7 @@ pub fn LinkList(controls: Controls, viewing: Memo<bool>) -> impl IntoView {
     view! {
         <section class="link-list" aria-labelledby="links-title">
             <div class="head">
-                <h2 id="links-title">"Links"</h2>
+                <h2 id="links-title">"Links now"</h2>
                 <span class="count" data-testid="links-count">{count}</span>
                 <label class="which" hidden=move || !many.get()>
                     <span>"List"</span>

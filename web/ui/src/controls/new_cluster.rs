@@ -6,21 +6,20 @@ use leptos::prelude::*;
 use super::Controls;
 use client::kinds::simulated::stopped_copy_link;
 use client::page::address;
+use model::point::Ending;
+use view_model::history::moment::PRESENT;
 
 /// What the name of a cluster with five nodes ends with.
 const FIVE: &str = "-five";
 
 #[component]
-pub fn StopTime(
-    controls: Controls,
-    has_crashed: impl Fn(u64) -> bool + Copy + Send + 'static,
-) -> impl IntoView {
+pub fn StopTime(controls: Controls) -> impl IntoView {
     let link = move || {
         stopped_copy_link(
             &controls.settings.read(),
             &controls.live.status.read(),
             &controls.live.faults.read(),
-            has_crashed,
+            |id| controls.live.history.read_value().ending(id, PRESENT) == Ending::Crashed,
         )
         .ok()
     };
@@ -30,7 +29,7 @@ pub fn StopTime(
     view! {
         <a class="leaves stop-time" data-testid="stop-time" href=href on:pointerdown=move |_| update() on:focus=move |_| update()
             on:click:target=move |event| event.target().set_href(&untrack(link).unwrap_or_default())
-            title="Continues in a simulated copy, step by step. The real nodes of this tab rest until you come back">
+            title="Continues from the present in a simulated copy, step by step. The real nodes of this tab rest until you come back">
             "Stop time"
         </a>
     }

@@ -53,6 +53,16 @@ pub fn ReplicaChooser(
     #[prop(optional)] idle: Option<Memo<bool>>,
 ) -> impl IntoView {
     let idle = move || idle.is_some_and(|idle| idle.get());
+    // The list can't show a node that has left.
+    Effect::new(move |_| {
+        if choice
+            .node
+            .get()
+            .is_some_and(|id| !controls.live.members.read().contains(&id))
+        {
+            choice.node.set(None);
+        }
+    });
     let chosen = move || {
         choice
             .node

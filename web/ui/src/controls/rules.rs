@@ -44,13 +44,16 @@ impl Controls {
 
     /// All directions of links that aren't cut.
     fn uncut_links(self) -> Vec<FaultyLink> {
+        // The signal is a frame behind, so a quick second change would undo the first.
+        self.live.faults.track();
+        let faults = self.client.cluster().kind.faults();
         let directions = pairs(&self.live.members.get())
             .into_iter()
             .flat_map(|(a, b)| [(a, b), (b, a)]);
         let links = directions.map(|(from, to)| FaultyLink {
             from,
             to,
-            fault: Ways::new((from, to), &self.live.faults.read()).there,
+            fault: Ways::new((from, to), &faults).there,
         });
         links.filter(|link| !link.fault.is_cut()).collect()
     }

@@ -140,6 +140,11 @@ pub fn MenuVerbs(node: NodeControls, actions: Actions, has_tabs: bool) -> impl I
 fn VerbItem(node: NodeControls, verb: Signal<Verb>, actions: Actions) -> impl IntoView {
     let NodeControls { id, allowed, .. } = node;
     let obstacle = Memo::new(move |_| allowed.with(|s| s.obstacle(verb.get())));
+    // "Node 2 is not running." must not stay when it runs again.
+    Effect::new(move |_| {
+        obstacle.with(|_| ());
+        actions.inside.forget_success();
+    });
     let act = move |_| {
         if let Some(why) = obstacle.get_untracked() {
             return actions.inside.say(format!("Node {id} {why}."));

@@ -35,7 +35,7 @@ pub fn follow(client: Client, live: Live) {
             // If the node doesn't answer, the cells show only their terms for now.
             if let Ok(commands) = control.nodes.commands(id, first, last).await {
                 live.history.write_value().commands.add(commands);
-                live.recorded.notify();
+                live.redraw();
             }
             is_asking.set_value(false);
         });

@@ -165,12 +165,18 @@ impl Live {
         set_if_changed(self.present, present);
     }
 
+    /// Redraws the views of the record. The map and the logs must not stay behind them.
+    fn redraw(self) {
+        self.update_present();
+        self.recorded.notify();
+    }
+
     /// `new` is oldest first.
     fn add_events(self, new: Vec<Event>) {
         for event in &new {
             self.history.write_value().on_event(event);
         }
-        self.recorded.notify();
+        self.redraw();
         self.events.update(|list| events::add(list, new));
     }
 }

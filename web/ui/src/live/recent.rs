@@ -38,8 +38,8 @@ impl RecentRecord for Live {
     fn merge(&self, bytes: &[u8]) -> Vec<(u64, u64)> {
         let earlier = recent::merge(&mut self.history.write_value(), bytes);
         self.events.update(|list| events::add(list, earlier));
-        self.update_present();
-        self.recorded.notify();
+
+        self.redraw();
         let lanes = &self.history.read_value().points.lanes;
         lanes
             .ids()

@@ -11,6 +11,7 @@ use leptos::prelude::*;
 use crate::controls::selected::{Selected, Selection};
 use crate::parts::size::rem;
 use crate::shown::Shown;
+use model::State;
 use model::message::Message;
 use model::simulated::Moment;
 use view_model::map::messages::{Flight, MessageLabel, place};
@@ -32,9 +33,24 @@ pub fn Messages(
             selected.open(Selection::Message(at_ms));
         }
     });
-    let wave = RwSignal::new(Vec::new());
+    let wave = RwSignal::new(Vec::<(Message, bool)>::new());
+    // Labels move long after their messages did. None may leave a node that is drawn as down or paused.
+    let has_sender = move |(message, _): &(Message, bool)| {
+        shown.status(|status| {
+            status
+                .nodes
+                .iter()
+                .any(|node| node.id == message.from && node.state == State::Running)
+        })
+    };
+    Effect::new(move |_| {
+        if !wave.with(|all| all.iter().all(has_sender)) {
+            wave.set(Vec::new());
+        }
+    });
     Effect::new(move |before: Option<()>| {
-        let sent = shown.just_sent();
+        let mut sent = shown.just_sent();
+        untrack(|| sent.retain(has_sender));
         // A slow simulation shows every single message.
         let is_wanted = untrack(|| {
             !shown.simulation(Moment::is_slow) && follows.get() && wave.with(Vec::is_empty)
