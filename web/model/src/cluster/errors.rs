@@ -171,7 +171,7 @@ fn request_error(error: Error) -> ApiError {
         ),
         Error::NoLeader => (
             Code::NoLeader,
-            "No leader was found in time: no node is running, or none knows one. The request had no effect.",
+            "No running leader was found in time. The request had no effect.",
         ),
         Error::SessionExpired => (
             Code::SessionExpired,
@@ -180,7 +180,7 @@ fn request_error(error: Error) -> ApiError {
         // Only a jump in simulated time cancels calls.
         Error::Cancelled => (
             Code::Jumped,
-            "The simulated cluster went to another moment, where this call was never made.",
+            "The simulation went to another moment, so this call gets no answer. If it was sent before that moment, it may still take effect.",
         ),
         _ => (Code::Timeout, "No answer in time."),
     };

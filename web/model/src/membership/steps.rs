@@ -304,7 +304,7 @@ fn matched(report: &Report, id: u64) -> u64 {
 
 fn behind(id: u64, report: &Report, runs: bool) -> ApiError {
     let cause = if runs {
-        "is still catching up"
+        "is still behind"
     } else {
         "is not running: start it"
     };

@@ -138,7 +138,7 @@ pub static ALL: [Setting; 16] = [
     Setting {
         name: "revive",
         label: "Revive",
-        description: "Who restarts a crashed node. auto: the other tab, in a cluster of two. all: another tab, in \
+        description: "Who restarts a crashed node. auto: the page, if there are two voters. all: the page, in \
              any cluster. manual: only you. A stopped node stays stopped.",
         is_live: true,
         values: Values::Revive((|s| &s.revive, |s| &mut s.revive)),
@@ -176,7 +176,7 @@ pub static ALL: [Setting; 16] = [
     Setting {
         name: "rules",
         label: "Rules",
-        description: "production: Raft as etcd and TiKV run it. paper: Raft as in the paper, without salvage, succession and revival.",
+        description: "production: Raft as etcd and TiKV run it, plus salvage, succession and revival. paper: Raft as in the paper.",
         is_live: true,
         values: Values::Rules((|s| &s.is_paper, |s| &mut s.is_paper)),
     },

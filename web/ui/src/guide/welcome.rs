@@ -81,7 +81,8 @@ pub fn Welcome(
                 <Later><Remarks shown marked /></Later>
                 {copied.map(|name| view! {
                     <p class="hint">
-                        "This copy began from the disks, without the open elections, messages, or slow links and disks. "
+                        "This copy started all nodes from their disks, and repeated the faults of the present. It lacks open elections, messages, \
+                         and slow links and disks. "
                         <a data-testid="real-cluster" href=format!("?cluster={name}")>"Back to the real cluster"</a>
                         " restarts this tab's nodes, except for stopped ones, and may heal their links."
                     </p>
@@ -151,6 +152,6 @@ fn Remarks(shown: Shown, marked: Marked) -> impl IntoView {
     };
     (
         list("Not as in the paper: see Rules", "differences", differences),
-        list("The last refusals", "refusals", refusals),
+        list("Why requests were refused", "refusals", refusals),
     )
 }

@@ -31,6 +31,10 @@ pub fn Facts(node: Memo<NodeStatus>) -> impl IntoView {
     };
     let wal = move || {
         let node = node.read();
+        // Its last report may count a write that never finished.
+        if !node.is_hosted() {
+            return "–".to_owned();
+        }
         let records = figures::grouped(node.wal_records);
         format!("{records} · {}", figures::bytes(node.wal_bytes))
     };
@@ -54,8 +58,8 @@ pub fn Facts(node: Memo<NodeStatus>) -> impl IntoView {
             <Fact name="log" hook="log" value=move || node.with(log_range) wide=true
                 title=|| "First and last index of its log".to_owned() />
             <Fact name="snapshot" hook="snapshot" value=snapshot title=snapshot_title />
-            <Fact name="log on disk" hook="wal" value=move || known(wal()) wide=true
-                title=|| "Records and bytes of its write-ahead log".to_owned() />
+            <Fact name="log on disk" hook="wal" value=wal wide=true
+                title=|| "Records and bytes of its write-ahead log, with the write in progress".to_owned() />
             <Fact name="digest" hook="digest" value=digest
                 title=move || node.with(|n| n.digest.clone()) />
         </dl>

@@ -22,8 +22,8 @@ pub fn Problems(shown: Shown, controls: Controls) -> impl IntoView {
 fn Problem(shown: Shown, controls: Controls, id: u64) -> impl IntoView {
     let node = shown.node(id, Memo::new(|_| true));
     let text = Memo::new(move |_| {
-        node.with(|n| match (n.member, n.problem.as_str()) {
-            (false, "") => format!("Node {id} was removed from the cluster. It can be wiped."),
+        node.with(|n| match (n.was_removed(), n.problem.as_str()) {
+            (true, "") => format!("Node {id} was removed from the cluster. It can be wiped."),
             (_, problem) => problem.to_owned(),
         })
     });

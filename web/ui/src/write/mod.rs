@@ -168,7 +168,7 @@ pub fn Write(
         replay.dismiss();
         let (cluster, key) = (client.cluster(), key.get_untracked());
         let options = choice.options();
-        action.run(timed(client, async move {
+        let read = timed(client, async move {
             let found = cluster.data.get(&key, options).await?;
             let how = word(options.consistency);
             let sentence = match found {
@@ -176,7 +176,14 @@ pub fn Write(
                 None => format!("“{key}” does not exist, {how}"),
             };
             Ok(sentence.into())
-        }));
+        });
+        action.run(async move {
+            let mut said = read.await?;
+            if options.consistency == Consistency::Stale {
+                said.sentence += " Stale reads aren't checked.";
+            }
+            Ok(said)
+        });
     };
     let delete = move |_| {
         replay.begin_write();

@@ -108,7 +108,8 @@ fn place_all(ring: &Ring, flights: &[Flight<'_>], has_words: bool) -> Vec<Option
             }
             _ if has_words => way.with_arrow(&isolated(&message.label)),
             None if message.is_about_votes() => way.with_arrow("?"),
-            None => way.with_arrow("+"),
+            None if message.entries != (0, 0) => way.with_arrow("+"),
+            None => way.with_arrow("·"),
             Some(true) => way.with_arrow("✓"),
             Some(false) => way.with_arrow("✕"),
         };

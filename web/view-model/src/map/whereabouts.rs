@@ -6,7 +6,7 @@ use model::State;
 use model::simulated::PLACE;
 use model::{FaultyLink, Role, Status};
 
-/// What this tab is and what closing it will do, if it runs some of the nodes, but not all.
+/// What this tab is and what closing it will do, if it hosts some of the nodes, but not all.
 pub fn own_tab(status: &Status, links: &[FaultyLink]) -> Option<String> {
     let running = || {
         status
@@ -14,7 +14,12 @@ pub fn own_tab(status: &Status, links: &[FaultyLink]) -> Option<String> {
             .iter()
             .filter(|it| it.member && it.state == State::Running)
     };
-    let own: Vec<u64> = running().filter(|it| it.here).map(|it| it.id).collect();
+    let own: Vec<u64> = status
+        .nodes
+        .iter()
+        .filter(|it| it.member && it.is_hosted() && it.here)
+        .map(|it| it.id)
+        .collect();
     let is_shared = running().any(|it| !it.here);
     let left = running()
         .filter(|it| !it.here && it.role != Role::Learner)
@@ -28,7 +33,7 @@ pub fn own_tab(status: &Status, links: &[FaultyLink]) -> Option<String> {
         (true, false) => "the others go on",
     };
     (is_shared && !own.is_empty())
-        .then(|| format!("This tab runs {}. If you close it, {then}.", nodes(&own)))
+        .then(|| format!("This tab hosts {}. If you close it, {then}.", nodes(&own)))
 }
 
 /// The tab in which the map draws a node. `viewing` says whether the node is one of a saved run.

@@ -27,8 +27,8 @@ pub fn warning(verb: Verb, of: &AllowedVerbs) -> Option<String> {
                 "a record in the middle"
             };
             format!(
-                "Damage {which} of node {id}'s write-ahead log? This flips one bit for good. The \
-                 node notices at its next start and refuses to run. Then you can only replace it."
+                "Damage {which} of node {id}'s write-ahead log? This flips one bit for good. If the \
+                 node still needs the record at its next start, it refuses to run. Then you can only replace it."
             )
         }
         Verb::DamageSnapshot => format!(

@@ -82,7 +82,9 @@ pub fn message_fields(message: &Message, entry: impl Fn(u64) -> Option<String>) 
 pub fn remark(message: &Message) -> &'static str {
     match (message.kind, message.agrees) {
         _ if message.fields.is_none() => "",
-        (MessageKind::PreVote, _) => "The paper has no pre-vote. It changes no term and no vote.",
+        (MessageKind::PreVote, _) => {
+            "The paper has no pre-vote. Asking for one changes no term and no vote."
+        }
         (MessageKind::Append, Some(false)) => {
             "If the logs differ, the reply also says where they may match, so that the leader can skip whole terms (section 5.3)."
         }

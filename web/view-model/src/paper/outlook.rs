@@ -6,7 +6,7 @@ use model::logs::Logs;
 pub fn outlook(logs: &Logs, down: &[u64]) -> Vec<String> {
     let chance = |(id, mut voters): (u64, Vec<u64>)| {
         if down.contains(&id) {
-            return format!("Node {id} is down, and doesn't vote.");
+            return format!("Node {id} doesn't run, so it doesn't vote.");
         }
         voters.retain(|voter| !down.contains(voter));
         let can = if 2 * voters.len() > logs.terms().len() {

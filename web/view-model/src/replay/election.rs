@@ -258,6 +258,7 @@ impl<'a> Election<'a> {
         for point in &self.points[campaign.at..=until] {
             if let What::Sent(it) = &point.what
                 && (it.kind, it.to) == (MessageKind::Vote, campaign.node)
+                && it.term >= campaign.term
                 && let Some(agrees) = it.agrees
             {
                 let known = self.history.points.lanes.at(point.node, point.at_ms);
@@ -290,15 +291,16 @@ impl<'a> Election<'a> {
             .filter(|it| it.term == term)
             .map(|it| it.node)
             .collect();
-        let most = rivals
-            .iter()
-            .filter_map(|id| votes.get(id))
-            .map(Vec::len)
-            .max()
-            .unwrap_or(1);
+        let counts = rivals.iter().filter_map(|id| votes.get(id)).map(Vec::len);
+        let most = counts.clone().max().unwrap_or(1);
         match rivals[..] {
             [one] => format!(
                 "Node {one} needs {needed} votes, but gets only {most} in time. Term {term} has no leader."
+            ),
+            // A single candidate would have failed, too.
+            _ if counts.sum::<usize>() < needed => format!(
+                "{} each need {needed} votes, but too few arrive in time. Term {term} has no leader.",
+                subject(&rivals)
             ),
             _ => format!(
                 "A split vote: {} share the votes, and none has the {needed} that it needs. Each waits for a random \

@@ -148,12 +148,12 @@ fn follow(history: &History, index: u64) -> Option<Vec<Scene>> {
             .collect();
         let later = match away.len() {
             0 => String::new(),
-            1 => format!(" {} learns of it later.", subject(&away)),
-            _ => format!(" {} learn of it later.", subject(&away)),
+            1 => format!(" {} doesn't know of it yet.", subject(&away)),
+            _ => format!(" {} don't know of it yet.", subject(&away)),
         };
         scenes.push(scene(
             learned,
-            format!("The others learn of the commit with the leader's next message.{later}"),
+            format!("Followers learn of the commit from the leader's later messages.{later}"),
             Vec::new(),
         ));
     }

@@ -256,6 +256,9 @@ impl Facts<'_> {
                 (Some(id), _) => {
                     format!("replace node {id}: a new node copies the log from the others.")
                 }
+                (_, Some(Help::Start(id) | Help::Resume(id))) if !self.connected(leader.id, id) => {
+                    format!("heal the links, then let node {id} run again.")
+                }
                 (_, Some(Help::Start(id))) => {
                     format!("put a few keys, then start node {id} and watch it catch up.")
                 }
