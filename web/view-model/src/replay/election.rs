@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{Scene, after_sending, messages};
+use super::{Scene, after_sending, messages, voters_of};
 use crate::history::History;
 use crate::text::node_names::{nodes, subject};
 use model::message::{Message, MessageKind, TAKE_OVER};
@@ -75,10 +75,7 @@ impl<'a> Election<'a> {
         };
         let campaigns = points.iter().enumerate().filter_map(campaign).collect();
         let nodes = history.status_at(won.at_ms, "")?.nodes;
-        let voters = nodes
-            .iter()
-            .filter(|it| it.member && it.role != Role::Learner)
-            .count();
+        let voters = voters_of(&nodes, won.node).len();
         Some(Self {
             history,
             points,
@@ -282,24 +279,36 @@ impl<'a> Election<'a> {
             .join(" ")
     }
 
-    /// Why nobody won a term.
+    /// Whether the record shows that a candidate gave up. One that has crashed may have won just before.
+    fn has_lost(&self, campaign: &Campaign) -> bool {
+        let (lanes, began) = (&self.history.points.lanes, self.points[campaign.at]);
+        let recorded = lanes
+            .after(campaign.node, began.at_ms)
+            .take_while(|known| known.position.epoch == began.turn.epoch && !known.is_gap);
+        recorded
+            .filter_map(|known| known.state)
+            .map(|(_, state)| (state.role, state.term))
+            .find(|now| *now != (Role::Candidate, campaign.term))
+            .is_some_and(|(role, _)| role != Role::Leader)
+    }
+
+    /// Why the known candidates of a term didn't win it.
     fn failure(&self, term: u64, until: usize) -> String {
         let (votes, needed) = (self.votes(until), self.voters / 2 + 1);
-        let rivals: Vec<u64> = self
-            .campaigns
-            .iter()
-            .filter(|it| it.term == term)
-            .map(|it| it.node)
-            .collect();
+        let campaigns = self.campaigns.iter().filter(|it| it.term == term);
+        if !campaigns.clone().all(|campaign| self.has_lost(campaign)) {
+            return format!("No winner of term {term} is known.");
+        }
+        let rivals: Vec<u64> = campaigns.map(|it| it.node).collect();
         let counts = rivals.iter().filter_map(|id| votes.get(id)).map(Vec::len);
         let most = counts.clone().max().unwrap_or(1);
         match rivals[..] {
             [one] => format!(
-                "Node {one} needs {needed} votes, but gets only {most} in time. Term {term} has no leader."
+                "Node {one} needs {needed} votes in term {term}, but gets only {most} in time."
             ),
             // A single candidate would have failed, too.
             _ if counts.sum::<usize>() < needed => format!(
-                "{} each need {needed} votes, but too few arrive in time. Term {term} has no leader.",
+                "{} each need {needed} votes in term {term}, but too few arrive in time.",
                 subject(&rivals)
             ),
             _ => format!(

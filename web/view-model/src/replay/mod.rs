@@ -10,6 +10,7 @@ use std::collections::BTreeMap;
 
 use model::message::{CLIENT, Message};
 use model::point::{Point, What};
+use model::{NodeStatus, Role};
 
 /// How long each scene is shown, and how much longer for each letter that people read.
 const SCENE_MS: u64 = 1_000;
@@ -67,6 +68,20 @@ fn messages(points: &[&Point], wanted: impl Fn(&Message) -> bool) -> Vec<(Messag
         }
     }
     last.into_values().collect()
+}
+
+/// The voters that node `id` counts. While the members change, other nodes may know different ones.
+fn voters_of(nodes: &[NodeStatus], id: u64) -> Vec<u64> {
+    let own = nodes
+        .iter()
+        .find(|node| node.id == id && !node.voters.is_empty());
+    let others = nodes
+        .iter()
+        .filter(|node| node.member && node.role != Role::Learner);
+    own.map_or_else(
+        || others.map(|node| node.id).collect(),
+        |node| node.voters.clone(),
+    )
 }
 
 /// The place of the last message that a node sends directly after the point at `at`.

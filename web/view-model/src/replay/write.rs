@@ -1,6 +1,6 @@
 //! A write step by step, as scenes of a replay: from the leader's log to the answer.
 
-use super::{Scene, WriteProgress, after_sending, messages};
+use super::{Scene, WriteProgress, after_sending, messages, voters_of};
 use crate::history::History;
 use crate::text::node_names::{are, nodes, subject};
 use model::Role;
@@ -9,8 +9,8 @@ use model::point::{Point, What};
 /// How many of the newest points are searched for the write.
 const SEARCHED: usize = 2_048;
 
-/// Follows the entry at an index. Empty if there is only one voter, if an election came in between,
-/// or if too little was recorded.
+/// Follows the entry at an index. Empty if there is only one voter, if an election or a change of voters
+/// came in between, or if too little was recorded.
 pub fn scenes(history: &History, index: u64) -> Vec<Scene> {
     follow(history, index).unwrap_or_default()
 }
@@ -49,10 +49,10 @@ fn follow(history: &History, index: u64) -> Option<Vec<Scene>> {
 
     let status = history.status_at(points[committed].at_ms, "")?;
     let members = || status.nodes.iter().filter(|node| node.member);
-    let voters: Vec<u64> = members()
-        .filter(|node| node.role != Role::Learner)
-        .map(|node| node.id)
-        .collect();
+    let voters = voters_of(&status.nodes, leader);
+    if voters != voters_of(&history.status_at(points[0].at_ms, "")?.nodes, leader) {
+        return None;
+    }
     let stored = |until: usize| {
         let has_stored = |id: &u64| {
             points[..=until].iter().any(|it| {

@@ -1,7 +1,7 @@
 //! Compares what the views say with what happened in a simulated cluster.
 //!
 //! [`cluster`] runs the scenario of a seed through the real recorder, and keeps the truth. [`page`]
-//! gets the reports late, and [`claims`] and [`drawing`] check what it would show.
+//! gets the reports late, and [`claims`], [`drawing`] and [`replays`] check what it would show.
 //!
 //! `ORACLE_SEEDS=10000` runs that many seeds, and `ORACLE_SEED=17` one.
 
@@ -9,6 +9,7 @@ mod claims;
 mod cluster;
 mod drawing;
 mod page;
+mod replays;
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::{env, thread};
@@ -35,6 +36,7 @@ fn check(seed: u64) -> Result<(), String> {
     while cluster.step() {
         if cluster.rng.u32(..100) == 0 {
             claims::check_present(&cluster.truth, &cluster.pages[0])?;
+            replays::check(&cluster.truth, &cluster.pages[0].history)?;
         }
     }
     cluster.settle();

@@ -1,0 +1,93 @@
+//! Checks what the replays of the last election and of the last write say.
+
+use tabraft::wire::{Report, Role};
+use view_model::history::History;
+use view_model::history::moment::PRESENT;
+use view_model::replay::{Scene, election, write};
+
+use crate::cluster::{Fact, Truth};
+use crate::ensure;
+
+pub fn check(truth: &Truth, history: &History) -> Result<(), String> {
+    let nodes = history.status_at(PRESENT, "").unwrap_or_default().nodes;
+    let index = nodes.iter().map(|node| node.commit).max().unwrap_or(0);
+    let (election, write) = (election::scenes(history), write::scenes(history, index));
+    let quote = |scene: &Scene, what| format!("{what}, but a replay says: {}", scene.words);
+    for scene in &election {
+        check_election(truth, scene).map_err(|what| quote(scene, what))?;
+    }
+    for scene in &write {
+        check_write(truth, scene, index).map_err(|what| quote(scene, what))?;
+    }
+    Ok(())
+}
+
+fn numbers(words: &str) -> Vec<u64> {
+    let parts = words.split(|letter: char| !letter.is_ascii_digit());
+    parts.filter_map(|part| part.parse().ok()).collect()
+}
+
+fn all_facts(truth: &Truth) -> impl Iterator<Item = &Fact> {
+    truth.facts.values().flatten()
+}
+
+/// The leader of a term, as it was when it had just won.
+fn winner(truth: &Truth, term: u64) -> Option<&Report> {
+    all_facts(truth)
+        .map(|fact| &fact.node)
+        .find(|node| node.role == Role::Leader && node.term == term)
+}
+
+fn check_election(truth: &Truth, scene: &Scene) -> Result<(), String> {
+    let words = &scene.words;
+    if let Some((losers, _)) = words.split_once(", but ")
+        && let [losers @ .., _needed, term] = &numbers(losers)[..]
+    {
+        let has_won = winner(truth, *term).is_some_and(|leader| losers.contains(&leader.id));
+        ensure!(!has_won, "it won term {term}");
+    }
+    if let (true, [.., id, term]) = (words.contains("leads in term"), &numbers(words)[..]) {
+        let leader = winner(truth, *term).filter(|leader| leader.id == *id);
+        let voters = &leader.ok_or("it didn't win")?.membership.voters;
+        ensure!(voters.len() == scene.voters, "the voters were {voters:?}");
+        for voter in &scene.votes[id] {
+            let mut facts = truth.facts[voter].iter();
+            let has_voted = facts.any(|fact| (fact.node.term, fact.node.vote) == (*term, *id));
+            ensure!(
+                has_voted && voters.contains(voter),
+                "node {voter} gave no vote that counts"
+            );
+        }
+    }
+    Ok(())
+}
+
+fn check_write(truth: &Truth, scene: &Scene, index: u64) -> Result<(), String> {
+    let Some((holders, _)) = scene.words.split_once(" have it on their disks") else {
+        return Ok(());
+    };
+    let term_of = |node: &Report| {
+        let run = node.terms.iter().rfind(|(first, _)| *first <= index);
+        run.filter(|_| index <= node.last_index)
+            .map(|(_, term)| *term)
+    };
+    let mut committed = all_facts(truth).filter(|fact| fact.node.commit >= index);
+    let term = committed.find_map(|fact| term_of(&fact.node));
+    for id in numbers(holders) {
+        let mut facts = truth.facts[&id].iter();
+        ensure!(
+            facts.any(|fact| fact.durable >= index && term_of(&fact.node) == term),
+            "node {id} never stored entry {index} of term {term:?}"
+        );
+    }
+    // The leader counts the voters that it knew before it applied the entry.
+    let leader = winner(truth, term.unwrap_or(0)).ok_or("the entry has no leader")?;
+    let mut facts = truth.facts[&leader.id].iter();
+    let before = facts.rfind(|fact| fact.node.term == leader.term && fact.node.commit < index);
+    let voters = before.map(|fact| &fact.node.membership.voters);
+    ensure!(
+        voters.is_none_or(|voters| voters.len() == scene.voters),
+        "the voters were {voters:?}"
+    );
+    Ok(())
+}
