@@ -2,6 +2,7 @@
 //! lanes at about the same time shares a column.
 
 use super::View;
+use crate::history::folding::is_folded;
 use model::message::CLIENT;
 use model::point::{Point, What};
 
@@ -49,20 +50,27 @@ impl<'a> Columns<'a> {
         let (mut points, mut column, mut last) = (Vec::new(), 0, 0);
         // The lanes that have points in this column, and the last of these points.
         let mut used = Vec::<&Point>::new();
+        // A fold is drawn after its column, so no later point may join that.
+        let mut follows_fold = false;
         for (place, point) in all.iter().enumerate().take(end + AFTER).skip(start) {
             let is_drawn = filter.shows(point);
             // What comes after the moment that is shown must be to the right of it, even if it isn't drawn.
-            if filter.only_focus && filter.focus.is_some() && Some(place) == after_cursor {
+            if filter.has_only_focus() && Some(place) == after_cursor {
                 column += 1;
                 used.clear();
             }
-            // The lane shows a start or an end, even if its mark is left out.
-            if !is_drawn && !used.is_empty() && (point.is_end() || point.what == What::Started) {
+            // The lane shows a start, an end or a new role, even if its mark is left out.
+            let changes_lane = point.is_end()
+                || point.what == What::Started
+                || point.what == What::Became && filter.has_only_focus();
+            if !is_drawn && !used.is_empty() && changes_lane {
                 column += 1;
                 used.clear();
             }
+            follows_fold |= !is_drawn && !filter.has_only_focus() && is_folded(point);
             if is_drawn {
-                if !fits(point, &used, filter.only_focus && filter.focus.is_some()) {
+                if std::mem::take(&mut follows_fold) || !fits(point, &used, filter.has_only_focus())
+                {
                     column += 1;
                     used.clear();
                 }
@@ -78,7 +86,7 @@ impl<'a> Columns<'a> {
                 is_drawn,
             });
         }
-        if filter.only_focus && filter.focus.is_some() {
+        if filter.has_only_focus() {
             count = (column as f64 + 2.5).clamp(count * 0.6, count * SQUEEZE);
         }
         let spare = if view.coming.is_empty() {

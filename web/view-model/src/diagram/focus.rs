@@ -1,6 +1,6 @@
 //! Finds the points that belong to an entry, or that led to a finding.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::history::History;
 use model::Role;
@@ -72,19 +72,26 @@ impl Focus {
         let (mut unstored, mut asked, mut answered) =
             (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
         let mut request = [None::<&Point>; 2];
+        let mut last_indices = BTreeMap::new();
         for point in points {
             let (node, state) = (point.node, point.state);
+            let has_entry = state.is_some_and(|it| index <= it.last);
+            let had_entry = state
+                .and_then(|it| last_indices.insert(node, it.last))
+                .is_some_and(|last| index <= last);
             let belongs = match &point.what {
                 What::Appended {
                     first, replaces, ..
-                } if *first <= index && (*replaces || state.is_some_and(|it| index <= it.last)) => {
+                } if *first <= index && (has_entry || *replaces && had_entry) => {
+                    // A follower's entries don't come from the requests that it got.
+                    let leads = state.is_some_and(|it| it.role == Role::Leader);
                     let own = std::mem::take(&mut request).into_iter().flatten();
-                    own.filter(|it| it.message().is_some_and(|it| it.to == node))
+                    own.filter(|it| leads && it.message().is_some_and(|it| it.to == node))
                         .for_each(|it| focus.add(it));
                     unstored.insert(node);
                     true
                 }
-                What::Appended { .. } => {
+                What::Appended { .. } | What::Became => {
                     request = [None; 2];
                     false
                 }
@@ -96,7 +103,7 @@ impl Focus {
                 }
                 What::Sent(it) | What::Received(it) | What::Lost(it) => {
                     match (it.kind, it.agrees) {
-                        (MessageKind::Client, None) => {
+                        (MessageKind::Client, None) if !it.is_get() => {
                             request[usize::from(node != CLIENT)] = Some(point);
                             false
                         }

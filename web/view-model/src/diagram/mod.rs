@@ -36,6 +36,10 @@ pub struct Filter<'a> {
 }
 
 impl Filter<'_> {
+    fn has_only_focus(&self) -> bool {
+        self.only_focus && self.focus.is_some()
+    }
+
     fn shows(&self, point: &Point) -> bool {
         match self.focus {
             _ if point.what == What::Changed => false,

@@ -255,6 +255,7 @@ impl<'a> Painter<'a> {
         } = self.columns;
         let folded = points.iter().filter(|it| {
             !it.is_drawn
+                && !self.view.filter.has_only_focus()
                 && is_folded(it.point)
                 && !self.is_hidden(it.point)
                 && (first..=last).contains(&&it.column)
@@ -633,7 +634,15 @@ impl<'a> Painter<'a> {
         if let Some(column) =
             column.filter(|it| (self.columns.first..=self.columns.last).contains(it))
         {
-            let x = self.x(column as f64 + 0.4);
+            // If later points share the column, the cursor must not be to their right.
+            let is_shared = |it: &Placed<'_>| {
+                it.column == column
+                    && it.is_drawn
+                    && self.is_future(it.point)
+                    && !self.is_hidden(it.point)
+            };
+            let is_on_column = self.columns.points.iter().any(is_shared);
+            let x = self.x(column as f64 + if is_on_column { 0.0 } else { 0.4 });
             self.svg += &format!(
                 "<path class=\"cursor\" d=\"M{x:.1} 0V{:.0}\"/>",
                 self.view.size.1

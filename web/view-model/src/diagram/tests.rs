@@ -269,3 +269,43 @@ fn a_message_whose_arrival_is_hidden_is_drawn_as_arrived() {
         [1, 0]
     );
 }
+
+#[test]
+fn a_focus_has_no_earlier_reads_repairs_or_elections() {
+    let mut script = Script::new();
+    script.receive(&message(0, 3, MessageKind::Client, None, "get a"));
+    script.append(3, 4, 2);
+    let mut asks = message(3, 1, MessageKind::PreVote, None, "could I win?");
+    asks.fields = Some(model::message::Fields {
+        index: 4,
+        log_term: 2,
+        commit: 4,
+        is_handover: false,
+    });
+    (0..6).for_each(|_| script.send(&asks));
+    script.write(5);
+    let focus = Focus::on_entry(&script.history, 5);
+    let mut view = view(&script);
+    assert!(view.draw().has_fold);
+    (view.filter.focus, view.filter.only_focus) = (Some(&focus), true);
+    let drawing = view.draw();
+    assert!(drawing.list[0].contains("put <a>"), "{:?}", drawing.list);
+    assert!(!drawing.has_fold);
+}
+
+#[test]
+fn the_cursor_is_never_to_the_right_of_a_later_point() {
+    let mut script = Script::new();
+    script.write(5);
+    for point in script.history.points.iter() {
+        let drawing = View {
+            cursor_ms: Some(point.at_ms),
+            ..view(&script)
+        }
+        .draw();
+        let (_, path) = drawing.svg.split_once("\"cursor\" d=\"M").unwrap();
+        let x: f64 = path.split(' ').next().unwrap().parse().unwrap();
+        let is_right = |(at, last_ms): &(f64, f64)| *last_ms <= point.at_ms || at + 1.0 >= x;
+        assert!(drawing.columns.iter().all(is_right), "{point:?}");
+    }
+}

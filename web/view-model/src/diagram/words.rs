@@ -78,7 +78,7 @@ pub fn sentence(point: &Point) -> String {
 pub fn ending(ending: Ending) -> &'static str {
     match ending {
         Ending::Crashed => "crashed",
-        Ending::TabClosed => "tab closed",
+        Ending::TabClosed => "tab closed or left",
         Ending::Stopped | Ending::Unknown => "down",
     }
 }
