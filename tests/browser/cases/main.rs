@@ -205,6 +205,7 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, paper::differences_are_told),
     entry!(CHROMIUM, paper::retry_is_told),
     entry!(CHROMIUM, paper::copy_keeps_faults),
+    entry!(CHROMIUM, paper::timeout_after_new_members),
     entry!(NONE of CHROMIUM, paper::pictures_for_teachers),
     entry!(NONE of CHROMIUM, close_tab::pictures_of_the_tour),
     entry!(CHROMIUM, experiments::experiments_for_real_nodes),

@@ -161,6 +161,21 @@ pub async fn differences_are_told(case: &Case) -> Result<()> {
         .map(drop)
 }
 
+/// A node campaigns only when its disk says that the change of members is committed. One press must be enough.
+pub async fn timeout_after_new_members(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "&rules=paper&tick_ms=50").await?;
+    tab.call("addNode", json!([])).await?;
+    tab.healthy(4).await?;
+    tab.says("map-role-4", "follower").await?;
+    tab.press("stop-time").await?;
+    tab.until("the('real-cluster')").await?;
+    let follower = tab.healthy(4).await? % 3 + 1;
+    order(&tab, follower, &format!("expire-{follower}")).await?;
+    tab.says(&format!("map-role-{follower}"), "candidate")
+        .await
+        .map(drop)
+}
+
 /// *Stop time* keeps why each node doesn't run.
 pub async fn copy_keeps_faults(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "&revive=manual").await?;

@@ -11,7 +11,7 @@ use model::point;
 use model::protocol::{TAB_PROTOCOL, TabEnvelope, TabMessage};
 use tabraft::sim::agenda::{EventId, Happening};
 use tabraft::sim::meddling::Meddling;
-use tabraft::wire::{Address, Ask, Body, Envelope, NodeId, Read, Reply, Request};
+use tabraft::wire::{Address, Ask, Body, Envelope, NodeId, Read, Reply, Request, Role};
 
 impl Stage {
     /// Handles a message on the tabs' channel.
@@ -130,12 +130,26 @@ impl Stage {
                 self.finish_writes(id);
                 if self.world.expire_timer(id) {
                     self.finish_writes(id);
-                    let what = format!("Now: Node {id}: its election timer expires");
+                    // A node doesn't campaign before its disk says that a change of members is committed. Now it does.
+                    if self.world.rules().is_paper && self.follows(id) {
+                        self.world.expire_timer(id);
+                        self.finish_writes(id);
+                    }
+                    let mut what = format!("Now: Node {id}: its election timer expires");
+                    if self.follows(id) {
+                        what += ", but it may not begin an election yet";
+                    }
                     self.remember_change(What::Change(what));
                 }
             }
         }
         self.record(None);
+    }
+
+    /// Whether a node runs, and neither leads nor campaigns.
+    fn follows(&self, id: NodeId) -> bool {
+        let node = self.world.hosts.get(&id).and_then(|host| host.node());
+        node.is_some_and(|node| matches!(node.report().role, Role::Follower | Role::Learner))
     }
 
     /// Changes a coming event. Returns whether that is possible.
