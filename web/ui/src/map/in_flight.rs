@@ -46,6 +46,7 @@ pub fn InFlight(
                     message,
                     position: part(event, *sent_ms, now_ms),
                     travel: 0.0,
+                    reach: 1.0,
                 },
             ))
         });

@@ -48,6 +48,12 @@ pub fn Messages(
             wave.set(Vec::new());
         }
     });
+    // Nor may one cross a link that has been cut since.
+    let faults = Memo::new(move |_| shown.faults(<[_]>::to_vec));
+    Effect::new(move |_| {
+        faults.with(|_| ());
+        wave.set(Vec::new());
+    });
     Effect::new(move |before: Option<()>| {
         let mut sent = shown.just_sent();
         untrack(|| sent.retain(has_sender));
@@ -80,11 +86,16 @@ pub fn Messages(
 
 /// Draws messages that move at the same time, each with whether it is lost.
 fn draw(ring: &Ring, all: &[(Message, bool)], open: Callback<Message>) -> impl IntoView + use<> {
+    let reach = |message: &Message, is_lost: bool| match is_lost {
+        true => walls::reach(ring, message.from, message.to),
+        false => 1.0,
+    };
     let flights = all.iter().map(|(message, is_lost)| Flight {
         message,
+        reach: reach(message, *is_lost),
         // Requests end and replies begin near the node that is asked, where they don't meet others.
         position: match (message.agrees, ring.ids().count() > 3) {
-            _ if *is_lost => walls::reach(ring, message.from, message.to).min(0.5),
+            _ if *is_lost => reach(message, true).min(0.5),
             (_, false) => 0.5,
             (None, true) => 0.62,
             (Some(_), true) => 0.38,

@@ -28,6 +28,8 @@ pub struct Flight<'a> {
     pub position: f64,
     /// How far its label moves to get there. All labels move at the same time.
     pub travel: f64,
+    /// How far it can get. A wall stops it.
+    pub reach: f64,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -138,7 +140,7 @@ fn place_one(
     avoided: &[Area],
     taken: &mut Vec<Trail>,
 ) -> Option<MessageLabel> {
-    for position in positions(flight.position, (0.05, 0.95)) {
+    for position in positions(flight.position, (0.05, flight.reach.clamp(0.05, 0.95))) {
         for travel in [flight.travel.min(position), 0.0] {
             for lift in lifts {
                 let at = |quarters: usize| {
@@ -199,6 +201,7 @@ fn labels_never_cover_each_other() {
                     message,
                     position: 0.6,
                     travel: 0.3,
+                    reach: 1.0,
                 });
                 let labels: Vec<_> = place(&ring, &Vec::from_iter(flights))
                     .into_iter()
