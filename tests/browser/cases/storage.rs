@@ -31,7 +31,7 @@ pub async fn full_disks(case: &Case) -> Result<()> {
     tab.sees("all nodes to fail", |it| all_failed(it, "STORAGE_FULL"))
         .await?;
     for page in [&tab, &client] {
-        page.says_all("sentence", &["0 of 3", "Their data is intact"])
+        page.says_all("sentence", &["0 of 3", "no harm to their data"])
             .await?;
         let shown = "return document.querySelector('.nodes').innerText";
         let hint: String = page.query(shown).await?;
@@ -142,7 +142,7 @@ async fn cleared_site(case: &Case) -> Result<()> {
         })
         .await?;
     tab.shows("sentence", "that the data is gone", |it| {
-        it.contains("lost their data") && !it.contains("intact")
+        it.contains("lost their data") && !it.contains("no harm")
     })
     .await?;
     let offer = tab.text("help").await?;

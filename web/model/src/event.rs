@@ -280,7 +280,7 @@ impl Occurrence {
                 )
             }
             Self::TabClosed(tab) => {
-                format!("Tab {tab} was closed or reloaded. Node {node} ran there.")
+                format!("Tab {tab} is closed, or has left the page. Node {node} last ran there.")
             }
             Self::Crashed => format!("Node {node} was crashed."),
             Self::Failed { problem } => format!("Node {node} failed. {problem}"),

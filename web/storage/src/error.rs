@@ -31,13 +31,13 @@ pub enum DiskError {
     )]
     Blocked,
     #[error(
-        "The browser has no room left for this site's data. This write was not stored, but earlier \
-         data is intact. Free some disk space, then try again."
+        "The browser has no room left for this site's data. The last write failed, which does no \
+         harm to earlier data. Free some disk space, then try again."
     )]
     Full,
     #[error(
-        "This node's disk was told that it has no room left. This write was not stored, but earlier \
-         data is intact. A restart gives it room again."
+        "This node's disk was told that it has no room left. Its last write failed, which does no \
+         harm to earlier data. A restart gives it room again."
     )]
     Filled,
     #[error(
@@ -60,7 +60,7 @@ pub enum DiskError {
     Unreadable(String),
     #[error("The browser aborted the write ({0}). Nothing was stored. Try again.")]
     Aborted(String),
-    #[error("The browser's storage failed ({0}). Earlier data is intact.")]
+    #[error("The browser's storage failed ({0}). That does no harm to earlier data.")]
     Other(String),
 }
 

@@ -207,7 +207,7 @@ fn App(client: Client) -> impl IntoView {
                 <div class="data-panel">
                     <Write client shown controls typed=keys.typed replay show_steps=move |index| selection.ask(index) />
                     <RecentKeys shown source=keys />
-                    <Verdict verdict=reports.verdict />
+                    <Verdict shown verdict=reports.verdict />
                 </div>
                 <Show when=move || all() || selection.index().is_some()><Entry shown selection /></Show>
             </div>

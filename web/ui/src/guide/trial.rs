@@ -257,6 +257,14 @@ impl Trial {
     }
 
     pub fn stop(self) {
+        // While the cluster is restored, nothing keeps the step's words up to date.
+        if let Some(now) = &mut self.progress.write().now {
+            *now = Now {
+                step: now.step,
+                missing: "The experiment is ending.".to_owned(),
+                ..Now::default()
+            };
+        }
         self.tell(experiments::stop());
     }
 

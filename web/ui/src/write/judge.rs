@@ -6,15 +6,16 @@ use tabraft::check::journal::Standing;
 use crate::live::Client;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::save;
+use crate::shown::Shown;
 use view_model::linearizability::sentence;
 use view_model::text::bidi::isolated;
 
-/// The verdict on this tab's operations, once there are any.
+/// The verdict on this tab's operations, once there are any. It is about the present.
 #[component]
-pub fn Verdict(verdict: RwSignal<Standing>) -> impl IntoView {
+pub fn Verdict(shown: Shown, verdict: RwSignal<Standing>) -> impl IntoView {
     let broken = move || verdict.with(|it| it.broken.is_some());
     view! {
-        <p class="judged" class:bad=broken hidden=move || verdict.with(|it| it.operations + it.left_out == 0) && !broken() data-testid="verdict" aria-live="polite"
+        <p class="judged" class:bad=broken hidden=move || (shown.is_past() || verdict.with(|it| it.operations + it.left_out == 0)) && !broken() data-testid="verdict" aria-live="polite"
             title="This tab's puts, gets, deletes and compare-and-swaps">
             {move || isolated(&verdict.with(sentence))}
         </p>

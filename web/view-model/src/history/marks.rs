@@ -88,11 +88,11 @@ impl History {
             .after(from_ms)
             .take_while(|point| point.at_ms <= to_ms);
         let mut marks: Vec<Mark> = points.filter_map(Mark::from_point).collect();
-        for mark in self
-            .marks
-            .iter()
-            .filter(|mark| (from_ms..=to_ms).contains(&mark.at_ms))
-        {
+        // The end of a tab may be noticed much later. The ends of its nodes have the right time.
+        let is_listed = |mark: &&Mark| {
+            mark.kind != MarkKind::TabClosed && (from_ms..=to_ms).contains(&mark.at_ms)
+        };
+        for mark in self.marks.iter().filter(is_listed) {
             marks.insert(
                 marks.partition_point(|other| other.at_ms <= mark.at_ms),
                 mark.clone(),
@@ -103,18 +103,24 @@ impl History {
 
     /// Whether a node doesn't run at a moment, and its last tab is closed.
     pub fn is_tab_closed(&self, id: u64, at_ms: f64) -> bool {
-        let ended = self
-            .points
-            .lanes
-            .at(id, at_ms)
-            .filter(|known| known.ending.is_some());
+        let lanes = &self.points.lanes;
+        let ended = lanes.at(id, at_ms).filter(|known| known.ending.is_some());
         ended.is_some_and(|ended| {
+            let ended_with_tab = |other: u64| {
+                let mut later = lanes.after(other, ended.at_ms);
+                later.any(|end| {
+                    end.at_ms <= at_ms
+                        && end.ending == Some(Ending::TabClosed)
+                        && self.tab_of(other, end.at_ms) == self.tab_of(id, at_ms)
+                })
+            };
             let mut since = self
                 .marks
                 .iter()
                 .filter(|mark| (ended.at_ms..=at_ms).contains(&mark.at_ms));
             ended.ending == Some(Ending::TabClosed)
                 || since.any(|mark| mark.node == id && mark.kind == MarkKind::TabClosed)
+                || lanes.ids().any(ended_with_tab)
         })
     }
 }
@@ -126,6 +132,7 @@ impl Mark {
             What::Started if point.state?.term > 1 => (MarkKind::Started, "started"),
             What::Paused if point.state?.state == State::Paused => (MarkKind::Paused, "was paused"),
             What::Ended(Ending::Crashed) => (MarkKind::Crashed, "was crashed"),
+            What::Ended(Ending::TabClosed) => (MarkKind::TabClosed, "ended with its tab"),
             What::Ended(_) => (MarkKind::Stopped, "stopped"),
             _ => return None,
         };
@@ -218,6 +225,30 @@ mod tests {
 
     fn kinds(marks: &Marks) -> Vec<(f64, u64, MarkKind)> {
         marks.iter().map(|m| (m.at_ms, m.node, m.kind)).collect()
+    }
+
+    #[test]
+    fn a_tab_ends_with_its_running_node_however_late_that_is_noticed() {
+        let mut history = History::default();
+        let mut status = crate::history::tests::led(1, 2);
+        for (node, tab) in status.nodes.iter_mut().zip(["A", "A", "B"]) {
+            node.tab = tab.to_owned();
+        }
+        history.record(1_000.0, &status, &[]);
+        history.add_points(vec![
+            Point::new(2_000.0, 2, 0, What::Ended(Ending::Crashed)),
+            Point::new(2_500.0, 3, 0, What::Ended(Ending::Crashed)),
+            Point::new(3_000.0, 1, 0, What::Ended(Ending::TabClosed)),
+        ]);
+        history.on_event(&Event {
+            code: "tab-closed",
+            ..event(30_000.0, 1, "host", "Tab A is closed.")
+        });
+        let closed = |at_ms| [1, 2, 3].map(|id| history.is_tab_closed(id, at_ms));
+        assert_eq!(closed(2_900.0), [false; 3]);
+        assert_eq!(closed(3_100.0), [true, true, false]);
+        let last = history.all_marks(0.0, f64::INFINITY).pop().unwrap();
+        assert_eq!((last.at_ms, last.kind), (3_000.0, MarkKind::TabClosed));
     }
 
     #[test]

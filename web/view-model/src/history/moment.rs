@@ -96,6 +96,9 @@ impl History {
         }
         if !node.is_hosted() {
             keep_stored(&mut node);
+        } else if is_log_unknown(&node) && node.term == 0 {
+            // The page has only seen its lock.
+            node.role = Role::Unknown;
         }
         node
     }

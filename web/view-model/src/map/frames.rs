@@ -14,13 +14,15 @@ pub struct Home {
 }
 
 impl Home {
-    /// The name on a frame. A new tab, or the same one after a reload, may have taken that of a closed one.
-    pub fn name_among(&self, frames: &[Frame]) -> String {
+    /// The name on a frame, and the words after it. No page can tell whether another was closed, reloaded or left. A new
+    /// tab, or the same one after a reload, may have taken its name.
+    pub fn title_among(&self, frames: &[Frame]) -> (String, &'static str) {
         let has_name = |frame: &Frame| !frame.home.is_closed && frame.home.tab == self.tab;
-        if self.is_closed && frames.iter().any(has_name) {
-            "An earlier tab".to_owned()
-        } else {
-            self.name()
+        match self.is_closed {
+            true if frames.iter().any(has_name) => ("An earlier page".to_owned(), " ended"),
+            true => (self.name(), " closed or left"),
+            false if self.is_here && frames.len() > 1 => (self.name(), " (this)"),
+            false => (self.name(), ""),
         }
     }
 
@@ -118,7 +120,7 @@ fn no_tab_is_both_open_and_closed() {
     };
     let all = frames(&Ring::new(&[1, 2, 3], (900.0, 260.0)), home);
     assert_eq!(
-        [1, 2, 3].map(|id| home(id).name_among(&all)),
-        ["Tab A", "An earlier tab", "Tab B"]
+        [1, 2, 3].map(|id| home(id).title_among(&all).0),
+        ["Tab A", "An earlier page", "Tab B"]
     );
 }

@@ -12,7 +12,7 @@ use model::{Code, FaultyLink, NodeStatus, Role, State, Status};
 /// The state of the whole cluster in one word.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Badge {
-    /// No node has reported anything yet.
+    /// Too few nodes have reported to this page yet.
     Starting,
     /// Every member is running and reaches the leader.
     Healthy,

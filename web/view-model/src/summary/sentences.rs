@@ -103,6 +103,13 @@ impl Facts<'_> {
     }
 
     pub fn leaderless(&self) -> Summary {
+        // One of these may lead.
+        let unheard = self.running.iter().filter(|n| n.role == Role::Unknown);
+        let unheard: Vec<u64> = unheard.map(|n| n.id).collect();
+        if !unheard.is_empty() {
+            let text = format!("This tab has not heard from {} yet.", nodes(&unheard));
+            return Summary::new(Badge::Starting, text);
+        }
         let deposed = self
             .running
             .iter()
@@ -306,6 +313,11 @@ impl Facts<'_> {
     fn all_run(&self, leader: &NodeStatus, leads: &str) -> Summary {
         let (behind, removed) = (self.catching_up(leader), self.removed());
         let mut text = format!("{leads}.");
+        for old in &self.running {
+            if old.role == Role::Leader && old.term < leader.term {
+                text += &format!(" Node {} has not heard of that term yet.", old.id);
+            }
+        }
         if !behind.is_empty() {
             let (learner, catch) = match behind.len() {
                 1 => ("a learner", "is catching"),

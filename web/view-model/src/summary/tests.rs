@@ -133,7 +133,7 @@ fn no_quorum() {
         Some(Help::StartAll),
     );
 
-    let text = "1 of 3 nodes is running. Node 2 failed; see Tools. Its data is intact. \
+    let text = "1 of 3 nodes is running. Node 2 failed; see Tools. That did no harm to its data. \
                 Writes wait until one more node starts.";
     let status = with(cluster(3), &[(1, State::Stopped), (2, State::Failed)]);
     check(&status, &[], Badge::NoQuorum, text, Some(Help::Start(1)));
@@ -161,8 +161,8 @@ fn no_quorum_because_a_tab_sleeps() {
 #[test]
 fn no_quorum_and_all_data_intact() {
     let down = [1, 2, 3].map(|id| (id, State::Failed));
-    let text = "0 of 3 nodes are running. Nodes 1, 2 and 3 failed; see Tools. Their data \
-                is intact. Writes wait until 2 more nodes start.";
+    let text = "0 of 3 nodes are running. Nodes 1, 2 and 3 failed; see Tools. That did no harm to \
+                their data. Writes wait until 2 more nodes start.";
     let help = Some(Help::StartAll);
     for code in [
         Code::StorageFull,
@@ -177,8 +177,8 @@ fn no_quorum_and_all_data_intact() {
     }
     // Two of three failed, and the third is behind a partition: it may lack writes that they
     // acknowledged.
-    let text = "1 of 3 nodes is running. Nodes 1 and 2 failed; see Tools. Their data is \
-                intact. Links are cut, too. Writes wait.";
+    let text = "1 of 3 nodes is running. Nodes 1 and 2 failed; see Tools. That did no harm to \
+                their data. Links are cut, too. Writes wait.";
     let status = failed_by(with(cluster(3), &down[..2]), Code::StorageFull);
     let faults = cut(&[(1, 3), (2, 3)]);
     check(&status, &faults, Badge::NoQuorum, text, help);
@@ -202,7 +202,7 @@ fn no_quorum_and_data_lost() {
     // Node 1 is intact and has only run out of space.
     let mut status = failed_by(with(cluster(3), &down), Code::Damaged);
     status.nodes[0].problem_code = Some(Code::StorageFull);
-    let text = "0 of 3 nodes are running. Node 1 failed; see Tools. Its data is intact. \
+    let text = "0 of 3 nodes are running. Node 1 failed; see Tools. That did no harm to its data. \
                 Nodes 2 and 3 lost their data; see Tools. New nodes can continue with that of \
                 node 1. Writes that it lacks are lost.";
     let help = Some(Help::Continue(Some(1)));
@@ -435,7 +435,7 @@ fn a_learner_catches_up_then_can_be_promoted() {
 #[test]
 fn a_lost_node_is_replaced_and_a_failed_one_started() {
     let status = with(cluster(3), &[(3, State::Failed)]);
-    let text = "Node 2 leads in term 5. Node 3 failed; see Tools. Its data is intact. \
+    let text = "Node 2 leads in term 5. Node 3 failed; see Tools. That did no harm to its data. \
                 One more loss stops writes.";
     check(&status, &[], Badge::Degraded, text, Some(Help::Start(3)));
 
@@ -497,4 +497,24 @@ fn a_node_that_is_cut_off_is_not_promised_to_catch_up() {
         );
         assert!(summary(&status, &cut(&[(2, 3)])).hint.starts_with("heal"));
     }
+}
+
+#[test]
+fn a_new_tab_announces_no_election_before_it_has_heard_from_the_leader() {
+    let mut status = cluster(3);
+    status.nodes[1] = NodeStatus {
+        state: State::Running,
+        ..NodeStatus::unknown(2)
+    };
+    let status = crate::history::History::default().fold(status, f64::INFINITY);
+    let text = "This tab has not heard from node 2 yet.";
+    check(&status, &[], Badge::Starting, text, None);
+}
+
+#[test]
+fn a_leader_of_an_earlier_term_is_mentioned() {
+    let mut status = cluster(3);
+    (status.nodes[0].role, status.nodes[0].term) = (Role::Leader, 4);
+    let text = "Node 2 leads in term 5. Node 1 has not heard of that term yet.";
+    check(&status, &[], Badge::Healthy, text, None);
 }

@@ -9,7 +9,7 @@ pub fn have_crashed(ids: &[u64]) -> String {
     format!("{} {has} crashed", subject(ids))
 }
 
-/// "Tab A was closed or reloaded, with node 1".
+/// "Tab A was closed or left the page, with node 1".
 pub fn were_closed(tabs: BTreeSet<&String>, ids: &[u64]) -> String {
     let names: Vec<&str> = tabs.into_iter().map(String::as_str).collect();
     let (tab, was) = if names.len() == 1 {
@@ -18,7 +18,7 @@ pub fn were_closed(tabs: BTreeSet<&String>, ids: &[u64]) -> String {
         ("Tabs", "were")
     };
     format!(
-        "{tab} {} {was} closed or reloaded, with {}",
+        "{tab} {} {was} closed or left the page, with {}",
         names.join(", "),
         nodes(ids)
     )
@@ -41,11 +41,11 @@ pub fn are_asleep(tabs: BTreeSet<&str>, ids: &[u64]) -> String {
     }
 }
 
-/// "Node 2 failed; see Tools. Its data is intact". The last part is there so that no one gives up a
-/// node that can come back.
+/// "Node 2 failed; see Tools. That did no harm to its data". The last part is there so that no one gives up a
+/// node that can come back. Whether something else has damaged the data shows only at its next start.
 pub fn have_failed(ids: &[u64]) -> String {
-    let their = if ids.len() == 1 { "Its" } else { "Their" };
-    format!("{} failed; see Tools. {their} data is intact", subject(ids))
+    let (who, their) = (subject(ids), if ids.len() == 1 { "its" } else { "their" });
+    format!("{who} failed; see Tools. That did no harm to {their} data")
 }
 
 /// The same for nodes whose disks are unusable.
