@@ -44,7 +44,7 @@ export const putAfter = async (status, from, key) => {
 /** The leader's newest entry. Later ones are new writes. */
 export const logEnd = async (lab) => (await lab.leading()).lastIndex;
 
-export const NO_PUT = "No key written in this step yet.";
+export const NO_PUT = "The guide waits for a new write.";
 
 /** A step that puts a key, and stores the entry in `lab[name]`. `again` names an earlier put whose key must get another value. */
 export const put = (name, texts, { again } = {}) => ({

@@ -31,7 +31,7 @@ async fn not_begun(tab: &Tab) -> Result<()> {
 /// If the leader is resumed before the others have a new value, its old value isn't stale yet.
 async fn woken_too_early(tab: &Tab) -> Result<()> {
     begin(tab, "paused-leader").await?;
-    tab.says("guide-now", "No key written").await?;
+    tab.says("guide-now", "waits for a new write").await?;
     tab.press("put").await?;
     done(tab, 0).await?;
     let old = tab.status().await?.leader;
@@ -51,7 +51,7 @@ async fn woken_too_early(tab: &Tab) -> Result<()> {
 /// The leader is crashed in place of being cut off, the next one is connected too early, and the key is deleted.
 async fn crashed_and_healed(tab: &Tab) -> Result<()> {
     begin(tab, "stale-leader").await?;
-    tab.says("guide-now", "No key written").await?;
+    tab.says("guide-now", "waits for a new write").await?;
     tab.press("put").await?;
     done(tab, 0).await?;
     let old = tab.status().await?.leader;
@@ -110,7 +110,7 @@ async fn lost_write_is_noticed(tab: &Tab) -> Result<()> {
 pub async fn wrong_tab_closed(case: &Case) -> Result<()> {
     let first = case.open_healthy(3, "").await?;
     first.press("guide-me").await?;
-    first.says("guide-now", "No key written").await?;
+    first.says("guide-now", "waits for a new write").await?;
     first.press("put").await?;
     done(&first, 0).await?;
     first.says("guide-now", "share a tab").await?;
@@ -157,7 +157,7 @@ pub async fn first_button_on_a_phone(case: &Case) -> Result<()> {
     tab.says("guide-me", "Crash the leader").await?;
     tab.press("guide-me").await?;
     let top = "return document.querySelector('.guide .main').getBoundingClientRect().top";
-    tab.says("guide-now", "No key written").await?;
+    tab.says("guide-now", "waits for a new write").await?;
     let asking: f64 = tab.query(top).await?;
     tab.press("put").await?;
     tab.says("guide-now", "Why? ").await?;
@@ -198,11 +198,8 @@ pub async fn another_experiment(case: &Case) -> Result<()> {
     choose(&tab, "leader-crash").await?;
     tab.press("do-it").await?;
     begin(&tab, "a-write").await?;
-    tab.says_all(
-        "guide",
-        &["A write is replicated", "No key written in this step yet"],
-    )
-    .await?;
+    tab.says_all("guide", &["A write is replicated", "waits for a new write"])
+        .await?;
     tab.press("help-it").await?;
     done(&tab, 0).await?;
     tab.press("next-it").await?;

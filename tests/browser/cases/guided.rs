@@ -11,7 +11,7 @@ pub async fn experiment_by_hand(case: &Case) -> Result<()> {
         .open_healthy(3, "&experiment=leader-crash&tick_ms=200")
         .await?;
     tab.press("let-me").await?;
-    waits(&tab, 0, "No key written in this step yet").await?;
+    waits(&tab, 0, "waits for a new write").await?;
     tab.press("put").await?;
     done(&tab, 0).await?;
     let old = tab.status().await?;
@@ -85,7 +85,7 @@ async fn full_disk(tab: &Tab) -> Result<()> {
 
 async fn stale_leader(tab: &Tab) -> Result<()> {
     begin(tab, "stale-leader").await?;
-    waits(tab, 0, "No key written in this step yet").await?;
+    waits(tab, 0, "waits for a new write").await?;
     tab.press("put").await?;
     done(tab, 0).await?;
     waits(tab, 1, "and is not cut off").await?;

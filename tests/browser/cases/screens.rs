@@ -33,8 +33,7 @@ async fn first_experiment(tab: &Tab, screen: Screen) -> Result<()> {
     let width = tab.on_screen(screen).await?;
     ensure!(width <= screen.width, "at {screen}: {width} wide");
     crate::guided::begin(tab, "leader-crash").await?;
-    tab.says("guide-now", "No key written in this step yet")
-        .await?;
+    tab.says("guide-now", "waits for a new write").await?;
     tab.press("put").await?;
     explained(tab).await?;
     tab.says("guide-now", "leads, and runs").await?;

@@ -122,7 +122,7 @@ pub fn Lesson(
                 {move || match phase.get() {
                     Phase::Idle => view! { <p>{about.clone()}</p> <ObstacleMessage trial /> }.into_any(),
                     Phase::Over => view! { <Findings trial /> }.into_any(),
-                    _ => view! { <Now guide is_stopped trial is_held /> }.into_any(),
+                    _ => view! { <Now guide is_stopped trial is_held virtual_time /> }.into_any(),
                 }}
                 <p class="obstacle" data-testid="unrecorded" hidden=move || !is_unrecorded.get()>
                     "This tab has no record of that moment, so it shows the present."
@@ -158,6 +158,7 @@ fn Now(
     is_stopped: Memo<bool>,
     trial: Trial,
     is_held: Memo<bool>,
+    virtual_time: VirtualTime,
 ) -> impl IntoView {
     let at = Memo::new(move |_| trial.shown());
     let step = Memo::new(move |_| {
@@ -189,6 +190,14 @@ fn Now(
             .cloned()
             .unwrap_or_default()
     });
+    // A script's words describe the picture, and people may move the cluster on.
+    let place =
+        Memo::new(move |_| virtual_time.with(|moment| (moment.run, moment.events, moment.acts)));
+    let told_at = Memo::new(move |_| told.with(|_| place.get_untracked()));
+    let earlier = move || {
+        let has_moved = trial.experiment.read_value().scripted && place.get() != told_at.get();
+        (has_moved && trial.again.get().is_none()).then_some("When this step ended: ")
+    };
     let terms = Terms::new();
     Effect::new(move |_| {
         let text = if is_done() {
@@ -226,7 +235,7 @@ fn Now(
             </p>
             <p class="do" hidden=is_done>{move || step.get().words}</p>
             <p class="missing" hidden=is_done>{missing}</p>
-            <p class="seen" hidden=move || !is_done()>{move || told.with(|it| sentence(&it.seen))}</p>
+            <p class="seen" hidden=move || !is_done()>{earlier}{move || told.with(|it| sentence(&it.seen))}</p>
             <p class="why" hidden=move || !is_done() || told.with(|it| it.why.is_empty())><b>"Why? "</b>{why}</p>
         </div>
         <p class="terms">{others}</p>

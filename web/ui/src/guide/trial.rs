@@ -207,6 +207,11 @@ impl Trial {
                 self.action.say(verdict(&findings).to_owned());
                 Some(findings)
             }
+            Err(_) if is_stopped && self.experiment.read_value().scripted => {
+                self.action
+                    .say("Ended. The simulated cluster stays as it is.".to_owned());
+                None
+            }
             Err(error) if is_stopped => {
                 self.action.say(error.message);
                 None

@@ -16,8 +16,9 @@ pub fn on_jump(peers: &Peers, data: &Data, jump: Jump) {
         return;
     };
     clock::set_cluster_ms(time.unix_ms(jump.ms));
-    // Calls go on if this moment comes after them in the same run.
-    if jump.keeps_ms < jump.ms || !connection.requests.were_all_made_by(time.unix_ms(jump.ms)) {
+    // Calls go on if this moment comes after them in the same run. At its beginning, a run may be a new one.
+    let is_same_run = jump.ms > 0.0 && jump.keeps_ms >= jump.ms;
+    if !is_same_run || !connection.requests.were_all_made_by(time.unix_ms(jump.ms)) {
         connection.requests.handle(Input::Cancel);
     }
     data.checker().inspect(|checker| checker.restart());
