@@ -47,7 +47,7 @@ pub async fn close_the_leaders_tab(case: &Case) -> Result<()> {
     );
 
     first.press("guide-me").await?;
-    first.says("guide-now", "No key written").await?;
+    first.says("guide-now", "waits for a new write").await?;
     first.press("put").await?;
     first.says("guide-now", "Why? ").await?;
     first.press("next-it").await?;
@@ -77,11 +77,11 @@ pub async fn close_the_leaders_tab(case: &Case) -> Result<()> {
         &format!("Node {new} took over, and “greeting” was still “hello”."),
     )
     .await?;
-    tab.says(&format!("frame-{old}"), &format!("Tab {name} closed"))
+    tab.says(&format!("frame-{old}"), &format!("Tab {name} gone"))
         .await?;
-    tab.says("sentence", &format!("Tab {name} was closed"))
+    tab.says("sentence", &format!("Node {old}'s tab was closed"))
         .await?;
-    tab.says("diagram", "tab closed").await?;
+    tab.says("diagram", "tab gone").await?;
     let locks = "return (await navigator.locks.query()).held.map((it) => it.name).filter((it) => it.includes(':tab:')).length";
     ensure!(
         tab.query::<usize>(locks).await? == 2,
@@ -93,7 +93,7 @@ pub async fn close_the_leaders_tab(case: &Case) -> Result<()> {
         .await?;
     tab.says("lesson", "More than half of the voters").await?;
     tab.press("next-it").await?;
-    tab.says("guide-now", "No key written").await?;
+    tab.says("guide-now", "waits for a new write").await?;
     tab.press("put").await?;
     tab.says("guide-now", "Why? ").await?;
     tab.press("next-it").await?;
@@ -140,7 +140,7 @@ pub async fn animation(case: &Case) -> Result<()> {
     tab.says("diagram-list", "are committed").await?;
     film.add(&tab, 2_000).await?;
     tab.press("guide-me").await?;
-    tab.says("guide-now", "No key written").await?;
+    tab.says("guide-now", "waits for a new write").await?;
     tab.allow_replays().await?;
     tab.press("put").await?;
     add_scenes(&mut film, &tab, 1..4).await?;

@@ -230,7 +230,7 @@ pub async fn picture_of_the_screen(case: &Case) -> Result<()> {
     tab.until("document.querySelector('.ring .split')").await?;
     let frames = saved_picture(&tab).await?;
     ensure!(
-        frames.len() == 1 && frames[0].contains("no connection"),
+        frames.len() == 1 && frames[0].contains("links are cut"),
         "{frames:?}"
     );
 
@@ -251,7 +251,7 @@ pub async fn picture_of_the_screen(case: &Case) -> Result<()> {
     let frames = saved_picture(&tab).await?;
     ensure!(frames.len() > 2 && frames[0] != frames[1], "{frames:?}");
     ensure!(
-        frames.iter().all(|frame| frame.contains("no connection")),
+        frames.iter().all(|frame| frame.contains("links are cut")),
         "{frames:?}"
     );
     Ok(())

@@ -147,6 +147,18 @@ impl Message {
         self
     }
 
+    /// What the departure and the arrival of a message have in common. While the rules change, its sender and its receiver
+    /// may label it differently.
+    pub fn id(&self) -> impl Ord + Copy {
+        let label = self.fields.is_none().then_some(self.label.as_str());
+        let content = (self.kind, self.agrees, self.term, self.entries, self.fields);
+        (self.from, self.to, self.sent, self.request, content, label)
+    }
+
+    pub fn is_same(&self, other: &Self) -> bool {
+        self.id() == other.id()
+    }
+
     pub fn is_heartbeat(&self) -> bool {
         self.kind == MessageKind::Heartbeat
     }

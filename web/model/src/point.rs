@@ -40,6 +40,9 @@ pub struct Point {
     pub is_routine: bool,
 }
 
+/// The end of the note that says that a node has salvaged entries.
+pub const SALVAGE: &str = "disk (salvage).";
+
 /// Why a node has ended. If reports differ, the greatest is right.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Ending {
@@ -152,6 +155,16 @@ impl Point {
             What::Sent(message) | What::Received(message) | What::Lost(message) => Some(message),
             _ => None,
         }
+    }
+
+    /// Whether it is the departure or the end of this message.
+    pub fn is_of(&self, message: &Message) -> bool {
+        self.message().is_some_and(|own| own.is_same(message))
+    }
+
+    /// Whether its node has taken entries from the disk of a leader that has ended.
+    pub fn is_salvage(&self) -> bool {
+        matches!(&self.what, What::Note(sentence) if sentence.ends_with(SALVAGE))
     }
 
     pub fn is_heartbeat(&self) -> bool {

@@ -10,7 +10,7 @@ use tabraft::wire::{Address, Body};
 
 use super::entry;
 use crate::message::Message;
-use crate::point::{Ending, NodeState, Point, What};
+use crate::point::{Ending, NodeState, Point, SALVAGE, What};
 use crate::report::{role_of, status_of};
 use crate::turn::{AsOf, Cause, Stamp, Turn};
 use crate::{NodeStatus, State};
@@ -260,13 +260,23 @@ impl Recorder {
         }
     }
 
-    /// Records an event of the node, if it is about a snapshot or the members.
+    /// Records an event of the node, if it is about a snapshot, the members or salvaged entries.
     pub fn add_event(&mut self, event: &Event) {
         let (does, index) = match *event {
             Event::SnapshotTaken { index, .. } => ("takes a snapshot", index),
             Event::SnapshotInstalled { index } => ("installs the leader's snapshot", index),
             Event::MembershipChanged { index, .. } => ("applies the change of members", index),
             Event::Removed { index } => ("learns of its removal", index),
+            Event::Salvaged {
+                leader,
+                entries: 1..,
+            } => {
+                let sentence = format!(
+                    "Node {} has read entries from node {leader}'s {SALVAGE}",
+                    self.node
+                );
+                return self.add(What::Note(sentence), None);
+            }
             Event::Changed { .. }
             | Event::Salvaged { .. }
             | Event::NotSalvaged { .. }

@@ -42,7 +42,7 @@ impl NewVoters {
         let missing: Vec<String> = missing.map(|voter| format!("node {voter}")).collect();
         let sentence = format!(
             "Node {id} stays a {role}. {condition} its vote, writes would need {} of {} voters, but \
-             only {} can be reached. First start, resume or reconnect {}.",
+             the leader reaches only {}. First start, resume or reconnect {}.",
             self.majority(),
             self.voters.len(),
             reachable.len(),

@@ -37,9 +37,7 @@ pub fn describe(shown: Shown, is_offline: bool) -> Summary {
                 .filter(move |id| shown.ending(*id) == how)
         };
         let crashed = &ended(Ending::Crashed).collect::<Vec<_>>();
-        let closed = &ended(Ending::TabClosed)
-            .map(|id| (id, shown.home(id).tab))
-            .collect::<Vec<_>>();
+        let closed = &ended(Ending::TabClosed).collect::<Vec<_>>();
         shown.faults(|links| {
             summary::sentence(
                 status,

@@ -149,9 +149,10 @@ pub fn RulesForm(controls: Controls) -> impl IntoView {
     view! {
         {set(Rules::PAPER, "rules-paper", "The paper.", "Every election begins with a timeout, and time is slow. A write is sent once.")}
         {set(Rules::PRODUCTION, "rules-production", "Production.",
-            "To recover sooner, nodes may skip the timeout at the start and when a leader ends. Writes are retried. It also adds these two:")}
+            "To recover sooner, nodes may skip the timeout at the start. When a leader ends, they skip timeout and pre-vote, and read its disk. \
+             Writes are retried. It also adds these two:")}
         {switch(|rules| &mut rules.pre_vote, "pre-vote", "Pre-vote.",
-            "A node first asks whether it could win, so one that was cut off doesn't depose the leader.")}
+            "After a timeout, a node first asks whether it could win, so one that was cut off doesn't depose the leader.")}
         {switch(|rules| &mut rules.check_quorum, "check-quorum", "Check quorum.",
             "A leader without a majority steps down, so clients look elsewhere. A node that hears its leader ignores candidates.")}
         <NumberChoice name="Election timeout" hook="timeout" values=&[15.0, 50.0, 200.0] label=timeout state=tick />

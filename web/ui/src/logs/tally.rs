@@ -9,6 +9,11 @@ pub fn Tally(shown: Shown) -> impl IntoView {
     move || {
         let scene = shown.scene()?;
         let (write, all) = (scene.write?, scene.voters);
+        let disks = if shown.members.read().len() > all {
+            "voters' disks"
+        } else {
+            "disks"
+        };
         let rest = if write.is_committed {
             "committed".to_owned()
         } else {
@@ -16,7 +21,7 @@ pub fn Tally(shown: Shown) -> impl IntoView {
         };
         Some(view! {
             <p class="tally" class:good=write.is_committed data-testid="tally">
-                {format!("Entry {}: on {} of {all} disks, {rest}", write.index, write.copies)}
+                {format!("Entry {}: on {} of {all} {disks}, {rest}", write.index, write.copies)}
             </p>
         })
     }

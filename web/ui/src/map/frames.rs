@@ -23,10 +23,10 @@ pub fn Frames(
         let is_alone = all.len() == 1;
         let around = if nodes.len() > 1 { AROUND } else { 0.0 };
         // The last tab would take the page with it.
-        let can_close = shown.capabilities.disks && !home.is_closed && !is_alone;
+        let can_close = shown.capabilities.disks && !home.is_closed() && !is_alone;
         let (first, (name, state)) = (nodes[0], home.title_among(all));
         view! {
-            <div class="frame" class:closed=home.is_closed class:shared={nodes.len() > 1} data-testid=format!("frame-{first}")
+            <div class="frame" class:closed=home.is_closed() class:shared={nodes.len() > 1} data-testid=format!("frame-{first}")
                 style:left=rem(area.left - around) style:top=rem(area.top - around)
                 style:width=rem(area.right - area.left + 2.0 * around) style:height=rem(area.bottom - area.top + 2.0 * around)>
                 <p class="tab" translate="no">

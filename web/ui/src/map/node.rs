@@ -103,7 +103,8 @@ fn campaign(shown: Shown, node: &NodeStatus) -> Campaign {
                 all: scene.voters,
             }),
             None => election.filter(|_| asks).map(|it| Votes {
-                granted: it.granted as usize,
+                // Its own vote counts even before its timer reports it.
+                granted: it.granted.max(1) as usize,
                 rejected: it.rejected as usize,
                 all: node.voters.len(),
             }),

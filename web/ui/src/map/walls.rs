@@ -36,7 +36,7 @@ pub fn Walls(shown: Shown, ring: StoredValue<Ring>) -> impl IntoView {
             </g>
             {(left > 0.0).then(|| view! {
                 <path class="wall" d=format!("M{x} 0V{}m0 104V{bottom}", bottom / 2.0 - 52.0)></path>
-                <text class="split" transform=format!("translate({} {}) rotate(-90)", x + 4.0, bottom / 2.0)>"no connection"</text>
+                <text class="split" transform=format!("translate({} {}) rotate(-90)", x + 4.0, bottom / 2.0)>"links are cut"</text>
             })}
         }
     };

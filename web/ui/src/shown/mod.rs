@@ -198,14 +198,16 @@ impl Shown {
         let hosted = nodes(&|it| it.id == id && !it.tab.is_empty());
         self.track_points();
         let at_ms = self.past_ms().unwrap_or(PRESENT);
-        let is_closed =
-            hosted.is_none() && self.history(|history| history.is_tab_closed(id, at_ms));
+        let end_ms = self
+            .history(|history| history.tab_end_ms(id, at_ms))
+            .filter(|_| hosted.is_none());
         let tab = hosted.unwrap_or_else(|| self.history(|history| history.tab_of(id, at_ms)));
-        let is_here =
-            !is_closed && !self.viewing.get() && nodes(&|it| it.here && it.tab == tab).is_some();
+        let is_here = end_ms.is_none()
+            && !self.viewing.get()
+            && nodes(&|it| it.here && it.tab == tab).is_some();
         Home {
             tab,
-            is_closed,
+            end_ms,
             is_here,
         }
     }

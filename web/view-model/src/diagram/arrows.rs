@@ -35,7 +35,7 @@ pub struct Arrow<'a> {
 
 pub fn arrows<'a>(view: &View<'_>, columns: &Columns<'a>) -> Vec<Arrow<'a>> {
     let mut arrows = Vec::<Arrow<'a>>::new();
-    let mut departures = BTreeMap::<&Message, Vec<usize>>::new();
+    let mut departures = BTreeMap::<_, Vec<usize>>::new();
     let mut requests = BTreeSet::new();
     for placed in columns.points.iter().copied() {
         let point = placed.point;
@@ -47,7 +47,9 @@ pub fn arrows<'a>(view: &View<'_>, columns: &Columns<'a>) -> Vec<Arrow<'a>> {
         };
         if !placed.is_drawn {
             // A folded election may hide the end of a message whose departure is drawn.
-            let sent = departures.get(message).filter(|_| point.node == message.to);
+            let sent = departures
+                .get(&message.id())
+                .filter(|_| point.node == message.to);
             if let Some(&place) = sent.and_then(|sent| sent.last())
                 && arrows[place].fate == Fate::Unknown
             {
@@ -65,7 +67,7 @@ pub fn arrows<'a>(view: &View<'_>, columns: &Columns<'a>) -> Vec<Arrow<'a>> {
             fate,
             is_retry,
         };
-        let sent = departures.entry(message).or_default();
+        let sent = departures.entry(message.id()).or_default();
         if point.node == message.from {
             sent.extend((fate == Fate::Unknown).then_some(arrows.len()));
             arrows.push(Arrow {
@@ -118,7 +120,7 @@ fn fate_without_end(view: &View<'_>, arrow: &Arrow<'_>) -> Fate {
         let mut later = history.points.after(sent_ms).take(SEARCHED);
         let arrives = starts_again
             && !history.infers_points
-            && later.any(|point| point.node == message.to && point.message() == Some(message));
+            && later.any(|point| point.node == message.to && point.is_of(message));
         return if arrives { Fate::Unknown } else { Fate::Lost };
     }
     // Clients record nothing, and few other programs say when a reply arrives.

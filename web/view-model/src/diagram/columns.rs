@@ -151,7 +151,7 @@ fn fits(point: &Point, used: &[&Point], has_labels: bool) -> bool {
         (What::Stored | What::Appended { .. }, What::Appended { .. } | What::Committed { .. }) => {
             false
         }
-        (What::Became, What::Became) => false,
+        (What::Became | What::Started, What::Became) => false,
         (What::Became, What::Appended { .. } | What::Committed { .. }) => !has_labels,
         _ => true,
     };

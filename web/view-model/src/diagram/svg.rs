@@ -303,7 +303,8 @@ impl<'a> Painter<'a> {
             .coming
             .iter()
             .filter_map(|event| event.message.as_ref());
-        if arrow.fate == Fate::Unknown && coming.any(|(_, message)| message == arrow.message) {
+        if arrow.fate == Fate::Unknown && coming.any(|(_, message)| message.is_same(arrow.message))
+        {
             return self.under_way.push(arrow);
         }
         let (first, column) = (arrow.first.point, arrow.first.column as f64);
@@ -366,21 +367,17 @@ impl<'a> Painter<'a> {
         title: &str,
     ) -> Option<Place> {
         let (y0, y1) = (self.y(message.from)?, self.y(message.to)?);
+        // It may have begun before the view. If it were cut at the edge, it would seem to come from another lane.
+        let x0 = x0.max(NAMES);
         let at = |part: f64| (x0 + (x1 - x0) * part, y0 + (y1 - y0) * part);
         let length = (x1 - x0).hypot(y1 - y0).max(1.0);
         let lane = |id| self.lanes.iter().position(|other| *other == id);
         let lanes = lane(message.from)?.abs_diff(lane(message.to)?).max(1) as f64;
         let lost_at = 1.0 - LOST_BEFORE / lanes;
         let is_lost = class.starts_with("lost");
-        // It may have begun before the view.
-        let start = ((NAMES - x0) / (x1 - x0).max(1.0)).clamp(0.0, 1.0);
         let ((a, b), (x, y)) = (
-            at(start),
-            at(if is_lost {
-                lost_at.max(start)
-            } else {
-                1.0 - 5.0 / length
-            }),
+            at(0.0),
+            at(if is_lost { lost_at } else { 1.0 - 5.0 / length }),
         );
         let (dx, dy) = ((x1 - x0) / length, (y1 - y0) / length);
         let end = if is_lost {
@@ -604,7 +601,10 @@ impl<'a> Painter<'a> {
             }
             used.push(event.node);
             if let Some(message) = message {
-                let sent = self.under_way.iter().find(|arrow| arrow.message == message);
+                let sent = self
+                    .under_way
+                    .iter()
+                    .find(|arrow| arrow.message.is_same(message));
                 self.line(
                     message,
                     (

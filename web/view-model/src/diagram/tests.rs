@@ -3,7 +3,7 @@
 use super::*;
 use crate::history::points::POINTS_MAX;
 use crate::replay::tests::{Script, message};
-use model::message::MessageKind;
+use model::message::{Fields, Message, MessageKind};
 use model::point::Ending;
 
 fn view(script: &Script) -> View<'_> {
@@ -33,6 +33,19 @@ fn read(view: &View<'_>) -> (Vec<String>, Vec<String>) {
         classes.map(|it| it.trim().to_owned()).collect(),
         texts.map(str::to_owned).collect(),
     )
+}
+
+fn raft_message(from: u64, to: u64, kind: MessageKind, label: &str) -> Message {
+    let fields = Fields {
+        index: 4,
+        log_term: 2,
+        commit: 4,
+        is_handover: false,
+    };
+    Message {
+        fields: Some(fields),
+        ..message(from, to, kind, None, label)
+    }
 }
 
 fn count(all: &[String], wanted: &str) -> usize {
@@ -122,7 +135,7 @@ fn a_request_that_is_sent_again_says_so() {
     let mut script = Script::new();
     for (to, request) in [(1, 7), (2, 7), (2, 8)] {
         let put = message(0, to, MessageKind::Client, None, "put a");
-        script.receive(&model::message::Message { request, ..put });
+        script.receive(&Message { request, ..put });
         (0..3).for_each(|_| script.add(to, What::Stored, |_| {}));
     }
     let texts = read(&view(&script)).1;
@@ -275,13 +288,7 @@ fn a_focus_has_no_earlier_reads_repairs_or_elections() {
     let mut script = Script::new();
     script.receive(&message(0, 3, MessageKind::Client, None, "get a"));
     script.append(3, 4, 2);
-    let mut asks = message(3, 1, MessageKind::PreVote, None, "could I win?");
-    asks.fields = Some(model::message::Fields {
-        index: 4,
-        log_term: 2,
-        commit: 4,
-        is_handover: false,
-    });
+    let asks = raft_message(3, 1, MessageKind::PreVote, "could I win?");
     (0..6).for_each(|_| script.send(&asks));
     script.write(5);
     let focus = Focus::on_entry(&script.history, 5);
@@ -308,4 +315,17 @@ fn the_cursor_is_never_to_the_right_of_a_later_point() {
         let is_right = |(at, last_ms): &(f64, f64)| *last_ms <= point.at_ms || at + 1.0 >= x;
         assert!(drawing.columns.iter().all(is_right), "{point:?}");
     }
+}
+
+#[test]
+fn a_message_is_one_arrow_while_the_rules_change() {
+    let mut script = Script::new();
+    let sent = raft_message(1, 2, MessageKind::Append, "entry 5");
+    script.send(&sent);
+    script.receive(&sent.labelled_for(tabraft::node::Rules::PAPER));
+    let (classes, _) = read(&view(&script));
+    assert_eq!(
+        ["arrow", "arrow open"].map(|it| count(&classes, it)),
+        [1, 0]
+    );
 }

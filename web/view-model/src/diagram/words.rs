@@ -78,7 +78,7 @@ pub fn sentence(point: &Point) -> String {
 pub fn ending(ending: Ending) -> &'static str {
     match ending {
         Ending::Crashed => "crashed",
-        Ending::TabClosed => "tab closed or left",
+        Ending::TabClosed => "tab gone",
         Ending::Stopped | Ending::Unknown => "down",
     }
 }
@@ -90,6 +90,9 @@ fn is_paused(point: &Point) -> bool {
 /// The text beside a mark, and how much it matters: 0 is placed first. `entry` is the index and the
 /// term of the entry that the point is shown for.
 pub fn label(point: &Point, entry: Option<(u64, u64)>) -> Option<(u8, String)> {
+    if point.is_salvage() {
+        return Some((0, "from the leader's disk".to_owned()));
+    }
     let state = point.state?;
     let leads = state.role == Role::Leader;
     let entry = entry.map(|(index, term)| format!("{index} of term {term}"));

@@ -101,27 +101,31 @@ impl History {
         marks
     }
 
-    /// Whether a node doesn't run at a moment, and its last tab is closed.
-    pub fn is_tab_closed(&self, id: u64, at_ms: f64) -> bool {
+    /// When the last tab of a node ended, if the node doesn't run at a moment and that tab is gone by then. This tells tabs
+    /// with the same name apart.
+    pub fn tab_end_ms(&self, id: u64, at_ms: f64) -> Option<f64> {
         let lanes = &self.points.lanes;
-        let ended = lanes.at(id, at_ms).filter(|known| known.ending.is_some());
-        ended.is_some_and(|ended| {
-            let ended_with_tab = |other: u64| {
-                let mut later = lanes.after(other, ended.at_ms);
-                later.any(|end| {
-                    end.at_ms <= at_ms
-                        && end.ending == Some(Ending::TabClosed)
-                        && self.tab_of(other, end.at_ms) == self.tab_of(id, at_ms)
-                })
-            };
-            let mut since = self
-                .marks
-                .iter()
-                .filter(|mark| (ended.at_ms..=at_ms).contains(&mark.at_ms));
-            ended.ending == Some(Ending::TabClosed)
-                || since.any(|mark| mark.node == id && mark.kind == MarkKind::TabClosed)
-                || lanes.ids().any(ended_with_tab)
-        })
+        let ended = lanes.at(id, at_ms).filter(|known| known.ending.is_some())?;
+        let alive_ms = ended
+            .state
+            .map_or(ended.at_ms.next_down(), |(turn, _)| turn.stamp.ms());
+        let tab = self.tab_of(id, at_ms);
+        let ended_with_tab = |other: u64| {
+            let later = lanes
+                .after(other, alive_ms)
+                .take_while(|end| end.at_ms <= at_ms);
+            let mut ends = later
+                .filter(|end| end.ending == Some(Ending::TabClosed))
+                .map(|end| end.at_ms);
+            ends.find(|end_ms| other == id || self.tab_of(other, *end_ms) == tab)
+        };
+        // If no node ran there any more, only an event tells.
+        let tells = |mark: &&Mark| {
+            (mark.node, mark.kind) == (id, MarkKind::TabClosed)
+                && (ended.at_ms..=at_ms).contains(&mark.at_ms)
+        };
+        let first = lanes.ids().filter_map(ended_with_tab).reduce(f64::min);
+        first.or_else(|| self.marks.iter().find(tells).map(|mark| mark.at_ms))
     }
 }
 
@@ -244,9 +248,9 @@ mod tests {
             code: "tab-closed",
             ..event(30_000.0, 1, "host", "Tab A is closed.")
         });
-        let closed = |at_ms| [1, 2, 3].map(|id| history.is_tab_closed(id, at_ms));
-        assert_eq!(closed(2_900.0), [false; 3]);
-        assert_eq!(closed(3_100.0), [true, true, false]);
+        let closed = |at_ms| [1, 2, 3].map(|id| history.tab_end_ms(id, at_ms));
+        assert_eq!(closed(2_900.0), [None; 3]);
+        assert_eq!(closed(3_100.0), [Some(3_000.0), Some(3_000.0), None]);
         let last = history.all_marks(0.0, f64::INFINITY).pop().unwrap();
         assert_eq!((last.at_ms, last.kind), (3_000.0, MarkKind::TabClosed));
     }

@@ -4,23 +4,28 @@ use super::ring::{Area, Ring};
 use model::simulated::PLACE;
 
 /// Where a node runs, or ran last.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Home {
     /// "A", or a place that says what it is: "device B". Empty if it isn't known.
     pub tab: String,
-    pub is_closed: bool,
+    /// When it ended, if it has. A later tab may have the same name.
+    pub end_ms: Option<f64>,
     /// Whether it is the tab that shows the map.
     pub is_here: bool,
 }
 
 impl Home {
+    pub fn is_closed(&self) -> bool {
+        self.end_ms.is_some()
+    }
+
     /// The name on a frame, and the words after it. No page can tell whether another was closed, reloaded or left. A new
     /// tab, or the same one after a reload, may have taken its name.
     pub fn title_among(&self, frames: &[Frame]) -> (String, &'static str) {
-        let has_name = |frame: &Frame| !frame.home.is_closed && frame.home.tab == self.tab;
-        match self.is_closed {
-            true if frames.iter().any(has_name) => ("An earlier page".to_owned(), " ended"),
-            true => (self.name(), " closed or left"),
+        let has_name = |frame: &Frame| !frame.home.is_closed() && frame.home.tab == self.tab;
+        match self.is_closed() {
+            true if frames.iter().any(has_name) => (format!("Old {}", self.tab), " gone"),
+            true => (self.name(), " gone"),
             false if self.is_here && frames.len() > 1 => (self.name(), " (this)"),
             false => (self.name(), ""),
         }
@@ -59,7 +64,7 @@ pub fn frames(ring: &Ring, home_of: impl Fn(u64) -> Home) -> Vec<Frame> {
     if !ring.sides.is_empty()
         && singles
             .iter()
-            .all(|it| it.home == singles[0].home && !it.home.is_closed)
+            .all(|it| it.home == singles[0].home && !it.home.is_closed())
     {
         return frames;
     }
@@ -115,12 +120,12 @@ fn a_frame_encloses_only_the_nodes_of_its_tab() {
 fn no_tab_is_both_open_and_closed() {
     let home = |id: u64| Home {
         tab: if id == 1 { "A" } else { "B" }.to_owned(),
-        is_closed: id < 3,
+        end_ms: (id < 3).then_some(0.0),
         is_here: false,
     };
     let all = frames(&Ring::new(&[1, 2, 3], (900.0, 260.0)), home);
     assert_eq!(
         [1, 2, 3].map(|id| home(id).title_among(&all).0),
-        ["Tab A", "An earlier page", "Tab B"]
+        ["Tab A", "Old B", "Tab B"]
     );
 }

@@ -40,7 +40,7 @@ pub fn own_tab(status: &Status, links: &[FaultyLink]) -> Option<String> {
 /// This tab hosts none of those.
 pub fn words(state: State, home: &Home, viewing: bool) -> String {
     match (state, home.is_here && !viewing, home.tab.as_str()) {
-        (State::Stopped | State::Failed, _, tab) if home.is_closed || tab.is_empty() => {
+        (State::Stopped | State::Failed, _, tab) if home.is_closed() || tab.is_empty() => {
             "no tab".to_owned()
         }
         // A place that isn't a tab says what it is: "device B".
@@ -63,7 +63,7 @@ mod tests {
     fn home(is_here: bool, tab: &str) -> Home {
         Home {
             tab: tab.to_owned(),
-            is_closed: false,
+            end_ms: None,
             is_here,
         }
     }
@@ -72,7 +72,7 @@ mod tests {
     fn a_stopped_node_stays_in_its_tab_until_that_is_closed() {
         let mut home = home(false, "B");
         assert_eq!(words(State::Stopped, &home, false), "tab B");
-        home.is_closed = true;
+        home.end_ms = Some(0.0);
         assert_eq!(words(State::Stopped, &home, false), "no tab");
     }
 

@@ -24,13 +24,14 @@ pub enum Difference {
     NoTimeout,
     Lease,
     Retry,
+    Salvage,
 }
 
 impl Difference {
     pub fn sentence(self, node: u64) -> String {
         match self {
             Self::PreVote => format!(
-                "Node {node} only asked whether it could win (pre-vote). In the paper, each \
+                "Node {node} asked whether it could win (pre-vote), which raises no term. In the paper, each \
                  timeout raises its term, which deposes any leader that hears of it."
             ),
             Self::StepDown => format!(
@@ -38,12 +39,16 @@ impl Difference {
                  of a later term, but commits nothing without a majority."
             ),
             Self::NoTimeout => format!(
-                "Node {node} began an election before its timeout. In the paper, it would wait, \
-                 and could never fetch entries that the old leader hadn't sent."
+                "Node {node} began an election without waiting for a timeout or a pre-vote. In the paper, \
+                 each election begins with a timeout."
             ),
             Self::Lease => format!(
-                "Node {node} ignored a candidate, because its term had a live leader. In figure 2, any later \
+                "Node {node} ignored a request for its vote, because its term had a live leader. In figure 2, any later \
                  term deposes the leader."
+            ),
+            Self::Salvage => format!(
+                "Node {node} read entries from the old leader's disk, which cut links don't prevent \
+                 (salvage). In the paper, only messages carry entries."
             ),
             Self::Retry => format!(
                 "The page retried a write by itself, at node {node}. With the paper's rules it is \
@@ -61,6 +66,8 @@ pub fn recent(history: &History, status: &Status, at_ms: f64) -> Vec<(Difference
             found.push((difference, node))
         }
     };
+    let salvage = since_answer(history, at_ms, 2).find(|point| point.is_salvage());
+    salvage.inspect(|point| add(Difference::Salvage, point.node));
     let asking = status.nodes.iter().find(|node| {
         node.state == State::Running && node.role == Role::Precandidate && node.term > 1
     });

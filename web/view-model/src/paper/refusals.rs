@@ -41,8 +41,8 @@ pub fn of_message(history: &History, message: &Message, at_ms: f64) -> Option<Re
             .after(at_ms.next_down())
             .take(SEARCHED)
             .filter(|point| point.node == message.to);
-        let since_arrival =
-            later.skip_while(|point| !matches!(&point.what, What::Received(it) if it == message));
+        let since_arrival = later
+            .skip_while(|point| !matches!(&point.what, What::Received(it) if it.is_same(message)));
         let mut turn = since_arrival.take_while(
             |point| !matches!(&point.what, What::Received(it) if it.sent != message.sent),
         );
@@ -68,7 +68,7 @@ pub fn of_message(history: &History, message: &Message, at_ms: f64) -> Option<Re
         _ => it.term == message.term || message.kind == MessageKind::PreVote,
     };
     earlier
-        .skip_while(|point| point.message() != Some(message))
+        .skip_while(|point| !point.is_of(message))
         .find_map(|point| match point.what {
             What::Refused(it)
                 if message.agrees == Some(false)

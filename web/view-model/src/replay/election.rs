@@ -141,7 +141,7 @@ impl<'a> Election<'a> {
             let arrives_later = |it: &Message| {
                 points[sent + 1..]
                     .iter()
-                    .any(|point| point.node == it.to && point.message() == Some(it))
+                    .any(|point| point.node == it.to && point.is_of(it))
             };
             let asks = |it: &Message| {
                 it.kind == MessageKind::Vote

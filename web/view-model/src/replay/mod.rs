@@ -15,6 +15,7 @@ use model::{NodeStatus, Role};
 /// How long each scene is shown, and how much longer for each letter that people read.
 const SCENE_MS: u64 = 1_000;
 const LETTER_MS: u64 = 22;
+const ARRIVED: &str = " (arrived)";
 
 /// A moment of an election or of a write, which takes only milliseconds.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -62,9 +63,10 @@ fn messages(points: &[&Point], wanted: impl Fn(&Message) -> bool) -> Vec<(Messag
             );
         } else if let What::Received(it) = &point.what
             && let Some((sent, _)) = last.get_mut(&(it.from, it.to))
-            && sent == it
+            && sent.is_same(it)
+            && !sent.label.ends_with(ARRIVED)
         {
-            sent.label += " (arrived)";
+            sent.label += ARRIVED;
         }
     }
     last.into_values().collect()

@@ -15,7 +15,7 @@ pub(crate) struct Facts<'a> {
     pub faults: &'a [FaultyLink],
     /// The nodes that don't run because they have crashed.
     pub crashed: &'a [u64],
-    pub closed: &'a [(u64, String)],
+    pub closed: &'a [u64],
     pub quorum: u64,
     pub voters: Vec<&'a NodeStatus>,
     /// Voters that are running.
@@ -136,11 +136,13 @@ impl<'a> Facts<'a> {
         removed.map(|n| n.id).collect()
     }
 
-    /// While the members change, a leader may count other voters than the rest of the cluster.
-    fn has_own_majority(&self, leader: &NodeStatus) -> bool {
+    /// Whether a leader reaches a majority that would accept its entries. While the members change, it may count other
+    /// voters than the rest of the cluster.
+    pub fn has_own_majority(&self, leader: &NodeStatus) -> bool {
         let reached = self.status.nodes.iter().filter(|node| {
             leader.voters.contains(&node.id)
                 && node.state == State::Running
+                && node.term <= leader.term
                 && self.connected(leader.id, node.id)
         });
         leader.voters.is_empty() || 2 * reached.count() > leader.voters.len()

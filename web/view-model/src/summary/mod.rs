@@ -110,8 +110,8 @@ pub struct Faults<'a> {
     pub links: &'a [FaultyLink],
     /// The nodes that don't run because they have crashed, as far as this page knows.
     pub crashed: &'a [u64],
-    /// Those whose tabs were closed, each with its tab's name.
-    pub closed: &'a [(u64, String)],
+    /// Those whose tabs were closed.
+    pub closed: &'a [u64],
 }
 
 /// Describes the state of the cluster.

@@ -177,7 +177,18 @@ impl Facts<'_> {
         } else {
             format!("No leader in term {}.", self.status.term)
         };
-        let text = format!("{why} Writes wait for a new leader.");
+        let can_commit = |node: &&NodeStatus| {
+            (node.state, node.role) == (State::Running, Role::Leader)
+                && !node.voters.is_empty()
+                && self.has_own_majority(node)
+        };
+        let text = match self.status.nodes.iter().find(can_commit) {
+            Some(old) => format!(
+                "{why} Node {} can still commit in term {}.",
+                old.id, old.term
+            ),
+            None => format!("{why} Writes wait for a new leader."),
+        };
         Summary::new(Badge::Electing, text).with_help(help)
     }
 
@@ -370,17 +381,9 @@ impl Facts<'_> {
             match state {
                 State::Running => {}
                 State::Stopped => {
-                    let tab_of = |id: &u64| {
-                        self.closed
-                            .iter()
-                            .find(|(other, _)| other == id)
-                            .map(|(_, tab)| tab)
-                    };
                     let (closed, ids): (Vec<u64>, Vec<u64>) =
-                        ids.into_iter().partition(|id| tab_of(id).is_some());
-                    say(closed, &|ids| {
-                        were_closed(ids.iter().filter_map(tab_of).collect(), ids)
-                    });
+                        ids.into_iter().partition(|id| self.closed.contains(id));
+                    say(closed, &were_closed);
                     let (crashed, stopped) =
                         ids.into_iter().partition(|id| self.crashed.contains(id));
                     say(crashed, &have_crashed);

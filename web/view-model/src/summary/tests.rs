@@ -518,3 +518,14 @@ fn a_leader_of_an_earlier_term_is_mentioned() {
     let text = "Node 2 leads in term 5. Node 1 has not heard of that term yet.";
     check(&status, &[], Badge::Healthy, text, None);
 }
+
+#[test]
+fn writes_wait_for_no_election_while_the_old_leader_has_a_majority() {
+    let mut status = cluster(3);
+    (status.term, status.nodes[0].term, status.nodes[0].role) = (6, 6, Role::Candidate);
+    let text = "Node 1 asks for votes in term 6. Node 2 can still commit in term 5.";
+    check(&status, &[], Badge::Electing, text, None);
+    status.nodes[2].term = 6;
+    let text = "Node 1 asks for votes in term 6. Writes wait for a new leader.";
+    check(&status, &[], Badge::Electing, text, None);
+}

@@ -9,19 +9,15 @@ pub fn have_crashed(ids: &[u64]) -> String {
     format!("{} {has} crashed", subject(ids))
 }
 
-/// "Tab A was closed or left the page, with node 1".
-pub fn were_closed(tabs: BTreeSet<&String>, ids: &[u64]) -> String {
-    let names: Vec<&str> = tabs.into_iter().map(String::as_str).collect();
-    let (tab, was) = if names.len() == 1 {
-        ("Tab", "was")
-    } else {
-        ("Tabs", "were")
-    };
-    format!(
-        "{tab} {} {was} closed or left the page, with {}",
-        names.join(", "),
-        nodes(ids)
-    )
+/// "Node 1's tab was closed or left the page". A new tab may have its name by now.
+pub fn were_closed(ids: &[u64]) -> String {
+    match ids {
+        [id] => format!("Node {id}'s tab was closed or left the page"),
+        _ => format!(
+            "{} ended when a tab was closed or left the page",
+            subject(ids)
+        ),
+    }
 }
 
 /// "Node 2 is in tab B, which does not answer". A tab that has never answered has no name here.

@@ -248,7 +248,9 @@ fn check_summary(
             closed: &[],
         },
     );
-    if matches!(summary.badge, Badge::Healthy | Badge::Degraded) {
+    let promises_commit = matches!(summary.badge, Badge::Healthy | Badge::Degraded)
+        || summary.text.contains("can still commit");
+    if promises_commit || summary.text.contains("wait for a new leader") {
         let is_cut = |a, b| {
             links
                 .iter()
@@ -266,8 +268,8 @@ fn check_summary(
             leader.role == Role::Leader && 2 * voters.iter().filter(accepts).count() > voters.len()
         };
         ensure!(
-            running.values().any(can_commit),
-            "no write would commit, but the page says {summary:?}"
+            running.values().any(can_commit) == promises_commit,
+            "the page is wrong about whether a write would commit: {summary:?}"
         );
     }
     let applied = status

@@ -49,6 +49,9 @@ pub fn check(history: &History, rng: &mut Rng) -> Result<(), String> {
         {
             check_lane(mark, &names)?;
         }
+        for arrow in document.descendants().filter(|it| has_class(*it, "arrow")) {
+            check_departure(arrow, &names)?;
+        }
         check_labels(&labels)?;
         for label in labels.iter().filter(|label| !has_class(**label, "strong")) {
             check_arrow(*label)?;
@@ -94,6 +97,21 @@ fn check_arrow(label: Node<'_, '_>) -> Result<(), String> {
     ensure!(
         nearest.is_some_and(|(_, is_other)| !is_other),
         "the label “{text}” lies on another arrow"
+    );
+    Ok(())
+}
+
+/// An arrow begins on a lane, even if it left before the view.
+fn check_departure(arrow: Node<'_, '_>, names: &[Node<'_, '_>]) -> Result<(), String> {
+    let path = arrow.children().find_map(|child| child.attribute("d"));
+    let y = path.and_then(|path| path.split(' ').nth(1)?.parse::<f64>().ok());
+    let is_there = |name: &Node<'_, '_>| {
+        let middle = number(*name, "y").unwrap_or(0.0) - LINE / 3.0;
+        y.is_some_and(|y| (y - middle).abs() < 1.0)
+    };
+    ensure!(
+        names.iter().any(is_there),
+        "the arrow {path:?} begins between two lanes"
     );
     Ok(())
 }
