@@ -26,12 +26,12 @@ fn follow(history: &History, index: u64) -> Option<Vec<Scene>> {
     let appends = |point: &Point| matches!(point.what, What::Appended { first, .. } if first <= index && Some(index) <= point.state.map(|it| it.last));
     let commits = |point: &Point| matches!(point.what, What::Committed { first } if first <= index && Some(index) <= point.state.map(|it| it.commit));
     let points = &points[points.iter().rposition(|it| leads(it) && appends(it))?..];
-    let leader = points[0].node;
+    let (leader, term) = (points[0].node, points[0].state?.term);
     let committed = points
         .iter()
         .position(|it| it.node == leader && commits(it))?;
     // After an election, it is committed with an entry of the new term, and a retry gets the answer.
-    if points[committed].state?.term != points[0].state?.term {
+    if points[committed].state?.term != term {
         return None;
     }
     let sent = points.iter().position(|it| {
@@ -53,12 +53,15 @@ fn follow(history: &History, index: u64) -> Option<Vec<Scene>> {
     if voters != voters_of(&history.status_at(points[0].at_ms, "")?.nodes, leader) {
         return None;
     }
+    // An old leader may store another entry at this index.
     let stored = |until: usize| {
         let has_stored = |id: &u64| {
             points[..=until].iter().any(|it| {
                 it.node == *id
                     && it.what == What::Stored
-                    && it.state.is_some_and(|it| it.stored >= index)
+                    && it
+                        .state
+                        .is_some_and(|it| it.stored >= index && it.last_term == term)
             })
         };
         voters

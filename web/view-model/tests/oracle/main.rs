@@ -60,6 +60,11 @@ fn entries_that_arrive_while_a_snapshot_is_stored_have_their_terms() {
 }
 
 #[test]
+fn a_replay_does_not_count_an_old_leaders_entry_as_a_copy() {
+    assert_eq!(check(362), Ok(()));
+}
+
+#[test]
 fn the_views_say_only_what_happened() {
     let number = |name| {
         env::var(name)

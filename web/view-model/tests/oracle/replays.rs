@@ -52,7 +52,9 @@ fn check_election(truth: &Truth, scene: &Scene) -> Result<(), String> {
         ensure!(voters.len() == scene.voters, "the voters were {voters:?}");
         for voter in &scene.votes[id] {
             let mut facts = truth.facts[voter].iter();
-            let has_voted = facts.any(|fact| (fact.node.term, fact.node.vote) == (*term, *id));
+            // It may have left the term in the turn in which it voted. Then no fact has the vote.
+            let has_voted =
+                facts.all(|fact| fact.node.term != *term || [0, *id].contains(&fact.node.vote));
             ensure!(
                 has_voted && voters.contains(voter),
                 "node {voter} gave no vote that counts"
@@ -83,7 +85,9 @@ fn check_write(truth: &Truth, scene: &Scene, index: u64) -> Result<(), String> {
     // The leader counts the voters that it knew before it applied the entry.
     let leader = winner(truth, term.unwrap_or(0)).ok_or("the entry has no leader")?;
     let mut facts = truth.facts[&leader.id].iter();
-    let before = facts.rfind(|fact| fact.node.term == leader.term && fact.node.commit < index);
+    let before = facts.rfind(|fact| {
+        (fact.node.role, fact.node.term) == (Role::Leader, leader.term) && fact.node.commit < index
+    });
     let voters = before.map(|fact| &fact.node.membership.voters);
     ensure!(
         voters.is_none_or(|voters| voters.len() == scene.voters),
