@@ -112,7 +112,7 @@ pub fn Diagram(
     view! {
         <section class="diagram" id="diagram" aria-labelledby="diagram-title" data-testid="diagram">
             <div class="head">
-                <h2 id="diagram-title">"Messages"</h2>
+                <h2 id="diagram-title" title="In the order of events. Distances say nothing about time">"Messages"</h2>
                 <label class="check" hidden=move || only().is_none()>
                     <input type="checkbox" data-testid="diagram-only" bind:checked=window.only_focus />
                     <span>{only}</span>

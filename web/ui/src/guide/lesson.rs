@@ -236,7 +236,7 @@ fn Now(
             <p class="do" hidden=is_done>{move || step.get().words}</p>
             <p class="missing" hidden=is_done>{missing}</p>
             <p class="seen" hidden=move || !is_done()>{earlier}{move || told.with(|it| sentence(&it.seen))}</p>
-            <p class="why" hidden=move || !is_done() || told.with(|it| it.why.is_empty())><b>"Why? "</b>{why}</p>
+            <p class="why" hidden=move || !is_done() || told.with(|it| it.why.is_empty())><b>{move || earlier().map_or("Why? ", |_| "Why, at that moment? ")}</b>{why}</p>
         </div>
         <p class="terms">{others}</p>
         {terms.definition()}

@@ -81,7 +81,7 @@ pub fn Welcome(
                 <Later><Remarks shown marked /></Later>
                 {copied.map(|name| view! {
                     <p class="hint">
-                        "This copy started all nodes from their disks, and repeated the faults of the present. It lacks open elections, messages, \
+                        "This copy began with the nodes' disks, their leader and the faults of that moment. It lacks open elections, messages, \
                          and slow links and disks. "
                         <a data-testid="real-cluster" href=format!("?cluster={name}")>"Back to the real cluster"</a>
                         " restarts this tab's nodes, except for stopped ones, and may heal their links."

@@ -11,10 +11,9 @@ use leptos::prelude::*;
 use crate::controls::selected::{Selected, Selection};
 use crate::parts::size::rem;
 use crate::shown::Shown;
-use model::State;
 use model::message::Message;
 use model::simulated::Moment;
-use view_model::map::messages::{Flight, MessageLabel, place};
+use view_model::map::messages::{Flight, MessageLabel, fits_nodes, place};
 use view_model::map::ring::Ring;
 use view_model::map::walls;
 
@@ -34,21 +33,14 @@ pub fn Messages(
         }
     });
     let wave = RwSignal::new(Vec::<(Message, bool)>::new());
-    // Labels move long after their messages did. None may leave a node that is drawn as down or paused.
-    let has_sender = move |(message, _): &(Message, bool)| {
-        shown.status(|status| {
-            status
-                .nodes
-                .iter()
-                .any(|node| node.id == message.from && node.state == State::Running)
-        })
-    };
+    let fits =
+        move |(message, _): &(Message, bool)| shown.status(|status| fits_nodes(message, status));
     Effect::new(move |_| {
-        if !wave.with(|all| all.iter().all(has_sender)) {
+        if !wave.with(|all| all.iter().all(fits)) {
             wave.set(Vec::new());
         }
     });
-    // Nor may one cross a link that has been cut since.
+    // No label may cross a link that has been cut since.
     let faults = Memo::new(move |_| shown.faults(<[_]>::to_vec));
     Effect::new(move |_| {
         faults.with(|_| ());
@@ -56,7 +48,7 @@ pub fn Messages(
     });
     Effect::new(move |before: Option<()>| {
         let mut sent = shown.just_sent();
-        untrack(|| sent.retain(has_sender));
+        untrack(|| sent.retain(fits));
         // A slow simulation shows every single message.
         let is_wanted = untrack(|| {
             !shown.simulation(Moment::is_slow) && follows.get() && wave.with(Vec::is_empty)

@@ -120,6 +120,10 @@ fn fits(point: &Point, used: &[&Point], has_labels: bool) -> bool {
     {
         return false;
     }
+    // A node may start long after what is drawn before.
+    if point.what == What::Started && used.iter().any(|other| other.what != What::Started) {
+        return false;
+    }
     let has = |node: u64| used.iter().find(|it| it.node == node);
     let is_reaction = |before: &Point| match (&before.what, &point.what) {
         (

@@ -114,6 +114,7 @@ pub fn label(point: &Point, entry: Option<(u64, u64)>) -> Option<(u8, String)> {
         (What::Committed { .. }, Some(entry)) if leads => (0, format!("commits {entry}")),
         (What::Committed { .. }, None) if leads => (1, format!("{} committed", state.commit)),
         (What::Paused, _) if is_paused(point) => (1, "paused".to_owned()),
+        (What::Paused, _) => (1, "resumed".to_owned()),
         (What::Started, _) => (5, "starts".to_owned()),
         (What::Gap, _) => (1, "not recorded".to_owned()),
         _ => return None,

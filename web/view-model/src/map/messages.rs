@@ -7,7 +7,8 @@ use super::labels::positions;
 use super::ring::{Area, Link, Point, Ring};
 use crate::text::bidi::isolated;
 use crate::text::figures::short_id;
-use model::message::Message;
+use model::message::{Message, MessageKind};
+use model::{Role, State, Status};
 
 /// Between more nodes than this, there is only room for signs.
 const LABELLED_MAX: usize = 5;
@@ -56,6 +57,25 @@ fn short(label: &str) -> &str {
         "RequestVote" => "Vote?",
         other => other,
     }
+}
+
+/// Whether a label would fit the nodes as they are drawn. It moves long after its message did. So it must not leave a node
+/// that is down or paused, or ask for votes for one that has given up.
+pub fn fits_nodes(message: &Message, status: &Status) -> bool {
+    let node = |id| status.nodes.iter().find(|node| node.id == id);
+    let asker = node(if message.agrees.is_none() {
+        message.from
+    } else {
+        message.to
+    });
+    let is_current = match message.kind {
+        MessageKind::PreVote => asker.is_some_and(|asker| asker.role == Role::Precandidate),
+        MessageKind::Vote => asker.is_some_and(|asker| {
+            asker.term == message.term && matches!(asker.role, Role::Candidate | Role::Leader)
+        }),
+        _ => true,
+    };
+    is_current && node(message.from).is_some_and(|sender| sender.state == State::Running)
 }
 
 /// The label of each flight, if it has room. Heartbeats get what the others leave.
@@ -236,4 +256,15 @@ fn labels_never_cover_each_other() {
             }
         }
     }
+}
+
+#[test]
+fn no_label_asks_for_votes_for_a_node_that_has_stopped_asking() {
+    let status = crate::history::tests::led(1, 3);
+    let fits = |from, kind| {
+        let message = crate::replay::tests::message(from, 3, kind, None, "");
+        fits_nodes(&Message { term: 3, ..message }, &status)
+    };
+    assert!(fits(1, MessageKind::Vote) && fits(1, MessageKind::Append));
+    assert!(!fits(1, MessageKind::PreVote) && !fits(2, MessageKind::Vote));
 }

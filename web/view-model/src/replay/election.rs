@@ -32,7 +32,8 @@ struct Election<'a> {
     history: &'a History,
     points: Vec<&'a Point>,
     campaigns: Vec<Campaign>,
-    voters: usize,
+    /// Those that the winner knows.
+    voters: Vec<u64>,
 }
 
 /// The last election that a node won, as scenes. It begins with its cause, if that is known. Empty
@@ -75,7 +76,7 @@ impl<'a> Election<'a> {
         };
         let campaigns = points.iter().enumerate().filter_map(campaign).collect();
         let nodes = history.status_at(won.at_ms, "")?.nodes;
-        let voters = voters_of(&nodes, won.node).len();
+        let voters = voters_of(&nodes, won.node);
         Some(Self {
             history,
             points,
@@ -151,19 +152,20 @@ impl<'a> Election<'a> {
             };
             cuts.push((sent, words, messages(&points[..=sent], asks)));
         }
-        let (id, term, all) = (winner.node, winner.term, self.voters);
+        let (id, term, all) = (winner.node, winner.term, self.voters.len());
         cuts.push((
             won - 1,
             self.answer_words(winner, won - 1),
             self.answers(term, won - 1),
         ));
-        let words = match self.votes(won).get(&id).map_or(0, Vec::len) {
-            count if 2 * count > all => {
+        let votes = self.votes(won).remove(&id).unwrap_or_default();
+        let words = match votes.len() {
+            count if 2 * count > all && votes.iter().all(|voter| self.voters.contains(voter)) => {
                 format!(
                     "{count} of {all} votes have arrived, a majority: node {id} leads in term {term}."
                 )
             }
-            // Some weren't recorded.
+            // Some weren't recorded, or the voters have changed meanwhile.
             _ => format!("Node {id} has a majority of the votes and leads in term {term}."),
         };
         cuts.push((won, words, Vec::new()));
@@ -294,7 +296,7 @@ impl<'a> Election<'a> {
 
     /// Why the known candidates of a term didn't win it.
     fn failure(&self, term: u64, until: usize) -> String {
-        let (votes, needed) = (self.votes(until), self.voters / 2 + 1);
+        let (votes, needed) = (self.votes(until), self.voters.len() / 2 + 1);
         let campaigns = self.campaigns.iter().filter(|it| it.term == term);
         if !campaigns.clone().all(|campaign| self.has_lost(campaign)) {
             return format!("No winner of term {term} is known.");

@@ -49,12 +49,18 @@ fn check_election(truth: &Truth, scene: &Scene) -> Result<(), String> {
     if let (true, [.., id, term]) = (words.contains("leads in term"), &numbers(words)[..]) {
         let leader = winner(truth, *term).filter(|leader| leader.id == *id);
         let voters = &leader.ok_or("it didn't win")?.membership.voters;
+        if !words.contains("votes have arrived") {
+            return Ok(());
+        }
         ensure!(voters.len() == scene.voters, "the voters were {voters:?}");
         for voter in &scene.votes[id] {
-            let mut facts = truth.facts[voter].iter();
+            let of_term = truth.facts[voter]
+                .iter()
+                .filter(|fact| fact.node.term == *term);
+            let votes =
+                Vec::from_iter(of_term.map(|fact| fact.node.vote).filter(|vote| *vote != 0));
             // It may have left the term in the turn in which it voted. Then no fact has the vote.
-            let has_voted =
-                facts.all(|fact| fact.node.term != *term || [0, *id].contains(&fact.node.vote));
+            let has_voted = votes.is_empty() || votes.contains(id);
             ensure!(
                 has_voted && voters.contains(voter),
                 "node {voter} gave no vote that counts"
