@@ -322,7 +322,7 @@ export const staleLeader = {
   ],
   outcome: ({ write, read, kept }) => [
     { theory: "Without a majority, no write is committed.", seen: `The write ${ending(write)}.`, holds: write !== "acknowledged" },
-    { theory: "Without a majority, no linearizable read is answered.", seen: `The read ${ending(read)}.`, holds: read !== "acknowledged" },
+    { theory: "Without a majority, no linearizable read is answered.", seen: `While the leader was cut off, the linearizable read ${ending(read)}.`, holds: read !== "acknowledged" },
     { ...nothingLost(kept), theory: "What the majority committed is kept." },
   ],
   after: restore,

@@ -77,11 +77,11 @@ pub async fn close_the_leaders_tab(case: &Case) -> Result<()> {
         &format!("Node {new} took over, and “greeting” was still “hello”."),
     )
     .await?;
-    tab.says(&format!("frame-{old}"), &format!("Tab {name} gone"))
+    tab.says(&format!("frame-{old}"), &format!("Was in tab {name}"))
         .await?;
     tab.says("sentence", &format!("Node {old}'s tab was closed"))
         .await?;
-    tab.says("diagram", "tab gone").await?;
+    tab.says("diagram", "page ended").await?;
     let locks = "return (await navigator.locks.query()).held.map((it) => it.name).filter((it) => it.includes(':tab:')).length";
     ensure!(
         tab.query::<usize>(locks).await? == 2,

@@ -253,6 +253,9 @@ pub async fn damaged_replaced(case: &Case) -> Result<()> {
         );
         said.push(error.message);
     }
+    let later = case.open("main", "&host=none").await?;
+    later.says("sentence", "lost its data").await?;
+    later.close().await?;
     ensure!(said[0] == said[1], "{said:?}");
     let kept = storage::replica(&tab, victim).await?;
     ensure!(kept["wal"] == damaged["wal"], "its log was changed");

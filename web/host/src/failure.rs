@@ -22,7 +22,7 @@ pub fn damaged(node: u64, damage: &Damage) -> ApiError {
         Code::Damaged,
         format!(
             "Node {node}'s disk is damaged: {damage}. What is left of its data stays there until you \
-             replace the node."
+             wipe it. To go on, replace the node."
         ),
     )
 }

@@ -18,6 +18,14 @@ impl Control {
             TabMessage::Hello => {
                 self.links.send();
                 self.settings.send();
+                // Otherwise the new tab would offer to start these nodes.
+                let lost = peers.state().lost_disks();
+                for (node, problem) in lost {
+                    peers.send(TabMessage::Ended {
+                        node,
+                        problem: Some(problem),
+                    });
+                }
             }
             TabMessage::Status(mut status, activity, as_of) => {
                 status.as_of = as_of;

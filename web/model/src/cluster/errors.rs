@@ -139,9 +139,9 @@ fn request_error(error: Error) -> ApiError {
         }
         Error::Redirected { node, leader } => {
             let why = match leader {
-                0 => "did not lead, and knew no leader".to_owned(),
-                _ if leader == node => "took no writes".to_owned(),
-                _ => format!("did not lead, and redirected you to node {leader}"),
+                0 => "answered that it does not lead, and knows no leader".to_owned(),
+                _ if leader == node => "answered that it takes no writes now".to_owned(),
+                _ => format!("answered that it does not lead, and named node {leader}"),
             };
             return ApiError::new(
                 Code::Redirected,

@@ -242,6 +242,17 @@ impl ClusterState {
         self.failed.get(&id).map(|(_, failure)| failure)
     }
 
+    /// The nodes that have failed for good, each with the reason.
+    pub fn lost_disks(&self) -> Vec<(u64, ApiError)> {
+        let failures = self
+            .failed
+            .iter()
+            .map(|(id, (_, failure))| (*id, failure.clone()));
+        failures
+            .filter(|(id, failure)| failure.code.is_lost_disk() && !self.is_running(*id))
+            .collect()
+    }
+
     /// The tab that hosts or last hosted a node.
     pub fn tab_of(&self, id: u64) -> Option<&TabId> {
         self.reports.get(&id).map(|report| &report.tab)

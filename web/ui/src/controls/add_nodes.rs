@@ -37,7 +37,7 @@ pub fn Adding(controls: Controls, of_rows: ActionStatus) -> impl IntoView {
         <div class="acts adding" role="group" aria-label="Add nodes">
             <button type="button" data-testid="add-node" aria-disabled=move || action.disabled()
                 on:click=move |_| add(controls, action, false)
-                title="Starts a new node. It copies the log as a learner, then becomes a voter">
+                title="Starts a new node. It copies the data as a learner, then becomes a voter">
                 "Add node"
             </button>
             <button type="button" data-testid="add-learner" aria-disabled=move || action.disabled()

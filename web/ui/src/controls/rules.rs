@@ -147,7 +147,7 @@ pub fn RulesForm(controls: Controls) -> impl IntoView {
         format!("{least} to {} ms", 2.0 * least)
     };
     view! {
-        {set(Rules::PAPER, "rules-paper", "The paper.", "Every election begins with a timeout, and time is slow. A write is sent once.")}
+        {set(Rules::PAPER, "rules-paper", "The paper.", "Elections begin with a timeout, unless you transfer the lead. Time is slow. A write is sent once.")}
         {set(Rules::PRODUCTION, "rules-production", "Production.",
             "To recover sooner, nodes may skip the timeout at the start. When a leader ends, they skip timeout and pre-vote, and read its disk. \
              Writes are retried. It also adds these two:")}

@@ -24,7 +24,8 @@ pub fn Frames(
         let around = if nodes.len() > 1 { AROUND } else { 0.0 };
         // The last tab would take the page with it.
         let can_close = shown.capabilities.disks && !home.is_closed() && !is_alone;
-        let (first, (name, state)) = (nodes[0], home.title_among(all));
+        let (first, name) = (nodes[0], home.title());
+        let state = (home.is_here && !is_alone).then_some(" (this)");
         view! {
             <div class="frame" class:closed=home.is_closed() class:shared={nodes.len() > 1} data-testid=format!("frame-{first}")
                 style:left=rem(area.left - around) style:top=rem(area.top - around)

@@ -86,8 +86,8 @@ pub fn arrows<'a>(view: &View<'_>, columns: &Columns<'a>) -> Vec<Arrow<'a>> {
         let open = sent.iter().rfind(|place| arrows[**place].to.is_none());
         match (open, sent.last()) {
             (Some(&place), _) => arrows[place] = ended(&arrows[place]),
-            // The network has duplicated it.
-            (None, Some(&place)) if message.sent != Stamp::default() => {
+            // The network has duplicated it. A simulation may send at the time zero.
+            (None, Some(&place)) if message.sent != Stamp::default() || view.history.is_fine => {
                 arrows.push(ended(&arrows[place]))
             }
             (None, _) => arrows.push(ended(&new)),

@@ -580,6 +580,18 @@ impl<'a> Painter<'a> {
         }
     }
 
+    /// The column in which a coming message has left. While time stands still, equal messages may leave one after the other.
+    /// The last of them stays in the list, because the network may have duplicated it.
+    fn take_departure(&mut self, message: &Message) -> Option<f64> {
+        let is_same = |arrow: &Arrow<'_>| arrow.message.is_same(message);
+        let first = self.under_way.iter().position(is_same)?;
+        let column = self.under_way[first].first.column;
+        if self.under_way[first + 1..].iter().any(is_same) {
+            self.under_way.remove(first);
+        }
+        Some(column as f64)
+    }
+
     /// Draws what comes next, dashed, as far as there is room. Returns where each event is.
     fn coming(&mut self) -> Vec<(u64, Place)> {
         let (now, filter) = (self.columns.last as f64, self.view.filter);
@@ -601,19 +613,8 @@ impl<'a> Painter<'a> {
             }
             used.push(event.node);
             if let Some(message) = message {
-                let sent = self
-                    .under_way
-                    .iter()
-                    .find(|arrow| arrow.message.is_same(message));
-                self.line(
-                    message,
-                    (
-                        self.x(sent.map_or(now, |arrow| arrow.first.column as f64)),
-                        x,
-                    ),
-                    "coming",
-                    &event.what,
-                );
+                let sent = self.take_departure(message).unwrap_or(now);
+                self.line(message, (self.x(sent), x), "coming", &event.what);
             }
             // Its button is where it will arrive.
             places.push((event.id, (x, y)));

@@ -329,3 +329,16 @@ fn a_message_is_one_arrow_while_the_rules_change() {
         [1, 0]
     );
 }
+
+#[test]
+fn both_copies_of_a_message_leave_where_it_was_sent() {
+    let mut script = Script::new();
+    script.history.is_fine = true;
+    let request = raft_message(3, 2, MessageKind::PreVote, "could I win?");
+    script.send(&request);
+    script.receive(&request);
+    script.add(3, What::Ended(Ending::Crashed), |_| {});
+    script.receive(&request);
+    let arrows = view(&script).draw().arrows;
+    assert_eq!(arrows[0].0[0], arrows[1].0[0]);
+}

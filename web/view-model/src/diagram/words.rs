@@ -78,7 +78,7 @@ pub fn sentence(point: &Point) -> String {
 pub fn ending(ending: Ending) -> &'static str {
     match ending {
         Ending::Crashed => "crashed",
-        Ending::TabClosed => "tab gone",
+        Ending::TabClosed => "page ended",
         Ending::Stopped | Ending::Unknown => "down",
     }
 }

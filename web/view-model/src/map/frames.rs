@@ -19,15 +19,12 @@ impl Home {
         self.end_ms.is_some()
     }
 
-    /// The name on a frame, and the words after it. No page can tell whether another was closed, reloaded or left. A new
-    /// tab, or the same one after a reload, may have taken its name.
-    pub fn title_among(&self, frames: &[Frame]) -> (String, &'static str) {
-        let has_name = |frame: &Frame| !frame.home.is_closed() && frame.home.tab == self.tab;
-        match self.is_closed() {
-            true if frames.iter().any(has_name) => (format!("Old {}", self.tab), " gone"),
-            true => (self.name(), " gone"),
-            false if self.is_here && frames.len() > 1 => (self.name(), " (this)"),
-            false => (self.name(), ""),
+    /// The words on a frame. No page can tell whether another tab was closed, reloaded or left. And a new tab, or the same one
+    /// after a reload, may have its name.
+    pub fn title(&self) -> String {
+        match self.end_ms {
+            Some(_) => format!("Was in tab {}", self.tab),
+            None => self.name(),
         }
     }
 
@@ -117,15 +114,13 @@ fn a_frame_encloses_only_the_nodes_of_its_tab() {
 }
 
 #[test]
-fn no_tab_is_both_open_and_closed() {
+fn two_closed_tabs_with_one_name_have_two_frames() {
     let home = |id: u64| Home {
-        tab: if id == 1 { "A" } else { "B" }.to_owned(),
-        end_ms: (id < 3).then_some(0.0),
+        tab: "B".to_owned(),
+        end_ms: (id > 1).then_some(id as f64),
         is_here: false,
     };
     let all = frames(&Ring::new(&[1, 2, 3], (900.0, 260.0)), home);
-    assert_eq!(
-        [1, 2, 3].map(|id| home(id).title_among(&all).0),
-        ["Tab A", "Old B", "Tab B"]
-    );
+    let titles = Vec::from_iter(all.iter().map(|frame| frame.home.title()));
+    assert_eq!(titles, ["Tab B", "Was in tab B", "Was in tab B"]);
 }

@@ -120,7 +120,7 @@ impl Verb {
             Self::Replace => (
                 "Replace",
                 "replace",
-                "Removes the node and adds a new one, which copies the log from its peers",
+                "Removes the node and adds a new one, which copies the data from its peers",
                 "Replaced.",
             ),
             Self::Snapshot => (

@@ -10,7 +10,7 @@ pub fn warning(verb: Verb, of: &AllowedVerbs) -> Option<String> {
         Verb::Remove => format!("Remove node {id}? {}", losing(of)),
         Verb::Replace => format!(
             "Replace node {id}? It is removed for good. A new node with a new id starts in this \
-             tab and copies the log from the others. Node {id}'s data stays until you wipe it."
+             tab and copies the data from the others. Node {id}'s data stays until you wipe it."
         ),
         Verb::Wipe if of.member => format!(
             "Wipe node {id}? This deletes its log, its snapshots and its vote. It cannot come back \

@@ -272,7 +272,7 @@ impl Facts<'_> {
             let help = self.revive();
             let hint = match (lost(&self.down).first(), help) {
                 (Some(id), _) => {
-                    format!("replace node {id}: a new node copies the log from the others.")
+                    format!("replace node {id}: a new node copies the data from the others.")
                 }
                 (_, Some(Help::Start(id) | Help::Resume(id))) if !self.connected(leader.id, id) => {
                     format!("heal the links, then let node {id} run again.")
