@@ -74,9 +74,9 @@ impl History {
         // The page may have taken the end of an earlier epoch for that of this one.
         let lacks_end = sampled.state == State::Stopped
             && known.is_some_and(|known| {
-                let can_stand_in =
-                    known.checkpoint.is_some() || known.position.epoch < sampled.epoch;
-                can_stand_in && !known.is_gap && known.position < sampled.as_of.turn
+                let can_stand_in = known.checkpoint.is_some() && !known.is_gap
+                    || known.position.epoch < sampled.epoch;
+                can_stand_in && known.position < sampled.as_of.turn
             });
         let sampled = if is_ahead || lacks_end {
             &unknown

@@ -65,6 +65,11 @@ fn a_replay_does_not_count_an_old_leaders_entry_as_a_copy() {
 }
 
 #[test]
+fn the_late_end_of_an_earlier_epoch_ends_no_node_during_a_gap() {
+    assert_eq!(check(5_945), Ok(()));
+}
+
+#[test]
 fn the_views_say_only_what_happened() {
     let number = |name| {
         env::var(name)
