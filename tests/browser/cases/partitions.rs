@@ -15,7 +15,10 @@ pub async fn leader_cut_off(case: &Case) -> Result<()> {
     client.put("k", "before").await?;
     client.agreement(3).await?;
 
-    // One script does all of this, because the old leader soon notices that it is cut off.
+    // Otherwise, on a busy machine, the old leader could step down before the writes reach it.
+    client
+        .call("configure", json!([{ "checkQuorum": "off" }]))
+        .await?;
     let in_vain = "await tabraft.partition(args.sides);\
                    const calls = [tabraft.put('k', 'cut off', args.toOld),\
                        tabraft.put('only there', 'cut off', args.toOld), tabraft.get('k', args.toOld)];\
@@ -43,7 +46,15 @@ pub async fn leader_cut_off(case: &Case) -> Result<()> {
         reads == "TIMEOUT" || reads == "NO_LEADER",
         "a read from the cut off leader: {reads}"
     );
-    // Ask again, because it may have noticed by now that it is cut off.
+    // Ask again, when it has noticed that it is cut off.
+    client
+        .call("configure", json!([{ "checkQuorum": "auto" }]))
+        .await?;
+    client
+        .sees("the old leader to step down", |status| {
+            Ok(status.node(old)?.role != "leader")
+        })
+        .await?;
     let read = client
         .call("get", json!(["k", { "node": old, "timeoutMs": 500 }]))
         .await;
