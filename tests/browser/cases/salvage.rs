@@ -22,7 +22,7 @@ struct Cut {
 pub async fn e4_e5_salvaged(case: &Case) -> Result<()> {
     let tab = cut_off_and_crash(case, "salvage=on").await?;
     tab.hears_of("salvaged 2 entries").await?;
-    tab.says("diagram-list", "disk (salvage)").await?;
+    tab.says("differences", "(salvage)").await?;
     for key in ["e4", "e5"] {
         let value = tab.get(key).await?;
         ensure!(value.as_deref() == Some("1"), "{key} is {value:?}");
