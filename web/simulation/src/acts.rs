@@ -130,7 +130,7 @@ impl Stage {
                 self.finish_writes(id);
                 if self.world.expire_timer(id) {
                     self.finish_writes(id);
-                    // A node doesn't campaign before its disk says that a change of members is committed. Now it does.
+                    // A node campaigns only once its disk says that a change of members is committed. That may have taken the first timeout.
                     if self.world.rules().is_paper && self.follows(id) {
                         self.world.expire_timer(id);
                         self.finish_writes(id);
