@@ -154,7 +154,7 @@ impl Trial {
         spawn_local(async move {
             let found = obstacle::find(&id, START_PATIENCE_MS).await;
             // The guide may be closed by now.
-            if self.is_checking.try_get_untracked().is_none() {
+            if self.is_busy.is_disposed() {
                 return;
             }
             let may_begin = found.is_none();
@@ -195,8 +195,9 @@ impl Trial {
                 });
             };
             let outcome = experiments::run(&id, !by_hand, tell).await;
-            self.end(outcome);
-            self.is_busy.try_set(false);
+            if !self.is_busy.is_disposed() {
+                self.end(outcome);
+            }
         });
     }
 
@@ -221,11 +222,12 @@ impl Trial {
                 None
             }
         };
-        self.progress.try_update(|progress| progress.now = None);
+        self.progress.write().now = None;
         self.has_moved
-            .try_set(is_stopped && experiments::ongoing().is_some());
-        self.findings.try_set(findings);
-        self.again.try_set(None);
+            .set(is_stopped && experiments::ongoing().is_some());
+        self.findings.set(findings);
+        self.again.set(None);
+        self.is_busy.set(false);
     }
 
     /// The step that is shown.
