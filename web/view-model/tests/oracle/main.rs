@@ -93,4 +93,7 @@ fn the_views_say_only_what_happened() {
         }
     });
     assert_eq!(failed.into_inner(), 0, "failures among the seeds {seeds:?}");
+    if seeds.end - seeds.start >= SEEDS {
+        assert_eq!(replays::unseen(), [""; 0], "no replay said these words");
+    }
 }

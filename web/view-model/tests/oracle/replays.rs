@@ -1,5 +1,8 @@
 //! Checks what the replays of the last election and of the last write say.
 
+use std::collections::BTreeSet;
+use std::sync::Mutex;
+
 use tabraft::wire::{Report, Role};
 use view_model::history::History;
 use view_model::history::moment::PRESENT;
@@ -7,6 +10,28 @@ use view_model::replay::{Scene, election, write};
 
 use crate::cluster::{Fact, Truth};
 use crate::ensure;
+
+/// The words by which the claims of a replay are found.
+const LOSES: &str = ", but ";
+const LEADS: &str = "leads in term";
+const HAS_VOTES: &str = "votes have arrived";
+const HAS_COPIES: &str = " have it on their disks";
+
+static SEEN: Mutex<BTreeSet<&str>> = Mutex::new(BTreeSet::new());
+
+/// The words that no replay has said so far. If a sentence is reworded, its claim isn't checked any more.
+pub fn unseen() -> Vec<&'static str> {
+    let seen = SEEN.lock().unwrap();
+    let all = [LOSES, LEADS, HAS_VOTES, HAS_COPIES].into_iter();
+    all.filter(|words| !seen.contains(words)).collect()
+}
+
+/// What a scene says before these words, if it says them.
+fn before<'a>(scene: &'a Scene, words: &'static str) -> Option<&'a str> {
+    let (before, _) = scene.words.split_once(words)?;
+    SEEN.lock().unwrap().insert(words);
+    Some(before)
+}
 
 pub fn check(truth: &Truth, history: &History) -> Result<(), String> {
     let nodes = history.status_at(PRESENT, "").unwrap_or_default().nodes;
@@ -39,17 +64,16 @@ fn winner(truth: &Truth, term: u64) -> Option<&Report> {
 }
 
 fn check_election(truth: &Truth, scene: &Scene) -> Result<(), String> {
-    let words = &scene.words;
-    if let Some((losers, _)) = words.split_once(", but ")
+    if let Some(losers) = before(scene, LOSES)
         && let [losers @ .., _needed, term] = &numbers(losers)[..]
     {
         let has_won = winner(truth, *term).is_some_and(|leader| losers.contains(&leader.id));
         ensure!(!has_won, "it won term {term}");
     }
-    if let (true, [.., id, term]) = (words.contains("leads in term"), &numbers(words)[..]) {
+    if let (Some(_), [.., id, term]) = (before(scene, LEADS), &numbers(&scene.words)[..]) {
         let leader = winner(truth, *term).filter(|leader| leader.id == *id);
         let voters = &leader.ok_or("it didn't win")?.membership.voters;
-        if !words.contains("votes have arrived") {
+        if before(scene, HAS_VOTES).is_none() {
             return Ok(());
         }
         ensure!(voters.len() == scene.voters, "the voters were {voters:?}");
@@ -71,7 +95,7 @@ fn check_election(truth: &Truth, scene: &Scene) -> Result<(), String> {
 }
 
 fn check_write(truth: &Truth, scene: &Scene, index: u64) -> Result<(), String> {
-    let Some((holders, _)) = scene.words.split_once(" have it on their disks") else {
+    let Some(holders) = before(scene, HAS_COPIES) else {
         return Ok(());
     };
     let term_of = |node: &Report| {
