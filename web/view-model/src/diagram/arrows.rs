@@ -23,9 +23,9 @@ pub struct Arrow<'a> {
     pub message: &'a Message,
     /// Its departure or, if that isn't there, its end.
     pub first: Placed<'a>,
-    /// The columns of its departure and its end.
-    pub from: Option<usize>,
-    pub to: Option<usize>,
+    /// The positions of its departure and its end, in columns.
+    pub from: Option<f64>,
+    pub to: Option<f64>,
     /// The time of its end.
     pub end_ms: Option<f64>,
     pub fate: Fate,
@@ -36,6 +36,7 @@ pub struct Arrow<'a> {
 pub fn arrows<'a>(view: &View<'_>, columns: &Columns<'a>) -> Vec<Arrow<'a>> {
     let mut arrows = Vec::<Arrow<'a>>::new();
     let mut departures = BTreeMap::<_, Vec<usize>>::new();
+    let mut folded = BTreeMap::new();
     let mut requests = BTreeSet::new();
     for placed in columns.points.iter().copied() {
         let point = placed.point;
@@ -45,15 +46,16 @@ pub fn arrows<'a>(view: &View<'_>, columns: &Columns<'a>) -> Vec<Arrow<'a>> {
             What::Lost(message) => (message, Fate::Lost),
             _ => continue,
         };
+        let position = placed.position();
         if !placed.is_drawn {
-            // A folded election may hide the end of a message whose departure is drawn.
-            let sent = departures
-                .get(&message.id())
-                .filter(|_| point.node == message.to);
-            if let Some(&place) = sent.and_then(|sent| sent.last())
+            // A fold may hide one end of a message whose other end is drawn.
+            let in_fold = placed.is_in_fold.then_some(position);
+            if point.node == message.from {
+                folded.extend(in_fold.map(|position| (message.id(), position)));
+            } else if let Some(&place) = departures.get(&message.id()).and_then(|sent| sent.last())
                 && arrows[place].fate == Fate::Unknown
             {
-                arrows[place].fate = fate;
+                (arrows[place].fate, arrows[place].to) = (fate, in_fold);
             }
             continue;
         }
@@ -71,13 +73,13 @@ pub fn arrows<'a>(view: &View<'_>, columns: &Columns<'a>) -> Vec<Arrow<'a>> {
         if point.node == message.from {
             sent.extend((fate == Fate::Unknown).then_some(arrows.len()));
             arrows.push(Arrow {
-                from: Some(placed.column),
+                from: Some(position),
                 ..new
             });
             continue;
         }
         let ended = |arrow: &Arrow<'a>| Arrow {
-            to: Some(placed.column),
+            to: Some(position),
             end_ms: Some(point.at_ms),
             fate,
             ..*arrow
@@ -90,7 +92,11 @@ pub fn arrows<'a>(view: &View<'_>, columns: &Columns<'a>) -> Vec<Arrow<'a>> {
             (None, Some(&place)) if message.sent != Stamp::default() || view.history.is_fine => {
                 arrows.push(ended(&arrows[place]))
             }
-            (None, _) => arrows.push(ended(&new)),
+            (None, _) => {
+                let from = folded.get(&message.id()).copied();
+                let from = from.or(has_left_before(columns, message).then_some(f64::NEG_INFINITY));
+                arrows.push(ended(&Arrow { from, ..new }))
+            }
         }
     }
     for arrow in arrows
@@ -100,6 +106,13 @@ pub fn arrows<'a>(view: &View<'_>, columns: &Columns<'a>) -> Vec<Arrow<'a>> {
         arrow.fate = fate_without_end(view, arrow);
     }
     arrows
+}
+
+/// Whether a message was sent before the first of the columns.
+fn has_left_before(columns: &Columns<'_>, message: &Message) -> bool {
+    let is_known = message.from != CLIENT && message.sent != Stamp::default();
+    let first = columns.points.first();
+    is_known && first.is_some_and(|first| message.sent.ms() < first.point.at_ms)
 }
 
 fn fate_without_end(view: &View<'_>, arrow: &Arrow<'_>) -> Fate {

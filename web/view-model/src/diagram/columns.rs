@@ -12,6 +12,8 @@ const AFTER: usize = 128;
 const BEFORE: usize = 16;
 /// With a focus, at most this many times as many columns are squeezed in.
 const SQUEEZE: f64 = 2.0;
+/// How far after its column a fold is drawn, in columns.
+pub const FOLD: f64 = 0.4;
 
 pub struct Columns<'a> {
     /// All points from a little before the view to a little after it, with their columns. Those
@@ -29,6 +31,15 @@ pub struct Placed<'a> {
     pub point: &'a Point,
     pub column: usize,
     pub is_drawn: bool,
+    /// Whether a fold stands for it.
+    pub is_in_fold: bool,
+}
+
+impl Placed<'_> {
+    /// Where it is, in columns.
+    pub fn position(&self) -> f64 {
+        self.column as f64 + if self.is_in_fold { FOLD } else { 0.0 }
+    }
 }
 
 impl<'a> Columns<'a> {
@@ -67,7 +78,8 @@ impl<'a> Columns<'a> {
                 column += 1;
                 used.clear();
             }
-            follows_fold |= !is_drawn && !filter.has_only_focus() && is_folded(point);
+            let is_in_fold = !is_drawn && !filter.has_only_focus() && is_folded(point);
+            follows_fold |= is_in_fold;
             if is_drawn {
                 if std::mem::take(&mut follows_fold) || !fits(point, &used, filter.has_only_focus())
                 {
@@ -84,6 +96,7 @@ impl<'a> Columns<'a> {
                 point,
                 column,
                 is_drawn,
+                is_in_fold,
             });
         }
         if filter.has_only_focus() {

@@ -5,10 +5,9 @@
 use std::collections::BTreeSet;
 
 use super::arrows::{Arrow, Fate, arrows};
-use super::columns::{Columns, Placed};
+use super::columns::{Columns, FOLD, Placed};
 use super::labels::{Labels, Line, is_clear};
 use super::{Drawing, LISTED_MAX, NAMES, View, words};
-use crate::history::folding::is_folded;
 use crate::logs::segments::LOOKS;
 use crate::text::figures::{duration, short_id};
 use crate::text::markup::escaped;
@@ -220,7 +219,7 @@ impl<'a> Painter<'a> {
                 };
                 if (look(next_state), next_gap) != (look(state), is_gap) {
                     let x = next
-                        .map_or(end, |it| self.x(it.column as f64))
+                        .map_or(end, |it| self.x(it.position()))
                         .clamp(NAMES, right);
                     if let (Some((class, height, term)), true) =
                         (look(state), x - since >= 0.5 || next.is_none())
@@ -254,17 +253,13 @@ impl<'a> Painter<'a> {
             ..
         } = self.columns;
         let folded = points.iter().filter(|it| {
-            !it.is_drawn
-                && !self.view.filter.has_only_focus()
-                && is_folded(it.point)
-                && !self.is_hidden(it.point)
-                && (first..=last).contains(&&it.column)
+            it.is_in_fold && !self.is_hidden(it.point) && (first..=last).contains(&&it.column)
         });
         let columns: BTreeSet<usize> = folded.map(|it| it.column).collect();
         for column in &columns {
             self.svg += &format!(
                 "<path class=\"note\" d=\"M{:.1} 0V{:.0}m3 0V0\"/>",
-                self.x(*column as f64 + 0.4),
+                self.x(*column as f64 + FOLD),
                 self.view.size.1
             );
         }
@@ -313,16 +308,16 @@ impl<'a> Painter<'a> {
         } else {
             OPEN_END
         };
-        let from = arrow.from.map_or(column - OPEN_END, |from| from as f64);
-        let to = arrow.to.map_or(column + length, |to| to as f64);
+        let from = arrow.from.unwrap_or(column - OPEN_END);
+        let to = arrow.to.unwrap_or(column + length);
         if to < self.columns.first as f64
-            || from > self.columns.last as f64
+            || from > self.columns.last as f64 + FOLD
             || self.is_hidden(first)
         {
             return;
         }
         // An arrow that leaves later must not begin before the cursor.
-        let from = if self.is_future(first) {
+        let from = if self.is_future(first) && arrow.from.is_none() {
             from.max(column - 0.5)
         } else {
             from

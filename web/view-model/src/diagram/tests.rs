@@ -342,3 +342,44 @@ fn both_copies_of_a_message_leave_where_it_was_sent() {
     let arrows = view(&script).draw().arrows;
     assert_eq!(arrows[0].0[0], arrows[1].0[0]);
 }
+
+/// The number after the first occurrence of `before`.
+fn number_after(svg: &str, before: &str) -> f64 {
+    let (_, rest) = svg.split_once(before).expect(before);
+    rest.split([' ', '"']).next().unwrap().parse().unwrap()
+}
+
+#[test]
+fn what_a_fold_hides_happens_at_the_fold() {
+    let mut script = Script::new();
+    let asks = |term| Message {
+        term,
+        ..raft_message(3, 1, MessageKind::Vote, "vote for me?")
+    };
+    for term in 3..9 {
+        script.add(3, What::Became, |it| it.term = term);
+        script.send(&asks(term));
+    }
+    // The first of these left before the fold, and the second in it.
+    script.receive(&asks(3));
+    script.receive(&asks(4));
+    let drawing = view(&script).draw();
+    let fold = number_after(&drawing.svg, "\"note\" d=\"M");
+    let ([(start, _), _], _) = *drawing.arrows.last().unwrap();
+    let band = number_after(&drawing.svg, "data-term=\"6\" x=\"");
+    assert_eq!([start, band].map(f64::round), [fold.round(); 2]);
+}
+
+#[test]
+fn a_message_that_left_long_ago_comes_from_the_edge() {
+    let mut script = Script::new();
+    let late = Message {
+        sent: model::turn::Stamp::from_ms(script.now_ms + 1.0),
+        ..raft_message(3, 2, MessageKind::Vote, "vote for me?")
+    };
+    script.send(&late);
+    (5..60).for_each(|index| script.write(index));
+    script.receive(&late);
+    let ([(start, _), _], _) = *view(&script).draw().arrows.last().unwrap();
+    assert_eq!(start, NAMES);
+}
