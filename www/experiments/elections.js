@@ -351,7 +351,7 @@ export const pausedLeader = {
       predict: "Will the other nodes wait for it?",
       ask: "Click the leader, then press Pause.",
       at: ({ old: { id } }) => `pause-${id}`,
-      why: "A leader that sleeps sends no heartbeats. The others can't tell that from a crash, so they elect a new leader.",
+      why: "A leader that sleeps sends no heartbeats. The others can't know whether it will wake up. After their election timeout, they elect a new leader.",
       terms: ["heartbeat"],
       before: async (lab) => {
         await lab.settled();

@@ -20,7 +20,7 @@ const linksWork = (cut) => async (lab, status) => {
   const ids = members(status).filter((node) => !cut?.(lab, node, status)).map(({ id }) => id);
   const faulty = (await tabraft.links()).filter(({ from, to }) => ids.includes(from) && ids.includes(to));
   if (!faulty.length) return;
-  const words = `This step needs a working link between nodes ${faulty[0].from} and ${faulty[0].to}.`;
+  const words = `The experiment waits for a working link between nodes ${faulty[0].from} and ${faulty[0].to}.`;
   if (ids.length === members(status).length) return { words: `${words} Press Heal.`, at: "heal", repair: () => tabraft.heal() };
   return { words, repair: () => Promise.all(faulty.map(({ from, to }) => tabraft.link(from, to))) };
 };
@@ -43,7 +43,7 @@ const nodesRun = (down) => (lab, status) => {
   if (node === lost) {
     return { words: `Click node ${id}, then press More and Replace.`, at: `more-${id} replace-${id}`, repair: () => tabraft.replace(id) };
   }
-  const words = `This step needs node ${id}. Click it, then press`;
+  const words = `The experiment waits for node ${id}. Click it, then press`;
   return state === "paused"
     ? { words: `${words} Resume.`, at: `resume-${id}`, repair: () => tabraft.resume(id) }
     : { words: `${words} Start.`, at: `start-${id}`, repair: () => tabraft.start(id) };
@@ -146,7 +146,7 @@ const disksWork = async (_, status) => {
   for (const { id } of members(status)) {
     const event = await diskEvent(id);
     if (event?.kind === "disk" && !event.text.includes("works")) {
-      return { words: `This step needs a working disk on node ${id}.`, at: `more-${id} mend-disk-${id}`, repair: () => tabraft.disk(id, {}) };
+      return { words: `The experiment waits for a working disk on node ${id}.`, at: `more-${id} mend-disk-${id}`, repair: () => tabraft.disk(id, {}) };
     }
   }
 };

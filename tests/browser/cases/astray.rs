@@ -57,7 +57,7 @@ async fn crashed_and_healed(tab: &Tab) -> Result<()> {
     let old = tab.status().await?.leader;
     tab.says("guide-now", "is not cut off").await?;
     tab.press(&format!("crash-{old}")).await?;
-    tab.says("guide-now", &format!("This step needs node {old}"))
+    tab.says("guide-now", &format!("The experiment waits for node {old}"))
         .await?;
     help_with(tab, 1..2).await?;
     tab.press("heal").await?;

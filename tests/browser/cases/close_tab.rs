@@ -60,7 +60,7 @@ pub async fn close_the_leaders_tab(case: &Case) -> Result<()> {
     tab.says("guide-now", "leads, and runs in").await?;
     tab.says("own-tab", "If you close it").await?;
     let status = tab.status().await?;
-    let (old, name) = (status.leader, status.node(status.leader)?.tab.clone());
+    let old = status.leader;
     ensure!(!tab.hosts(old).await?, "the new tab has the leader");
 
     tab.allow_replays().await?;
@@ -77,8 +77,7 @@ pub async fn close_the_leaders_tab(case: &Case) -> Result<()> {
         &format!("Node {new} took over, and “greeting” was still “hello”."),
     )
     .await?;
-    tab.says(&format!("frame-{old}"), &format!("Was in tab {name}"))
-        .await?;
+    tab.says(&format!("frame-{old}"), "Page ended").await?;
     tab.says("sentence", &format!("Node {old}'s tab was closed"))
         .await?;
     tab.says("diagram", "page ended").await?;

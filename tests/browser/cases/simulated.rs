@@ -340,7 +340,7 @@ pub async fn single_events(case: &Case) -> Result<()> {
     }
     tab.press(&format!("map-open-{one}")).await?;
     tab.press(&format!("expire-{one}")).await?;
-    let expired = format!("Now: Node {one}: its election timer expires");
+    let expired = format!("At once: Node {one}: its election timer expires");
     tab.says("stepped", &expired).await?;
     let mut lost = 0;
     eventually("the other node to lead", SOON, async || {

@@ -135,7 +135,7 @@ impl Stage {
                         self.world.expire_timer(id);
                         self.finish_writes(id);
                     }
-                    let mut what = format!("Now: Node {id}: its election timer expires");
+                    let mut what = format!("At once: Node {id}: its election timer expires");
                     if self.follows(id) {
                         what += ", but it may not begin an election yet";
                     }

@@ -61,10 +61,10 @@ pub fn is_told(it: &Happening, world: &World) -> bool {
     )
 }
 
-/// Says what somebody does with a coming event, like the buttons for it.
+/// Says what somebody does with a coming event.
 pub fn change(it: &Happening, how: Meddling, rules: Rules) -> What {
     let how = match how {
-        Meddling::Now => "Now",
+        Meddling::Now => "At once",
         Meddling::Delay(_) => "Later",
         Meddling::Duplicate => "Twice",
         Meddling::Drop => "Lost",

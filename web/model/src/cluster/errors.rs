@@ -162,7 +162,7 @@ fn request_error(error: Error) -> ApiError {
         ),
         Error::Timeout(RequestKind::LinearizableRead) => (
             Code::Timeout,
-            "No answer in time. A linearizable read needs a leader that reaches a majority.",
+            "No answer in time. A linearizable read must reach a leader, and that leader a majority.",
         ),
         Error::SendWindowFull => (
             Code::Busy,

@@ -7,6 +7,7 @@ use super::Controls;
 use super::selected::{Selected, Selection};
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::signal::set_if_changed;
+use model::settings::Settings;
 use model::simulated::{SLOW, ToSimulation};
 use model::{Change, FaultyLink, LinkFault};
 use view_model::map::ring::pairs;
@@ -84,7 +85,7 @@ pub fn RulesButton(
 pub fn RulesForm(controls: Controls) -> impl IntoView {
     let action = ActionStatus::keeping();
     let rules = Memo::new(move |_| controls.settings.read().rules());
-    let set = move |all: Rules, hook: &'static str, name: &'static str, about: &'static str| {
+    let set = move |all: Rules, hook: &'static str, name: &'static str, about: Signal<String>| {
         view! {
             <label class="check">
                 <input type="radio" name="rules" data-testid=hook prop:checked=move || rules.get().is_paper == all.is_paper
@@ -147,10 +148,8 @@ pub fn RulesForm(controls: Controls) -> impl IntoView {
         format!("{least} to {} ms", 2.0 * least)
     };
     view! {
-        {set(Rules::PAPER, "rules-paper", "The paper.", "Elections begin with a timeout, unless you transfer the lead. Time is slow. A write is sent once.")}
-        {set(Rules::PRODUCTION, "rules-production", "Production.",
-            "To recover sooner, nodes may skip the timeout at the start. When a leader ends, they skip timeout and pre-vote, and read its disk. \
-             Writes are retried. It also adds these two:")}
+        {set(Rules::PAPER, "rules-paper", "The paper.", "Elections begin with a timeout, unless you transfer the lead. Time is slow. A write is sent once.".into())}
+        {set(Rules::PRODUCTION, "rules-production", "Production.", Signal::derive(move || production(&controls.settings.read())))}
         {switch(|rules| &mut rules.pre_vote, "pre-vote", "Pre-vote.",
             "After a timeout, a node first asks whether it could win, so one that was cut off doesn't depose the leader.")}
         {switch(|rules| &mut rules.check_quorum, "check-quorum", "Check quorum.",
@@ -163,6 +162,19 @@ pub fn RulesForm(controls: Controls) -> impl IntoView {
         <a href="?engine=sim&rules=paper&logs=1-1-1-1-1" data-testid="first-election">"Simulate a new cluster from before its first election"</a>
         <ActionMessage action hook="rules-told" />
     }
+}
+
+/// What production rules mean with these settings. A simulation and a room have fewer shortcuts than tabs.
+fn production(settings: &Settings) -> String {
+    let failover = match (settings.succession, settings.salvage) {
+        (true, true) => " When a leader ends, they skip timeout and pre-vote, and read its disk.",
+        (true, false) => " When a leader ends, they skip timeout and pre-vote.",
+        (false, true) => " When a leader ends, they read its disk.",
+        (false, false) => "",
+    };
+    format!(
+        "To recover sooner, nodes may skip the timeout at the start.{failover} Writes are retried. It also adds these two:"
+    )
 }
 
 /// `state` has the value in force, if there is only one, and what changes it.

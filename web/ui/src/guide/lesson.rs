@@ -45,9 +45,11 @@ pub fn Lesson(
     let phase = trial.phase;
     let count = it.steps.len();
     let at = move || trial.progress.with(Progress::step);
+    // A run that comes from another tab doesn't begin with the first step.
+    let has_step = Memo::new(move |_| trial.progress.with(|it| *it != Progress::default()));
     let place = move || match phase.get() {
-        Phase::Idle => format!("{count} steps"),
         Phase::Over => "Finished".to_owned(),
+        it if it == Phase::Idle || !has_step.get() => format!("{count} steps"),
         _ => format!("Step {} of {count}", trial.shown() + 1),
     };
     let is_unrecorded = RwSignal::new(false);
@@ -122,6 +124,7 @@ pub fn Lesson(
                 {move || match phase.get() {
                     Phase::Idle => view! { <p>{about.clone()}</p> <ObstacleMessage trial /> }.into_any(),
                     Phase::Over => view! { <Findings trial /> }.into_any(),
+                    _ if !has_step.get() => ().into_any(),
                     _ => view! { <Now guide is_stopped trial is_held virtual_time /> }.into_any(),
                 }}
                 <p class="obstacle" data-testid="unrecorded" hidden=move || !is_unrecorded.get()>

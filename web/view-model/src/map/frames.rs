@@ -19,11 +19,11 @@ impl Home {
         self.end_ms.is_some()
     }
 
-    /// The words on a frame. No page can tell whether another tab was closed, reloaded or left. And a new tab, or the same one
-    /// after a reload, may have its name.
+    /// The words on a frame. No page can tell whether another tab was closed, reloaded or left. Such a tab isn't named,
+    /// because a new one may have its name by now.
     pub fn title(&self) -> String {
         match self.end_ms {
-            Some(_) => format!("Was in tab {}", self.tab),
+            Some(_) => "Page ended".to_owned(),
             None => self.name(),
         }
     }
@@ -122,5 +122,5 @@ fn two_closed_tabs_with_one_name_have_two_frames() {
     };
     let all = frames(&Ring::new(&[1, 2, 3], (900.0, 260.0)), home);
     let titles = Vec::from_iter(all.iter().map(|frame| frame.home.title()));
-    assert_eq!(titles, ["Tab B", "Was in tab B", "Was in tab B"]);
+    assert_eq!(titles, ["Tab B", "Page ended", "Page ended"]);
 }
