@@ -235,12 +235,13 @@ declare namespace Tabraft {
     portable?: boolean; scripted?: boolean; steps: Step[]; outcome(lab: Lab): Awaitable<Finding[]>; after?(lab: Lab): unknown;
   };
   type Step = {
-    ask?: string; act?(lab: Lab, how: How): unknown; page?: string; look?(lab: Lab): Awaitable<string>; before?(lab: Lab): unknown;
+    ask?: string; act?(lab: Lab, how: How): unknown; page?: string; look?(lab: Lab, notify: Notify): Awaitable<string>; before?(lab: Lab): unknown;
     seen?(lab: Lab, status: Status): Awaitable<string | Nothing>; wait?(lab: Lab, status: Status): string | Nothing;
     broken?(lab: Lab, status: Status): Awaitable<string | Nothing>; title?: string; predict?: string; terms?: string[];
     why?: string | ((lab: Lab) => string); at?: string | ((lab: Lab, status: Status) => string);
-    button?: string; goesOn?: boolean; needs?: Need[];
+    button?: string; goesOn?: boolean; needs?: Need[]; notice?(lab: Lab): Awaitable<string>;
   };
+  type Notify = (warning: string) => void;
   type Need = (lab: Lab, status: Status) => Awaitable<Lack | Nothing>;
   type Lack = { words: string; at?: string; repair?(): unknown; passes?: boolean; back?: number | true };
   /** Whether no person takes part in a run, and whether it goes on in another tab if this one ends. */

@@ -57,7 +57,7 @@ const taker = ({ act, page }) => (act ? "person" : page ? "page" : "nobody");
 /** The fields of an experiment and of its steps. A misspelt one of the first list would change what happens. */
 const FIELDS = {
   experiment: [["id", "title", "about", "nodes", "orMore", "query", "destroys", "real", "speed", "steps", "outcome", "after", "settings"], ["salvages", "portable", "scripted"]],
-  step: [["ask", "act", "seen", "page", "look", "broken"], ["wait", "before", "title", "predict", "why", "terms", "at", "button", "goesOn", "needs"]],
+  step: [["ask", "act", "seen", "page", "look", "broken"], ["wait", "before", "title", "predict", "why", "terms", "at", "button", "goesOn", "needs", "notice"]],
 };
 
 /** How many letters must be added, removed or changed to turn one word into the other. */

@@ -24,7 +24,9 @@
 //                                       earlier step is gone, which ends the experiment. `how.byItself` says that no
 //                                       person takes part, and `how.canMove` that the run outlives its tab
 //                  { page, look(lab) }  the page acts, because a person couldn't: `page` says what it does
-//                                       and why; `look` does it and returns a sentence
+//                                       and why; `look` does it and returns a sentence. The guide shows a warning if
+//                                       `notice(lab)` (optional) returns one while the step waits, or if `look` calls
+//                                       its second argument with one
 //                  { look(lab) }        the page only looks, and returns a sentence
 //                  `before(lab)` of any step runs first, and must change nothing
 //                  `needs` of any step is a list of functions of `lab` and `status`; needs.js has the usual ones. They are

@@ -6,6 +6,7 @@ import { Astray, EVERY_MS, isSetback, nodeOf, sleep, termAt } from "./lab.js";
 /** How long people see each round of messages. */
 const ROUND_MS = 350;
 const TRIES_MAX = 5;
+const MOVED = "You have moved the cluster on. This step is about its state before that, so the page first goes back.";
 
 /** Changes with everything that happens. @param {Tabraft.Moment} moment */
 const placeOf = ({ run, events, acts, plays }) => [run, events, acts, plays].join();
@@ -117,13 +118,16 @@ export const scripted = (logs, { steps, ...rest }) => {
     lab.place = placeOf(script.moment);
     return result(lab.after[n]);
   };
-  /** @param {Tabraft.Lab} lab @param {number} n @returns {Promise<string>} */
-  const retry = (lab, n, tries = TRIES_MAX) =>
+  /** @param {Tabraft.Lab} lab */
+  const notice = async (lab) => (placeOf(await tabraft.time()) === lab.place ? "" : MOVED);
+  /** @param {Tabraft.Lab} lab @param {number} n @param {Tabraft.Notify} notify @returns {Promise<string>} */
+  const retry = (lab, n, notify, tries = TRIES_MAX) =>
     take(lab, n).catch(async (error) => {
       if (!isSetback(error) || tries === 1) throw error;
+      notify("The step was interrupted. The page begins again from the first logs.");
       lab.place = undefined;
       await sleep(ROUND_MS);
-      return retry(lab, n, error instanceof Astray ? tries : tries - 1);
+      return retry(lab, n, notify, error instanceof Astray ? tries : tries - 1);
     });
   return {
     ...rest,
@@ -131,6 +135,14 @@ export const scripted = (logs, { steps, ...rest }) => {
     nodes: logs.split("-").length,
     query: `&logs=${logs}`,
     speed: 0.1,
-    steps: steps.map(({ title, predict, page, why }, n) => ({ title, predict, page, why, before: n === 0 ? showLogs : undefined, look: (lab) => retry(lab, n) })),
+    steps: steps.map(({ title, predict, page, why }, n) => ({
+      title,
+      predict,
+      page,
+      why,
+      notice,
+      before: n === 0 ? showLogs : undefined,
+      look: (lab, notify) => retry(lab, n, notify),
+    })),
   };
 };

@@ -107,15 +107,21 @@ export class Attempt {
   }
 
   async #byPage() {
-    const { lab, how, guidance } = this.#run;
-    const { page, at } = this.#step;
+    const { lab, how, guidance, progress } = this.#run;
+    const { page, at, notice } = this.#step;
     for (; ; await sleep(EVERY_MS)) {
+      if (notice) progress.notice = await valueOf(notice, lab);
       this.#say("", valueOf(at, lab, await this.#meetNeeds()));
       guidance.wantsHelp = false;
       if (!how.paced || !page || guidance.wantsNext) break;
     }
-    if (how.paced && page) this.#say("The page is doing it.");
-    return this.#confirmed(await this.#step.look?.(lab));
+    /** @type {Tabraft.Notify} */
+    const notify = (words) => {
+      progress.notice = words;
+      this.#say("The page is doing it.");
+    };
+    if (how.paced && page) notify(progress.notice);
+    return this.#confirmed(await this.#step.look?.(lab, notify));
   }
 
   /** What was seen counts only if the needs are still met. @template T @param {T} seen */

@@ -296,3 +296,20 @@ pub async fn step_is_not_offered_early(case: &Case) -> Result<()> {
     ensure!(!told.contains(&String::new()), "{told:?}");
     Ok(())
 }
+
+/// A script's question is about the state that its last step left. The guide says when that is gone.
+pub async fn script_is_overtaken(case: &Case) -> Result<()> {
+    let tab = case.open("main", "&engine=sim&nodes=5").await?;
+    begin(&tab, "figure-8").await?;
+    tab.says_exactly("next-it", "Show me").await?;
+    tab.press("next-it").await?;
+    done(&tab, 0).await?;
+    tab.says_exactly("next-it", "Show me").await?;
+    let before = tab.says("guide-now", "S5 lacks that entry").await?;
+    ensure!(!before.contains("You have moved"), "{before}");
+    tab.run("await tabraft.crash(args)", json!(5)).await?;
+    tab.says("guide-now", "You have moved the cluster on")
+        .await?;
+    tab.press("next-it").await?;
+    tab.says("guide-now", "Yes. In term 3").await.map(drop)
+}
