@@ -245,7 +245,7 @@ export const staleLeader = {
       ask: "Click the leader, then press Cut off. The page then writes a key to it.",
       at: ({ old: { id } }) => `map-node-${id} cut-off-${id}`,
       why: ({ old, isLeft }) =>
-        (isLeft ? `Node ${old.id} stored the write, but couldn't commit it. If the page has retried it, the log has it twice. ` : "") +
+        (isLeft ? `Node ${old.id} stored the write, but couldn't commit it. A retry may have added it again. ` : "") +
         "A leader that hears from no majority steps down.",
       terms: ["majority", "precandidate"],
       before: async (lab) => {

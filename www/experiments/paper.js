@@ -13,7 +13,10 @@ const holdersOf = (status, terms) => status.nodes.map(({ id }) => id).filter((id
 /** @param {unknown} isTrue */
 const answer = (isTrue) => (isTrue ? "Yes." : "No.");
 /** @param {Tabraft.Status} status @param {number} id */
-const votes = (status, id) => `In term ${nodeOf(status, id).term}, node ${id} had the votes of ${list(votersOf(status, id))}.`;
+const votes = (status, id) => {
+  const voters = votersOf(status, id);
+  return `In term ${nodeOf(status, id).term}, node ${id} had ${voters.join() === `${id}` ? "only its own vote" : `the votes of ${list(voters)}`}.`;
+};
 /** @param {number} id @returns {(status: Tabraft.Status) => string} */
 const election = (id) => (status) => `${answer(leads(status, id))} ${votes(status, id)}`;
 /** A node times out, and some others answer. @param {import("./script.js").Script} script @param {number[]} ids The candidate first. */
@@ -49,7 +52,7 @@ export const figure7 = scripted("1114455666-111445566-1114-11144556666-111445566
       predict: "Will (d) keep its entries of term 7?",
       page: "The page delivers all AppendEntries, and their replies.",
       move: (script) => script.exchange([1, 2, 3, 4, 5, 6, 7]),
-      result: (status) => `${answer(logOf(status, 5).includes("7"))} ${holdersOf(status, logOf(status, 1)).length} nodes had the leader's log.`,
+      result: (status) => `${answer(logOf(status, 5).includes("7"))} The leader's log was on ${holdersOf(status, logOf(status, 1)).length} nodes.`,
       why: "After a failure, the leader lowers nextIndex until prevLogIndex and prevLogTerm match. The follower then replaces what conflicts.",
     },
   ],

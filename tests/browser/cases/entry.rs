@@ -163,7 +163,7 @@ async fn forgotten(tab: &Tab, index: u64) -> Result<()> {
     tab.press(&format!("crash-{victim}")).await?;
     tab.sees_state(victim, "stopped").await?;
     click(tab, index).await?;
-    let words = format!("Node {victim} did not answer");
+    let words = format!("could not read it from node {victim}");
     tab.says("entry-told", &words).await?;
     tab.says(
         "diagram-list",

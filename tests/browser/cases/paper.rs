@@ -209,7 +209,7 @@ pub async fn retry_is_told(case: &Case) -> Result<()> {
     tab.put("next", "1").await?;
     tab.call("start", json!([old])).await?;
     tab.says(&format!("log-{old}"), "next = 1").await?;
-    tab.says("differences", "retried a write").await.map(drop)
+    tab.says("differences", "retried a request").await.map(drop)
 }
 
 /// Makes the pictures of docs/teaching.md.

@@ -14,6 +14,7 @@ pub fn sentence(standing: &Standing) -> String {
     };
     match standing.operations {
         0 if left_out.is_empty() => "No operations of this tab to check yet.".to_owned(),
+        0 => format!("Nothing checked.{left_out}"),
         1 => format!("Linearizable: 1 operation checked.{left_out}"),
         n => format!("Linearizable: {} operations checked.{left_out}", grouped(n)),
     }
@@ -41,6 +42,8 @@ mod tests {
         let both = "Linearizable: 12,408 operations checked. 3 left out: other tabs write their \
                     keys too.";
         assert_eq!(sentence(&standing), both);
+        standing.operations = 0;
+        assert!(sentence(&standing).starts_with("Nothing checked. 3 left out"));
         standing.broken = Some(Broken {
             key: Some("x".to_owned()),
             reason: "no order explains it".to_owned(),

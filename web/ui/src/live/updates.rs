@@ -93,12 +93,13 @@ pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl F
 impl Updates {
     fn set_moment(&self) {
         let moment = self.cluster.time.moment();
-        // Coming events redraw the diagram at once. The map and the logs must keep up with it.
+        // Coming events redraw the diagram at once. The other views must keep up with it.
         if moment
             .as_ref()
             .is_some_and(|it| it.plays && !it.coming.is_empty())
         {
             self.live.update_present();
+            self.live.recorded.notify();
         }
         self.live.virtual_time.0.set(moment);
     }

@@ -20,7 +20,6 @@ pub fn word(shown: Shown, id: u64, look: Look) -> &'static str {
 pub fn short_word(shown: Shown, id: u64, look: Look) -> &'static str {
     match look {
         Look::Precandidate => "pre-vote",
-        Look::Learner => look.class(),
         _ => word(shown, id, look),
     }
 }

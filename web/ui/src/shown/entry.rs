@@ -7,7 +7,7 @@ use super::Shown;
 use crate::live::Client;
 use crate::parts::action::ActionStatus;
 use model::{EntryAt, NodeStatus};
-use view_model::text::node_names::subject;
+use view_model::text::node_names::nodes;
 
 /// The chosen entry.
 #[derive(Clone, Copy)]
@@ -98,7 +98,7 @@ impl EntrySelection {
             });
             Ok(match silent.as_slice() {
                 [] => String::new(),
-                _ => format!("{} did not answer.", subject(&silent)),
+                _ => format!("The page could not read it from {}.", nodes(&silent)),
             })
         });
     }

@@ -11,7 +11,7 @@ use super::{Drawing, LISTED_MAX, NAMES, View, words};
 use crate::logs::segments::LOOKS;
 use crate::text::figures::{duration, short_id};
 use crate::text::markup::escaped;
-use model::message::{CLIENT, Message};
+use model::message::{CLIENT, Message, MessageKind};
 use model::point::{NodeState, Point, What};
 use model::{Role, State};
 
@@ -339,6 +339,8 @@ impl<'a> Painter<'a> {
         let mut message = arrow.message.clone();
         if arrow.is_retry {
             message.label.insert_str(0, "again: ");
+        } else if self.is_stale_vote(&arrow) {
+            message.label = format!("term {}: {}", message.term, message.label);
         }
         self.line(
             &message,
@@ -351,6 +353,16 @@ impl<'a> Painter<'a> {
                 .last()
                 .map(|line| ([line.from, line.to], first.at_ms)),
         );
+    }
+
+    /// Whether a vote arrives in a later term than its own. It would seem to count there.
+    fn is_stale_vote(&self, arrow: &Arrow<'_>) -> bool {
+        let (message, lanes) = (arrow.message, &self.view.history.points.lanes);
+        let receiver = arrow
+            .end_ms
+            .and_then(|at_ms| lanes.at(message.to, at_ms)?.state);
+        (message.kind, message.agrees) == (MessageKind::Vote, Some(true))
+            && receiver.is_some_and(|(_, state)| (1..state.term).contains(&message.term))
     }
 
     /// Returns the middle of the line.

@@ -383,3 +383,19 @@ fn a_message_that_left_long_ago_comes_from_the_edge() {
     let ([(start, _), _], _) = *view(&script).draw().arrows.last().unwrap();
     assert_eq!(start, NAMES);
 }
+
+#[test]
+fn a_vote_that_arrives_in_a_later_term_names_its_own() {
+    for (term, label) in [(3, "term 3: yes"), (4, "yes")] {
+        let mut script = Script::new();
+        script.add(2, What::Became, |it| it.term = 4);
+        let vote = Message {
+            term,
+            ..message(1, 2, MessageKind::Vote, Some(true), "yes")
+        };
+        script.send(&vote);
+        script.receive(&vote);
+        let (_, texts) = read(&view(&script));
+        assert_eq!(count(&texts, label), 1, "{texts:?}");
+    }
+}

@@ -62,7 +62,7 @@ impl Look {
     pub fn word(self) -> &'static str {
         match self {
             // Raft's term, and what it does.
-            Self::Learner => "learner (no vote)",
+            Self::Learner => "learner",
             other => other.class(),
         }
     }

@@ -139,13 +139,13 @@ impl Verb {
                 "Slow disk",
                 "slow-disk",
                 "Delays every write by 200 ms",
-                "Disk slowed by 200 ms. A restart undoes that.",
+                "Disk slowed by 200 ms, until the node restarts.",
             ),
             Self::FullDisk => (
                 "Full disk",
                 "full-disk",
                 "Every write fails as if the disk were full",
-                "Disk filled. A restart undoes that.",
+                "Disk filled, until the node restarts.",
             ),
             Self::FailNextWrite => (
                 "Fail next write",
