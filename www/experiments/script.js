@@ -85,7 +85,7 @@ export class Script {
  * @typedef {object} Move
  * @property {(script: Script) => Promise<unknown>} move
  * @property {(status: Tabraft.Status) => string} result
- * @property {number} [after] How many of the first steps lead to it, if not all that come before.
+ * @property {number} [after] The step whose result it begins with, counted from 1, if not the one before. 0 for the first logs.
  */
 
 /**
@@ -104,13 +104,18 @@ export const scripted = (logs, { steps, ...rest }) => {
   const showLogs = async (lab) => {
     lab.place = placeOf(await begin());
   };
+  /** The steps that lead from the first logs to a step. @param {number} n @returns {Move[]} */
+  const wayTo = (n) => {
+    const { after = n } = steps[n];
+    return after === 0 ? [] : [...wayTo(after - 1), steps[after - 1]];
+  };
   /** @param {Tabraft.Lab} lab @param {number} n */
   const take = async (lab, n) => {
     const { move, result, after = n } = steps[n];
     const script = new Script(lab, await tabraft.time());
     if (after < n || placeOf(script.moment) !== lab.place) {
       script.moment = await begin();
-      for (const earlier of steps.slice(0, after)) await earlier.move(script);
+      for (const earlier of wayTo(n)) await earlier.move(script);
     }
     script.isWatched = true;
     await move(script);

@@ -313,3 +313,17 @@ pub async fn script_is_overtaken(case: &Case) -> Result<()> {
     tab.press("next-it").await?;
     tab.says("guide-now", "Yes. In term 3").await.map(drop)
 }
+
+/// A script that has to begin again takes only the steps that lead to the next one. Earlier calls don't go on in the new run.
+pub async fn script_begins_again(case: &Case) -> Result<()> {
+    let tab = case.open("main", "&engine=sim&nodes=7").await?;
+    let run = "let added;
+        const tell = (step, state) => {
+            if (step === 1 && state === 'done') added = tabraft.addNode().catch((error) => error.code);
+        };
+        const findings = await tabraftExperiments.run('figure-7', true, tell);
+        return [findings.map(({ holds }) => holds), await added]";
+    let ended: Value = tab.query(run).await?;
+    ensure!(ended == json!([[true, true, true], "JUMPED"]), "{ended}");
+    Ok(())
+}

@@ -161,6 +161,7 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, astray::another_experiment),
     entry!(CHROMIUM, astray::step_is_not_offered_early),
     entry!(CHROMIUM, astray::script_is_overtaken),
+    entry!(CHROMIUM, astray::script_begins_again),
     entry!(CHROMIUM of BOTH, astray::experiment_cut_short),
     entry!(CHROMIUM, experiments::experiments_of_ones_own),
     entry!(CHROMIUM, losses::torn_browser_log),

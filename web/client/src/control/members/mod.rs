@@ -30,6 +30,8 @@ pub struct Members {
     unfinished: RefCell<Unfinished>,
     /// Why this tab holds the membership lock, if it does.
     purpose: Cell<Option<&'static str>>,
+    /// How often [`Members::cancel`] was called.
+    cancellations: Cell<u64>,
 }
 
 impl Members {
@@ -44,7 +46,13 @@ impl Members {
             nodes,
             unfinished: RefCell::default(),
             purpose: Cell::default(),
+            cancellations: Cell::default(),
         }
+    }
+
+    /// Ends the changes that are under way, because a simulation has begun another run.
+    pub(crate) fn cancel(&self) {
+        self.cancellations.update(|count| count + 1);
     }
 
     /// Returns the node that the change was about. If it fails, the same call continues it.
@@ -58,7 +66,8 @@ impl Members {
         }
         let mut change = Change::new(goal, cluster_ms(), timeout_ms);
         let (mut input, mut lock) = (Input::Ok, None);
-        loop {
+        let cancellations = self.cancellations.get();
+        while self.cancellations.get() == cancellations {
             let output = change.handle(
                 &mut Context {
                     now_ms: cluster_ms(),
@@ -75,6 +84,8 @@ impl Members {
                 .await
                 .unwrap_or_else(Input::Failed);
         }
+        let sentence = "The simulation began another run, so this change of members has ended.";
+        Err(ApiError::new(Code::Jumped, sentence))
     }
 
     async fn perform<'a>(

@@ -96,7 +96,9 @@ impl SimulatedCluster {
             peers.state.borrow_mut().has_simulated_cuts = !moment.cuts.is_empty();
             peers.set_running(moment.running.iter().copied().collect());
         };
-        let ready = time.start(on_moment, |jump| travel::on_jump(peers, self.data, jump))?;
+        let ready = time.start(on_moment, |jump| {
+            travel::on_jump(self.control, self.data, jump)
+        })?;
         let settings = page.settings();
         let own = &settings.simulation;
         let disks = match own.copy.as_str() {

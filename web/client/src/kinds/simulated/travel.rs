@@ -3,7 +3,7 @@
 
 use tabraft::client::Input;
 
-use crate::control::peers::Peers;
+use crate::control::Control;
 use crate::data::Data;
 use browser::clock::{self, ticking_ms, wall_ms};
 use model::cluster::{ClusterRecord, ClusterState};
@@ -11,7 +11,8 @@ use model::simulated::{IDENTITY, Jump, PLACE};
 use model::{Change, NodeStatus, Update, merged};
 use storage::registry::record::keep_unstored;
 
-pub fn on_jump(peers: &Peers, data: &Data, jump: Jump) {
+pub fn on_jump(control: &Control, data: &Data, jump: Jump) {
+    let peers = control.peers;
     let (Some(connection), page, time) = (peers.connection(), peers.page, peers.time) else {
         return;
     };
@@ -20,6 +21,9 @@ pub fn on_jump(peers: &Peers, data: &Data, jump: Jump) {
     let is_same_run = jump.ms > 0.0 && jump.keeps_ms >= jump.ms;
     if !is_same_run || !connection.requests.were_all_made_by(time.unix_ms(jump.ms)) {
         connection.requests.handle(Input::Cancel);
+    }
+    if !is_same_run {
+        control.members.cancel();
     }
     data.checker().inspect(|checker| checker.restart());
     let keeps_ms = time.unix_ms(jump.keeps_ms);
