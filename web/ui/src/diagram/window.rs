@@ -79,8 +79,17 @@ impl Inputs {
 impl Window {
     pub fn new(player: Player, selection: EntrySelection, size: RwSignal<(f64, f64)>) -> Self {
         let shown = player.shown;
+        // A replay of something else would tell of messages that aren't drawn.
+        let entry = Memo::new(move |_| {
+            let replayed = shown
+                .scene()
+                .map(|scene| scene.write.map(|write| write.index));
+            selection
+                .index()
+                .filter(|index| replayed.is_none_or(|it| it == Some(*index)))
+        });
         let focus = Memo::new(move |_| {
-            let (entry, finding) = (selection.index(), selection.finding.get());
+            let (entry, finding) = (entry.get(), selection.finding.get());
             (entry.is_some() || finding.is_some()).then(|| shown.track_points())?;
             player
                 .history(|history| match (entry, finding) {

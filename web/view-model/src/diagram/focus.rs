@@ -73,6 +73,10 @@ impl Focus {
             (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
         let mut request = [None::<&Point>; 2];
         let mut last_indices = BTreeMap::new();
+        // The client's request, and the nodes that have got it.
+        let (mut own_request, mut attempts) = (0, BTreeSet::new());
+        // A later leader commits it together with the first entry of its own term.
+        let mut first_entries = BTreeMap::new();
         for point in points {
             let (node, state) = (point.node, point.state);
             let has_entry = state.is_some_and(|it| index <= it.last);
@@ -86,13 +90,21 @@ impl Focus {
                     // A follower's entries don't come from the requests that it got.
                     let leads = state.is_some_and(|it| it.role == Role::Leader);
                     let own = std::mem::take(&mut request).into_iter().flatten();
-                    own.filter(|it| leads && it.message().is_some_and(|it| it.to == node))
-                        .for_each(|it| focus.add(it));
+                    for (point, it) in own.filter_map(|point| Some((point, point.message()?))) {
+                        if leads && it.to == node {
+                            focus.add(point);
+                            own_request = it.request;
+                            attempts.insert((point.node, it.to));
+                        }
+                    }
                     unstored.insert(node);
                     true
                 }
                 What::Appended { .. } | What::Became => {
                     request = [None; 2];
+                    let won = point.became(Role::Leader);
+                    let inherits = won.filter(|it| it.commit < index && has_entry);
+                    first_entries.extend(inherits.map(|it| (it.term, it.last + 1)));
                     false
                 }
                 What::Stored => {
@@ -102,12 +114,18 @@ impl Focus {
                     *first <= index && state.is_some_and(|it| index <= it.commit)
                 }
                 What::Sent(it) | What::Received(it) | What::Lost(it) => {
+                    let carries = it.has_entry(index)
+                        || first_entries
+                            .get(&it.term)
+                            .is_some_and(|first| it.has_entry(*first));
                     match (it.kind, it.agrees) {
                         (MessageKind::Client, None) if !it.is_get() => {
                             request[usize::from(node != CLIENT)] = Some(point);
-                            false
+                            own_request != 0
+                                && it.request == own_request
+                                && attempts.insert((node, it.to))
                         }
-                        (MessageKind::Append, None) if it.has_entry(index) => {
+                        (MessageKind::Append, None) if carries => {
                             asked.extend((it.to == node).then_some((it.to, it.from)));
                             true
                         }

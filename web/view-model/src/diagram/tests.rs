@@ -399,3 +399,33 @@ fn a_vote_that_arrives_in_a_later_term_names_its_own() {
         assert_eq!(count(&texts, label), 1, "{texts:?}");
     }
 }
+
+#[test]
+fn a_focus_shows_how_a_later_leader_commits_the_entry() {
+    let mut script = Script::new();
+    let put = |to| Message {
+        request: 7,
+        ..message(0, to, MessageKind::Client, None, "put a")
+    };
+    script.receive(&put(1));
+    (1..=3).for_each(|node| script.append(node, 5, 2));
+    script.elect(3);
+    script.append(2, 6, 3);
+    (0..2).for_each(|_| script.receive(&put(2)));
+    for (from, to, agrees, label) in [(2, 3, None, "entry 6"), (3, 2, Some(true), "have 6")] {
+        let it = Message {
+            term: 3,
+            entries: (6, 6),
+            ..message(from, to, MessageKind::Append, agrees, label)
+        };
+        script.send(&it);
+        script.receive(&it);
+    }
+    let focus = Focus::on_entry(&script.history, 5);
+    let mut view = view(&script);
+    (view.filter.focus, view.filter.only_focus) = (Some(&focus), true);
+    let list = view.draw().list;
+    let count = |words| list.iter().filter(|it| it.contains(words)).count();
+    let wanted = ["Node 2 gets “put a”", "Node 2 gets “have 6”"];
+    assert_eq!(wanted.map(count), [1, 1], "{list:?}");
+}
