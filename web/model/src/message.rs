@@ -273,7 +273,8 @@ fn reply_content(replies: &[Reply]) -> Option<Content> {
     let (agrees, entries, label) = match indices.next() {
         Some(first) => (true, (first, indices.next_back().unwrap_or(first)), "done"),
         None => answers.find_map(|answer| match answer {
-            Answer::Value(_) => Some((true, NO_ENTRIES, "value")),
+            Answer::Value(Some(_)) => Some((true, NO_ENTRIES, "value")),
+            Answer::Value(None) => Some((true, NO_ENTRIES, "no value")),
             Answer::Refused(_) => Some((false, NO_ENTRIES, "refused")),
             _ => None,
         })?,

@@ -45,6 +45,20 @@ pub fn More(node: NodeControls) -> impl IntoView {
 fn Group(node: NodeControls, name: &'static str, verbs: &'static [Verb]) -> impl IntoView {
     let NodeControls { id, allowed, .. } = node;
     let action = ActionStatus::keeping();
+    // "Disk filled" no longer holds when the node has started again.
+    let epoch = Memo::new(move |_| {
+        let status = node.controls.live.status.read();
+        status
+            .nodes
+            .iter()
+            .find(|it| it.id == id)
+            .map(|it| it.epoch)
+    });
+    Effect::watch(
+        move || epoch.get(),
+        move |_, _, _| action.forget_success(),
+        false,
+    );
     let asked = Asked::new(None);
     // The remedy is already next to the problem, and two buttons with the same name would be
     // confusing.

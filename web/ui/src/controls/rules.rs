@@ -75,8 +75,8 @@ pub fn RulesButton(
     view! {
         <button class="quiet opens-form rules-open" type="button" data-testid="rules" aria-haspopup="dialog" hidden=viewing
             aria-expanded=move || selected.is(Selection::Rules).to_string() on:click=move |_| selected.toggle(Selection::Rules)>
-            // The past may have had other rules.
-            "Rules"<span style:visibility=move || is_past.get().then_some("hidden")>{name}</span>
+            // The past may have had other rules. A cluster's own are read with its members.
+            "Rules"<span style:visibility=move || (is_past.get() || controls.live.members.read().is_empty()).then_some("hidden")>{name}</span>
         </button>
     }
 }

@@ -427,7 +427,7 @@ fn StepLine(n: usize, step: Step, trial: Trial) -> impl IntoView {
 /// What theory says, and what was seen.
 #[component]
 fn Findings(trial: Trial) -> impl IntoView {
-    let found = trial.findings.get().unwrap_or_default();
+    let found = trial.findings.get_untracked().unwrap_or_default();
     let rows = found.into_iter().map(|it: Finding| {
         let (class, word) = match it.holds {
             true => ("holds", "✓ holds"),

@@ -83,6 +83,7 @@ pub fn Welcome(
                     <p class="hint">
                         "This copy began with the nodes' disks, their leader and the faults of that moment. It lacks open elections, messages, \
                          and slow links and disks. "
+                        {move || shown.is_paper.get().then_some("Its election timeout may be shorter: see Rules. ")}
                         <a data-testid="real-cluster" href=format!("?cluster={name}")>"Back to the real cluster"</a>
                         " restarts this tab's nodes, except for stopped ones, and may heal their links."
                     </p>

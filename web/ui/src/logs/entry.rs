@@ -46,7 +46,7 @@ pub fn Entry(shown: Shown, selection: EntrySelection) -> impl IntoView {
                 </div>
             </div>
             <div class="scroll" role="region" tabindex="0" aria-label="The entry on each node" data-testid="entry-is">{contents}</div>
-            <ActionMessage action=selection.action hook="entry-told" />
+            <Show when=move || !shown.is_past()><ActionMessage action=selection.action hook="entry-told" /></Show>
         </div>
     }
 }
