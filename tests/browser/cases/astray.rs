@@ -327,3 +327,31 @@ pub async fn script_begins_again(case: &Case) -> Result<()> {
     ensure!(ended == json!([[true, true, true], "JUMPED"]), "{ended}");
     Ok(())
 }
+
+/// A simulation's table of keys and its form of logs show no more than the nodes have, and say what they show.
+pub async fn simulated_tools_are_honest(case: &Case) -> Result<()> {
+    let tab = case.open("main", "&engine=sim&nodes=3").await?;
+    tab.healthy(3).await?;
+    tab.reveal("keys-read").await?;
+    tab.until("the('keys-read').disabled && the('keys-read').value === 'stale'")
+        .await?;
+
+    // The leader's last entry never reaches its disk.
+    let crash = "await tabraft.put('a', '1');
+        const { leader, nodes } = await tabraft.status();
+        await tabraft.time({ plays: false });
+        const last = async () => (await tabraft.status()).nodes.find(({ id }) => id === leader).lastIndex;
+        const stored = await last();
+        tabraft.put('b', '2').catch(() => {});
+        while ((await last()) === stored) await tabraft.time({ step: true });
+        await tabraft.crash(leader);
+        return [nodes.findIndex(({ id }) => id === leader), stored]";
+    let (line, stored): (usize, usize) = tab.query(crash).await?;
+    tab.says("sentence", "Writes wait").await?;
+    tab.press("edit-logs").await?;
+    let logs = "return document.querySelector('[data-testid=logs-text]').value.split('\\n')";
+    tab.until("the('logs-text')").await?;
+    let logs: Vec<String> = tab.query(logs).await?;
+    ensure!(logs[line].split(' ').count() == stored, "{logs:?}");
+    Ok(())
+}

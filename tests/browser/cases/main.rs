@@ -162,6 +162,7 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, astray::step_is_not_offered_early),
     entry!(CHROMIUM, astray::script_is_overtaken),
     entry!(CHROMIUM, astray::script_begins_again),
+    entry!(CHROMIUM, astray::simulated_tools_are_honest),
     entry!(CHROMIUM of BOTH, astray::experiment_cut_short),
     entry!(CHROMIUM, experiments::experiments_of_ones_own),
     entry!(CHROMIUM, losses::torn_browser_log),

@@ -8,8 +8,16 @@ use crate::parts::copy_link::{about_link, copy};
 use client::page::address;
 use model::logs::Logs;
 use model::settings::QUESTION_MAX;
-use model::{NodeStatus, State, Status};
+use model::{NodeStatus, Role, State, Status};
 use view_model::paper::outlook::outlook;
+use view_model::text::node_names::nodes;
+
+fn voters(status: &Status) -> impl Iterator<Item = &NodeStatus> {
+    status
+        .nodes
+        .iter()
+        .filter(|node| node.member && node.role != Role::Learner)
+}
 
 /// The logs of a cluster as the form shows them, unless they are too long or compacted.
 fn typed(status: &Status) -> Option<String> {
@@ -18,21 +26,26 @@ fn typed(status: &Status) -> Option<String> {
             Some(format!("{line} {}", node.term_at(index)?))
         })
     };
-    let lines: Option<Vec<String>> = status
-        .nodes
-        .iter()
-        .filter(|node| node.member)
-        .map(line)
-        .collect();
+    let lines: Option<Vec<String>> = voters(status).map(line).collect();
     Some(lines?.join("\n")).filter(|text| text.parse::<Logs>().is_ok())
 }
 
 #[component]
 pub fn LogsForm(controls: Controls) -> impl IntoView {
-    let text = RwSignal::new(
-        typed(&controls.live.status.read_untracked())
-            .unwrap_or_else(|| "1 1 2\n1 1 2\n1 1".to_owned()),
-    );
+    // As in the view of the logs, a node that has ended has only the entries that it had stored.
+    let present = controls.live.present;
+    let own = typed(&present.read_untracked());
+    let ids = Vec::from_iter(voters(&present.read_untracked()).map(|node| node.id));
+    let origin = match own {
+        None => Some("These logs are an example, not the cluster's.".to_owned()),
+        Some(_) if ids.iter().copied().eq(1..=ids.len() as u64) => None,
+        Some(_) => Some(format!(
+            "The lines come from {}. Here they are numbered from 1 to {}.",
+            nodes(&ids),
+            ids.len()
+        )),
+    };
+    let text = RwSignal::new(own.unwrap_or_else(|| "1 1 2\n1 1 2\n1 1".to_owned()));
     let logs = Memo::new(move |_| text.read().parse::<Logs>());
     let begin = move |_| {
         let Ok(logs) = logs.get_untracked() else {
@@ -57,9 +70,9 @@ pub fn LogsForm(controls: Controls) -> impl IntoView {
     };
     // Nodes that are down count only while these are the cluster's own logs.
     let down = move || {
-        controls.live.status.with(|status| {
+        present.with(|status| {
             let is_own = typed(status).is_some_and(|own| own == *text.read());
-            let members = (1..).zip(status.nodes.iter().filter(|node| node.member));
+            let members = (1..).zip(voters(status));
             Vec::from_iter(
                 members
                     .filter(|(_, node)| is_own && node.state != State::Running)
@@ -74,9 +87,10 @@ pub fn LogsForm(controls: Controls) -> impl IntoView {
     });
     view! {
         <label>
-            <span>"A line for each node, with the term of each entry"</span>
+            <span>"A line for each voter, with the term of each entry"</span>
             <textarea class="data" rows="7" data-testid="logs-text" spellcheck="false" bind:value=text></textarea>
         </label>
+        {origin.map(|words| view! { <p class="hint" data-testid="logs-origin">{words}</p> })}
         <p role="status" data-testid="logs-verdict" class:bad=move || logs.read().is_err()>{verdict}</p>
         <details hidden=move || logs.read().is_err() data-testid="logs-outlook">
             <summary>"Who can win, and what may be applied?"</summary>

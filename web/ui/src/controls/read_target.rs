@@ -44,13 +44,14 @@ pub fn word(consistency: Consistency) -> &'static str {
 }
 
 /// `of` names the surrounding form, for ids and test hooks. While `idle` is true, nothing can be
-/// chosen.
+/// chosen. With `is_always_stale`, only the node can.
 #[component]
 pub fn ReplicaChooser(
     controls: Controls,
     choice: Choice,
     of: &'static str,
     #[prop(optional)] idle: Option<Memo<bool>>,
+    #[prop(optional)] is_always_stale: bool,
 ) -> impl IntoView {
     let idle = move || idle.is_some_and(|idle| idle.get());
     // The list can't show a node that has left.
@@ -97,7 +98,7 @@ pub fn ReplicaChooser(
         </label>
         <label>
             <span>"Read"</span>
-            <select data-testid=format!("{of}-read") on:change=fresh disabled=idle
+            <select data-testid=format!("{of}-read") on:change=fresh disabled=move || idle() || is_always_stale
                 prop:value=move || word(choice.consistency.get())
                 title="Linearizable: up to date, confirmed by a majority. Stale: whatever this \
                        node has applied.">

@@ -62,7 +62,7 @@ pub fn Keys(shown: Shown, controls: Controls, source: KeySource) -> impl IntoVie
                     <input class="data" data-testid="prefix" bind:value=prefix spellcheck="false"
                         autocapitalize="off" />
                 </label>
-                <ReplicaChooser controls choice of="keys" idle=looks_back />
+                <ReplicaChooser controls choice of="keys" idle=looks_back is_always_stale=shown.capabilities.time />
             </div>
             {shown.capabilities.details.then(|| view! { <Comparison source /> })}
             <div class="scroll" tabindex="0" role="group" aria-labelledby="keys-title">

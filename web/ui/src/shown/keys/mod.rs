@@ -111,6 +111,10 @@ pub struct KeySource {
 impl KeySource {
     pub fn new(client: Client, shown: Shown) -> Self {
         let (prefix, choice) = (RwSignal::new(String::new()), Choice::new());
+        // Looking at keys must not change a simulated run, as linearizable reads would.
+        if shown.capabilities.time {
+            choice.consistency.set(Consistency::Stale);
+        }
         let seen = RwSignal::new(true);
         let source = Self {
             client,
@@ -247,14 +251,14 @@ impl KeySource {
             return true;
         }
         let cluster = self.client.cluster();
-        // Looking at keys must not change a simulated run, as linearizable reads would.
-        let (node, consistency) = match self.shown.capabilities.time {
-            true => (Some(ask.replica), Consistency::Stale),
-            false => (ask.node, ask.consistency),
-        };
         let options = CallOptions {
-            node,
-            consistency,
+            node: self
+                .shown
+                .capabilities
+                .time
+                .then_some(ask.replica)
+                .or(ask.node),
+            consistency: ask.consistency,
             ..CallOptions::default()
         };
         let found = cluster

@@ -6,8 +6,8 @@ use leptos::prelude::*;
 
 use super::KeySource;
 use crate::parts::time::time_of_day;
-use model::ApiError;
 use model::point::{Point, What};
+use model::{ApiError, Consistency};
 use view_model::history::readings::{Pair, ROWS_MAX, Then};
 use view_model::keys::compare::{Marked, Stands};
 use view_model::keys::recent::{Listing, by_changes, by_log, is_order_known};
@@ -45,11 +45,23 @@ impl KeySource {
         })
     }
 
+    /// Whether the last answer is from another node than the chosen one, or less fresh than it should be.
+    fn is_of_other_choice(self) -> bool {
+        let may_be_stale = self.choice.consistency.get() == Consistency::Stale;
+        let source = &self.latest.read().source;
+        source
+            .as_ref()
+            .is_some_and(|it| it.node != self.choice.node.get() || it.stale && !may_be_stale)
+    }
+
     /// The keys that begin with the prefix, by name.
     pub fn rows(self) -> Vec<Marked> {
         if let Some(mut rows) = self.past_rows() {
             rows.retain(|row| row.key.starts_with(&*self.prefix.read()));
             return rows.into_iter().map(Marked::plain).collect();
+        }
+        if self.is_of_other_choice() {
+            return Vec::new();
         }
         let compared = self.compares.get().then(|| self.compared.get().rows);
         let plain = || {
@@ -130,6 +142,7 @@ impl KeySource {
         let latest = self.latest.get();
         Ok(match latest.error {
             Some(error) => return Err(error),
+            None if self.is_of_other_choice() => "Waiting…".to_owned(),
             None if latest.more => {
                 format!("Only the first {ROWS_MAX} are shown. Type a longer prefix to see others.")
             }
