@@ -183,7 +183,7 @@ async fn of_the_past(tab: &Tab) -> Result<()> {
     tab.until("the('live').ariaDisabled !== 'true'").await?;
     tab.focus("log-cursor").await?;
     tab.press_key(Key::Enter).await?;
-    tab.says("entry-is", "in its log").await?;
+    tab.says("entry-is", "in the log").await?;
     tab.press("live").await?;
     tab.says("entry-is", "in memory").await.map(drop)
 }

@@ -3,6 +3,7 @@
 
 use super::View;
 use crate::history::folding::is_folded;
+use model::Role;
 use model::message::CLIENT;
 use model::point::{Point, What};
 
@@ -74,7 +75,9 @@ impl<'a> Columns<'a> {
             let changes_lane = point.is_end()
                 || point.what == What::Started
                 || point.what == What::Became && filter.has_only_focus();
-            if !is_drawn && !used.is_empty() && changes_lane {
+            // Without a column for its election, a leader would seem to go from one term to the next.
+            let has_won = filter.has_only_focus() && point.became(Role::Leader).is_some();
+            if !is_drawn && (!used.is_empty() && changes_lane || has_won && column > 0) {
                 column += 1;
                 used.clear();
             }

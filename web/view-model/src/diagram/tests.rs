@@ -429,3 +429,17 @@ fn a_focus_shows_how_a_later_leader_commits_the_entry() {
     let wanted = ["Node 2 gets “put a”", "Node 2 gets “have 6”"];
     assert_eq!(wanted.map(count), [1, 1], "{list:?}");
 }
+
+#[test]
+fn a_focus_shows_the_election_between_two_terms_of_one_leader() {
+    let mut script = Script::new();
+    script.elect(3);
+    script.append(2, 5, 3);
+    script.elect(4);
+    script.add(2, What::Committed { first: 5 }, |it| it.commit = 5);
+    let focus = Focus::on_entry(&script.history, 5);
+    let mut view = view(&script);
+    (view.filter.focus, view.filter.only_focus) = (Some(&focus), true);
+    let (classes, _) = read(&view);
+    assert_eq!(count(&classes, "band asks term-4"), 1, "{classes:?}");
+}

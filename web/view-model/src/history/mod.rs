@@ -202,8 +202,9 @@ impl History {
         }
         self.points.rewind(to_ms);
         if self.points.count_until(to_ms) == 0 {
-            // Another run may have other entries with the same index and term.
+            // Another run may have other entries with the same index and term, and other keys.
             self.commands = KnownCommands::default();
+            self.readings = Readings::default();
         }
         self.rates.rewind(to_ms);
         self.marks.rewind(to_ms);

@@ -16,11 +16,11 @@ pub fn known(
         let begun = n.terms.iter().rev().find(|(from, _)| *from <= index);
         let text = match is_there {
             _ if n.last_index == 0 => "has not reported its log",
-            true if index <= n.applied => "in its log, applied",
-            true if index <= n.commit => "in its log, committed",
-            true => "in its log, not known to be committed",
+            true if index <= n.applied => "in the log, applied",
+            true if index <= n.commit => "in the log, committed",
+            true => "in the log, not known to be committed",
             false if index < n.first_index => "compacted: in the snapshot",
-            false => "not in its log",
+            false => "not in the log",
         };
         EntryAt {
             node: n.id,
@@ -104,16 +104,16 @@ mod tests {
             status.nodes.push(node);
         }
         let wanted = [
-            "Node 1: in its log, applied. Term 3.",
+            "Node 1: in the log, applied. Term 3.",
             "Node 2: compacted: in the snapshot.",
-            "Node 3: not in its log.",
+            "Node 3: not in the log.",
             "Node 4: has not reported its log.",
         ];
         assert_eq!(sentences(&known(&status, 5, |_| None)), wanted);
         let newest = &sentences(&known(&status, 9, |_| None))[0];
         assert_eq!(
             newest,
-            "Node 1: in its log, not known to be committed. Term 3."
+            "Node 1: in the log, not known to be committed. Term 3."
         );
     }
 }

@@ -60,7 +60,7 @@ fn short(label: &str) -> &str {
 }
 
 /// Whether a label would fit the nodes as they are drawn. It moves long after its message did. So it must not leave a node
-/// that is down or paused, or ask for votes for one that has given up.
+/// that is down or paused, or ask for votes for one that has won or given up.
 pub fn fits_nodes(message: &Message, status: &Status) -> bool {
     let node = |id| status.nodes.iter().find(|node| node.id == id);
     let asker = node(if message.agrees.is_none() {
@@ -70,9 +70,9 @@ pub fn fits_nodes(message: &Message, status: &Status) -> bool {
     });
     let is_current = match message.kind {
         MessageKind::PreVote => asker.is_some_and(|asker| asker.role == Role::Precandidate),
-        MessageKind::Vote => asker.is_some_and(|asker| {
-            asker.term == message.term && matches!(asker.role, Role::Candidate | Role::Leader)
-        }),
+        MessageKind::Vote => {
+            asker.is_some_and(|asker| (asker.role, asker.term) == (Role::Candidate, message.term))
+        }
         _ => true,
     };
     is_current && node(message.from).is_some_and(|sender| sender.state == State::Running)
@@ -265,6 +265,6 @@ fn no_label_asks_for_votes_for_a_node_that_has_stopped_asking() {
         let message = crate::replay::tests::message(from, 3, kind, None, "");
         fits_nodes(&Message { term: 3, ..message }, &status)
     };
-    assert!(fits(1, MessageKind::Vote) && fits(1, MessageKind::Append));
+    assert!(!fits(1, MessageKind::Vote) && fits(1, MessageKind::Append));
     assert!(!fits(1, MessageKind::PreVote) && !fits(2, MessageKind::Vote));
 }

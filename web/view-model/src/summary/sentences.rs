@@ -232,14 +232,14 @@ impl Facts<'_> {
                 "have a two-way link to"
             };
             let mut text = format!(
-                "A minority is cut off: {} {do_not} {reach} the leader. {leads} and writes continue.",
+                "A minority is cut off: {} {do_not} {reach} the leader. {leads} and has a majority for writes.",
                 nodes(&away)
             );
             if let Some(old) = self.running.iter().find(|node| {
                 node.role == Role::Leader && node.term < leader.term && away.contains(&node.id)
             }) {
                 text = format!(
-                    "{leads} and writes continue. Node {} is cut off from it, and still leads term {}.",
+                    "{leads} and has a majority for writes. Node {} is cut off from it, and still leads term {}.",
                     old.id, old.term
                 );
             }
@@ -297,7 +297,7 @@ impl Facts<'_> {
         if !stuck.is_empty() {
             let able = self.running.len() - stuck.len();
             let writes = if able as u64 >= self.quorum {
-                "writes continue"
+                "the others are a majority"
             } else {
                 "writes wait"
             };

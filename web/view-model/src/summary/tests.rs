@@ -100,7 +100,8 @@ fn healthy() {
 fn disks_that_hang() {
     let mut status = cluster(3);
     status.nodes[0].problem_code = Some(Code::StorageStuck);
-    let text = "Node 2 leads in term 5. The disk of node 1 does not answer; writes continue.";
+    let text =
+        "Node 2 leads in term 5. The disk of node 1 does not answer; the others are a majority.";
     check(&status, &[], Badge::Degraded, text, None);
     status.nodes[2].problem_code = status.nodes[0].problem_code;
     let text = "Node 2 leads in term 5. The disks of nodes 1 and 3 do not answer; writes wait.";
@@ -307,7 +308,7 @@ fn a_crashed_node_is_not_called_stopped() {
 #[test]
 fn degraded_by_links() {
     let text = "A minority is cut off: node 3 does not reach the leader. Node 2 leads in term 5 \
-                and writes continue.";
+                and has a majority for writes.";
     check(
         &cluster(3),
         &cut(&[(1, 3), (2, 3)]),
@@ -359,7 +360,7 @@ fn of_two_that_claim_to_lead_the_newer_counts() {
     status.nodes[3].role = Role::Leader;
     status.nodes[3].term = 6;
     let faults = cut(&[(2, 3), (2, 4), (2, 5), (1, 3), (1, 4), (1, 5)]);
-    let text = "Node 4 leads in term 6 and writes continue. Node 2 is cut off from it, and still leads term 5.";
+    let text = "Node 4 leads in term 6 and has a majority for writes. Node 2 is cut off from it, and still leads term 5.";
     check(&status, &faults, Badge::Degraded, text, Some(Help::Heal));
 }
 
