@@ -85,7 +85,16 @@ impl History {
         };
         let mut node = match known.filter(|known| known.position.epoch >= sampled.as_of.turn.epoch)
         {
-            Some(known) if known.is_wiped && sampled.epoch > 0 => unknown.clone(),
+            // The status may still have figures from before the wipe.
+            Some(known) if known.is_wiped && sampled.epoch > 0 => match sampled.problem_code {
+                Some(model::Code::Forgotten) => NodeStatus {
+                    state: sampled.state,
+                    problem_code: sampled.problem_code,
+                    problem: sampled.problem.clone(),
+                    ..unknown.clone()
+                },
+                _ => unknown.clone(),
+            },
             Some(known) if !known.is_wiped => combine(sampled, known),
             _ => sampled.clone(),
         };

@@ -160,3 +160,18 @@ fn a_simulation_begins_when_all_its_nodes_have_started() {
     }
     assert_eq!(history.set_up_ms(), Some(1_001.0));
 }
+
+#[test]
+fn a_wiped_node_that_refuses_to_start_has_failed_and_has_no_log() {
+    use model::point::{Ending, What};
+    let mut script = crate::replay::tests::Script::new();
+    script.add(3, What::Started, |_| {});
+    script.add(3, What::Ended(Ending::Stopped), |_| {});
+    script.add(3, What::Wiped, |_| {});
+    let mut status = led(1, 2);
+    let node = &mut status.nodes[2];
+    (node.epoch, node.last_index) = (1, 4);
+    (node.state, node.problem_code) = (model::State::Failed, Some(model::Code::Forgotten));
+    let node = &script.history.fold(status, moment::PRESENT).nodes[2];
+    assert_eq!((node.state, node.last_index), (model::State::Failed, 0));
+}
