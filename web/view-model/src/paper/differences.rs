@@ -43,8 +43,8 @@ impl Difference {
                  each election begins with a timeout."
             ),
             Self::Lease => format!(
-                "Node {node} ignored a request for its vote, because its term had a live leader. In figure 2, any later \
-                 term deposes the leader."
+                "Node {node} ignored a request for its vote, because it believed that its term had a live leader. In \
+                 figure 2, any later term deposes the leader."
             ),
             Self::Salvage => format!(
                 "Node {node} read entries from the old leader's disk, which cut links don't prevent \

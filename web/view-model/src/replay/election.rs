@@ -246,9 +246,22 @@ impl<'a> Election<'a> {
     }
 
     fn answers(&self, term: u64, until: usize) -> Vec<(Message, bool)> {
+        // An earlier campaign for the same term isn't part of the replay.
+        let is_told = |id| {
+            self.campaigns
+                .iter()
+                .any(|it| (it.node, it.term) == (id, term))
+        };
         messages(&self.points[..=until], |it| {
-            it.kind == MessageKind::Vote && it.agrees.is_some() && it.term == term
+            it.kind == MessageKind::Vote && it.agrees.is_some() && it.term == term && is_told(it.to)
         })
+    }
+
+    /// How many nodes have voted for a candidate, whether or not their votes have arrived.
+    fn votes_given(&self, id: u64, term: u64) -> usize {
+        let answers = self.answers(term, self.points.len() - 1);
+        let is_vote = |it: &Message| it.to == id && it.agrees == Some(true);
+        1 + answers.iter().filter(|(it, _)| is_vote(it)).count()
     }
 
     /// "Node 1 votes for node 2. Node 3 refuses: it voted for itself."
@@ -304,6 +317,14 @@ impl<'a> Election<'a> {
         let rivals: Vec<u64> = campaigns.map(|it| it.node).collect();
         let counts = rivals.iter().filter_map(|id| votes.get(id)).map(Vec::len);
         let most = counts.clone().max().unwrap_or(1);
+        if let Some(id) = rivals
+            .iter()
+            .find(|id| self.votes_given(**id, term) >= needed)
+        {
+            return format!(
+                "Node {id} is given the {needed} votes that it needs in term {term}, but too few arrive in time."
+            );
+        }
         match rivals[..] {
             [one] => format!(
                 "Node {one} needs {needed} votes in term {term}, but gets only {most} in time."

@@ -358,3 +358,23 @@ fn a_write_that_a_later_term_commits_is_not_replayed() {
     script.add(1, What::Committed { first: 5 }, |it| it.term = 3);
     assert_eq!(write::scenes(&script.history, 5), []);
 }
+
+#[test]
+fn a_lost_vote_makes_no_split_vote() {
+    let mut script = Script::new();
+    script.end_leader(Ending::Crashed);
+    script.campaign(2, 3);
+    script.campaign(3, 3);
+    script.add(1, What::Started, |it| {
+        (it.role, it.term) = (Role::Follower, 3)
+    });
+    let vote = Message {
+        term: 3,
+        ..message(1, 3, MessageKind::Vote, Some(true), "yes")
+    };
+    script.add(1, What::Lost(vote), |_| {});
+    script.elect(4);
+    let scenes = election::scenes(&script.history);
+    let words = "Node 3 is given the 2 votes that it needs in term 3, but too few arrive in time.";
+    assert!(scenes.iter().any(|it| it.words == words), "{scenes:#?}");
+}
