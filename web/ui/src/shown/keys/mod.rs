@@ -57,6 +57,8 @@ struct Ask {
 struct Rows {
     /// `None` if nothing has been read.
     source: Option<Source>,
+    /// The node's applied index and digest when it was asked.
+    version: (u64, String),
     rows: Vec<Arc<Pair>>,
     more: bool,
     /// If there are more: those of them that this page has written last.
@@ -289,6 +291,7 @@ impl KeySource {
                 };
                 Rows {
                     source: Some(source.clone()),
+                    version: ask.version.clone(),
                     newest: newest.await,
                     own: self
                         .own

@@ -113,7 +113,9 @@ impl KeySource {
                 source: latest.source.clone().unwrap_or_default(),
                 count: latest.rows.len(),
                 has_more: latest.more,
-                is_old: self.is_outdated() || latest.source.is_none(),
+                is_old: self.is_outdated()
+                    || latest.source.is_none()
+                    || latest.version != self.ask.read().version,
                 is_newest_first: is_order_known(
                     &latest.rows,
                     latest.newest.as_deref().unwrap_or_default(),
