@@ -42,8 +42,9 @@ pub async fn page_states(case: &Case) -> Result<()> {
     tab.isolate(leader, 3).await?;
     let (next, _) = tab.leader_other_than(&[leader]).await?;
     let parted = leads(&tab, next, "degraded").await?;
+    // Until the old leader steps down, a sentence begins with its name.
     ensure!(
-        parted.contains("cut off") && parted.contains(&format!("node {leader} ")),
+        parted.contains("cut off") && parted.to_lowercase().contains(&format!("node {leader} ")),
         "{parted}"
     );
     pictures(&tab, "partition").await?;
