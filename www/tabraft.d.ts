@@ -235,7 +235,7 @@ declare namespace Tabraft {
     portable?: boolean; scripted?: boolean; steps: Step[]; outcome(lab: Lab): Awaitable<Finding[]>; after?(lab: Lab): unknown;
   };
   type Step = {
-    ask?: string; act?(lab: Lab, how: How): unknown; page?: string; look?(lab: Lab, notify: Notify): Awaitable<string>; before?(lab: Lab): unknown;
+    ask?: string; act?(lab: Lab, how: How): unknown; page?: string; look?(lab: Lab, notify?: Notify): Awaitable<string>; before?(lab: Lab): unknown;
     seen?(lab: Lab, status: Status): Awaitable<string | Nothing>; wait?(lab: Lab, status: Status): string | Nothing;
     broken?(lab: Lab, status: Status): Awaitable<string | Nothing>; title?: string; predict?: string; terms?: string[];
     why?: string | ((lab: Lab) => string); at?: string | ((lab: Lab, status: Status) => string);

@@ -147,7 +147,7 @@ export const scripted = (logs, { steps, ...rest }) => {
       why,
       notice,
       before: n === 0 ? showLogs : undefined,
-      look: (lab, notify) => retry(lab, n, notify),
+      look: (lab, notify = () => {}) => retry(lab, n, notify),
     })),
   };
 };

@@ -104,7 +104,7 @@ impl Focus {
                     request = [None; 2];
                     let won = point.became(Role::Leader);
                     let inherits = won.filter(|it| it.commit < index && has_entry);
-                    first_entries.extend(inherits.map(|it| (it.term, it.last + 1)));
+                    first_entries.extend(inherits.map(|it| (it.term, it.last.saturating_add(1))));
                     false
                 }
                 What::Stored => {
