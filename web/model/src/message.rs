@@ -27,7 +27,7 @@ pub struct Message {
     pub label: String,
     /// When it was sent, which tells it from others with the same content. Zero if that isn't known.
     pub sent: Stamp,
-    /// A number that all attempts of a client's request share. Zero for other messages.
+    /// A number that all attempts of a client's request share with their replies. Zero for other messages, and for batches.
     pub request: u64,
     /// `None` if it isn't one of Raft's, or if they weren't recorded.
     pub fields: Option<Fields>,
@@ -81,12 +81,15 @@ impl Message {
         sent: Stamp,
         with_heartbeats: bool,
     ) -> Vec<Self> {
-        let request = match (from, body) {
-            // It must fit into a JavaScript number.
-            (Address::Client(client), Body::Requests(requests)) => match &requests[..] {
-                [only] => (client << 32 ^ only.id) % (1 << 53),
-                _ => 0,
-            },
+        // It must fit into a JavaScript number.
+        let number = |client: u64, id: u64| (client << 32 ^ id) % (1 << 53);
+        let request = match (from, to, body) {
+            (Address::Client(client), _, Body::Requests(requests)) if requests.len() == 1 => {
+                number(client, requests[0].id)
+            }
+            (_, Address::Client(client), Body::Replies { replies, .. }) if replies.len() == 1 => {
+                number(client, replies[0].id)
+            }
             _ => 0,
         };
         let id = |address| match address {
@@ -276,6 +279,7 @@ fn reply_content(replies: &[Reply]) -> Option<Content> {
             Answer::Value(Some(_)) => Some((true, NO_ENTRIES, "value")),
             Answer::Value(None) => Some((true, NO_ENTRIES, "no value")),
             Answer::Refused(_) => Some((false, NO_ENTRIES, "refused")),
+            Answer::Retry => Some((false, NO_ENTRIES, "try again")),
             _ => None,
         })?,
     };

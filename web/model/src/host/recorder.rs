@@ -3,13 +3,14 @@
 //! Under load, that would cost more than the work itself. So a recorder has a budget. When that is
 //! used up, it records a gap, and then nothing until the node is calm or its role changes.
 
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 use tabraft::node::{Event, Node, Refused, Rules};
-use tabraft::wire::{Address, Body};
+use tabraft::wire::{Address, Ask, Body, Request};
 
 use super::entry;
-use crate::message::Message;
+use crate::message::{CLIENT, Message};
 use crate::point::{Ending, NodeState, Point, SALVAGE, What};
 use crate::report::{role_of, status_of};
 use crate::turn::{AsOf, Cause, Stamp, Turn};
@@ -31,6 +32,8 @@ const HOLD_MS: f64 = 150.0;
 const COMMANDS_MAX: u64 = 8;
 /// More than a cluster has nodes. An envelope may name any sender.
 const CAUSES_MAX: usize = 32;
+/// How many scans are remembered.
+const SCANS_MAX: usize = 32;
 
 /// Records one epoch of a node. For each input, call [`Recorder::begin_turn`], record the message
 /// that has arrived, let the node handle it, call [`Recorder::look`], and record its outputs.
@@ -58,6 +61,8 @@ pub struct Recorder {
     rules: Rules,
     /// The number of the node's last refusal that was seen.
     refusal: u64,
+    /// The clients and the ids of the last scans.
+    scans: VecDeque<(Address, u64)>,
 }
 
 impl Recorder {
@@ -242,11 +247,34 @@ impl Recorder {
         body: &Body,
         sent: Stamp,
     ) {
-        if self.busy_ms.is_none() {
-            for message in Message::list(from, to, body, sent, self.with_heartbeats) {
-                self.add(fate(message.labelled_for(self.rules)), None);
-            }
+        if self.busy_ms.is_some() {
+            return;
         }
+        match body {
+            Body::Requests(requests) => self.add_scans(from, requests),
+            Body::Forwarded { client, requests } => {
+                self.add_scans(Address::Client(*client), requests)
+            }
+            // Scans aren't recorded, so their “try again” would answer nothing.
+            Body::Replies { replies, .. }
+                if replies.iter().all(|it| self.scans.contains(&(to, it.id))) =>
+            {
+                return;
+            }
+            _ => {}
+        }
+        for message in Message::list(from, to, body, sent, self.with_heartbeats) {
+            self.add(fate(message.labelled_for(self.rules)), None);
+        }
+    }
+
+    fn add_scans(&mut self, client: Address, requests: &[Request]) {
+        let scans = requests
+            .iter()
+            .filter(|it| matches!(it.ask, Ask::Scan { .. }));
+        self.scans.extend(scans.map(|it| (client, it.id)));
+        self.scans
+            .drain(..self.scans.len().saturating_sub(SCANS_MAX));
     }
 
     /// Records that the write with which a node ends has stored the entries up to this index.
@@ -330,6 +358,8 @@ impl Recorder {
                 ((state.last + 1).saturating_sub(*first) as f64).clamp(1.0, APPEND_COST_MAX)
             }
             _ if point.is_heartbeat() => HEARTBEAT_COST,
+            // Its request has paid. A client without a leader asks up to 50 times per second.
+            (What::Sent(it), _) if it.to == CLIENT && it.agrees == Some(false) => 0.0,
             _ => 1.0,
         };
         self.points.push(point);
@@ -367,8 +397,39 @@ fn is_replaced(before: &NodeState, node: &Node) -> bool {
 mod tests {
     use tabraft::sim::World;
     use tabraft::sim::campaign::Scenario;
+    use tabraft::wire::{Answer, Read, Reply};
 
     use super::*;
+
+    #[test]
+    fn a_retry_is_recorded_only_if_its_request_is() {
+        let (client, node) = (Address::Client(9), Address::Node(1));
+        let scan = Ask::Scan {
+            prefix: String::new(),
+            limit: 1,
+            read: Read::Linearizable,
+        };
+        let mut recorder = Recorder::new(1, 1, "A");
+        for (id, ask) in [(1, scan), (2, Ask::OpenSession)] {
+            let requests = Body::Requests(vec![Request { id, ask }]);
+            let replies = Body::Replies {
+                leader: 0,
+                replies: vec![Reply {
+                    id,
+                    answer: Answer::Retry,
+                }],
+            };
+            recorder.add_messages(What::Received, client, node, &requests, Stamp::default());
+            recorder.add_messages(What::Sent, node, client, &replies, Stamp::default());
+        }
+        let points = recorder.take();
+        let messages = Vec::from_iter(points.iter().filter_map(Point::message));
+        assert_eq!(
+            Vec::from_iter(messages.iter().map(|it| &it.label)),
+            ["new client", "try again"]
+        );
+        assert_eq!(messages[0].request, messages[1].request);
+    }
 
     #[test]
     fn a_busy_node_records_a_gap_and_goes_on_when_it_is_calm() {

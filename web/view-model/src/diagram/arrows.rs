@@ -38,6 +38,8 @@ pub fn arrows<'a>(view: &View<'_>, columns: &Columns<'a>) -> Vec<Arrow<'a>> {
     let mut departures = BTreeMap::<_, Vec<usize>>::new();
     let mut folded = BTreeMap::new();
     let mut requests = BTreeSet::new();
+    // Where the replies that end a request have left.
+    let mut answered = BTreeMap::new();
     for placed in columns.points.iter().copied() {
         let point = placed.point;
         let (message, fate) = match &point.what {
@@ -59,7 +61,16 @@ pub fn arrows<'a>(view: &View<'_>, columns: &Columns<'a>) -> Vec<Arrow<'a>> {
             }
             continue;
         }
-        let is_retry = message.request != 0 && !requests.insert(message.request);
+        let is_retry = match message.agrees {
+            _ if message.request == 0 => false,
+            None => !requests.insert(message.request),
+            Some(agrees) => {
+                if agrees {
+                    answered.entry(message.request).or_insert(position);
+                }
+                false
+            }
+        };
         let new = Arrow {
             message,
             first: placed,
@@ -93,7 +104,11 @@ pub fn arrows<'a>(view: &View<'_>, columns: &Columns<'a>) -> Vec<Arrow<'a>> {
                 arrows.push(ended(&arrows[place]))
             }
             (None, _) => {
-                let from = folded.get(&message.id()).copied();
+                // A client doesn't ask again after it has its answer. So this attempt has left before that arrived.
+                let answer = answered
+                    .get(&message.request)
+                    .filter(|_| message.from == CLIENT);
+                let from = folded.get(&message.id()).or(answer).copied();
                 let from = from.or(has_left_before(columns, message).then_some(f64::NEG_INFINITY));
                 arrows.push(ended(&Arrow { from, ..new }))
             }

@@ -146,6 +146,25 @@ fn a_request_that_is_sent_again_says_so() {
 }
 
 #[test]
+fn a_late_attempt_leaves_before_the_answer_arrives() {
+    let mut script = Script::new();
+    let of_request = |from, to, agrees, label| Message {
+        request: 7,
+        ..message(from, to, MessageKind::Client, agrees, label)
+    };
+    script.receive(&of_request(0, 1, None, "put a"));
+    script.send(&of_request(1, 0, Some(true), "done"));
+    (0..3).for_each(|_| script.add(2, What::Stored, |_| {}));
+    script.receive(&of_request(0, 2, None, "put a"));
+    let arrows = view(&script).draw().arrows;
+    let [_, ([_, answer_end], _), ([attempt_start, _], _)] = arrows[..] else {
+        panic!("{arrows:?}");
+    };
+    assert!(attempt_start.0 < answer_end.0, "{arrows:?}");
+    assert_eq!(count(&read(&view(&script)).1, "done"), 1);
+}
+
+#[test]
 fn only_the_round_for_a_get_is_shown() {
     let mut script = Script::new();
     let round = |script: &mut Script| {
