@@ -132,6 +132,8 @@ impl SimulatedCluster {
         ready.await.map_err(|_| ended())??;
         time.begin(!own.is_stopped, own.speed, start)?;
         keep_unstored(record.clone());
+        // All nodes start with the simulation. Until it reports, they would be drawn as down.
+        peers.set_running(record.members.iter().copied().collect());
         self.control.join(self.data, record, "")?;
         if let Some(position) = &own.puzzle {
             return time.send(&ToSimulation::Puzzle(position.clone()));
