@@ -150,6 +150,8 @@ fn Announcement(shown: Shown, summary: Memo<Summary>) -> impl IntoView {
         if let Some(earlier) = timer.get_value() {
             earlier.clear();
         }
+        // People who read through the page would find the old sentence beside the new one.
+        settled.set(String::new());
         match set_timeout_with_handle(move || settled.set(line), SETTLED) {
             Ok(handle) => timer.set_value(Some(handle)),
             Err(error) => leptos::logging::warn!("no timer for announcements: {error:?}"),

@@ -65,7 +65,7 @@ pub fn LogsForm(controls: Controls) -> impl IntoView {
     let verdict = move || {
         logs.get().map_or_else(
             |why| why,
-            |logs| format!("No broken rule was found in {logs}."),
+            |logs| format!("No broken rule was found. In a link, these logs are written {logs}."),
         )
     };
     // Nodes that are down count only while these are the cluster's own logs.
