@@ -13,11 +13,12 @@ impl Node {
         let Some(rule) = planted::omitted() else {
             return;
         };
+        let may_vote_again = self.may_vote_again();
         let raft = &mut self.raw.raft;
         let (last, last_term) = (raft.raft_log.last_index(), raft.raft_log.last_term());
         match (rule, request.kind) {
             (Rule::OneVote, RaftKind::RequestVote)
-                if raft.state == StateRole::Follower
+                if may_vote_again
                     && request.term == raft.term
                     && raft.raft_log.is_up_to_date(request.index, request.log_term) =>
             {
@@ -32,6 +33,11 @@ impl Node {
             }
             _ => {}
         }
+    }
+
+    /// Whether an earlier vote of this term doesn't bind it.
+    pub(super) fn may_vote_again(&self) -> bool {
+        planted::omitted() == Some(Rule::OneVote) && self.raw.raft.state == StateRole::Follower
     }
 
     /// Commits what a majority has, whatever its term, if that rule is omitted.

@@ -104,7 +104,7 @@ impl Node {
         let is_new_term = request.term > raft.term;
         let hears_leader =
             raft.check_quorum && raft.leader_id != 0 && raft.election_elapsed < ELECTION_TICKS;
-        let is_free = is_new_term || raft.vote == request.from;
+        let is_free = is_new_term || raft.vote == request.from || self.may_vote_again();
         if log.last_index() == 0 {
             Some(Reason::NoLog)
         } else if is_new_term && hears_leader && !request.is_handover() {

@@ -128,6 +128,7 @@ impl Stage {
             }
             Act::ExpireTimer(id) => {
                 self.finish_writes(id);
+                let candidacy = self.candidacy(id);
                 if self.world.expire_timer(id) {
                     self.finish_writes(id);
                     // A node campaigns only once its disk says that a change of members is committed. That may have taken the first timeout.
@@ -136,7 +137,7 @@ impl Stage {
                         self.finish_writes(id);
                     }
                     let mut what = format!("At once: Node {id}: its election timer expires");
-                    if self.follows(id) {
+                    if self.follows(id) || candidacy.is_some() && candidacy == self.candidacy(id) {
                         what += ", but it may not begin an election yet";
                     }
                     self.remember_change(What::Change(what));
@@ -150,6 +151,12 @@ impl Stage {
     fn follows(&self, id: NodeId) -> bool {
         let node = self.world.hosts.get(&id).and_then(|host| host.node());
         node.is_some_and(|node| matches!(node.report().role, Role::Follower | Role::Learner))
+    }
+
+    /// The term in which a node is a candidate.
+    fn candidacy(&self, id: NodeId) -> Option<u64> {
+        let node = self.world.hosts.get(&id)?.node()?;
+        (node.role() == Role::Candidate).then(|| node.term())
     }
 
     /// Changes a coming event. Returns whether that is possible.

@@ -127,7 +127,16 @@ impl Game {
         planted::omit(self.puzzle.rule.filter(|_| !self.is_rule_restored));
         let key = "x".to_owned();
         match next {
-            Move::TimeOut(id) => _ = board.world().expire_timer(id),
+            Move::TimeOut(id) => {
+                let term = |world: &World| world.hosts[&id].node().map(Node::term);
+                let before = term(board.world());
+                board.world().expire_timer(id);
+                // Its first tick may have begun to store a commit index, and a node doesn't campaign while its disk is busy.
+                if term(board.world()) == before {
+                    settle(board);
+                    board.world().expire_timer(id);
+                }
+            }
             Move::Restart(id) => {
                 board.world().crash(id, true);
                 board.on_change();
@@ -174,10 +183,7 @@ impl Game {
                 })
             }
         }
-        board.on_change();
-        while meddle_all(board, Meddling::Now, |_, event| {
-            !matches!(event, Happening::Tick(_)) && Waiting::of(event).is_none()
-        }) {}
+        settle(board);
         meddle_all(board, Meddling::Drop, |world, event| {
             Waiting::of(event).is_some_and(|it| it.is_outdated(world))
         });
@@ -211,6 +217,14 @@ impl Game {
             .for_each(|node| self.evidence.add_commits(node));
         self.win = self.puzzle.goal.reached(&nodes, &self.evidence);
     }
+}
+
+/// Lets everything happen that doesn't wait for the player.
+fn settle(board: &mut impl Board) {
+    board.on_change();
+    while meddle_all(board, Meddling::Now, |_, event| {
+        !matches!(event, Happening::Tick(_)) && Waiting::of(event).is_none()
+    }) {}
 }
 
 /// Restarts a node with a lower commit index, if its leader lacks an entry that it has committed.

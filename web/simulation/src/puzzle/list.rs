@@ -103,7 +103,7 @@ pub static ALL: [Puzzle; 9] = [
         id: "stored-log",
         title: "Written in sand",
         rule: Some(Rule::StoredLog),
-        rule_text: "After a restart, a node has its whole log, also entries that it doesn't know to be committed.",
+        rule_text: "After a restart, a node has its whole log, also the entries after the last commit index that it has stored.",
         goal: Goal::LostWrite,
         setup: LED,
         solution: "P1 X12 R2 T2 X23 X23 X23",

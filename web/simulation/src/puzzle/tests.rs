@@ -135,6 +135,12 @@ fn the_replay_stops_at_the_refusal() {
 }
 
 #[test]
+fn a_missing_rule_is_no_reason_for_a_refusal() {
+    let last = open("one-vote", "T1 X12 X12 X12 T3 X32").last;
+    assert!(last.starts_with("Node 2 refuses: its last entry"), "{last}");
+}
+
+#[test]
 fn a_wrong_link_is_named() {
     for (puzzle, moves, why) in [
         ("none", "", "no puzzle"),
@@ -171,7 +177,18 @@ fn random_games_never_end_the_simulator() {
                 else {
                     break;
                 };
+                let terms = Vec::from_iter(nodes(&world).iter().map(|node| node.term()));
                 game.play(&mut world, possible[choice]);
+                if let Move::TimeOut(id) = possible[choice] {
+                    let at = id as usize - 1;
+                    assert_eq!(
+                        nodes(&world)[at].term(),
+                        terms[at] + 1,
+                        "{}: {}",
+                        puzzle.id,
+                        to_text(&game.moves)
+                    );
+                }
                 assert_eq!(
                     nodes(&world).len(),
                     3,
