@@ -1,6 +1,6 @@
 //! The form and the results of the load generator, in words.
 
-use crate::text::figures::{duration, grouped};
+use crate::text::figures::{count, duration, grouped};
 use crate::text::number::{self, PERCENT};
 use model::ApiError;
 use model::load::{Figures, Mix, OperationKind, Speed};
@@ -28,6 +28,11 @@ pub fn shown(figures: &Figures) -> Speed {
     } else {
         figures.overall
     }
+}
+
+/// The median and the 99th percentile. `None` if nothing was acknowledged.
+pub fn latencies(speed: Speed) -> Option<[String; 2]> {
+    (speed.per_second > 0.0).then(|| [speed.p50_ms, speed.p99_ms].map(duration))
 }
 
 pub fn is_behind(figures: &Figures) -> bool {
@@ -60,13 +65,14 @@ pub fn sentence(figures: &Figures) -> String {
         1 => " The outcome of 1 write is unknown.".to_owned(),
         n => format!(" The outcome of {} writes is unknown.", grouped(n)),
     };
+    let latencies = latencies(figures.overall).map_or(String::new(), |[p50, p99]| {
+        format!(", median {p50}, p99 {p99}")
+    });
     format!(
-        "{} operations acknowledged in {:.0} s: {} per second{wanted}, median {}, p99 {}. Errors: {}.{unknown}",
-        grouped(figures.acknowledged),
+        "{} acknowledged in {:.0} s: {} per second{wanted}{latencies}. Errors: {}.{unknown}",
+        count(figures.acknowledged, "operation", "operations"),
         figures.seconds,
         grouped(figures.overall.per_second.round() as u64),
-        duration(figures.overall.p50_ms),
-        duration(figures.overall.p99_ms),
         errors(figures),
     )
 }
@@ -119,6 +125,14 @@ mod tests {
         let said = sentence(&figures);
         assert!(
             said.ends_with("Errors: 3 BUSY, 1,000 TIMEOUT. The outcome of 2 writes is unknown.")
+        );
+    }
+
+    #[test]
+    fn without_answers_there_is_no_latency() {
+        assert_eq!(
+            sentence(&Figures::default()),
+            "0 operations acknowledged in 0 s: 0 per second. Errors: none."
         );
     }
 

@@ -14,8 +14,8 @@ use crate::signal::set_if_changed;
 use model::ApiError;
 use model::load::plan::Plan;
 use model::load::{Figures, OperationKind};
-use view_model::load::{MIX, errors, is_behind, label, parse_mix, sentence, shown};
-use view_model::text::figures::{duration, grouped};
+use view_model::load::{MIX, errors, is_behind, label, latencies, parse_mix, sentence, shown};
+use view_model::text::figures::grouped;
 
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 
@@ -100,7 +100,10 @@ pub fn Load(client: Client) -> impl IntoView {
     };
     let stop = move |_| {
         match runs.get_untracked() {
-            true => client.cluster().load.stop(),
+            true => {
+                client.cluster().load.stop();
+                action.say("It ends when the operations in flight have ended.".to_owned());
+            }
             false => action.say("No load runs.".to_owned()),
         };
     };
@@ -177,8 +180,8 @@ fn Live(figures: RwSignal<Option<Figures>>) -> impl IntoView {
                 <dt>"acknowledged per second "<span data-testid="load-wanted">{wanted}</span></dt>
                 <dd translate="no" data-testid="load-reached">{rate}</dd>
             </div>
-            {fact("median", "load-p50", of(|it| duration(shown(it).p50_ms)).into_any())}
-            {fact("p99", "load-p99", of(|it| duration(shown(it).p99_ms)).into_any())}
+            {fact("median", "load-p50", of(|it| latencies(shown(it)).map_or("–".to_owned(), |[p50, _]| p50)).into_any())}
+            {fact("p99", "load-p99", of(|it| latencies(shown(it)).map_or("–".to_owned(), |[_, p99]| p99)).into_any())}
             {fact("in flight", "load-under-way", of(|it| grouped(it.in_flight)).into_any())}
             {fact("acknowledged", "load-done", of(|it| grouped(it.acknowledged)).into_any())}
             {fact("errors", "load-errors", of(errors).into_any())}
