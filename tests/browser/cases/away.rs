@@ -77,6 +77,8 @@ pub async fn saved_run(case: &Case) -> Result<()> {
     let tab = case.open("new", "&nodes=1&host=auto").await?;
     tab.healthy(1).await?;
     tab.put("mine", "1").await?;
+    tab.press("put").await?;
+    tab.says_first("result", "Written at index").await?;
     let own = tab.status().await?.cluster;
     live_is_shown(&tab, &own).await?;
     refusals(&tab, &file, &backup).await?;
@@ -109,6 +111,10 @@ pub async fn saved_run(case: &Case) -> Result<()> {
     let look = "return document.querySelector('[data-testid=run] .hint').title";
     let settings: String = tab.query(look).await?;
     ensure!(settings.contains("tick_ms=60"), "{settings}");
+
+    tab.says_first("result", "In the live cluster: Written")
+        .await?;
+    tab.says("tool-load-live", "not the saved run").await?;
 
     // Go to the new leader, to the crash, to a moment before it, and to the end.
     tab.focus("timeline-slider").await?;

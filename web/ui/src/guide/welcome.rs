@@ -65,6 +65,7 @@ pub fn Welcome(
     let is_first_term = move || {
         shown.capabilities.disks
             && !is_exercise()
+            && !shown.viewing.get()
             && hint.read().is_none()
             && summary.read().badge == Badge::Healthy
             && shown.status(|status| status.term == 2)

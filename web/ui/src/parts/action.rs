@@ -67,6 +67,8 @@ pub struct ActionStatus {
     outcome: RwSignal<Outcome>,
     /// Number of actions started here. The result of an older action is ignored.
     taken: StoredValue<u64>,
+    /// The number of the last of them that acted on the live cluster.
+    last_live: StoredValue<Option<u64>>,
     /// Whether a success disappears after a while, because it also shows elsewhere.
     passing: bool,
     /// Whether results name the node, because they aren't next to it.
@@ -80,6 +82,7 @@ impl ActionStatus {
         Self {
             outcome: RwSignal::new(Outcome::Nothing),
             taken: StoredValue::new(0),
+            last_live: StoredValue::new(None),
             passing: false,
             names_nodes: false,
             viewing: use_context(),
@@ -129,6 +132,7 @@ impl ActionStatus {
                     said
                 })
             });
+            self.last_live.try_set_value(self.taken.try_get_value());
         }
     }
 
@@ -240,10 +244,17 @@ impl ActionStatus {
         self.outcome.set(outcome);
     }
 
-    /// The log entry that the shown result is about. `None` while an action runs, and after a failure.
+    /// Whether the result is from the live cluster, while a saved run is shown.
+    fn is_from_elsewhere(self) -> bool {
+        self.outcome.with(|outcome| *outcome != Outcome::Nothing)
+            && self.is_refused()
+            && self.last_live.get_value() == Some(self.taken.get_value())
+    }
+
+    /// The log entry that the shown result is about. `None` while an action runs, after a failure, and in a saved run.
     pub fn entry(self) -> Option<u64> {
         self.outcome.with(|outcome| match outcome {
-            Outcome::Done(said) => said.entry,
+            Outcome::Done(said) if !self.is_refused() => said.entry,
             _ => None,
         })
     }
@@ -271,6 +282,7 @@ pub fn ActionMessage(action: ActionStatus, #[prop(optional)] hook: &'static str)
     };
     view! {
         <p class=class role="status" data-testid=(!hook.is_empty()).then_some(hook)>
+            {move || action.is_from_elsewhere().then_some("In the live cluster: ")}
             {move || match outcome.get() {
                 Outcome::Nothing => ().into_any(),
                 Outcome::Waiting(advice) => linked(format!("Waiting… {advice}").trim_end()),
@@ -287,7 +299,9 @@ pub fn ActionMessage(action: ActionStatus, #[prop(optional)] hook: &'static str)
                     let now = move || situation.filter(|_| is_diagnosis).map(|situation| situation.0.get());
                     let is_past = move || is_diagnosis && action.viewing.is_some_and(|viewing| viewing.is_past.get());
                     let then = untrack(now);
-                    let earlier = move || (now() != then || is_past()).then_some("When this call ended: ");
+                    // It may change back, and look the same for another reason.
+                    let has_changed = Memo::new(move |had| had == Some(&true) || now() != then);
+                    let earlier = move || (has_changed.get() || is_past()).then_some("When this call ended: ");
                     view! { {earlier} {linked(&error.message)} " " <code translate="no">{error.code.name()}</code> }.into_any()
                 }
             }}

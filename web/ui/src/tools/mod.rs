@@ -75,6 +75,14 @@ impl Tool {
     fn needs_control(self) -> bool {
         matches!(self, Self::Links | Self::Settings | Self::Words)
     }
+
+    /// Whether it shows the live cluster even while a saved run is open.
+    fn is_live(self) -> bool {
+        matches!(
+            self,
+            Self::Room | Self::Load | Self::Settings | Self::Speed | Self::Machines | Self::Reset
+        )
+    }
 }
 
 #[component]
@@ -168,6 +176,9 @@ pub fn Tools(
         };
         view! {
             <div class="tool" id=id hidden=move || front.get() != tool>
+                {move || (tool.is_live() && shown.viewing.get()).then(|| view! {
+                    <p class="live-only" data-testid=format!("{id}-live")>"This is about the live cluster, not the saved run."</p>
+                })}
                 {inside}
             </div>
         }
