@@ -15,6 +15,8 @@ use view_model::run::recent;
 pub fn share(client: Client, live: Live, is_whole: RwSignal<bool>) {
     Effect::new(move |has_begun: Option<bool>| {
         if has_begun != Some(true) && is_whole.get() && client.capabilities().disks {
+            // The diagram appears now, with points that the other views haven't shown yet.
+            live.redraw();
             spawn_local(async move {
                 if let Ok(control) = client.cluster().control() {
                     // If the page can't join the cluster, it says so itself.

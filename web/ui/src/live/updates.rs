@@ -94,12 +94,11 @@ impl Updates {
     fn set_moment(&self) {
         let moment = self.cluster.time.moment();
         // Coming events redraw the diagram at once. The other views must keep up with it.
-        if moment
-            .as_ref()
-            .is_some_and(|it| it.plays && !it.coming.is_empty())
-        {
-            self.live.update_present();
-            self.live.recorded.notify();
+        if moment.as_ref().is_some_and(|it| !it.coming.is_empty()) {
+            let timers = self.due.borrow().elections.clone();
+            set_if_changed(self.live.timers, timers);
+            set_if_changed(self.live.status, self.cluster.kind.status());
+            self.live.redraw();
         }
         self.live.virtual_time.0.set(moment);
     }
