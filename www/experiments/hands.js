@@ -30,7 +30,7 @@ export const votersOf = ({ nodes, quorum }, { id, term }) => {
 
 /** How a request ended, given what `lab.refusal` returned: "The write " + this. */
 export const ending = (code) =>
-  ({ acknowledged: "succeeded", TIMEOUT: "got no answer in time", NO_LEADER: "found no leader" })[code] ?? `failed with ${code}`;
+  ({ acknowledged: "succeeded", TIMEOUT: "got no result in time", NO_LEADER: "found no leader" })[code] ?? `failed with ${code}`;
 
 /** The test ids of a button of each of these nodes. */
 export const buttons = (name, nodes) => nodes.map(({ id }) => `${name}-${id}`).join(" ");

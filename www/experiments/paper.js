@@ -123,7 +123,7 @@ export const figure8 = scripted("1-1-1-1-1", {
         await script.start(1);
         await script.exchange([1, 2, 3, 4, 5]);
       },
-      result: (status) => `${answer(!holdersOf(status, "12").length)} ${secondEntry(status, 3)}`,
+      result: (status) => `${holdersOf(status, "12").length ? "No." : "Yes. Entry 2 of term 2 was gone."} ${secondEntry(status, 3)}`,
       why: "S5's last entry was of term 3, so S2, S3 and S4 voted for it. Entry 3 is its new no-op, which the figure leaves out.",
     },
     {

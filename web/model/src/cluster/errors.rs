@@ -158,11 +158,11 @@ fn request_error(error: Error) -> ApiError {
         }
         Error::Timeout(RequestKind::Write) => (
             Code::Timeout,
-            "No answer in time. Whether the write took effect is unknown.",
+            "No result in time. Whether the write took effect is unknown.",
         ),
         Error::Timeout(RequestKind::LinearizableRead) => (
             Code::Timeout,
-            "No answer in time. A linearizable read must reach a leader, and that leader a majority.",
+            "No result in time. A linearizable read must reach a leader, and that leader a majority.",
         ),
         Error::SendWindowFull => (
             Code::Busy,
@@ -182,7 +182,7 @@ fn request_error(error: Error) -> ApiError {
             Code::Jumped,
             "The simulation went to another moment, so this call gets no answer. If it was sent before that moment, it may still take effect.",
         ),
-        _ => (Code::Timeout, "No answer in time."),
+        _ => (Code::Timeout, "No result in time."),
     };
     ApiError::new(code, sentence)
 }

@@ -83,7 +83,7 @@ pub fn Row(
             <span class="name"><span class="unseen">"node "</span>{short_id(id)}</span>
             <div class="track" aria-hidden="true" translate="no">
                 {move || parts.get().into_iter().map(draw).collect_view()}
-                {move || is_unknown.get().then(|| view! { <span class="unread">"not known while it is down"</span> })}
+                {move || is_unknown.get().then(|| view! { <span class="unread">{move || if shown.is_wiped(id) { "its disk is wiped" } else { "not known while it is down" }}</span> })}
                 {move || node.read().has_lost_its_disk().then(|| view! { <span class="unread">"its disk can't be used"</span> })}
                 {decided} {applied}
                 {matched}

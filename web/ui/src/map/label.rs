@@ -42,6 +42,7 @@ pub fn NodeLabel(
     });
     let below = Memo::new(move |_| {
         node.with(|it| match (it.state, it.term) {
+            (State::Stopped, 0) if shown.is_wiped(id) => "disk is wiped".to_owned(),
             (_, 0) => String::new(),
             (State::Stopped, _) if shown.capabilities.control && !shown.foreign.get() => {
                 "disk is kept".to_owned()

@@ -176,6 +176,13 @@ impl Shown {
         self.history(|history| history.ending(id, at_ms))
     }
 
+    /// Whether a node's disk is wiped, as far as this page knows.
+    pub fn is_wiped(self, id: u64) -> bool {
+        self.track_points();
+        let at_ms = self.past_ms().unwrap_or(PRESENT);
+        self.history(|history| history.is_wiped(id, at_ms))
+    }
+
     /// The status in which wiped members count as lost.
     pub fn with_wiped(self, status: &Status) -> Status {
         self.track_points();

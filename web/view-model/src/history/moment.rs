@@ -127,17 +127,17 @@ impl History {
             .unwrap_or(Ending::Unknown)
     }
 
+    pub fn is_wiped(&self, id: u64, at_ms: f64) -> bool {
+        self.points
+            .lanes
+            .at(id, at_ms)
+            .is_some_and(|known| known.is_wiped)
+    }
+
     /// The members whose disks are wiped at a moment become failed nodes, as they will when they try to start.
     pub fn mark_wiped(&self, status: &mut Status, at_ms: f64) {
         for node in &mut status.nodes {
-            if node.member
-                && node.state == State::Stopped
-                && self
-                    .points
-                    .lanes
-                    .at(node.id, at_ms)
-                    .is_some_and(|known| known.is_wiped)
-            {
+            if node.member && node.state == State::Stopped && self.is_wiped(node.id, at_ms) {
                 (node.state, node.problem_code) = (State::Failed, Some(model::Code::Forgotten));
             }
         }

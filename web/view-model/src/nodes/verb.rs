@@ -150,8 +150,8 @@ impl Verb {
             Self::FailNextWrite => (
                 "Fail next write",
                 "fail-next",
-                "The browser aborts the next transaction",
-                "One write was set to fail.",
+                "The browser aborts the next transaction, and the node repeats it",
+                "One write was set to fail. The node repeats a failed write.",
             ),
             Self::MendDisk => (
                 "Disk works again",

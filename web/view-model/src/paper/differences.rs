@@ -43,7 +43,7 @@ impl Difference {
                  each election begins with a timeout."
             ),
             Self::Lease => format!(
-                "Node {node} ignored a request for its vote, because it believed that its term had a live leader. In \
+                "Node {node} ignored a request for a vote or a pre-vote, because it believed that its term had a live leader. In \
                  figure 2, any later term deposes the leader."
             ),
             Self::Salvage => format!(

@@ -329,6 +329,12 @@ impl Facts<'_> {
                 text += &format!(" Node {} has not heard of that term yet.", old.id);
             }
         }
+        let is_rival =
+            |node: &&&NodeStatus| node.role == Role::Candidate && node.term <= leader.term;
+        let rivals = Vec::from_iter(self.running.iter().filter(is_rival).map(|node| node.id));
+        if !rivals.is_empty() {
+            text += &format!(" That news has not reached {} yet.", nodes(&rivals));
+        }
         if !behind.is_empty() {
             let (learner, catch) = match behind.len() {
                 1 => ("a learner", "is catching"),

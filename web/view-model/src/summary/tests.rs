@@ -521,6 +521,14 @@ fn a_leader_of_an_earlier_term_is_mentioned() {
 }
 
 #[test]
+fn a_candidate_that_has_lost_is_mentioned() {
+    let mut status = cluster(3);
+    status.nodes[0].role = Role::Candidate;
+    let text = "Node 2 leads in term 5. That news has not reached node 1 yet.";
+    check(&status, &[], Badge::Healthy, text, None);
+}
+
+#[test]
 fn writes_wait_for_no_election_while_the_old_leader_has_a_majority() {
     let mut status = cluster(3);
     (status.term, status.nodes[0].term, status.nodes[0].role) = (6, 6, Role::Candidate);

@@ -142,7 +142,7 @@ impl SimulatedCluster {
         spawn_local(async move {
             if let Err(error) = self.cause_first_faults(&settings.simulation).await {
                 page.notices.add(format!(
-                    "The faults in the address were not all caused. {}",
+                    "This simulation could not begin with all of its faults. {}",
                     error.message
                 ));
             }
