@@ -161,7 +161,10 @@ fn took_effect_at(
                         words::operation(op),
                         words::result(applied)
                     ),
-                    None => format!("the log has no write at index {}", applied.index),
+                    None => format!(
+                        "index {} has no write, or only a repeat that must have no effect",
+                        applied.index
+                    ),
                 });
             }
             // An earlier attempt may have been committed long before the answer, but never before

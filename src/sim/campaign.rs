@@ -8,13 +8,14 @@ use fastrand::Rng;
 use super::client::{Client, Plan};
 use super::diary::Diary;
 use super::disk::Durability;
-use super::endurance::Burden;
+use super::endurance::{Burden, endure};
 use super::fault::Faults;
 use super::host::{Host, State};
 use super::nemesis::Timed;
 use super::nemesis::schedule::{self, Taste, draw};
 use super::network::Weather;
 use super::origin::Origin;
+use super::watcher::Watcher;
 use super::{Settings, World};
 use crate::check::linear::{Initial, Operation, Verdict, check, check_positions};
 use crate::edition::{self, Change};
@@ -273,6 +274,15 @@ impl Director {
     /// # Errors
     /// The first property that was violated.
     pub fn instruct(&mut self, world: &mut World) -> Result<(), String> {
+        self.instruct_watched(world)
+    }
+
+    /// The same with a watcher. The instruction that tests a [`Burden`] lets time pass by itself.
+    ///
+    /// # Errors
+    /// The first property that was violated.
+    pub fn instruct_watched(&mut self, watcher: &mut impl Watcher) -> Result<(), String> {
+        let world = watcher.world();
         world.is_sound()?;
         match &mut self.phase {
             Phase::Torment(next) => match self.scenario.strikes.get(*next) {
@@ -297,8 +307,8 @@ impl Director {
                     *look_at = world.agenda.now() + LOOK_MS;
                 }
                 (None, Some(burden)) if !*is_burdened => {
-                    world.endure(burden, self.scenario.settings.seed)?;
-                    self.phase = Phase::settling(world, true);
+                    endure(watcher, burden, self.scenario.settings.seed)?;
+                    self.phase = Phase::settling(watcher.world(), true);
                 }
                 (None, _) => {
                     self.phase = Phase::Over;

@@ -6,6 +6,7 @@ use super::World;
 use super::campaign::leader;
 use super::client::{Client, Plan};
 use super::nemesis::Strike;
+use super::watcher::{Watcher, run};
 use crate::wire::{ClientId, MemberChange, NodeId};
 
 /// A condition that the cluster must endure.
@@ -56,84 +57,99 @@ impl World {
     /// # Errors
     /// What the cluster failed to do.
     pub fn endure(&mut self, burden: Burden, seed: u64) -> Result<(), String> {
-        // Earlier faults may still cost a leader its position, such as a late announcement of a
-        // death or a recent partition.
-        self.run(CALM_MS);
-        while self.agenda.tells_of_death() {
-            self.run(LOOK_MS);
-        }
-        let Some((id, term)) = leader(self).map(|node| (node.id(), node.term())) else {
-            return Ok(());
-        };
-        let membership = self.replicas.membership();
-        let others = membership.voters.iter().filter(|voter| **voter != id);
-        let go_on_alone = others.count() > membership.voters.len() / 2;
-        let takes_leader = matches!(burden, Burden::SlowElection | Burden::HungLeader);
-        // All nodes crash in this test. One with a damaged disk would not start again, and too
-        // few voters would be left.
-        let stays_down = burden == Burden::Removal && !self.spoiled.is_empty();
-        if (takes_leader && !go_on_alone) || stays_down {
-            return Ok(());
-        }
-        let all: Vec<NodeId> = self.hosts.keys().copied().collect();
-        match burden {
-            Burden::SlowDisks => self.slow_disks(&all),
-            Burden::SlowElection => {
-                self.slow_disks(&all);
-                self.crash(id, true);
-            }
-            Burden::HungLeader => {
-                if let Some(host) = self.hosts.get_mut(&id) {
-                    host.disk.hangs = true;
-                }
-            }
-            Burden::Removal => self.remove_and_crash(id),
-        }
-        self.add_client(Client::new(WRITER, seed, WRITES));
-        let begun = self.agenda.now();
-        while !self.clients[&WRITER].is_done() {
-            self.is_sound()?;
-            let passed = self.agenda.now() - begun;
-            let now = leader(self).map(|node| (node.id(), node.term()));
-            let who_leads = || match now {
-                Some((id, term)) => format!("node {id} leads term {term}"),
-                None => "there is no leader".to_owned(),
-            };
-            if burden == Burden::SlowDisks && now != Some((id, term)) {
-                return Err(format!(
-                    "node {id} led term {term} and lost its leadership after {passed} ms of slow \
-                     disks; now {}",
-                    who_leads()
-                ));
-            }
-            // A vote takes longer than an election timeout here, which the paper rules out (section 5.6). Without
-            // pre-vote, many elections then fail before one succeeds.
-            let is_unlucky = burden == Burden::SlowElection && !self.rules.pre_vote;
-            if passed > ANSWERED_MS * if is_unlucky { 4 } else { 1 } {
-                return Err(format!(
-                    "writes are still unanswered {passed} ms after {}; {}",
-                    burden.cause(),
-                    who_leads()
-                ));
-            }
-            self.run(LOOK_MS);
-        }
-        self.relent();
-        self.is_sound()
+        endure(self, burden, seed)
     }
+}
 
-    /// Removes a voter, and crashes all other nodes as soon as it has shut down.
-    fn remove_and_crash(&mut self, leader: NodeId) {
-        let voters = self.replicas.membership().voters;
-        let Some(victim) = voters.into_iter().find(|voter| *voter != leader) else {
-            return;
-        };
-        self.slow_disks(&[leader]);
-        self.ask_for_membership(vec![MemberChange::Remove(victim)]);
-        let until = self.agenda.now() + REMOVED_MS;
-        while !self.lost.contains_key(&victim) && self.agenda.now() < until && self.step() {}
-        self.strike(&Strike::CrashBrowser { fates: 0 });
-        self.strike(&Strike::StartAll);
-        self.heal();
+/// As [`World::endure`].
+pub(super) fn endure(watcher: &mut impl Watcher, burden: Burden, seed: u64) -> Result<(), String> {
+    // Earlier faults may still cost a leader its position, such as a late announcement of a
+    // death or a recent partition.
+    run(watcher, CALM_MS);
+    while watcher.world().agenda.tells_of_death() {
+        run(watcher, LOOK_MS);
     }
+    let world = watcher.world();
+    let Some((id, term)) = leader(world).map(|node| (node.id(), node.term())) else {
+        return Ok(());
+    };
+    let membership = world.replicas.membership();
+    let others = membership.voters.iter().filter(|voter| **voter != id);
+    let go_on_alone = others.count() > membership.voters.len() / 2;
+    let takes_leader = matches!(burden, Burden::SlowElection | Burden::HungLeader);
+    // All nodes crash in this test. One with a damaged disk would not start again, and too
+    // few voters would be left.
+    let stays_down = burden == Burden::Removal && !world.spoiled.is_empty();
+    if (takes_leader && !go_on_alone) || stays_down {
+        return Ok(());
+    }
+    let all: Vec<NodeId> = world.hosts.keys().copied().collect();
+    match burden {
+        Burden::SlowDisks => world.slow_disks(&all),
+        Burden::SlowElection => {
+            world.slow_disks(&all);
+            world.crash(id, true);
+        }
+        Burden::HungLeader => {
+            if let Some(host) = world.hosts.get_mut(&id) {
+                host.disk.hangs = true;
+            }
+        }
+        Burden::Removal => remove_and_crash(watcher, id),
+    }
+    if burden != Burden::Removal {
+        watcher.on_fault(burden.cause());
+    }
+    let world = watcher.world();
+    world.add_client(Client::new(WRITER, seed, WRITES));
+    let begun = world.agenda.now();
+    while !watcher.world().clients[&WRITER].is_done() {
+        let world = watcher.world();
+        world.is_sound()?;
+        let passed = world.agenda.now() - begun;
+        let now = leader(world).map(|node| (node.id(), node.term()));
+        let who_leads = || match now {
+            Some((id, term)) => format!("node {id} leads term {term}"),
+            None => "there is no leader".to_owned(),
+        };
+        if burden == Burden::SlowDisks && now != Some((id, term)) {
+            return Err(format!(
+                "node {id} led term {term} and lost its leadership after {passed} ms of slow \
+                     disks; now {}",
+                who_leads()
+            ));
+        }
+        // A vote takes longer than an election timeout here, which the paper rules out (section 5.6). Without
+        // pre-vote, many elections then fail before one succeeds.
+        let is_unlucky = burden == Burden::SlowElection && !world.rules.pre_vote;
+        if passed > ANSWERED_MS * if is_unlucky { 4 } else { 1 } {
+            return Err(format!(
+                "writes are still unanswered {passed} ms after {}; {}",
+                burden.cause(),
+                who_leads()
+            ));
+        }
+        run(watcher, LOOK_MS);
+    }
+    let world = watcher.world();
+    world.relent();
+    world.is_sound()
+}
+
+/// Removes a voter, and crashes all other nodes as soon as it has shut down.
+fn remove_and_crash(watcher: &mut impl Watcher, leader: NodeId) {
+    let world = watcher.world();
+    let voters = world.replicas.membership().voters;
+    let Some(victim) = voters.into_iter().find(|voter| *voter != leader) else {
+        return;
+    };
+    world.slow_disks(&[leader]);
+    world.ask_for_membership(vec![MemberChange::Remove(victim)]);
+    let until = world.agenda.now() + REMOVED_MS;
+    let waits = |world: &World| !world.lost.contains_key(&victim) && world.agenda.now() < until;
+    while waits(watcher.world()) && watcher.next_event() {}
+    watcher.world().strike(&Strike::CrashBrowser { fates: 0 });
+    watcher.on_fault("all nodes crashed, and start again");
+    watcher.world().strike(&Strike::StartAll);
+    watcher.world().heal();
 }

@@ -59,6 +59,7 @@ mod sabotage;
 pub mod shrink;
 pub mod story;
 mod ticks;
+pub mod watcher;
 mod zombie;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -291,11 +292,7 @@ impl World {
 
     /// Runs for `ms` virtual milliseconds, or until a check fails.
     pub fn run(&mut self, ms: u64) {
-        let end = self.agenda.now() + ms;
-        while self.agenda.next_at().is_some_and(|at| at <= end) && self.is_sound().is_ok() {
-            self.step();
-        }
-        self.agenda.advance_to(end);
+        watcher::run(self, ms);
     }
 
     fn arrive(&mut self, to: Address, bytes: &[u8]) {

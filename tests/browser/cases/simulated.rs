@@ -382,7 +382,7 @@ pub async fn single_events(case: &Case) -> Result<()> {
         .await?;
     let now = time(&tab, json!({})).await?;
     ensure!(!now.plays && !now.violation.is_empty(), "{now:?}");
-    tab.says("sentence", "A safety check has failed").await?;
+    tab.says("sentence", "A check has failed").await?;
     Ok(())
 }
 

@@ -354,6 +354,24 @@ mod tests {
     }
 
     #[test]
+    fn a_burden_is_recorded_while_it_happens() {
+        let mut stage = stage();
+        stage.handle(ToSimulation::Break("HeartbeatWaitsForDisk".to_owned()));
+        stage.take_points();
+        while stage.proceed(u64::MAX) {}
+        assert!(
+            stage.failure.contains("after the leader crashed"),
+            "{}",
+            stage.failure
+        );
+        let (points, end_ms) = (stage.take_points(), stage.unix_ms());
+        let campaigns = points
+            .iter()
+            .filter(|it| it.what == What::Became && it.at_ms < end_ms - 1_000.0);
+        assert!(campaigns.count() > 3);
+    }
+
+    #[test]
     fn ends_keep_their_reasons_when_a_run_continues_from_them() {
         let mut stage = stage();
         run(&mut stage, 2_000);

@@ -159,6 +159,7 @@ pub fn status(host: &Host, stamp: Stamp) -> Option<(NodeStatus, AsOf)> {
     let as_of = AsOf {
         turn: Turn { epoch, stamp },
         unstored: marks.last.saturating_sub(marks.persisted),
+        ..AsOf::default()
     };
     Some((status_of(&node.report(), state, epoch), as_of))
 }

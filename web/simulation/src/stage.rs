@@ -12,6 +12,7 @@ use tabraft::sim::disk::Durability;
 use tabraft::sim::host::{Host, State as HostState};
 use tabraft::sim::network::{LinkFault, Weather};
 use tabraft::sim::origin::Origin;
+use tabraft::sim::watcher::Watcher;
 use tabraft::sim::{Settings, World};
 use tabraft::wal::Tables;
 use tabraft::wire::{ClientId, NodeId};
@@ -314,7 +315,7 @@ impl Stage {
     fn step(&mut self) {
         self.stop();
         if !self.is_sound() {
-            self.moment.step = "A safety check has failed. Go back to continue.".to_owned();
+            self.moment.step = "A check has failed. Go back to continue.".to_owned();
             return;
         }
         let last = |stage: &Self| stage.newest().map(|seen| seen.place);
@@ -383,15 +384,16 @@ impl Stage {
         let place = self.place();
         let director = self.director.as_ref();
         let announcement = director.and_then(|it| it.announcement(&self.world));
-        if let Some(director) = &mut self.director
-            && let Err(failure) = director.instruct(&mut self.world)
-        {
-            self.failure = failure;
+        if let Some(mut director) = self.director.take() {
+            if let Err(failure) = director.instruct_watched(self) {
+                self.failure = failure;
+            }
+            self.director = Some(director);
         }
         self.events += 1;
         self.changes += 1;
         if let Some(what) = announcement {
-            self.add_point(CLIENT, point::What::Note(format!("Fault: {what}.")));
+            self.on_fault(&what);
             self.remember(place, What::Fault(what));
         }
         self.record(None);
@@ -406,18 +408,12 @@ impl Stage {
 
     /// Lets the next event happen.
     fn happen(&mut self) {
-        let next = self.world.agenda.peek();
-        let is_tick = matches!(next, Some(Happening::Tick(_)));
-        let told = next.filter(|it| is_told(it, &self.world)).cloned();
+        let is_tick = matches!(self.world.agenda.peek(), Some(Happening::Tick(_)));
         let place = self.place();
         let before = (self.world.story.hash(), self.world.events.len());
-        if let Some(event) = &told {
-            self.record_arrival(event, point::What::Received);
-        }
-        self.world.step();
+        let told = self.step_and_record();
         self.events += 1;
         self.changes += 1;
-        self.record(told.as_ref());
         let is_news = before != (self.world.story.hash(), self.world.events.len());
         if let Some(what) = told.filter(|_| is_news || !is_tick) {
             let what = match what {
@@ -434,6 +430,18 @@ impl Stage {
             }
         }
         self.end_pauses();
+    }
+
+    /// Returns the event, if it is one that people are told about.
+    fn step_and_record(&mut self) -> Option<Happening> {
+        let next = self.world.agenda.peek();
+        let told = next.filter(|it| is_told(it, &self.world)).cloned();
+        if let Some(event) = &told {
+            self.record_arrival(event, point::What::Received);
+        }
+        self.world.step();
+        self.record(told.as_ref());
+        told
     }
 
     /// Whether a node's election timer has expired with the last tick.
@@ -454,6 +462,24 @@ impl Stage {
             .filter(|it| it.state != HostState::Down)
             .map(|it| it.id)
             .collect()
+    }
+}
+
+/// These events are recorded, but they all count as one instruction. So nobody can stop between them.
+impl Watcher for Stage {
+    fn world(&mut self) -> &mut World {
+        &mut self.world
+    }
+
+    fn next_event(&mut self) -> bool {
+        let has_next = self.world.agenda.peek().is_some();
+        self.step_and_record();
+        has_next
+    }
+
+    fn on_fault(&mut self, what: &str) {
+        self.add_point(CLIENT, point::What::Note(format!("Fault: {what}.")));
+        self.record(None);
     }
 }
 

@@ -148,7 +148,7 @@ impl Stage {
         self.land(0, past);
         self.moment.plays = !has_failed;
         if has_failed {
-            self.moment.step = "A safety check fails soon. Press Play or Step.".to_owned();
+            self.moment.step = "A check fails soon. Press Play or Step.".to_owned();
         }
     }
 

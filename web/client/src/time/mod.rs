@@ -141,7 +141,7 @@ impl Time {
         // The page explains planted bugs elsewhere.
         if now.bug.is_none() && !now.violation.is_empty() && now.violation != before.violation {
             self.page.notices.add(format!(
-                "Time has stopped, because a safety check failed: {}",
+                "Time has stopped, because a check failed: {}",
                 now.violation
             ));
         }

@@ -171,10 +171,7 @@ fn state_of(status: &Status, faults: &Faults<'_>) -> Summary {
 
 /// Describes a simulated cluster after a failed safety check.
 pub fn broken() -> Summary {
-    Summary::new(
-        Badge::Broken,
-        "A safety check has failed, so time stands still.",
-    )
+    Summary::new(Badge::Broken, "A check has failed, so time stands still.")
 }
 
 /// Describes a room that this device can't reach.
