@@ -165,11 +165,7 @@ async fn refusals(tab: &Tab, file: &str, backup: &str) -> Result<()> {
     let text = "VGhpcyBpcyBubyBydW4uIEl0IGlzIHRleHQu";
     let wrong = [
         ("nothing", json!({ "file": "" }), "empty"),
-        (
-            "text",
-            json!({ "file": text }),
-            "neither one that tabraft has made",
-        ),
+        ("text", json!({ "file": text }), "neither a run or snapshot"),
         ("a part", json!({ "file": file, "keep": 0.5 }), "cut short"),
         (
             "too much",

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use tabraft::kv::Op;
 use tabraft::node::Rules;
-use tabraft::wire::{Address, Answer, Ask, Body, RaftKind, RaftMessage, Reply, Request};
+use tabraft::wire::{Address, Answer, Ask, Body, RaftKind, RaftMessage, Read, Reply, Request};
 
 use crate::turn::Stamp;
 
@@ -260,6 +260,13 @@ fn request_content(requests: &[Request]) -> Option<Content> {
             _,
         ) => with_key("swap", key),
         (Ask::Write { op, .. }, _) => with_key("put", op.key()),
+        (
+            Ask::Get {
+                key,
+                read: Read::Stale,
+            },
+            _,
+        ) => with_key("get", key) + ", stale",
         (Ask::Get { key, .. }, _) => with_key("get", key),
         (Ask::OpenSession, _) => "new client".to_owned(),
         _ => "change members".to_owned(),

@@ -97,6 +97,9 @@ pub struct AsOf {
     pub turn: Turn,
     /// How many entries at the end of the log weren't on the disk yet.
     pub unstored: u64,
+    /// Whether the node may have later entries that it hasn't reported. Only the record can tell.
+    #[serde(skip)]
+    pub may_have_more: bool,
 }
 
 #[test]

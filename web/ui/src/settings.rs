@@ -65,7 +65,7 @@ pub fn SettingsPanel(client: Client, settings: RwSignal<Settings>) -> impl IntoV
                     <div class="list">
                         {Setting::live().map(|setting| view! { <Row settings setting typed /> }).collect_view()}
                     </div>
-                    <p class="hint" hidden=!are_kept>"Changes apply at once in all tabs, and are kept for your next \
+                    <p class="hint" hidden=!are_kept>"Changes hold for all tabs, and are kept for your next \
                                      visit to this cluster."</p>
                     <div class="acts">
                         <button class="primary" type="submit" data-testid="settings-apply"

@@ -99,7 +99,7 @@ fn refusal(kind: Kind, error: &FrameError, head: &[u8], size: f64) -> ApiError {
 /// The error for a file of `size` bytes that should have been of this kind.
 pub fn bad_file(kind: Kind, error: &FrameError, size: f64) -> ApiError {
     let sentence = match error {
-        FrameError::Magic => "The file is not one that tabraft has made.".to_owned(),
+        FrameError::Magic => format!("The file is not {}.", kind_in_words(kind as u8)),
         FrameError::Kind { found, .. } => format!(
             "The file is {}, not {}.",
             kind_in_words(*found),
@@ -173,9 +173,9 @@ mod tests {
         };
         let cases = [
             (Vec::new(), 0.0, "empty"),
-            (b"PNG".to_vec(), 3.0, "not one that tabraft has made"),
+            (b"PNG".to_vec(), 3.0, "The file is not a"),
             (b"TB".to_vec(), 2.0, "cut short: it has 2 of 16 bytes"),
-            (with(0, b'X'), 900.0, "not one that tabraft has made"),
+            (with(0, b'X'), 900.0, "The file is not a"),
             (with(4, 1), 900.0, "a record of a write-ahead log"),
             (with(4, 2), 900.0, "from a node's own disk"),
             (

@@ -114,6 +114,7 @@ impl Recorder {
         AsOf {
             turn: self.turn,
             unstored,
+            ..AsOf::default()
         }
     }
 

@@ -123,7 +123,7 @@ pub static ALL: [Setting; 16] = [
         name: "salvage",
         label: "Salvage",
         description: "When a leader's host dies, its successor reads the leader's log from the shared disk, so \
-             that nothing stored there is lost.",
+             that nothing stored there is lost. Only with production rules.",
         is_live: true,
         values: Values::Switch((|s| &s.salvage, |s| &mut s.salvage)),
     },
@@ -131,7 +131,7 @@ pub static ALL: [Setting; 16] = [
         name: "succession",
         label: "Succession",
         description: "When a leader's host dies, the first node in the queue for its lock starts an election at \
-             once, without waiting for the timeout.",
+             once, without waiting for the timeout. Only with production rules.",
         is_live: true,
         values: Values::Switch((|s| &s.succession, |s| &mut s.succession)),
     },
@@ -139,14 +139,14 @@ pub static ALL: [Setting; 16] = [
         name: "revive",
         label: "Revive",
         description: "Who restarts a crashed node. auto: the page, if there are two voters. all: the page, in \
-             any cluster. manual: only you. A stopped node stays stopped.",
+             any cluster. manual: only you. A stopped node stays stopped. Only with production rules.",
         is_live: true,
         values: Values::Revive((|s| &s.revive, |s| &mut s.revive)),
     },
     Setting {
         name: "sit_out_ticks",
         label: "Sit-out ticks",
-        description: "A follower that slept for this many ticks does not start an election in that round.",
+        description: "A follower that slept for this many ticks does not start an election in that round. Only with production rules.",
         is_live: true,
         values: Values::Number(
             PAUSE_TICKS,
@@ -156,7 +156,7 @@ pub static ALL: [Setting; 16] = [
     Setting {
         name: "step_down_ticks",
         label: "Step-down ticks",
-        description: "A leader that slept for this many ticks steps down before it does anything else.",
+        description: "A leader that slept for this many ticks steps down before it does anything else. Only with production rules.",
         is_live: true,
         values: Values::Number(
             PAUSE_TICKS,

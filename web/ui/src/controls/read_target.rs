@@ -43,8 +43,8 @@ pub fn word(consistency: Consistency) -> &'static str {
     }
 }
 
-/// `of` names the surrounding form, for ids and test hooks. While `idle` is true, nothing can be
-/// chosen. With `is_always_stale`, only the node can.
+/// `of` names the surrounding form, for ids and test hooks. While `idle` is true, the choice doesn't
+/// apply, and is hidden. With `is_always_stale`, only the node can.
 #[component]
 pub fn ReplicaChooser(
     controls: Controls,
@@ -86,7 +86,7 @@ pub fn ReplicaChooser(
         _ => "From",
     };
     view! {
-        <label>
+        <label hidden=idle>
             <span>{name}</span>
             <select data-testid=format!("{of}-from") prop:value=chosen on:change=choose
                 disabled=idle>
@@ -96,7 +96,7 @@ pub fn ReplicaChooser(
                 </For>
             </select>
         </label>
-        <label>
+        <label hidden=idle>
             <span>"Read"</span>
             <select data-testid=format!("{of}-read") on:change=fresh disabled=move || idle() || is_always_stale
                 prop:value=move || word(choice.consistency.get())

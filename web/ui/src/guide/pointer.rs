@@ -65,6 +65,11 @@ fn point(at: &str, is_new: bool) {
             wanted.extend(node.or_else(|| find("#tools-open")));
             continue;
         }
+        // A press that was meant for the open tool would land on another one.
+        if node.is_some() && found.closest(".tool[hidden]").ok().flatten().is_some() {
+            wanted.extend(node);
+            continue;
+        }
         if is_new {
             reveal(&found);
             // What was hidden is drawn with the next frame.

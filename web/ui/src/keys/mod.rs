@@ -37,7 +37,7 @@ pub fn Keys(shown: Shown, controls: Controls, source: KeySource) -> impl IntoVie
     let rows = Memo::new(move |_| source.rows());
     let remark = Memo::new(move |_| source.remark());
     let total = Memo::new(move |_| {
-        let node = choice.node.get();
+        let node = source.node();
         shown.status(|s| {
             let id = node.unwrap_or(s.leader);
             s.nodes.iter().find(|n| n.id == id).map(|n| n.keys)

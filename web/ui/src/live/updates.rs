@@ -117,7 +117,9 @@ impl Updates {
     }
 
     fn add_points(&self, points: &[Point]) {
-        for point in points {
+        // They would be old when the tab is shown again.
+        let is_visible = !document().hidden();
+        for point in points.iter().filter(|_| is_visible) {
             if let What::Sent(it) | What::Lost(it) = &point.what
                 && !matches!(it.kind, MessageKind::Client | MessageKind::Read)
             {

@@ -68,7 +68,7 @@ pub fn Speed(client: Client, measured: RwSignal<Option<(Load, Figures)>>) -> imp
                 </div>
             </div>
             <p class="hint">
-                "Measures this cluster from this tab for a few seconds, with keys "<code translate="no">"bench/…"</code>
+                "Measures this cluster from this tab, with keys "<code translate="no">"bench/…"</code>
                 ", and compares it with what this browser does without a cluster. "{BUILD}
             </p>
             {move || measured.get().map(|(load, figures)| view! { <Bars load figures name=client.capabilities().words.measured /> })}

@@ -72,6 +72,17 @@ pub fn Row(
             view! { <span class="decided" data-index=index style:left=format!("{left:.3}%") style:width=format!("{width:.3}%")></span> },
         )
     };
+    let unreported = move || {
+        let next = node.with(|node| {
+            node.as_of
+                .may_have_more
+                .then(|| node.last_index.saturating_add(1))
+        })?;
+        let (left, _) = window.get().place(next, window.get().to.max(next))?;
+        Some(
+            view! { <span class="unread more" style:left=format!("{left:.3}%")>"may have more"</span> },
+        )
+    };
     let gone = move || node.with(|n| matches!(n.state, State::Stopped | State::Failed));
     // An empty row would say that its entries are gone.
     let is_unknown = Memo::new(move |_| {
@@ -85,7 +96,7 @@ pub fn Row(
                 {move || parts.get().into_iter().map(draw).collect_view()}
                 {move || is_unknown.get().then(|| view! { <span class="unread">{move || if shown.is_wiped(id) { "its disk is wiped" } else { "not known while it is down" }}</span> })}
                 {move || node.read().has_lost_its_disk().then(|| view! { <span class="unread">"its disk can't be used"</span> })}
-                {decided} {applied}
+                {unreported} {decided} {applied}
                 {matched}
                 {next}
             </div>

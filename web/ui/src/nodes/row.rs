@@ -39,7 +39,11 @@ pub const HEADS: [(&str, &str, &str); 10] = [
         "applied",
         "The last entry that it has applied to its keys",
     ),
-    ("log", "log", "First and last index of its log"),
+    (
+        "log",
+        "log",
+        "First and last index of its log. With a +, it may have more than it has reported",
+    ),
     (
         "match",
         "match",

@@ -80,7 +80,13 @@ impl Tool {
     fn is_live(self) -> bool {
         matches!(
             self,
-            Self::Room | Self::Load | Self::Settings | Self::Speed | Self::Machines | Self::Reset
+            Self::Room
+                | Self::Load
+                | Self::Links
+                | Self::Settings
+                | Self::Speed
+                | Self::Machines
+                | Self::Reset
         )
     }
 }

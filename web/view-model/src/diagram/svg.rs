@@ -418,6 +418,8 @@ impl<'a> Painter<'a> {
         let places = [0.5 / lanes, 1.0 - 0.5 / lanes, 0.5, 0.25, 0.75]
             .into_iter()
             .filter(|part| !is_lost || *part < lost_at)
+            // On a lane that it only crosses, it would seem to be about that node.
+            .filter(|part| (part * lanes).fract() != 0.0)
             .flat_map(beside)
             .collect();
         let rank = match (message.is_heartbeat(), message.agrees) {

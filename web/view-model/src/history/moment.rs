@@ -9,7 +9,7 @@ use super::History;
 use super::lanes::Known;
 use crate::nodes::log_range::is_log_unknown;
 use model::point::{Ending, NodeState};
-use model::{FaultyLink, NodeStatus, Role, State, Status};
+use model::{FaultyLink, NodeStatus, Progress, Role, State, Status};
 
 /// The moment after all points.
 pub const PRESENT: f64 = f64::INFINITY;
@@ -37,6 +37,10 @@ impl History {
         for node in &mut status.nodes {
             *node = self.node_at(node, at_ms);
         }
+        for at in 0..status.nodes.len() {
+            status.nodes[at].as_of.may_have_more =
+                self.may_have_more(&status.nodes[at], &status, at_ms);
+        }
         let with_members = status.nodes.iter().filter(|node| !node.voters.is_empty());
         if let Some(newest) = with_members.max_by_key(|node| node.applied) {
             status.quorum = newest.voters.len() as u64 / 2 + 1;
@@ -59,6 +63,30 @@ impl History {
         status.leader = leader.map_or(0, |node| node.id);
         status.term = status.nodes.iter().map(|node| node.term).max().unwrap_or(0);
         status
+    }
+
+    /// Whether a node may have got entries after its last report: before its end, or during a gap. A simulation reports everything.
+    fn may_have_more(&self, node: &NodeStatus, status: &Status, at_ms: f64) -> bool {
+        if self.is_fine || is_log_unknown(node) || node.has_lost_its_disk() {
+            return false;
+        }
+        let lanes = &self.points.lanes;
+        if node.is_hosted() {
+            // For the present, the next report comes soon.
+            return at_ms < PRESENT && lanes.at(node.id, at_ms).is_some_and(|known| known.is_gap);
+        }
+        let is_abrupt = |known: &&Known| known.ending.is_some_and(|it| it != Ending::Stopped);
+        let Some(end) = lanes.at(node.id, at_ms).filter(is_abrupt) else {
+            return false;
+        };
+        let next = node.last_index.saturating_add(1);
+        let mut before = lanes
+            .ids()
+            .filter_map(|id| lanes.at(id, end.at_ms.next_down()));
+        let was_under_way =
+            before.any(|known| known.is_gap || known.state.is_some_and(|(_, it)| it.last >= next));
+        let has_sent = |other: &NodeStatus| other.term_at(next) == Some(node.term);
+        was_under_way || node.role == Role::Leader && status.nodes.iter().any(has_sent)
     }
 
     /// Brings the sampled status of one node to a moment.
@@ -100,6 +128,13 @@ impl History {
         };
         // What a leader knows of its followers isn't in its points. For the present, it comes soon.
         if at_ms < PRESENT && (node.last_index, node.commit) != (sampled.last_index, sampled.commit)
+        {
+            node.progress.clear();
+        }
+        // Old figures must not contradict a new commit index.
+        let is_behind = |it: &&Progress| node.voters.contains(&it.id) && it.matched < node.commit;
+        if node.commit > sampled.commit
+            && 2 * node.progress.iter().filter(is_behind).count() >= node.voters.len()
         {
             node.progress.clear();
         }

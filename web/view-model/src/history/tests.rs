@@ -175,3 +175,24 @@ fn a_wiped_node_that_refuses_to_start_has_failed_and_has_no_log() {
     let node = &script.history.fold(status, moment::PRESENT).nodes[2];
     assert_eq!((node.state, node.last_index), (model::State::Failed, 0));
 }
+
+#[test]
+fn a_crashed_leader_may_have_stored_what_it_has_sent() {
+    use model::point::{Ending, What};
+    let mut script = crate::replay::tests::Script::new();
+    let marked = |history: &History| {
+        let status = history.status_at(moment::PRESENT, "").unwrap();
+        Vec::from_iter(
+            status
+                .nodes
+                .iter()
+                .filter(|it| it.as_of.may_have_more)
+                .map(|it| it.id),
+        )
+    };
+    script.add(3, What::Ended(Ending::Crashed), |_| {});
+    script.add(1, What::Ended(Ending::Crashed), |_| {});
+    assert_eq!(marked(&script.history), [0_u64; 0]);
+    script.append(2, 5, 2);
+    assert_eq!(marked(&script.history), [1]);
+}

@@ -44,7 +44,7 @@ pub fn sentence(stands: &Stands, counted: Option<&Counted>) -> String {
     if !moving.is_empty() {
         sentences.push(are(
             &moving,
-            "still applying entries and will be compared afterwards.",
+            "not compared yet, because entries may be on their way.",
         ));
     }
     if !away.is_empty() {

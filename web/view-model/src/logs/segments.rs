@@ -84,8 +84,13 @@ pub fn words(node: &NodeStatus) -> String {
         .iter()
         .map(|(begins, term)| format!("term {term} from {begins}"))
         .collect();
+    let more = if node.as_of.may_have_more {
+        " It may have more."
+    } else {
+        ""
+    };
     format!(
-        "Entries {} to {}, {}; committed up to {}, applied up to {}.",
+        "Entries {} to {}, {}; committed up to {}, applied up to {}.{more}",
         node.first_index,
         node.last_index,
         terms.join(", "),
@@ -112,6 +117,9 @@ pub fn known_words(known: &Progress) -> String {
 pub fn entry_words(node: &NodeStatus, index: u64) -> String {
     if index < node.first_index {
         return "compacted".to_owned();
+    }
+    if index > node.last_index && node.as_of.may_have_more {
+        return "not reported".to_owned();
     }
     if index > node.last_index {
         return "not there".to_owned();

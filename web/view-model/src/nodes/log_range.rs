@@ -10,14 +10,14 @@ pub fn is_log_unknown(node: &NodeStatus) -> bool {
     node.epoch == 0 && node.first_index == 0 && node.last_index == 0
 }
 
-/// "2–40": the first and last index of its log.
+/// "2–40": the first and last index of its log. "2–40+" if it may have more.
 pub fn log_range(node: &NodeStatus) -> String {
     if is_log_unknown(node) {
         "–".to_owned()
     } else if node.last_index < node.first_index || node.last_index == 0 {
         "empty".to_owned()
     } else {
-        format!("{}–{}", node.first_index, node.last_index)
+        format!("{}–{}{}", node.first_index, node.last_index, plus(node))
     }
 }
 
@@ -27,8 +27,17 @@ pub fn short_log_range(node: &NodeStatus) -> String {
     if exact.chars().count() <= RANGE_SHOWN {
         exact
     } else {
-        format!("{}–{}", short(node.first_index), short(node.last_index))
+        format!(
+            "{}–{}{}",
+            short(node.first_index),
+            short(node.last_index),
+            plus(node)
+        )
     }
+}
+
+fn plus(node: &NodeStatus) -> &'static str {
+    if node.as_of.may_have_more { "+" } else { "" }
 }
 
 fn short(index: u64) -> String {

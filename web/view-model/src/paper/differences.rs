@@ -51,7 +51,7 @@ impl Difference {
                  (salvage). In the paper, only messages carry entries."
             ),
             Self::Retry => format!(
-                "The page retried a request by itself, at node {node}. With the paper's rules a write is \
+                "A client retried a request by itself, at node {node}. With the paper's rules a write is \
                  sent once, so you can see it get lost."
             ),
         }

@@ -65,7 +65,8 @@ struct Rows {
     own: Vec<Arc<Pair>>,
     /// The keys of the last writes in the log, newest first. `None` if the log can't be read.
     newest: Option<Vec<String>>,
-    error: Option<ApiError>,
+    /// The last read, if it has failed.
+    error: Option<(Source, ApiError)>,
 }
 
 /// The work that is due.
@@ -306,7 +307,7 @@ impl KeySource {
             Err(error) => {
                 self.memory.update_value(|memory| memory.shown = None);
                 Rows {
-                    error: Some(error),
+                    error: Some((source.clone(), error)),
                     ..self.latest.get_untracked()
                 }
             }

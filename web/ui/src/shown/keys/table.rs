@@ -45,6 +45,15 @@ impl KeySource {
         })
     }
 
+    /// The node whose rows are shown. `None` for the leader.
+    pub fn node(self) -> Option<u64> {
+        let past = self.with_past(|then, _| match then {
+            Then::Was(reading) | Then::HadBeen(reading, _) => reading.source.node,
+            Then::Unread | Then::Forgotten => None,
+        });
+        past.unwrap_or_else(|| self.choice.node.get())
+    }
+
     /// Whether the last answer is from another node than the chosen one, or less fresh than it should be.
     fn is_of_other_choice(self) -> bool {
         let may_be_stale = self.choice.consistency.get() == Consistency::Stale;
@@ -142,8 +151,12 @@ impl KeySource {
             return Ok(remark);
         }
         let latest = self.latest.get();
+        let is_stale = self.choice.consistency.get() == Consistency::Stale;
         Ok(match latest.error {
-            Some(error) => return Err(error),
+            Some((asked, _)) if (asked.node, asked.stale) != (self.choice.node.get(), is_stale) => {
+                "Waiting…".to_owned()
+            }
+            Some((_, error)) => return Err(error),
             None if self.is_of_other_choice() => "Waiting…".to_owned(),
             None if latest.more => {
                 format!("Only the first {ROWS_MAX} are shown. Type a longer prefix to see others.")
@@ -158,12 +171,13 @@ impl KeySource {
     pub fn comparison(self) -> (String, bool) {
         match (self.compares.get(), self.shown.is_past()) {
             (false, _) => (String::new(), false),
+            (true, false) if self.is_of_other_choice() && !self.is_outdated() => Default::default(),
             (true, false) => self
                 .compared
                 .with(|compared| (compared.sentence.clone(), compared.alarm)),
             // For the past, only the digests and the rows of one node are known.
             (true, true) => self.shown.status(|status| {
-                let reference = self.choice.node.get().unwrap_or(status.leader);
+                let reference = self.node().unwrap_or(status.leader);
                 let stands = Stands::new(&status.nodes, reference, None);
                 stands.map_or_else(Default::default, |stands| {
                     (sentences::past(&stands), stands.alarm())

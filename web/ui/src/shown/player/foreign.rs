@@ -16,7 +16,7 @@ use view_model::run::trace;
 use view_model::text::node_names;
 
 /// Why a file can't be opened.
-const NO_TRACE: &str = "The file is neither one that tabraft has made, nor the run of another Raft. Each line of such a run has \
+const NO_TRACE: &str = "The file is neither a run or snapshot that tabraft has saved, nor the run of another Raft. Each line of such a run has \
      a message, or a JSON object like {\"id\": 1, \"state\": \"leader\", \"currentTerm\": 2}. Nothing was changed.";
 /// For how many milliseconds a run is read before the page gets a turn, and how many lines are read
 /// between two looks at the clock.
