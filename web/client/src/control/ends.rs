@@ -81,9 +81,12 @@ impl Peers {
     pub(super) fn forget_node(&self, id: u64) {
         self.state.borrow_mut().forget_node(id);
         let last = self.epochs.borrow_mut().remove(&id);
-        if let Some(last) = last {
-            let point = Point::new(wall_ms(), id, last.number, What::Wiped);
-            self.page.updates.publish(Update::Points(vec![point]));
-        }
+        let point = Point::new(
+            wall_ms(),
+            id,
+            last.map_or(0, |last| last.number),
+            What::Wiped,
+        );
+        self.page.updates.publish(Update::Points(vec![point]));
     }
 }

@@ -167,6 +167,11 @@ impl History {
             if let What::Appended { commands, .. } = &mut point.what {
                 self.commands.add(std::mem::take(commands));
             }
+            // This page may know the node's last epoch only from another tab's record.
+            if point.what == What::Wiped && point.turn.epoch == 0 {
+                let last = self.points.lanes.at(point.node, moment::PRESENT);
+                point.turn.epoch = last.map_or(0, |known| known.position.epoch);
+            }
         }
         self.points.add(points);
     }

@@ -196,3 +196,14 @@ fn a_crashed_leader_may_have_stored_what_it_has_sent() {
     script.append(2, 5, 2);
     assert_eq!(marked(&script.history), [1]);
 }
+
+#[test]
+fn a_wipe_without_an_epoch_follows_the_last_one() {
+    let mut script = crate::replay::tests::Script::new();
+    script.add(3, What::Started, |_| {});
+    script.add(3, What::Ended(model::point::Ending::Stopped), |_| {});
+    script
+        .history
+        .add_points(vec![Point::new(9_000.0, 3, 0, What::Wiped)]);
+    assert!(script.history.is_wiped(3, moment::PRESENT));
+}

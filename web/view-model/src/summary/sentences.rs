@@ -277,6 +277,12 @@ impl Facts<'_> {
                 (_, Some(Help::Start(id) | Help::Resume(id))) if !self.connected(leader.id, id) => {
                     format!("heal the links, then let node {id} run again.")
                 }
+                // It may have been wiped before this page was opened.
+                (_, Some(Help::Start(id)))
+                    if self.down.iter().any(|node| node.id == id && node.term == 0) =>
+                {
+                    format!("start node {id}. If it still has its data, it catches up.")
+                }
                 (_, Some(Help::Start(id))) => {
                     format!("put a few keys, then start node {id} and watch it catch up.")
                 }
