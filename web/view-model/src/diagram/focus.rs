@@ -129,14 +129,18 @@ impl Focus {
                             asked.extend((it.to == node).then_some((it.to, it.from)));
                             true
                         }
+                        // It answers an earlier append.
+                        (MessageKind::Append, Some(true)) if (1..index).contains(&it.entries.1) => {
+                            false
+                        }
                         (MessageKind::Append, Some(_))
                             if it.from == node && asked.remove(&(it.from, it.to)) =>
                         {
-                            answered.insert((it.from, it.to));
+                            answered.insert(it.id());
                             true
                         }
                         (MessageKind::Append, Some(_)) => {
-                            it.to == node && answered.remove(&(it.from, it.to))
+                            it.to == node && answered.remove(&it.id())
                         }
                         (kind, _) => kind == MessageKind::Client && it.has_entry(index),
                     }

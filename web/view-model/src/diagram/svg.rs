@@ -500,7 +500,15 @@ impl<'a> Painter<'a> {
             .and_then(|focus| focus.index);
         let entry =
             index.and_then(|index| Some((index, history.term_at(point.node, index, point.at_ms)?)));
-        let mut label = words::label(point, entry);
+        let had = |(index, _): (u64, u64)| {
+            let before = history.points.lanes.at(point.node, point.at_ms.next_down());
+            before
+                .and_then(|known| known.state)
+                .is_none_or(|(_, state)| index <= state.last)
+        };
+        let replaces =
+            matches!(point.what, What::Appended { replaces: true, .. }) && entry.is_none_or(had);
+        let mut label = words::label(point, entry, replaces);
         let (shape, class) = match &point.what {
             What::Stored => (
                 format!(
@@ -516,14 +524,14 @@ impl<'a> Painter<'a> {
                 ),
                 "committed",
             ),
-            What::Appended { replaces, .. } => {
+            What::Appended { .. } => {
                 let look = entry.map_or(last_term, |(_, term)| term) % LOOKS;
                 let cell = format!(
                     "<rect class=\"entry term-{look}\" data-index=\"{last}\" x=\"{:.1}\" y=\"{:.1}\" width=\"10\" height=\"12\" rx=\"2\"/>",
                     x - 5.0,
                     y - 6.0
                 );
-                (cell, if *replaces { "wrong" } else { "" })
+                (cell, if replaces { "wrong" } else { "" })
             }
             What::Refused(_) => (
                 format!("<circle class=\"refused\" cx=\"{x:.1}\" cy=\"{y:.1}\" r=\"4.5\"/>"),

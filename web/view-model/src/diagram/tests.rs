@@ -462,3 +462,62 @@ fn a_focus_shows_the_election_between_two_terms_of_one_leader() {
     let (classes, _) = read(&view);
     assert_eq!(count(&classes, "band asks term-4"), 1, "{classes:?}");
 }
+
+#[test]
+fn an_entry_beyond_the_old_log_replaces_nothing() {
+    let mut script = Script::new();
+    let appended = What::Appended {
+        first: 4,
+        replaces: true,
+        commands: Vec::new(),
+    };
+    script.add(3, appended, |it| (it.last, it.last_term) = (5, 2));
+    let labels = [4, 5].map(|index| {
+        let focus = Focus::on_entry(&script.history, index);
+        let filter = Filter {
+            focus: Some(&focus),
+            only_focus: true,
+            ..Filter::default()
+        };
+        read(&View {
+            filter,
+            ..view(&script)
+        })
+        .1
+        .into_iter()
+        .find(|it| it.contains(" of term"))
+    });
+    assert_eq!(
+        labels.map(Option::unwrap),
+        ["replaced by 4 of term 2", "adds 5 of term 2"]
+    );
+}
+
+#[test]
+fn the_answer_to_an_earlier_append_is_no_step_of_an_entry() {
+    let mut script = Script::new();
+    let append = |from, to, agrees, index, label| Message {
+        entries: (index, index),
+        ..message(from, to, MessageKind::Append, agrees, label)
+    };
+    let (old, new) = (
+        append(2, 1, Some(true), 4, "have 4"),
+        append(2, 1, Some(true), 5, "have 5"),
+    );
+    script.send(&old);
+    script.receive(&append(1, 2, None, 5, "entry 5"));
+    script.send(&new);
+    script.receive(&old);
+    script.receive(&new);
+    let focus = Focus::on_entry(&script.history, 5);
+    let steps = script
+        .history
+        .points
+        .iter()
+        .filter(|it| focus.has(it))
+        .filter_map(Point::message);
+    assert_eq!(
+        Vec::from_iter(steps.map(|it| &it.label)),
+        ["entry 5", "have 5", "have 5"]
+    );
+}

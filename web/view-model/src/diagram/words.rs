@@ -88,8 +88,8 @@ fn is_paused(point: &Point) -> bool {
 }
 
 /// The text beside a mark, and how much it matters: 0 is placed first. `entry` is the index and the
-/// term of the entry that the point is shown for.
-pub fn label(point: &Point, entry: Option<(u64, u64)>) -> Option<(u8, String)> {
+/// term of the entry that the point is shown for. `replaces` says whether that, or else any, takes the place of another.
+pub fn label(point: &Point, entry: Option<(u64, u64)>, replaces: bool) -> Option<(u8, String)> {
     if point.is_salvage() {
         return Some((0, "from the leader's disk".to_owned()));
     }
@@ -99,15 +99,8 @@ pub fn label(point: &Point, entry: Option<(u64, u64)>) -> Option<(u8, String)> {
     Some(match (&point.what, entry) {
         (What::Became, _) if leads => (0, format!("leads term {}", state.term)),
         (What::Became, _) if state.role == Role::Candidate => (4, format!("term {}", state.term)),
-        (What::Appended { replaces: true, .. }, Some(entry)) => (0, format!("replaced by {entry}")),
-        (
-            What::Appended {
-                first,
-                replaces: true,
-                ..
-            },
-            None,
-        ) => (0, format!("replaces from {first}")),
+        (What::Appended { .. }, Some(entry)) if replaces => (0, format!("replaced by {entry}")),
+        (What::Appended { first, .. }, None) if replaces => (0, format!("replaces from {first}")),
         (What::Appended { .. }, Some(entry)) => {
             (if leads { 1 } else { 2 }, format!("adds {entry}"))
         }
