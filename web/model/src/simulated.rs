@@ -139,10 +139,12 @@ pub struct Moment {
     /// How many events have happened in this run, and how often people have acted.
     pub events: u64,
     pub acts: u64,
-    /// Which safety check has failed. Then time has stopped.
+    /// Which check has failed. Then time has stopped.
     pub violation: String,
     /// The bug that is planted, if any.
     pub bug: Option<Mistake>,
+    /// Whether this run began with the disks of a real cluster.
+    pub is_copy: bool,
     /// All runs, and the number of the current one.
     pub runs: Vec<RunName>,
     pub run: u32,

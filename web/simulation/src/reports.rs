@@ -118,6 +118,7 @@ impl Stage {
         }
         self.reports.running = running;
         (self.moment.events, self.moment.acts) = (self.events, *self.runs.done() as u64);
+        self.moment.is_copy = !self.begin.start.disks.is_empty();
         self.moment.run = self.runs.number();
         self.moment.runs = self.runs.names();
         self.moment.end_ms = self.moment.ms.max(self.runs.current().end.ms as f64);

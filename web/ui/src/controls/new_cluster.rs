@@ -1,5 +1,5 @@
 //! Links to other clusters with the same rules: a copy whose time stands still, and one of another size.
-//! They open in this tab. A real cluster keeps its data, and *Back* starts its nodes again.
+//! They usually open in this tab. A real cluster keeps its data, and *Back* starts its nodes again.
 
 use leptos::prelude::*;
 
@@ -26,10 +26,27 @@ pub fn StopTime(controls: Controls) -> impl IntoView {
     // Statuses change many times per second, so the address is made only when somebody reaches for it.
     let href = RwSignal::new(Some("?engine=sim".to_owned()));
     let update = move || href.set(untrack(link));
+    // If this tab's nodes ended, the others would go on without them before their disks are copied.
+    let needs_new_tab = Memo::new(move |_| {
+        let status = controls.live.status.read();
+        let has = |here| {
+            status
+                .nodes
+                .iter()
+                .any(|node| node.is_hosted() && node.here == here)
+        };
+        has(true) && has(false)
+    });
+    let title = move || match needs_new_tab.get() {
+        true => "Continues from the present in a simulated copy, step by step, in a new tab",
+        false => {
+            "Continues from the present in a simulated copy, step by step. The real nodes of this tab rest until you come back"
+        }
+    };
     view! {
         <a class="leaves stop-time" data-testid="stop-time" href=href on:pointerdown=move |_| update() on:focus=move |_| update()
             on:click:target=move |event| event.target().set_href(&untrack(link).unwrap_or_default())
-            title="Continues from the present in a simulated copy, step by step. The real nodes of this tab rest until you come back">
+            target=move || needs_new_tab.get().then_some("_blank") rel="noopener" title=title>
             "Stop time"
         </a>
     }

@@ -51,6 +51,7 @@ pub fn Welcome(
         }
     };
     let advice = move || match shown.simulation(|moment| !moment.plays) {
+        true if shown.simulation(|moment| !moment.violation.is_empty()) => "",
         true => {
             " Time stands still. Click a node to time it out, or a message to deliver it. ▶ lets time pass."
         }
@@ -82,11 +83,13 @@ pub fn Welcome(
                 <Later><Remarks shown marked /></Later>
                 {copied.map(|name| view! {
                     <p class="hint">
-                        "This copy began with the nodes' disks, their leader and the faults of that moment. It lacks open elections, messages, \
-                         and slow links and disks. "
-                        {move || shown.is_paper.get().then_some("Its election timeout may be shorter: see Rules. ")}
+                        <span hidden=move || !shown.simulation(|moment| moment.is_copy)>
+                            "This copy began with the disks as they were when it loaded, and with the real cluster's last leader and faults. \
+                             It lacks open elections, messages, and slow links and disks. "
+                            {move || shown.is_paper.get().then_some("Its election timeout may be shorter: see Rules. ")}
+                        </span>
                         <a data-testid="real-cluster" href=format!("?cluster={name}")>"Back to the real cluster"</a>
-                        " restarts this tab's nodes, except for stopped ones, and may heal their links."
+                        " restarts any nodes that this tab had, except for stopped ones, and may heal their links."
                     </p>
                 })}
             </div>
