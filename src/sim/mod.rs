@@ -28,6 +28,7 @@
 //! - [`campaign`]: runs the scenario of a seed and checks the result
 //! - `copies`: continues a real cluster from copies of its disks; `logs`: begins with given logs
 //! - [`endurance`]: conditions under which a healthy cluster must keep working
+//! - [`watcher`]: sees each event while a scenario lets time pass by itself
 //! - [`shrink`]: reduces a failing scenario to a small one
 //! - [`diary`]: writes what becomes of each node as a trace
 //! - [`story`]: records everything sent, written or reported. [`crate::check`] checks it as it

@@ -32,6 +32,9 @@ const ABANDONED_MS = 10 * 60_000;
 /** How often its tab notes that it still runs. */
 const RENEW_MS = 20_000;
 
+/** How many runs in this tab hold the lock. */
+let holders = 0;
+
 /** @param {string} name */
 const parameter = (name) => new URLSearchParams(location.search).get(name);
 
@@ -165,6 +168,7 @@ export const alone = async (run, { takes, stop, restore }) => {
   let renewing;
   const hold = async () => {
     isHeld = true;
+    holders += 1;
     const taken = steal ? portable() : undefined;
     if (!taken && read()?.progress) await undo(restore);
     const turn = Math.max(Date.now(), (read()?.turn ?? 0) + 1);
@@ -193,9 +197,11 @@ export const alone = async (run, { takes, stop, restore }) => {
       throw new Moved();
     }
     if (error !== wait.reason) throw error;
+    if (holders > 0) throw new Error("The last run in this tab has not ended yet. Try again in a moment.", { cause: error });
     const title = read()?.title;
     throw new Error(`Another tab runs ${title ? `“${title}”` : "an experiment"} in this cluster. End it there first.`, { cause: error });
   } finally {
+    if (isHeld) holders -= 1;
     isOver = true;
     clearInterval(renewing);
   }

@@ -395,7 +395,7 @@ export const pausedLeader = {
         if (leader.id === old.id) throw new Astray(`Node ${old.id} was elected again.`, 1);
         lab.role = old.role;
         const { isRight, value } = lab.answer;
-        return `${isRight ? "No" : "Yes"}. Node ${old.id} answered with ${quoted(value)}, and followed node ${leader.id}.`;
+        return `${isRight ? "No" : "Yes"}. Node ${old.id} answered with ${quoted(value)}${isRight ? " from the latest write" : ""}, and followed node ${leader.id}.`;
       },
       wait: (lab) => `Node ${lab.old.id} still sleeps, or doesn't follow the new leader yet.`,
     },
@@ -412,7 +412,7 @@ export const pausedLeader = {
       holds: lab.answer.isRight,
     },
     {
-      theory: "It steps down when it hears of the later term.",
+      theory: "It steps down, at the latest when it hears of the later term.",
       seen: `It became a ${lab.role}.`,
       holds: lab.role === "follower",
     },

@@ -45,8 +45,8 @@ impl World {
             Strike::Snapshot(who) => return format!("{} takes a snapshot", node(who)),
             Strike::CrashBrowser { .. } => "the browser crashes",
             Strike::CutPower { .. } => "the power fails",
-            Strike::StartAll => "all nodes start",
-            Strike::ThawAll => "all paused nodes continue",
+            Strike::StartAll => "any nodes that are down start",
+            Strike::ThawAll => "any paused nodes continue",
             Strike::Split(_) => "the network splits",
             Strike::Heal => "all links work again",
             Strike::Weather(_) => "the network delays and loses other messages than before",
@@ -58,7 +58,7 @@ impl World {
             Strike::Trap(Trap::Install { .. }) => "the next node that stores a snapshot will crash",
             Strike::Trap(Trap::Deposed { .. }) => "the next leader that is replaced will crash",
             Strike::Limit(_) => "nodes that start from now on have other limits",
-            Strike::Operate => "an operator replaces lost nodes",
+            Strike::Operate => "an operator looks for lost nodes",
         };
         fixed.to_owned()
     }

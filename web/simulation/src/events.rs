@@ -40,7 +40,7 @@ impl What {
         match self {
             What::Event(it) => words(it, rules).0,
             What::Timeout(id) => format!("Node {id}: its election timer expires"),
-            What::Fault(it) => format!("Fault: {it}"),
+            What::Fault(it) => format!("Scenario: {it}"),
             What::Change(what) => what.clone(),
         }
     }

@@ -372,6 +372,21 @@ mod tests {
     }
 
     #[test]
+    fn no_point_is_of_a_life_that_has_not_begun() {
+        let mut stage = stage();
+        stage.handle(ToSimulation::Break("RemovedEndsAtOnce".to_owned()));
+        while stage.proceed(u64::MAX) {}
+        let life = stage.world.hosts[&2].life();
+        assert!(stage.running().contains(&2));
+        assert!(
+            stage
+                .take_points()
+                .iter()
+                .all(|it| it.node != 2 || it.turn.epoch <= life)
+        );
+    }
+
+    #[test]
     fn ends_keep_their_reasons_when_a_run_continues_from_them() {
         let mut stage = stage();
         run(&mut stage, 2_000);

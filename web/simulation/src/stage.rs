@@ -472,13 +472,15 @@ impl Watcher for Stage {
     }
 
     fn next_event(&mut self) -> bool {
+        // The scenario may have started nodes.
+        self.record(None);
         let has_next = self.world.agenda.peek().is_some();
         self.step_and_record();
         has_next
     }
 
     fn on_fault(&mut self, what: &str) {
-        self.add_point(CLIENT, point::What::Note(format!("Fault: {what}.")));
+        self.add_point(CLIENT, point::What::Note(format!("Scenario: {what}.")));
         self.record(None);
     }
 }

@@ -66,6 +66,10 @@ pub fn commands(node: &Node, first: u64, last: u64) -> Vec<Command> {
             } else {
                 ""
             };
+            // raft-rs appends one in place of a change of members that isn't possible now.
+            if matches!(content, Content::Empty) && node.log().term_at(index - 1) == Some(term) {
+                return Some((index, term, "empty entry".to_owned()));
+            }
             Some((index, term, format!("{again}{}", brief(&content, term))))
         }
         _ => None,
@@ -179,7 +183,7 @@ fn asks(content: &Content) -> (&'static str, String) {
     match content {
         Content::Empty => (
             "empty",
-            "the empty entry that a new leader begins its term with, a no-op".to_owned(),
+            "an empty entry, a no-op. Each new leader begins its term with one".to_owned(),
         ),
         Content::Open => (
             "session",
