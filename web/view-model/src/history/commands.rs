@@ -14,10 +14,17 @@ pub struct KnownCommands(BTreeMap<(u64, u64), String>);
 
 /// A command for a narrow cell: without the beginning of a key like `experiment/before`.
 pub fn without_path(command: &str) -> String {
-    let key = command.split_once(" = ").map_or("", |(key, _)| key);
+    let (again, command) = command
+        .strip_prefix("again: ")
+        .map_or(("", command), |rest| ("again: ", rest));
+    // A condition must stay, and may contain anything.
+    let put = command
+        .split_once(" = ")
+        .filter(|_| !command.starts_with("if ") && !command.starts_with("delete "));
+    let key = put.map_or("", |(key, _)| key);
     match key.trim_end_matches('/').rfind('/').filter(|at| *at > 2) {
-        Some(at) => format!("…{}", &command[at..]),
-        None => command.to_owned(),
+        Some(at) => format!("{again}…{}", &command[at..]),
+        None => format!("{again}{command}"),
     }
 }
 
@@ -70,5 +77,14 @@ fn only_the_path_of_a_key_is_left_out() {
     assert_eq!(
         commands.map(without_path),
         ["…/x = a/b", "a/b = 1", "key = a/b", "new client"]
+    );
+}
+
+#[test]
+fn a_condition_and_a_retry_stay_with_a_path() {
+    let commands = ["if 9: config/x = 1", "again: config/x = 1"];
+    assert_eq!(
+        commands.map(without_path),
+        ["if 9: config/x = 1", "again: …/x = 1"]
     );
 }
