@@ -192,7 +192,7 @@ pub fn PuzzlePanel(client: Client, virtual_time: VirtualTime) -> impl IntoView {
         })
     };
     view! {
-        <section class="guide puzzle-panel" class:is-over=is_over aria-label="Puzzle" data-testid="puzzle">
+        <section class="guide puzzle-panel" class:is-over=is_over class:is-won=move || game.read().win.is_some() aria-label="Puzzle" data-testid="puzzle">
             <select aria-label="Puzzle" data-testid="puzzle-choice" on:change=move |event| session.open(event_target_value(&event), &[], false)>
                 {options}
             </select>

@@ -67,7 +67,7 @@ pub static ALL: [Puzzle; 9] = [
             "Commit a write on only two nodes.",
             "Elect the third node, and deliver its AppendEntries until it commits its no-op.",
         ],
-        lesson: "A voter can't know which of its entries are committed, so it protects all. Once one is, every majority has a node that does.",
+        lesson: "A voter can't know which of its entries are committed, so it protects all. Every majority includes a node that has each committed entry, and protects it.",
     },
     Puzzle {
         id: "stored-vote",
