@@ -70,7 +70,7 @@ async fn by_keys(tab: &Tab) -> Result<()> {
         .await?;
     ensure!(!open(tab).await?, "it opened before an entry was chosen");
     tab.press_key(Key::Enter).await?;
-    is(tab, 2, "the empty entry that a new leader").await?;
+    is(tab, 2, "an empty entry, a no-op").await?;
     tab.press("entry-before").await?;
     is(tab, 1, "compacted: the snapshot at 1").await?;
     tab.press("entry-after").await?;
