@@ -94,7 +94,8 @@ impl Stage {
                     false => self.world.add_joiner(id),
                 }
                 if !self.running().contains(&id) {
-                    let sentence = format!("Node {id} can't start: its disk is full or lost.");
+                    let sentence =
+                        format!("Node {id} can't start: its disk is full, damaged or lost.");
                     return Err(ApiError::new(Code::Failed, sentence));
                 }
             }

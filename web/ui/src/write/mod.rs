@@ -166,6 +166,7 @@ pub fn Write(
     });
     let get = move |_| {
         replay.dismiss();
+        unanswered.set(None);
         let (cluster, key) = (client.cluster(), key.get_untracked());
         let options = choice.options();
         let read = timed(client, async move {
@@ -186,6 +187,7 @@ pub fn Write(
         });
     };
     let delete = move |_| {
+        unanswered.set(None);
         replay.begin_write();
         let (cluster, key) = (client.cluster(), key.get_untracked());
         action.run(timed(client, async move {

@@ -59,6 +59,9 @@ fn short(label: &str) -> &str {
     }
 }
 
+/// Under load, a sampled append is out of date once its leader's log is this many entries further.
+const BEHIND_MAX: u64 = 64;
+
 /// Whether a label would fit the nodes as they are drawn. It moves long after its message did. So it must not leave a node
 /// that is down or paused, or ask for votes for one that has won or given up.
 pub fn fits_nodes(message: &Message, status: &Status) -> bool {
@@ -73,6 +76,8 @@ pub fn fits_nodes(message: &Message, status: &Status) -> bool {
         MessageKind::Vote => {
             asker.is_some_and(|asker| (asker.role, asker.term) == (Role::Candidate, message.term))
         }
+        MessageKind::Append if message.entries.1 > 0 => asker
+            .is_none_or(|leader| leader.last_index.saturating_sub(message.entries.1) <= BEHIND_MAX),
         _ => true,
     };
     is_current && node(message.from).is_some_and(|sender| sender.state == State::Running)
@@ -267,4 +272,19 @@ fn no_label_asks_for_votes_for_a_node_that_has_stopped_asking() {
     };
     assert!(!fits(1, MessageKind::Vote) && fits(1, MessageKind::Append));
     assert!(!fits(1, MessageKind::PreVote) && !fits(2, MessageKind::Vote));
+}
+
+#[test]
+fn an_append_that_the_log_has_left_behind_no_longer_fits() {
+    let mut status = crate::history::tests::led(1, 2);
+    let append = crate::replay::tests::message(1, 2, MessageKind::Append, None, "entry 4");
+    let append = Message {
+        entries: (4, 4),
+        ..append
+    };
+    let fits = [5, 400].map(|last| {
+        status.nodes[0].last_index = last;
+        fits_nodes(&append, &status)
+    });
+    assert_eq!(fits, [true, false]);
 }
