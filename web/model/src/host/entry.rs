@@ -67,7 +67,9 @@ pub fn commands(node: &Node, first: u64, last: u64) -> Vec<Command> {
                 ""
             };
             // raft-rs appends one in place of a change of members that isn't possible now.
-            if matches!(content, Content::Empty) && node.log().term_at(index - 1) == Some(term) {
+            if matches!(content, Content::Empty)
+                && node.log().term_at(index.saturating_sub(1)) == Some(term)
+            {
                 return Some((index, term, "empty entry".to_owned()));
             }
             Some((index, term, format!("{again}{}", brief(&content, term))))

@@ -359,8 +359,8 @@ impl Recorder {
                 ((state.last + 1).saturating_sub(*first) as f64).clamp(1.0, APPEND_COST_MAX)
             }
             _ if point.is_heartbeat() => HEARTBEAT_COST,
-            // Its request has paid. A client without a leader asks up to 50 times per second.
-            (What::Sent(it), _) if it.to == CLIENT && it.agrees == Some(false) => 0.0,
+            // A client without a leader gets up to 50 of these per second, which shouldn't cause a gap.
+            (What::Sent(it), _) if it.to == CLIENT && it.agrees == Some(false) => HEARTBEAT_COST,
             _ => 1.0,
         };
         self.points.push(point);

@@ -44,7 +44,7 @@ pub fn word(consistency: Consistency) -> &'static str {
 }
 
 /// `of` names the surrounding form, for ids and test hooks. While `idle` is true, the choice doesn't
-/// apply, and is hidden. With `is_always_stale`, only the node can.
+/// apply, and is hidden. With `is_always_stale`, only the node can be chosen.
 #[component]
 pub fn ReplicaChooser(
     controls: Controls,

@@ -117,7 +117,7 @@ impl Updates {
     }
 
     fn add_points(&self, points: &[Point]) {
-        // They would be old when the tab is shown again.
+        // Messages that a hidden tab collects for the map would be old when it is shown again.
         let is_visible = !document().hidden();
         for point in points.iter().filter(|_| is_visible) {
             if let What::Sent(it) | What::Lost(it) = &point.what

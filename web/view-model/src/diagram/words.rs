@@ -88,7 +88,7 @@ fn is_paused(point: &Point) -> bool {
 }
 
 /// The text beside a mark, and how much it matters: 0 is placed first. `entry` is the index and the
-/// term of the entry that the point is shown for. `replaces` says whether that, or else any, takes the place of another.
+/// term of the entry that the point is shown for. `replaces` says whether an old entry is overwritten.
 pub fn label(point: &Point, entry: Option<(u64, u64)>, replaces: bool) -> Option<(u8, String)> {
     if point.is_salvage() {
         return Some((0, "from the leader's disk".to_owned()));
