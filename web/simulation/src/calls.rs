@@ -101,14 +101,15 @@ impl Stage {
             }
             Action::Crash => {
                 self.world.crash(id, false);
-                self.lose_delayed(id);
                 self.record(None);
                 self.event(id, 0, Occurrence::Crashed, self.stamp().next());
+                self.lose_delayed(id);
             }
             // Like a tab that is closed in the ordinary way: the current write is completed.
             Action::Stop | Action::HandOver => {
                 self.world.crash(id, true);
                 self.stopped.insert(id);
+                self.record(None);
                 self.lose_delayed(id);
             }
             Action::Pause { ms } => {

@@ -400,4 +400,20 @@ mod tests {
                 .eq([Ending::Crashed, Ending::Stopped].map(What::Ended))
         );
     }
+
+    #[test]
+    fn an_end_comes_before_the_messages_that_it_loses() {
+        for action in [Action::Crash, Action::Stop] {
+            let mut stage = stage();
+            stage.restart("1-1-1".to_owned());
+            stage.act(Act::ExpireTimer(1));
+            stage.take_points();
+            stage.act(Act::Call(1, action));
+            let whats = Vec::from_iter(stage.take_points().into_iter().map(|point| point.what));
+            assert!(
+                matches!(whats[..], [What::Ended(_), What::Lost(_), What::Lost(_)]),
+                "{whats:?}"
+            );
+        }
+    }
 }
