@@ -56,7 +56,22 @@ pub fn answer(answer: &Answer) -> String {
     }
 }
 
-pub fn result(applied: &Applied) -> String {
+/// "Put at 53@4", as in transcripts.
+fn result(applied: &Applied) -> String {
+    format!("{} at {}@{}", outcome(applied), applied.index, applied.term)
+}
+
+/// "Put at index 53 in term 4", as in verdicts.
+pub fn long_result(applied: &Applied) -> String {
+    format!(
+        "{} at index {} in term {}",
+        outcome(applied),
+        applied.index,
+        applied.term
+    )
+}
+
+fn outcome(applied: &Applied) -> String {
     let outcome = match applied.outcome {
         Outcome::Opened => "session opened",
         Outcome::Put => "Put",
@@ -67,7 +82,7 @@ pub fn result(applied: &Applied) -> String {
         Outcome::Refused(refusal) => &format!("Refused ({refusal})"),
         Outcome::Changed => "Changed",
     };
-    format!("{outcome} at {}@{}", applied.index, applied.term)
+    outcome.to_owned()
 }
 
 pub fn member_changes(changes: &[MemberChange]) -> String {

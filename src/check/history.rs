@@ -129,7 +129,11 @@ impl History {
             let before = floors.iter().filter(|(at, _)| *at < request.at);
             let floor = before.map(|(_, index)| *index).max().unwrap_or(0);
             let index = took_effect_at(&request.ask, answered, floor, model).map_err(|what| {
-                let (ask, answer) = (words::ask(&request.ask), words::answer(&answered.answer));
+                let ask = words::ask(&request.ask);
+                let answer = match &answered.answer {
+                    Answer::Applied(applied) => words::long_result(applied),
+                    other => words::answer(other),
+                };
                 format!("“{ask}” was answered with “{answer}”, but {what}")
             })?;
             if matches!(request.ask, Ask::Write { .. }) && !answered_entries.insert(index) {
@@ -159,7 +163,7 @@ fn took_effect_at(
                     Some((op, applied)) => format!(
                         "the log has “{}” there, with the result “{}”",
                         words::operation(op),
-                        words::result(applied)
+                        words::long_result(applied)
                     ),
                     None => format!(
                         "index {} has no write, or only a repeat that must have no effect",

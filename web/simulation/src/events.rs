@@ -284,7 +284,7 @@ fn request(request: &Request) -> String {
 fn reply(reply: &Reply) -> String {
     match &reply.answer {
         Answer::Applied(applied) => format!("“Done, as entry {}”", applied.index),
-        Answer::Retry => "“Ask the leader”".to_owned(),
+        Answer::Retry => "“Try again”".to_owned(),
         Answer::Refused(_) => "“No”".to_owned(),
         Answer::Value(_) | Answer::Pairs(_) | Answer::Status(_) => "an answer".to_owned(),
     }

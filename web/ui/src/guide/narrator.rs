@@ -40,7 +40,7 @@ pub fn Narrator(player: Player) -> impl IntoView {
     }
 }
 
-/// The last step, or what a check has found.
+/// The planted bug, and the last step or what a check has found.
 #[component]
 fn Simulated(player: Player) -> impl IntoView {
     let shown = player.shown;
@@ -60,7 +60,11 @@ fn Simulated(player: Player) -> impl IntoView {
             })
         })
     });
+    let planted = Memo::new(move |_| {
+        shown.simulation(|moment| Some(format!("Planted bug: {}", moment.bug.as_ref()?.mistake)))
+    });
     view! {
+        <p class="stepped planted" data-testid="planted">{planted}</p>
         <p class="stepped" role="status" data-testid="stepped" hidden=move || broken.with(Option::is_some)>{step}</p>
         <p class="stepped bad" role="status" data-testid="broken">{broken}</p>
     }

@@ -47,7 +47,7 @@ pub fn BreakRaft(
             <h2 id="simulation-title">"Break Raft"</h2>
             <label>
                 <span>"Plant a bug. This opens another cluster with random faults, a few steps before a check notices the bug. \
-                    The last step may skip half a minute, which you can then look at in the time bar."</span>
+                    The last step may skip up to two minutes, which you can then look at in the time bar."</span>
                 <select data-testid="break" on:change=plant>
                     <option value="" selected=move || bug.with(Option::is_none)>"No bug"</option>
                     {options}
