@@ -40,12 +40,14 @@ fn is_first(field: &HtmlInputElement) -> bool {
     nothing && !is_framed && !is_touch_screen() && is_in_view
 }
 
+fn is_plain_enter(event: &KeyboardEvent) -> bool {
+    event.key() == "Enter" && !event.shift_key() && !event.is_composing()
+}
+
 /// A value may have several lines, so its field is one for long texts. There, Enter would begin a new line.
 fn submit_by_enter(event: KeyboardEvent) {
-    let is_plain = !event.shift_key() && !event.is_composing();
     let field: Option<HtmlTextAreaElement> = event.target().and_then(|it| it.dyn_into().ok());
-    if event.key() == "Enter"
-        && is_plain
+    if is_plain_enter(&event)
         && let Some(form) = field.and_then(|it| it.form())
     {
         event.prevent_default();
@@ -338,7 +340,7 @@ fn CompareAndSwap(
 ) -> impl IntoView {
     let expected = RwSignal::new(String::new());
     let absent = RwSignal::new(false);
-    let swap = move |_| {
+    let swap = move || {
         replay.begin_write();
         let (cluster, key, value) = (client.cluster(), key.get_untracked(), value.get_untracked());
         let expected = (!absent.get_untracked()).then(|| expected.get_untracked());
@@ -360,19 +362,26 @@ fn CompareAndSwap(
             Ok(written(client, what, w))
         }));
     };
+    // Submitting the form would put the value without its condition.
+    let swap_by_enter = move |event: KeyboardEvent| {
+        if is_plain_enter(&event) {
+            event.prevent_default();
+            swap();
+        }
+    };
     view! {
             <div class="swap">
                 <label>
                     <span>"Expected value"</span>
                     <textarea class="data" rows="1" data-testid="expected" bind:value=expected
-                        on:keydown=submit_by_enter disabled=move || absent.get() spellcheck="false"
+                        on:keydown=swap_by_enter disabled=move || absent.get() spellcheck="false"
                         autocapitalize="off"></textarea>
                 </label>
                 <label class="check">
-                    <input type="checkbox" data-testid="expect-absent" bind:checked=absent />
+                    <input type="checkbox" data-testid="expect-absent" bind:checked=absent on:keydown=swap_by_enter />
                     <span>"Key must not exist"</span>
                 </label>
-                <button type="button" data-testid="cas" aria-disabled=move || action.disabled() on:click=swap>"Compare and swap"</button>
+                <button type="button" data-testid="cas" aria-disabled=move || action.disabled() on:click=move |_| swap()>"Compare and swap"</button>
             </div>
     }
 }
