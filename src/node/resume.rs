@@ -28,8 +28,12 @@ impl Node {
         self.settle();
     }
 
-    pub(crate) fn resume_as_follower(&mut self, leader: NodeId, commit: u64) {
+    pub(crate) fn resume_as_follower(&mut self, leader: NodeId) {
         self.raw.raft.leader_id = leader;
+    }
+
+    /// Raises the commit index to an entry of its log.
+    pub(crate) fn resume_commit(&mut self, commit: u64) {
         self.raw.raft.raft_log.commit_to(commit);
         self.settle();
     }

@@ -3,11 +3,23 @@
 
 use std::collections::BTreeMap;
 
+use serde::{Deserialize, Serialize};
+
 use super::World;
 use super::disk::{Disk, Durable};
 use super::host::Host;
+use crate::node::Node;
 use crate::wal::{self, Record, Recovered, Snapshot, Tables};
 use crate::wire::{ClusterId, NodeId};
+
+/// What a real node had only in memory (figure 2).
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct VolatileState {
+    pub node: NodeId,
+    pub commit: u64,
+    /// On a leader, each follower with its `matchIndex`.
+    pub matched: Vec<(NodeId, u64)>,
+}
 
 impl World {
     /// Adds a node for each disk, and starts it. A node whose disk is damaged stays down.
@@ -39,9 +51,57 @@ impl World {
         }
     }
 
-    /// Lets a copy lead on, as its real node did. Call this directly after [`World::add_copies`]. It does nothing
-    /// unless the disks show that the node led its term, and has all entries of that term.
-    pub fn resume_leader(&mut self, id: NodeId) {
+    /// Gives the copies what their real nodes had in memory, as far as the disks confirm it. Call this directly
+    /// after [`World::add_copies`]. If `states` is empty or older than the disks, leaders know what each follower has stored.
+    pub fn resume_copies(&mut self, leaders: &[NodeId], states: &[VolatileState]) {
+        let nodes = self.hosts.values().filter_map(Host::node);
+        let is_outdated =
+            nodes.map(Node::commit).max() > states.iter().map(|state| state.commit).max();
+        let states = if is_outdated { &[] } else { states };
+        for id in leaders {
+            self.resume_leader(*id, states.iter().find(|state| state.node == *id));
+        }
+        for state in states {
+            if self.is_committed(state.node, state.commit)
+                && let Some((node, _)) = self.hosts.get_mut(&state.node).and_then(Host::running)
+            {
+                node.resume_commit(state.commit);
+                self.carry_out(state.node);
+            }
+        }
+    }
+
+    /// Whether the disks show that every later leader has this entry of a node.
+    fn is_committed(&self, id: NodeId, index: u64) -> bool {
+        let owner = self.hosts.get(&id).and_then(Host::node);
+        let Some((owner, term)) = owner.and_then(|node| Some((node, node.log().term_at(index)?)))
+        else {
+            return false;
+        };
+        let has_entry = |node: &&Node| match node.log().term_at(index) {
+            Some(own) => own == term,
+            // Its snapshot may contain the entry.
+            None => node.commit() >= index,
+        };
+        let (with, without): (Vec<_>, Vec<_>) = self
+            .hosts
+            .values()
+            .filter_map(Host::node)
+            .partition(has_entry);
+        let voters = &owner.membership().voters;
+        // A majority isn't enough if another log ends in a later term (figure 8).
+        2 * with
+            .iter()
+            .filter(|node| voters.contains(&node.id()))
+            .count()
+            > voters.len()
+            && without
+                .iter()
+                .all(|node| node.log().term_at(node.log().last()) <= Some(term))
+    }
+
+    /// Lets a copy lead on, if the disks show that it led its term and has all entries of that term.
+    fn resume_leader(&mut self, id: NodeId, state: Option<&VolatileState>) {
         let leader = self
             .hosts
             .get(&id)
@@ -60,7 +120,17 @@ impl World {
                 return;
             }
             if node.term() == term && node.log().term_at(node.log().last()) == Some(term) {
-                matched.push((node.id(), node.log().last().min(last)));
+                let known = state.and_then(|state| {
+                    state
+                        .matched
+                        .iter()
+                        .find(|(follower, _)| *follower == node.id())
+                });
+                let stored = node.log().last().min(last);
+                matched.push((
+                    node.id(),
+                    known.map_or(stored, |(_, index)| stored.min(*index)),
+                ));
             }
         }
         let Some((leader, _)) = self.hosts.get_mut(&id).and_then(Host::running) else {
@@ -71,7 +141,13 @@ impl World {
         self.carry_out(id);
         for (follower, index) in matched.into_iter().filter(|(other, _)| *other != id) {
             if let Some((node, _)) = self.hosts.get_mut(&follower).and_then(Host::running) {
-                node.resume_as_follower(id, commit.min(index));
+                node.resume_as_follower(id);
+                // With volatile states, each follower gets its own commit index afterwards.
+                node.resume_commit(if state.is_some() {
+                    0
+                } else {
+                    commit.min(index)
+                });
             }
             self.carry_out(follower);
         }
@@ -117,12 +193,13 @@ fn durable(recovered: &Recovered) -> Durable {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::Limits;
+    use crate::node::{Input, Limits};
     use crate::sim::Settings;
     use crate::sim::campaign::leader;
     use crate::sim::client::{Client, Plan};
     use crate::sim::disk::Durability;
     use crate::sim::origin::Origin;
+    use crate::wire::{Address, Ask, Body, Envelope, Request};
 
     const WRITES: Plan = Plan {
         operations: 60,
@@ -203,5 +280,92 @@ mod tests {
         copy.run(5_000);
         assert_eq!(copy.replicas.violations(), [""; 0]);
         assert!(copy.hosts[&1].node().is_none() && leader(&copy).is_some());
+    }
+
+    /// Node 1 leads, and has sent an entry to both followers. `cuts` were made before that.
+    fn after_one_entry(cuts: &[(NodeId, NodeId)]) -> World {
+        let mut world = world(7);
+        for id in 1..=3 {
+            world.add_host(id, &[1, 2, 3]);
+        }
+        world.input(1, Input::Campaign);
+        world.run(1_000);
+        for (from, to) in cuts {
+            world.network.cut(*from, *to);
+        }
+        let body = Body::Requests(vec![Request {
+            id: 1,
+            ask: Ask::OpenSession,
+        }]);
+        let request = world.hosts[&1].node().expect("it runs").envelope(body);
+        world.input(
+            1,
+            Input::Receive(Envelope {
+                from: Address::Client(9),
+                ..request
+            }),
+        );
+        // Soon after a commit, the disks have it too.
+        while commits(&world)[0] < 3 && world.agenda.now() < 1_300 {
+            world.run(1);
+        }
+        world
+    }
+
+    fn commits(world: &World) -> Vec<u64> {
+        world
+            .hosts
+            .values()
+            .filter_map(Host::node)
+            .map(Node::commit)
+            .collect()
+    }
+
+    /// The commit indices of a copy whose nodes are said to have committed and matched up to `index`.
+    fn resumed(real: &World, leaders: &[NodeId], index: u64) -> Vec<u64> {
+        let states = [1, 2, 3].map(|node| VolatileState {
+            node,
+            commit: index,
+            matched: vec![(2, index), (3, index)],
+        });
+        let mut copy = world(8);
+        copy.add_copies(disks(real));
+        copy.resume_copies(leaders, &states);
+        let at_first = commits(&copy);
+        copy.run(5_000);
+        assert_eq!(copy.replicas.violations(), [""; 0]);
+        assert!(commits(&copy).iter().all(|commit| *commit >= 3));
+        at_first
+    }
+
+    #[test]
+    fn a_copy_does_not_commit_what_its_leader_got_no_answer_for() {
+        let real = after_one_entry(&[(2, 1), (3, 1)]);
+        assert!(
+            real.hosts
+                .values()
+                .all(|host| host.disk.durable.last_index == 3)
+        );
+        assert_eq!(resumed(&real, &[1], 2), commits(&real));
+    }
+
+    #[test]
+    fn a_copy_without_a_leader_knows_what_was_committed() {
+        let real = after_one_entry(&[]);
+        assert!(
+            real.hosts
+                .values()
+                .all(|host| host.disk.durable.commit == 2)
+        );
+        assert_eq!(resumed(&real, &[], 3)[0], 3);
+    }
+
+    #[test]
+    fn states_that_the_disks_contradict_are_ignored() {
+        let unsent = after_one_entry(&[(1, 2), (1, 3)]);
+        for index in [3, u64::MAX] {
+            assert_eq!(resumed(&unsent, &[1], index)[0], 2);
+        }
+        assert_eq!(resumed(&after_one_entry(&[]), &[1], 1), [3; 3]);
     }
 }

@@ -38,7 +38,7 @@
 pub mod agenda;
 pub mod campaign;
 pub mod client;
-mod copies;
+pub mod copies;
 mod crash_point;
 pub mod diary;
 pub mod disk;

@@ -141,8 +141,7 @@ fn only_the_copy_of_a_leader_leads_on() {
             .map(|(id, host)| (*id, host.disk.tables.clone()))
             .collect(),
     );
-    copy.resume_leader(2);
-    copy.resume_leader(1);
+    copy.resume_copies(&[2, 1], &[]);
     for ms in [0, 3_000] {
         copy.run(ms);
         assert!(

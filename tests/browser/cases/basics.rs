@@ -247,3 +247,19 @@ pub async fn relocatable(case: &Case) -> Result<()> {
     }
     Ok(())
 }
+
+/// Enter in a field of compare-and-swap must not put the value without its condition.
+pub async fn enter_keeps_the_condition(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(1, "").await?;
+    tab.put("greeting", "old").await?;
+    tab.press("write-more").await?;
+    for (field, reason) in [
+        ("expected", "did not have that value"),
+        ("expect-absent", "existed"),
+    ] {
+        tab.press(field).await?;
+        tab.press_key(Key::Enter).await?;
+        tab.says("result", reason).await?;
+    }
+    tab.ensure_value("greeting", "old").await
+}

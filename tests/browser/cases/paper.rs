@@ -197,6 +197,36 @@ pub async fn copy_keeps_faults(case: &Case) -> Result<()> {
         .await
 }
 
+/// All disks have an entry, but the leader has got no answer. So it isn't committed after *Stop time* either.
+pub async fn copy_keeps_commit_index(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "&rules=paper&tick_ms=200").await?;
+    let index = tab.put("answered", "1").await?["index"].clone();
+    let leader = tab.healthy(3).await?;
+    for id in 1..=3 {
+        tab.says(&format!("log-{id}"), &format!("committed up to {index},"))
+            .await?;
+    }
+    for follower in (1..=3).filter(|id| *id != leader) {
+        tab.call("link", json!([follower, leader, { "lossPct": 100 }]))
+            .await?;
+    }
+    tab.press("put").await?;
+    let committed = format!("committed up to {index},");
+    let logs_are_right = async || {
+        for id in 1..=3 {
+            tab.says_all(&format!("log-{id}"), &["greeting", &committed])
+                .await?;
+        }
+        Result::<()>::Ok(())
+    };
+    logs_are_right().await?;
+    // The followers answer when they have stored the entry.
+    tab.until("the('diagram-list').textContent.match(/“success” from node \\d to node \\d is lost/g)?.length >= 2").await?;
+    tab.press("stop-time").await?;
+    tab.until("the('real-cluster')").await?;
+    logs_are_right().await
+}
+
 /// With production rules, a write survives a leader that never sent it. The page says why.
 pub async fn retry_is_told(case: &Case) -> Result<()> {
     let tab = case.open("main", "&engine=sim").await?;

@@ -7,11 +7,13 @@ pub mod spelling;
 mod table;
 #[cfg(test)]
 mod tests;
+pub mod volatile;
 
 use std::ops::RangeInclusive;
 
 use serde::{Deserialize, Serialize};
 use tabraft::node::Limits;
+use tabraft::sim::copies::VolatileState;
 
 pub use self::current::CurrentSettings;
 pub use self::rules::RULE_NAMES;
@@ -81,6 +83,8 @@ pub struct Simulation {
     pub copy: String,
     /// The copied nodes that lead on.
     pub leaders: Vec<u64>,
+    /// What the copied nodes had only in memory.
+    pub volatile: Vec<VolatileState>,
     /// The logs that it begins with instead.
     pub logs: Option<Logs>,
     /// The puzzle that it shows instead.
@@ -103,6 +107,7 @@ impl Default for Simulation {
             speed: 1.0,
             copy: String::new(),
             leaders: Vec::new(),
+            volatile: Vec::new(),
             logs: None,
             puzzle: None,
             is_stopped: false,
@@ -276,6 +281,7 @@ impl Settings {
             "speed" => self.simulation.speed = speed(value)?,
             "copy" => self.simulation.copy = cluster_name(value)?,
             "leaders" => self.simulation.leaders = node_ids(value)?,
+            "volatile" => self.simulation.volatile = volatile::parse(value)?,
             "logs" => self.simulation.logs = Some(value.parse().map_err(BadParameter::Logs)?),
             // The simulation checks these.
             "puzzle" => value
@@ -322,7 +328,7 @@ impl Engine {
 }
 
 /// The parameters that aren't settings of a cluster.
-const OF_THE_TAB: [&str; 23] = [
+const OF_THE_TAB: [&str; 24] = [
     "engine",
     "endpoints",
     "seed",
@@ -331,6 +337,7 @@ const OF_THE_TAB: [&str; 23] = [
     "speed",
     "copy",
     "leaders",
+    "volatile",
     "logs",
     "stopped",
     "down",

@@ -4,6 +4,7 @@
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use tabraft::node::{Refused, Rules};
+use tabraft::sim::copies::VolatileState;
 use tabraft::sim::meddling::Meddling;
 
 use crate::change::{Conditions, Live};
@@ -42,6 +43,8 @@ pub struct Beginning {
 /// Everything that determines a run, except for what people do. New fields come first: see `sharing.rs` of the simulation.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Start {
+    /// What the copied nodes had only in memory.
+    pub volatile: Vec<VolatileState>,
     pub rules: Rules,
     /// The [logs](crate::logs) that the nodes begin with, as in the URL. May be empty.
     pub logs: String,

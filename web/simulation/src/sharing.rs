@@ -4,6 +4,7 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use tabraft::frame::{self, FrameError, Kind};
 use tabraft::node::Rules;
+use tabraft::sim::copies::VolatileState;
 
 use super::recording::{Act, Place, Runs};
 use super::stage::Stage;
@@ -82,9 +83,11 @@ impl Stage {
 fn decode(bytes: &[u8]) -> Result<Image, FrameError> {
     let payload = frame::open(Kind::Simulation, bytes)?;
     let (rules_logs_leaders, edition) = ((Rules::PRODUCTION, "", Vec::<u64>::new()), 1_u8);
+    let volatile = Vec::<VolatileState>::new();
     let added = match bytes[frame::VERSION_OFFSET] {
-        1 => frame::encode(Kind::Simulation, &(rules_logs_leaders, edition)),
-        2 => frame::encode(Kind::Simulation, &rules_logs_leaders),
+        1 => frame::encode(Kind::Simulation, &(volatile, rules_logs_leaders, edition)),
+        2 => frame::encode(Kind::Simulation, &(volatile, rules_logs_leaders)),
+        3 => frame::encode(Kind::Simulation, &volatile),
         _ => return frame::decode(Kind::Simulation, bytes),
     };
     let whole = frame::seal(Kind::Simulation, |header| {

@@ -149,10 +149,7 @@ impl Stage {
             });
             self.world.add_copies(disks.collect());
             self.world.set_rules(start.rules);
-            return start
-                .leaders
-                .iter()
-                .for_each(|id| self.world.resume_leader(*id));
+            return self.world.resume_copies(&start.leaders, &start.volatile);
         }
         if let Ok(logs) = start.logs.parse::<Logs>() {
             return self.world.add_logs(logs.terms());
@@ -264,6 +261,7 @@ impl Stage {
             rules: Rules::PAPER,
             logs,
             leaders: Vec::new(),
+            volatile: Vec::new(),
             edition: edition::CURRENT,
             seed: usual.simulation.seed.into(),
             is_scenario: false,
@@ -546,6 +544,7 @@ pub mod tests {
                 rules: Rules::default(),
                 logs: String::new(),
                 leaders: Vec::new(),
+                volatile: Vec::new(),
                 edition: tabraft::edition::CURRENT,
                 seed: 7,
                 is_scenario: false,

@@ -85,7 +85,6 @@ pub fn Welcome(
                     <p class="hint">
                         <span hidden=move || !shown.simulation(|moment| moment.is_copy)>
                             "This copy began with the disks as they were when it loaded, and with the real cluster's last leader and faults. \
-                             That leader is told what each follower has stored, so it may commit more than the real one had. \
                              The copy lacks open elections, messages, and slow links and disks. "
                             {move || shown.is_paper.get().then_some("Its election timeout may be shorter: see Rules. ")}
                         </span>

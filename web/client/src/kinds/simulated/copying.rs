@@ -4,7 +4,7 @@
 use tabraft::wal::Tables;
 
 use crate::page::address;
-use model::settings::Settings;
+use model::settings::{Settings, volatile};
 use model::simulated::{CopiedDisk, SLOW};
 use model::{ApiError, Code, FaultyLink, NodeStatus, Role, State, Status};
 use storage::disk::reader::read_tables;
@@ -18,7 +18,7 @@ const BYTES_MAX: usize = 32 << 20;
 const READINGS_MAX: usize = 50;
 
 /// A URL that continues a copy of this cluster in a simulated one, whose time stands still. It has what
-/// the disks lack: who leads, who is down or paused, and which links are cut.
+/// the disks lack: who leads, what is committed, who is down or paused, and which links are cut.
 ///
 /// # Errors
 /// As [`address::with`].
@@ -61,6 +61,7 @@ pub fn stopped_copy_link(
             "crashed",
             ids(&|node| !node.is_hosted() && has_crashed(node.id)),
         ),
+        ("volatile", volatile::format(&status.nodes)),
         ("paused", ids(&|node| node.state == State::Paused)),
         ("cut", Vec::from_iter(cut).join(",")),
         ("question", settings.question.clone()),

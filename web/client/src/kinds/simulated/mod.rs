@@ -119,6 +119,7 @@ impl SimulatedCluster {
                 .map(ToString::to_string)
                 .unwrap_or_default(),
             leaders: own.leaders.clone(),
+            volatile: own.volatile.clone(),
             edition: tabraft::edition::CURRENT,
             seed: own.scenario.unwrap_or(own.seed.into()),
             is_scenario: own.scenario.is_some(),
