@@ -137,6 +137,11 @@ impl Node {
         }
     }
 
+    /// The term and the vote that are on its disk.
+    pub fn stored_vote(&self) -> (u64, NodeId) {
+        (self.disk.term, self.disk.vote)
+    }
+
     pub fn marks(&self) -> Marks {
         let raft = &self.raw.raft;
         let others = raft.prs().iter().filter(|(id, _)| **id != raft.id);

@@ -127,6 +127,11 @@ fn end_when_left(kind: &'static dyn ClusterKind) {
     let is_kept =
         |event: &_| Reflect::get(event, &"persisted".into()).is_ok_and(|kept| kept.is_truthy());
     window::on_event("pagehide", move |event| {
+        if let Some(control) = kind.control() {
+            control
+                .peers
+                .announce_tab_end(&control.local.workers.running());
+        }
         if is_kept(&event) {
             kind.end();
             browser::lock::leave();

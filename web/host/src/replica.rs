@@ -33,7 +33,7 @@ use model::host::recorder::Recorder;
 use model::host::snapshot_interval::stretched;
 use model::host::steps::Steps;
 use model::names::tab_name;
-use model::point::What;
+use model::point::{Ending, What};
 use model::protocol::{Assignment, FromWorker};
 use model::turn::{Cause, Turn};
 use model::{ApiError, Code};
@@ -369,7 +369,15 @@ impl Replica {
             match written {
                 Ok(()) if me.lives() => me.input(Input::Persisted(batch.seq)),
                 Ok(()) => me.record_last_write(batch.seq),
-                Err(error) => me.fail(error.into()),
+                Err(error) => {
+                    let stored = me.0.node.borrow().stored_vote();
+                    me.0.recorder.borrow_mut().add_own_end(
+                        clock::unix_ms(),
+                        Ending::Unknown,
+                        stored,
+                    );
+                    me.fail(error.into());
+                }
             }
         });
     }

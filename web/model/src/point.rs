@@ -29,7 +29,8 @@ pub struct Point {
     /// What the node has heard since its last point: the last departure from each other node, or its end.
     pub causes: Vec<Cause>,
     pub what: What,
-    /// The node just after it. `None` for messages, and if somebody else has reported the point.
+    /// The node just after it. `None` for messages, and if somebody else has reported the point. An end has it
+    /// if the node's last term or vote is known to be lost.
     pub state: Option<NodeState>,
     /// The node's whole status, if more has changed than `state` can say: its members, the terms in
     /// its log, or its snapshot.
@@ -148,6 +149,15 @@ impl Point {
 
     pub fn is_end(&self) -> bool {
         matches!(self.what, What::Ended(_))
+    }
+
+    pub fn is_tab_end(&self) -> bool {
+        self.what == What::Ended(Ending::TabClosed)
+    }
+
+    /// Whether both are ends that one tab has announced for its nodes.
+    pub fn ends_with(&self, other: &Self) -> bool {
+        self.is_tab_end() && other.is_tab_end() && self.turn.stamp == other.turn.stamp
     }
 
     pub fn message(&self) -> Option<&Message> {

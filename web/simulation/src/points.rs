@@ -147,8 +147,18 @@ impl Stage {
         }
         self.record_replies();
         for id in ended {
-            self.add_point(id, What::Ended(self.ending(id)));
-            self.points.recorders.remove(&id);
+            if let Some(mut recorder) = self.points.recorders.remove(&id).filter(|_| is_new) {
+                let durable = self.world.hosts[&id].disk.durable;
+                recorder.add_own_end(
+                    self.next_turn_ms(),
+                    self.ending(id),
+                    (durable.term, durable.vote),
+                );
+                recorder
+                    .take()
+                    .into_iter()
+                    .for_each(|point| self.points.add(point));
+            }
         }
     }
 
@@ -415,5 +425,26 @@ mod tests {
                 "{whats:?}"
             );
         }
+    }
+
+    #[test]
+    fn a_crash_takes_back_a_vote_that_was_not_stored() {
+        let mut stage = stage();
+        let candidate = loop {
+            stage.proceed(u64::MAX);
+            if let Some(point) = stage
+                .take_points()
+                .iter()
+                .find(|point| point.became(model::Role::Candidate).is_some())
+            {
+                break point.node;
+            }
+        };
+        stage.act(Act::Call(candidate, Action::Crash));
+        let end = stage.take_points().into_iter().find(Point::is_end).unwrap();
+        assert_eq!(
+            end.state.map(|state| (state.term, state.vote)),
+            Some((1, 0))
+        );
     }
 }

@@ -1,4 +1,4 @@
-//! Puts the end of each epoch into the record, because a node can't report its own.
+//! Puts the end of each epoch into the record, because a node that crashes can't report its own.
 //!
 //! A host takes its locks before it reports anything. So if this page has heard of an epoch, and
 //! then finds one of these locks free, that epoch has ended. This says nothing about later epochs.
@@ -73,6 +73,23 @@ impl Peers {
     pub(super) fn announce_end(&self, id: u64, epoch: Option<u64>, ending: Ending) {
         if let Some(epoch) = epoch {
             self.send(TabMessage::Points(vec![self.record_end(id, epoch, ending)]));
+        }
+    }
+
+    /// Tells the other tabs that these nodes end with this one. The browser releases their locks one by one, and
+    /// sometimes only after the cluster has reacted to their silence.
+    pub fn announce_tab_end(&self, hosted: &[u64]) {
+        let now_ms = wall_ms();
+        let end = |id: &u64| {
+            Some(Point::new(
+                now_ms,
+                *id,
+                self.running_epoch(*id)?,
+                What::Ended(Ending::TabClosed),
+            ))
+        };
+        if self.page.capabilities.disks && !hosted.is_empty() {
+            self.send(TabMessage::Points(hosted.iter().filter_map(end).collect()));
         }
     }
 

@@ -8,6 +8,7 @@ use super::Control;
 use crate::workers::WorkerEvent;
 use browser::clock::within;
 use model::names::TabId;
+use model::point::Point;
 use model::protocol::{Action, TabMessage};
 use model::{ApiError, Code, Event, Update, revival};
 
@@ -61,6 +62,9 @@ impl Control {
             TabMessage::Points(points) => {
                 if let Some(own) = points.iter().find(|point| point.state.is_some()) {
                     peers.watch_epoch(own.node, own.turn.epoch);
+                }
+                if points.first().is_some_and(Point::is_tab_end) {
+                    peers.page.updates.publish(Update::Died);
                 }
                 peers.page.updates.publish(Update::Points(points));
             }

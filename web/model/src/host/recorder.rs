@@ -289,6 +289,23 @@ impl Recorder {
         }
     }
 
+    /// Records the end of a node whose disk has this term and vote. It may have had later ones in memory.
+    pub fn add_own_end(&mut self, now_ms: f64, ending: Ending, (term, vote): (u64, u64)) {
+        self.begin_turn(now_ms, None);
+        self.busy_ms = None;
+        let unstored = self
+            .state
+            .filter(|state| (state.term, state.vote) != (term, vote));
+        self.add(
+            What::Ended(ending),
+            unstored.map(|state| NodeState {
+                term,
+                vote,
+                ..state
+            }),
+        );
+    }
+
     /// Records an event of the node, if it is about a snapshot, the members or salvaged entries.
     pub fn add_event(&mut self, event: &Event) {
         let (does, index) = match *event {

@@ -125,6 +125,14 @@ impl<'a> Columns<'a> {
 /// Whether a point can join a column whose lanes end with these points. With `has_labels`, each
 /// change of a log has one.
 fn fits(point: &Point, used: &[&Point], has_labels: bool) -> bool {
+    // Equal messages in one envelope arrive at once, and the nodes of a tab end at once.
+    let is_simultaneous = |last: &&Point| match (&last.what, &point.what) {
+        (What::Received(one), What::Received(other)) => last.turn == point.turn && one == other,
+        _ => last.ends_with(point),
+    };
+    if used.last().is_some_and(is_simultaneous) {
+        return true;
+    }
     // An end or a change of the links divides the diagram into before and after.
     let divides =
         |point: &Point| point.is_end() || point.node == CLIENT && point.message().is_none();

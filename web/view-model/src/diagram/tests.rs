@@ -521,3 +521,18 @@ fn the_answer_to_an_earlier_append_is_no_step_of_an_entry() {
         ["entry 5", "have 5", "have 5"]
     );
 }
+
+#[test]
+fn equal_messages_of_one_turn_arrive_in_one_column() {
+    let columns = |times: [f64; 3]| {
+        let mut script = Script::new();
+        let refusal = What::Received(message(2, 1, MessageKind::PreVote, Some(false), "no"));
+        script.history.add_points(
+            times
+                .map(|at_ms| Point::new(at_ms, 1, 0, refusal.clone()))
+                .into(),
+        );
+        view(&script).draw().columns.len()
+    };
+    assert_eq!(columns([3e3; 3]) + 2, columns([3e3, 4e3, 5e3]));
+}

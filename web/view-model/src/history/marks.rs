@@ -137,7 +137,8 @@ impl Mark {
             What::Paused if point.state?.state == State::Paused => (MarkKind::Paused, "was paused"),
             What::Ended(Ending::Crashed) => (MarkKind::Crashed, "was crashed"),
             What::Ended(Ending::TabClosed) => (MarkKind::TabClosed, "ended with its tab"),
-            What::Ended(_) => (MarkKind::Stopped, "stopped"),
+            What::Ended(Ending::Unknown) => (MarkKind::Stopped, "went down"),
+            What::Ended(Ending::Stopped) => (MarkKind::Stopped, "stopped"),
             _ => return None,
         };
         let text = format!("Node {} {verb}.", name(point.node));

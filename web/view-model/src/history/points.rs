@@ -115,7 +115,20 @@ impl Points {
                 .message()
                 .is_some_and(|message| self.is_routine(point.node, message)),
         };
-        self.lanes.apply(&point);
+        // No moment lies between the ends of a tab's nodes.
+        let together = self
+            .all
+            .iter()
+            .rev()
+            .take(NODES_MAX)
+            .take_while(|other| other.ends_with(&point));
+        match together.last() {
+            Some(first) => self.lanes.apply(&Point {
+                at_ms: first.at_ms,
+                ..point.clone()
+            }),
+            None => self.lanes.apply(&point),
+        }
         self.all.push_back(point);
         super::folding::fold(&mut self.all);
     }
@@ -189,6 +202,7 @@ impl Queues {
             && point.position() >= Turn::end_of(point.turn.epoch)
         {
             known.turn = known.turn.min(point.turn);
+            known.state = known.state.or(point.state);
             if let (What::Ended(known), What::Ended(new)) = (&mut known.what, point.what) {
                 *known = new.max(*known);
             }

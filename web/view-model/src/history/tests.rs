@@ -207,3 +207,39 @@ fn a_wipe_without_an_epoch_follows_the_last_one() {
         .add_points(vec![Point::new(9_000.0, 3, 0, What::Wiped)]);
     assert!(script.history.is_wiped(3, moment::PRESENT));
 }
+
+#[test]
+fn the_nodes_of_a_tab_end_at_the_moment_that_it_announces() {
+    use model::point::Ending;
+    let mut history = crate::replay::tests::Script::new().history;
+    let end = |at_ms, id, ending| Point::new(at_ms, id, 0, What::Ended(ending));
+    history.add_points(vec![end(4_000.0, 3, Ending::Unknown)]);
+    history.add_points([2, 3].map(|id| end(3_000.0, id, Ending::TabClosed)).into());
+    let running = |at_ms| {
+        history
+            .status_at(at_ms, "")
+            .unwrap()
+            .nodes
+            .iter()
+            .filter(|node| node.is_hosted())
+            .count()
+    };
+    assert_eq!([2_999.0, 3_000.0, 5_000.0].map(running), [3, 1, 1]);
+}
+
+#[test]
+fn a_term_that_was_never_stored_ends_with_its_node() {
+    let mut script = crate::replay::tests::Script::new();
+    let stored = script.history.points.iter().last().unwrap().state;
+    script.add(3, What::Became, |it| (it.term, it.vote) = (3, 2));
+    let end = Point::new(3_000.0, 3, 0, What::Ended(model::point::Ending::Unknown));
+    script.history.add_points(vec![
+        end.clone(),
+        Point {
+            state: stored,
+            ..end
+        },
+    ]);
+    let node = &script.history.status_at(moment::PRESENT, "").unwrap().nodes[2];
+    assert_eq!((node.is_hosted(), node.term, node.vote), (false, 2, 0));
+}
