@@ -7,6 +7,7 @@ use wasm_bindgen_futures::spawn_local;
 use super::deaths::{Death, Deaths};
 use super::peers::Peers;
 use crate::page::reload;
+use crate::state::notices::Cause;
 use crate::workers::{Phase, Workers};
 use browser::clock::{wall_ms, within};
 use browser::deadline::Deadline;
@@ -64,10 +65,10 @@ impl LocalNodes {
     }
 
     pub fn show_start_error(&self, id: u64, error: &ApiError) {
-        self.peers
-            .page
-            .notices
-            .add(format!("Node {id} could not be started. {}", error.message));
+        self.peers.page.notices.add_with_cause(
+            Cause::Start(id),
+            &format!("Node {id} could not be started. {}", error.message),
+        );
     }
 
     /// What a worker of this tab needs to know to host a node.
@@ -211,6 +212,7 @@ impl LocalNodes {
 
     pub(super) fn on_started(&self, id: u64) {
         self.peers.state.borrow_mut().on_started(id);
+        self.peers.page.notices.remove_cause(Cause::Start(id));
         self.changed(id);
     }
 

@@ -13,6 +13,7 @@ use super::ends::Epoch;
 use crate::error::warn_if_failed;
 use crate::requests::Requests;
 use crate::state::PageState;
+use crate::state::notices::Cause;
 use crate::tabs::Tabs;
 use crate::time::Time;
 use browser::clock::{cluster_ms, ticking_ms};
@@ -272,6 +273,9 @@ impl Peers {
     pub async fn read_record(&self) {
         match registry::find(&self.page.name).await {
             Ok(Some(record)) => {
+                for id in &record.removed {
+                    self.page.notices.remove_cause(Cause::Start(*id));
+                }
                 self.state.borrow_mut().record = record;
                 self.on_state_changed();
             }

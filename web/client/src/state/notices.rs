@@ -14,6 +14,8 @@ pub(crate) enum Cause {
     SignIn,
     /// The room can't be reached, or has no cluster yet.
     Room,
+    /// This member could not be started.
+    Start(u64),
 }
 
 /// Each is shown until the user dismisses it, or until its cause is gone.
@@ -63,9 +65,13 @@ impl Notices {
     }
 
     pub(crate) fn remove_cause(&self, cause: Cause) {
-        self.list
+        let removed = self
+            .list
             .borrow_mut()
-            .retain(|(_, other)| *other != Some(cause));
-        self.updates.publish(Update::Notices);
+            .extract_if(.., |(_, other)| *other == Some(cause))
+            .count();
+        if removed > 0 {
+            self.updates.publish(Update::Notices);
+        }
     }
 }
