@@ -390,10 +390,6 @@ const inTheWay = async ({ nodes: wanted, orMore = false, destroys = false, real 
     const needs = `It needs ${orMore ? "at least " : ""}${wanted} nodes, but this cluster has ${members.length}.`;
     return { words: `${needs} Open it in a new one.`, help: "move", isFinal: true };
   }
-  const learner = members.find(({ role }) => role === "learner");
-  if (learner) {
-    return { words: `Node ${learner.id} has no vote. Click it, then press More and Promote.`, help: "move" };
-  }
   const idle = members.find(({ state }) => state !== "running");
   if (idle) {
     const { id, state, problem } = idle;
@@ -406,6 +402,10 @@ const inTheWay = async ({ nodes: wanted, orMore = false, destroys = false, real 
   }
   const isUsed = ({ from, to }) => [from, to].every((id) => nodeOf(status, id)?.member);
   if ((await tabraft.links()).some(isUsed)) return { words: "Some links are faulty. Heal them first.", help: "heal" };
+  const learner = members.find(({ role }) => role === "learner");
+  if (learner) {
+    return { words: `Node ${learner.id} has no vote. Click it, then press More and Promote.`, help: "move" };
+  }
   if ((await tabraft.loadFigures())?.running) return { words: "The load is running. Stop it first.", help: "unload" };
 };
 

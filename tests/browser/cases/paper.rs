@@ -100,7 +100,7 @@ pub async fn logs_and_questions(case: &Case) -> Result<()> {
 
     order(&tab, 1, "expire-1").await?;
     open_message(&tab, 1, 2).await?;
-    let why = "its last entry is of term 3, the candidate's only of term 2";
+    let why = "its last entry is of term 3, the candidate's was of term 2 when it asked";
     tab.says_all("map-menu", &["RequestVote", "lastLogIndex", why])
         .await?;
     tab.until("the('log-2').querySelector('.decided')?.dataset.index === '2'")

@@ -3,7 +3,7 @@
 use tabraft::node::{Reason, Refused};
 use tabraft::wire::RaftKind;
 
-/// "Node 5 refuses node 3's AppendEntries of term 4: it has no entry at index 3."
+/// "Node 5 refused node 3's AppendEntries of term 4: it has no entry at index 3."
 pub fn sentence(node: u64, refused: &Refused) -> String {
     let request = match refused.kind {
         RaftKind::RequestVote => "RequestVote of",
@@ -12,7 +12,7 @@ pub fn sentence(node: u64, refused: &Refused) -> String {
         _ => "AppendEntries of",
     };
     format!(
-        "Node {node} {}s node {}'s {request} term {}: {}.",
+        "Node {node} {}d node {}'s {request} term {}: {}.",
         verb(refused),
         refused.from,
         refused.term,
@@ -38,12 +38,14 @@ pub fn reason(node: u64, refused: &Refused) -> String {
         Reason::VotedFor(id) => format!("it has voted for node {id}"),
         Reason::TermHasLeader(id) => format!("node {id} has already won that term"),
         Reason::LeaderIsAlive(id) if id == node => "it still leads".to_owned(),
-        Reason::LeaderIsAlive(id) => format!("it has just heard from node {id}, its leader"),
+        Reason::LeaderIsAlive(id) => format!("it had just heard from node {id}, its leader"),
         Reason::NewerLog { term, .. } if term > log_term => {
-            format!("its last entry is of term {term}, the candidate's only of term {log_term}")
+            format!(
+                "its last entry is of term {term}, the candidate's was of term {log_term} when it asked"
+            )
         }
         Reason::NewerLog { index: last, term } => format!(
-            "both logs end in term {term}, but its own at index {last} and the candidate's at {index}"
+            "its log ends at index {last} in term {term}, the candidate's ended at {index} in that term when it asked"
         ),
         Reason::MissingEntry => format!("it has no entry at index {index}"),
         Reason::OtherTerm(term) => {

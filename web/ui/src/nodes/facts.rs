@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use model::{NodeStatus, State};
+use model::NodeStatus;
 use view_model::nodes::log_range::log_range;
 use view_model::text::figures;
 
@@ -12,7 +12,7 @@ const DIGEST_SHOWN: usize = 8;
 #[component]
 pub fn Facts(node: Memo<NodeStatus>) -> impl IntoView {
     // If this page has heard nothing from a node, show dashes: a 0 would look like lost data.
-    let is_unread = move || node.with(|n| n.state == State::Stopped && n.epoch == 0);
+    let is_unread = move || node.with(|n| !n.is_hosted() && n.epoch == 0);
     let known = move |value: String| match is_unread() {
         true => "–".to_owned(),
         false => value,
@@ -25,6 +25,7 @@ pub fn Facts(node: Memo<NodeStatus>) -> impl IntoView {
     let snapshot = move || dash_for_0(node.read().snapshot_index);
     let snapshot_title = move || {
         node.with(|n| match n.snapshot_index {
+            0 if n.epoch == 0 => "Not reported".to_owned(),
             0 => "No snapshot yet".to_owned(),
             index => format!("Snapshot at index {index} of term {}", n.snapshot_term),
         })
@@ -46,7 +47,7 @@ pub fn Facts(node: Memo<NodeStatus>) -> impl IntoView {
         })
     };
     view! {
-        <dl class="facts" title=move || is_unread().then_some("Not read while the node is stopped")>
+        <dl class="facts" title=move || is_unread().then_some("Not read while the node is down")>
             <Fact name="term" hook="term" value=move || known(node.with(|n| n.term.to_string())) />
             <Fact name="vote" hook="vote" value=vote />
             <Fact name="epoch" hook="epoch" value=move || known(node.with(|n| n.epoch.to_string()))

@@ -25,7 +25,7 @@ pub fn own_tab(status: &Status, links: &[FaultyLink]) -> Option<String> {
         .filter(|it| !it.here && it.role != Role::Learner)
         .count() as u64;
     let then = match (left >= status.quorum, own.contains(&status.leader)) {
-        (false, _) => "no majority is left",
+        (false, _) => "no majority is left until nodes restart",
         _ if links.iter().any(|link| link.fault.is_cut()) => {
             "the others go on only if a majority is connected"
         }

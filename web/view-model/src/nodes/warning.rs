@@ -10,14 +10,14 @@ pub fn warning(verb: Verb, of: &AllowedVerbs) -> Option<String> {
         Verb::Remove => format!("Remove node {id}? {}", losing(of)),
         Verb::Replace => format!(
             "Replace node {id}? It is removed for good. A new node with a new id starts in this \
-             tab and copies the data from the others. Node {id}'s data stays until you wipe it."
+             tab and copies the data from the others. Node {id} stays listed, with any data, until you wipe it."
         ),
         Verb::Wipe if of.member => format!(
-            "Wipe node {id}? This deletes its log, its snapshots and its vote. It cannot come back \
+            "Wipe node {id}? It then has no log, no snapshot and no vote. It cannot come back \
              with this id unless it was removed first."
         ),
         Verb::Wipe => format!(
-            "Wipe node {id}? This deletes its log and its snapshots. It was removed, so the \
+            "Wipe node {id}? This takes it off the list and deletes any data. It was removed, so the \
              cluster loses nothing."
         ),
         Verb::DamageWalLast | Verb::DamageWalMiddle => {
@@ -57,7 +57,7 @@ pub fn warning(verb: Verb, of: &AllowedVerbs) -> Option<String> {
 
 /// What remains after a removal.
 fn losing(of: &AllowedVerbs) -> String {
-    let stays = "Its data stays until you wipe it.";
+    let stays = "It stays listed, with any data, until you wipe it.";
     if of.learner {
         return format!("It is a learner and will no longer get the log. {stays}");
     }

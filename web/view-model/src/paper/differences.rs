@@ -13,8 +13,9 @@ use model::{Role, State, Status};
 const SEARCHED: usize = 400;
 const TOLD_MAX: usize = 2;
 
-pub const FIRST_ELECTION: &str = "With production rules, a new cluster in one tab doesn't wait: \
-                                  the page tells one node to begin. In the paper, the node whose \
+pub const FIRST_ELECTION: &str = "With production rules, the page tells one node of a new cluster to begin, \
+                                  once all have started in one tab. A timeout may still end earlier. \
+                                  In the paper, the node whose \
                                   random timeout ends first usually wins.";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -35,7 +36,7 @@ impl Difference {
                  timeout raises its term, which deposes any leader that hears of it."
             ),
             Self::StepDown => format!(
-                "Node {node} stepped down by itself. In the paper, a leader stays until it hears \
+                "Earlier, node {node} stepped down by itself. In the paper, a leader stays until it hears \
                  of a later term, but commits nothing without a majority."
             ),
             Self::NoTimeout => format!(

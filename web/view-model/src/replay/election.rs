@@ -384,7 +384,17 @@ impl<'a> Election<'a> {
         } else {
             format!("The browser tells node {id} at once, so it skips its election timeout.")
         };
-        Some(format!("Node {leader}, the leader, {fate}. {then}"))
+        let has_salvaged = self.points[..=before]
+            .iter()
+            .any(|point| point.node == id && point.is_salvage());
+        let salvage = if has_salvaged {
+            " It reads missing entries from the leader's disk."
+        } else {
+            ""
+        };
+        Some(format!(
+            "Node {leader}, the leader, {fate}. {then}{salvage}"
+        ))
     }
 }
 

@@ -158,10 +158,18 @@ impl<'a> Facts<'a> {
         reached.any(|voter| voter.term > leader.term)
     }
 
-    /// Whether a leader lacks a majority, while all nodes that could get one still hear and follow it.
+    /// Whether a leader lacks a majority, while all nodes that could get one still hear and follow it, and hear no candidate.
     pub fn prevents_election(&self, leader: &NodeStatus) -> bool {
+        let hears_rival = |id| {
+            let mut rivals = self
+                .running
+                .iter()
+                .filter(|other| other.role == Role::Candidate && other.term > leader.term);
+            rivals.any(|rival| !Ways::new((rival.id, id), self.faults).there.is_cut())
+        };
         let follows = |node: &NodeStatus| {
-            (node.role, node.leader, node.term) == (Role::Follower, leader.id, leader.term)
+            !hears_rival(node.id)
+                && (node.role, node.leader, node.term) == (Role::Follower, leader.id, leader.term)
                 && !Ways::new((leader.id, node.id), self.faults).there.is_cut()
         };
         self.running

@@ -1,5 +1,7 @@
 //! Builds each kind of sentence from the facts.
 
+use std::cmp::Reverse;
+
 use super::facts::{Facts, failed, lost};
 use super::words::{are_asleep, have_crashed, have_failed, have_lost, were_closed};
 use super::{Badge, Help, Summary};
@@ -355,7 +357,7 @@ impl Facts<'_> {
         let learner = self.learners(leader).find(|id| !behind.contains(id));
         let mut guide = None;
         let hint = if let Some(id) = removed.first() {
-            format!("wipe node {id} (in Tools, under Nodes): the cluster no longer needs its data.")
+            format!("wipe node {id} (in Tools, under Nodes) to take it off the list.")
         } else if let Some(id) = learner {
             format!("promote node {id} (click it, then More) to let it vote.")
         } else if self.voters.len() > 1 {
@@ -470,8 +472,12 @@ impl Facts<'_> {
             let helps = |node: &NodeStatus| {
                 missing == 0 || self.voters.iter().any(|voter| voter.id == node.id)
             };
-            let mut down = self.down.iter().filter(|n| !is_asleep(n) && helps(n));
-            down.find(|n| n.state == state).map(|n| n.id)
+            let down = self
+                .down
+                .iter()
+                .filter(|n| n.state == state && !is_asleep(n) && helps(n));
+            // A node behind cut links helps less.
+            down.map(|n| n.id).min_by_key(|id| Reverse(self.reach(*id)))
         };
         let failed = failed(&self.down);
         if let Some(id) = first(State::Paused) {

@@ -538,3 +538,21 @@ fn writes_wait_for_no_election_while_the_old_leader_has_a_majority() {
     let text = "Node 1 asks for votes in term 6. Writes wait for a new leader.";
     check(&status, &[], Badge::Electing, text, None);
 }
+
+#[test]
+fn heartbeats_do_not_stop_a_candidate_of_a_later_term() {
+    let mut status = with(cluster(5), &[(4, State::Stopped), (5, State::Stopped)]);
+    let one_way = &cut(&[(1, 2)])[..1];
+    assert_eq!(summary(&status, one_way).badge, Badge::NoQuorum);
+    (status.nodes[0].role, status.nodes[0].term) = (Role::Candidate, 6);
+    assert_eq!(summary(&status, one_way).badge, Badge::Electing);
+}
+
+#[test]
+fn the_node_to_start_is_not_behind_a_wall() {
+    let status = with(cluster(3), &[(1, State::Stopped), (3, State::Stopped)]);
+    assert_eq!(
+        summary(&status, &cut(&[(1, 2), (1, 3)])).help,
+        Some(Help::Start(3))
+    );
+}

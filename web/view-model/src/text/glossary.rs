@@ -49,7 +49,7 @@ pub const WORDS: [(&str, &str); 22] = [
     ),
     (
         "Snapshot",
-        "All data as of one index. It replaces the log entries up to there.",
+        "All data as of one index. The node may then drop the log entries up to there, but keeps some for slow followers.",
     ),
     (
         "WAL",
@@ -62,7 +62,7 @@ pub const WORDS: [(&str, &str); 22] = [
     ),
     (
         "Digest",
-        "A hash of all keys and values. Nodes that have applied the same entries have the same digest.",
+        "A hash of all keys and values, and of the commands that led to them. Nodes that have applied the same entries have the same digest.",
     ),
     (
         "Split vote",
