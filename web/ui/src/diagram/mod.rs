@@ -58,6 +58,9 @@ pub fn Diagram(
             .with(|it| it.as_ref().is_some_and(|it| it.span_ms().is_none()));
         match () {
             () if is_unknown => "This entry's messages weren't recorded",
+            () if drawing.with(|it| it.has_gap && it.has_fold) => {
+                "Dotted: not recorded. Double line: repeated elections"
+            }
             () if drawing.with(|it| it.has_gap) => "Dotted: too many messages to record",
             () if drawing.with(|it| it.has_fold) => {
                 "Double line: repeated elections, hidden with the heartbeats"

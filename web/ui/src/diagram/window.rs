@@ -10,6 +10,7 @@ use crate::shown::player::Player;
 use crate::signal::set_if_changed;
 use view_model::diagram::focus::Focus;
 use view_model::diagram::{Drawing, Filter, View};
+use view_model::history::folding::is_in_fold;
 
 /// The closest view.
 const ZOOM_MIN: f64 = 0.5;
@@ -49,7 +50,14 @@ impl Inputs {
         } else {
             Vec::new()
         };
+        // A fold must not hide the moment that is shown, or the election that is replayed.
+        let unfolds = shown.scene().is_some_and(|scene| scene.write.is_none())
+            || shown.past_ms().is_some_and(|at_ms| {
+                self.player
+                    .history(|history| is_in_fold(&history.points, at_ms))
+            });
         let filter = Filter {
+            unfolds,
             with_heartbeats: self.heartbeats.get(),
             focus,
             only_focus: self.only_focus.get(),

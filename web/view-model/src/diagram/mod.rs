@@ -14,6 +14,7 @@ mod words;
 use self::columns::Columns;
 use self::focus::Focus;
 use crate::history::History;
+use crate::history::folding::is_folded;
 use model::point::{Point, What};
 use model::simulated::Coming;
 
@@ -29,6 +30,8 @@ const LISTED_MAX: usize = 80;
 #[derive(Clone, Copy, Default)]
 pub struct Filter<'a> {
     pub with_heartbeats: bool,
+    /// Whether repeated elections are drawn, too.
+    pub unfolds: bool,
     /// These are highlighted.
     pub focus: Option<&'a Focus>,
     /// Whether all others are left out.
@@ -45,7 +48,7 @@ impl Filter<'_> {
             _ if point.what == What::Changed => false,
             Some(focus) if focus.has(point) => true,
             Some(_) if self.only_focus => false,
-            _ => self.with_heartbeats || !point.is_heartbeat(),
+            _ => self.with_heartbeats || !point.is_heartbeat() || self.unfolds && is_folded(point),
         }
     }
 

@@ -536,3 +536,25 @@ fn equal_messages_of_one_turn_arrive_in_one_column() {
     };
     assert_eq!(columns([3e3; 3]) + 2, columns([3e3, 4e3, 5e3]));
 }
+
+#[test]
+fn a_moment_in_a_fold_is_drawn_unfolded() {
+    let mut script = Script::new();
+    let mut times = Vec::new();
+    for term in 3..9 {
+        script.add(3, What::Became, |it| it.term = term);
+        script.send(&raft_message(3, 1, MessageKind::Vote, "vote for me?"));
+        times.push(script.now_ms);
+    }
+    assert!(view(&script).draw().has_fold);
+    for at_ms in times {
+        let mut view = view(&script);
+        view.filter.unfolds = crate::history::folding::is_in_fold(&script.history.points, at_ms);
+        assert!(
+            view.draw()
+                .arrows
+                .iter()
+                .any(|(_, sent_ms)| *sent_ms == at_ms)
+        );
+    }
+}

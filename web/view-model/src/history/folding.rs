@@ -2,6 +2,7 @@
 
 use std::collections::VecDeque;
 
+use super::points::Points;
 use model::Role;
 use model::point::{Point, What};
 
@@ -11,6 +12,14 @@ const SEARCHED: usize = 4_096;
 /// Whether a point is hidden because it repeats an election.
 pub fn is_folded(point: &Point) -> bool {
     point.is_routine && is_of_campaign(point)
+}
+
+/// Whether a fold hides what has just happened at a moment.
+pub fn is_in_fold(points: &Points, at_ms: f64) -> bool {
+    let mut earlier = points.until(at_ms).take(SEARCHED);
+    let last = earlier
+        .find(|point| is_folded(point) || !point.is_heartbeat() && point.what != What::Changed);
+    last.is_some_and(is_folded)
 }
 
 fn is_of_campaign(point: &Point) -> bool {
