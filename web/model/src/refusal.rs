@@ -36,7 +36,9 @@ pub fn reason(node: u64, refused: &Refused) -> String {
         Reason::LaterTerm(term) => format!("it is already in term {term}"),
         Reason::VotedFor(id) if id == node => "it has voted for itself".to_owned(),
         Reason::VotedFor(id) => format!("it has voted for node {id}"),
-        Reason::TermHasLeader(id) => format!("node {id} has already won that term"),
+        Reason::TermHasLeader(id) => {
+            format!("node {id} has already won that term (a check that figure 2 lacks)")
+        }
         Reason::LeaderIsAlive(id) if id == node => "it still leads".to_owned(),
         Reason::LeaderIsAlive(id) => format!("it had just heard from node {id}, its leader"),
         Reason::NewerLog { term, .. } if term > log_term => {

@@ -409,7 +409,11 @@ impl Replay {
         // The scene of a cause may be long before the rest.
         let began_ms = scenes.get(usize::from(scene.write.is_none()))?.at_ms;
         let after = (scene.at_ms - began_ms >= 0.05)
-            .then(|| format!(", after {}", duration(scene.at_ms - began_ms)));
+            .then(|| duration(scene.at_ms - began_ms))
+            .map(|time| match scene.write {
+                Some(_) => format!(", after {time}"),
+                None => format!(", {time} after scene 2"),
+            });
         Some(format!(
             "Replay, {} of {}{}",
             at + 1,

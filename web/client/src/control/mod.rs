@@ -168,6 +168,15 @@ impl Control {
             .status(&self.peers.page.name, &self.local.workers.running())
     }
 
+    /// The nodes whose workers in this tab don't run them yet.
+    pub fn starting(&self) -> Vec<u64> {
+        let workers = self.local.workers.list().into_iter();
+        workers
+            .filter(|worker| !worker.runs)
+            .map(|worker| worker.node)
+            .collect()
+    }
+
     /// This tab's readable name. Empty before the tab has joined, or if it has none.
     pub fn tab_name(&self) -> &str {
         self.peers

@@ -47,6 +47,7 @@ pub fn describe(shown: Shown, is_offline: bool) -> Summary {
                     closed,
                 },
             )
+            .while_starting(status, &shown.starting())
         })
     })
 }

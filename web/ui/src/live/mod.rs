@@ -78,6 +78,8 @@ pub struct Live {
     pub present: RwSignal<Status>,
     /// Ids of the members, ascending. Changes only with the membership.
     pub members: Memo<Vec<u64>>,
+    /// The nodes that this tab is starting.
+    pub starting: RwSignal<Vec<u64>>,
     /// What is known of the nodes besides their status.
     pub facts: RwSignal<Vec<NodeFacts>>,
     pub faults: RwSignal<Vec<FaultyLink>>,
@@ -112,6 +114,7 @@ impl Live {
             members: Memo::new(move |_| {
                 status.with(|status| sorted_ids(status, |node| node.member))
             }),
+            starting: RwSignal::default(),
             facts: RwSignal::default(),
             faults: RwSignal::new(cluster.kind.faults()),
             events: RwSignal::default(),

@@ -236,6 +236,9 @@ impl Updates {
             set_if_changed(live.busy, busy);
             set_if_changed(live.status, next);
             live.update_present();
+            if let Some(control) = cluster.kind.control() {
+                set_if_changed(live.starting, control.starting());
+            }
             set_if_changed(live.facts, cluster.kind.facts());
             set_if_changed(reports.settings, cluster.page.settings());
         }

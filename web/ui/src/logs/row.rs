@@ -79,9 +79,13 @@ pub fn Row(
                 .then(|| node.last_index.saturating_add(1))
         })?;
         let (left, _) = window.get().place(next, window.get().to.max(next))?;
-        Some(
-            view! { <span class="unread more" style:left=format!("{left:.3}%")>"may have more"</span> },
-        )
+        // Below a much later index, the node would seem to be ahead.
+        let words = if next < window.get().from {
+            format!("has reported up to {}, may have more", grouped(next - 1))
+        } else {
+            "may have more".to_owned()
+        };
+        Some(view! { <span class="unread more" style:left=format!("{left:.3}%")>{words}</span> })
     };
     let gone = move || node.with(|n| matches!(n.state, State::Stopped | State::Failed));
     // An empty row would say that its entries are gone.

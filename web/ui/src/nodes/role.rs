@@ -10,6 +10,7 @@ use view_model::nodes::look::Look;
 /// The word that people read.
 pub fn word(shown: Shown, id: u64, look: Look) -> &'static str {
     match (look, (look == Look::Stopped).then(|| shown.ending(id))) {
+        (Look::Stopped, _) if shown.starting().contains(&id) => "starting",
         (_, Some(Ending::Crashed)) => "crashed",
         (_, Some(Ending::TabClosed | Ending::Unknown)) => "down",
         (look, _) => look.word(),

@@ -169,6 +169,15 @@ impl Shown {
         }
     }
 
+    /// The nodes that this tab is starting. That isn't recorded, so the past has none.
+    pub fn starting(self) -> Vec<u64> {
+        if self.is_past() {
+            Vec::new()
+        } else {
+            self.live.starting.get()
+        }
+    }
+
     /// Why a node doesn't run, as far as this page knows.
     pub fn ending(self, id: u64) -> Ending {
         self.track_points();

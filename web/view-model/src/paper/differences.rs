@@ -40,7 +40,7 @@ impl Difference {
                  of a later term, but commits nothing without a majority."
             ),
             Self::NoTimeout => format!(
-                "Node {node} began an election without waiting for a timeout or a pre-vote. In the paper, \
+                "Node {node} began one recent election without waiting for a timeout or a pre-vote. In the paper, \
                  each election begins with a timeout."
             ),
             Self::Lease => format!(

@@ -91,6 +91,16 @@ impl<'a> Facts<'a> {
             .count() as u64
     }
 
+    /// How many of these aren't known to have a newer log (section 5.4.1).
+    fn possible_votes(&self, candidate: &NodeStatus) -> u64 {
+        let last = |node: &NodeStatus| Some((node.term_at(node.last_index)?, node.last_index));
+        let voters = self.running.iter().filter(|voter| {
+            self.connected(candidate.id, voter.id)
+                && last(candidate).is_none_or(|own| last(voter) <= Some(own))
+        });
+        voters.count() as u64
+    }
+
     pub fn widest_group(&self) -> u64 {
         self.running
             .iter()
@@ -172,9 +182,11 @@ impl<'a> Facts<'a> {
                 && (node.role, node.leader, node.term) == (Role::Follower, leader.id, leader.term)
                 && !Ways::new((leader.id, node.id), self.faults).there.is_cut()
         };
-        self.running
-            .iter()
-            .all(|node| self.reach(node.id) < self.quorum || follows(node))
+        self.running.iter().any(|node| follows(node))
+            && self
+                .running
+                .iter()
+                .all(|node| self.possible_votes(node) < self.quorum || follows(node))
     }
 
     /// The leader that can commit. If two nodes claim to lead, it is the one with the higher term.

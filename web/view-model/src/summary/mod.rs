@@ -94,6 +94,26 @@ impl Summary {
         }
     }
 
+    /// Raises no alarm if the nodes that this tab is starting will make a majority.
+    pub fn while_starting(self, status: &Status, starting: &[u64]) -> Self {
+        let (mut running, mut coming) = (0, 0);
+        for node in status
+            .nodes
+            .iter()
+            .filter(|node| node.member && node.role != Role::Learner)
+        {
+            running += u64::from(node.state == State::Running);
+            coming += u64::from(starting.contains(&node.id) && node.state == State::Stopped);
+        }
+        if self.badge == Badge::NoQuorum
+            && running < status.quorum
+            && running + coming >= status.quorum
+        {
+            return Self::new(Badge::Starting, "This tab is starting its nodes.");
+        }
+        self
+    }
+
     fn with_help(self, help: Option<Help>) -> Self {
         Self { help, ..self }
     }

@@ -177,7 +177,7 @@ impl Facts<'_> {
         } else if self.status.term == 0 {
             "No node knows of a leader.".to_owned()
         } else {
-            format!("No leader in term {}.", self.status.term)
+            format!("Term {} has no leader now.", self.status.term)
         };
         let can_commit = |node: &&NodeStatus| {
             (node.state, node.role) == (State::Running, Role::Leader)
@@ -189,7 +189,7 @@ impl Facts<'_> {
                 "{why} Node {} can still commit in term {}.",
                 old.id, old.term
             ),
-            None => format!("{why} Writes wait for a new leader."),
+            None => format!("{why} Writes need a new leader."),
         };
         Summary::new(Badge::Electing, text).with_help(help)
     }

@@ -227,47 +227,46 @@ fn no_quorum_by_cut_links() {
 #[test]
 fn electing() {
     let mut status = with(cluster(3), &[(2, State::Stopped)]);
-    let text = "Node 2, the leader, is down. Writes wait for a new leader.";
+    let text = "Node 2, the leader, is down. Writes need a new leader.";
     check(&status, &[], Badge::Electing, text, None);
 
     status.nodes[0].role = Role::Candidate;
     (status.nodes[0].term, status.term) = (6, 6);
-    let text = "Node 2, the leader, is down; node 1 asks for votes. Writes wait for a new leader.";
+    let text = "Node 2, the leader, is down; node 1 asks for votes. Writes need a new leader.";
     check(&status, &[], Badge::Electing, text, None);
 
     // It died long ago, and another node has led since.
     (status.nodes[0].term, status.term) = (8, 8);
-    let text = "Node 1 asks for votes in term 8. Writes wait for a new leader.";
+    let text = "Node 1 asks for votes in term 8. Writes need a new leader.";
     check(&status, &[], Badge::Electing, text, None);
 
     status.nodes[1].role = Role::Follower;
     status.nodes[0].role = Role::Precandidate;
-    let text = "Node 1 asks whether it could win an election. Writes wait for a new leader.";
+    let text = "Node 1 asks whether it could win an election. Writes need a new leader.";
     check(&status, &[], Badge::Electing, text, None);
 
     status.nodes[2].role = Role::Precandidate;
     status.nodes[2].term = 7;
-    let text =
-        "Nodes 1 and 3 ask whether they could win an election. Writes wait for a new leader.";
+    let text = "Nodes 1 and 3 ask whether they could win an election. Writes need a new leader.";
     check(&status, &[], Badge::Electing, text, None);
     status.nodes[2].term = 8;
     for node in [0, 2] {
         status.nodes[node].role = Role::Candidate;
     }
-    let text = "Nodes 1 and 3 ask for votes in term 8. Writes wait for a new leader.";
+    let text = "Nodes 1 and 3 ask for votes in term 8. Writes need a new leader.";
     check(&status, &[], Badge::Electing, text, None);
     status.nodes[2].role = Role::Follower;
 
     status.nodes[0].role = Role::Follower;
-    let text = "No leader in term 8. Writes wait for a new leader.";
+    let text = "Term 8 has no leader now. Writes need a new leader.";
     check(&status, &[], Badge::Electing, text, None);
 
     let status = with(cluster(3), &[(2, State::Paused)]);
-    let text = "Node 2, the leader of term 5, is paused. Writes wait for a new leader.";
+    let text = "Node 2, the leader of term 5, is paused. Writes need a new leader.";
     check(&status, &[], Badge::Electing, text, Some(Help::Resume(2)));
 
     let faults = cut(&[(1, 2), (2, 3)]);
-    let text = "Node 2, the leader of term 5, is cut off. Writes wait for a new leader.";
+    let text = "Node 2, the leader of term 5, is cut off. Writes need a new leader.";
     check(
         &cluster(3),
         &faults,
@@ -466,7 +465,7 @@ fn a_dead_leader_is_not_named_once_it_had_a_successor() {
     (status.nodes[0].role, status.nodes[0].term) = (Role::Leader, 4);
     assert_eq!(
         summary(&status, &[]).text,
-        "Node 2, the leader of term 5, is paused. Writes wait for a new leader."
+        "Node 2, the leader of term 5, is paused. Writes need a new leader."
     );
 }
 
@@ -535,7 +534,7 @@ fn writes_wait_for_no_election_while_the_old_leader_has_a_majority() {
     let text = "Node 1 asks for votes in term 6. Node 2 can still commit in term 5.";
     check(&status, &[], Badge::Electing, text, None);
     status.nodes[2].term = 6;
-    let text = "Node 1 asks for votes in term 6. Writes wait for a new leader.";
+    let text = "Node 1 asks for votes in term 6. Writes need a new leader.";
     check(&status, &[], Badge::Electing, text, None);
 }
 
@@ -554,5 +553,32 @@ fn the_node_to_start_is_not_behind_a_wall() {
     assert_eq!(
         summary(&status, &cut(&[(1, 2), (1, 3)])).help,
         Some(Help::Start(3))
+    );
+}
+
+#[test]
+fn a_node_with_an_old_log_is_no_hope_for_an_election() {
+    let mut status = with(cluster(5), &[(3, State::Stopped)]);
+    let links = [cut(&[(2, 1)])[0], cut(&[(5, 2)])[0]];
+    for node in &mut status.nodes {
+        (node.last_index, node.terms) = (9, vec![(1, 5)]);
+    }
+    status.nodes[0].role = Role::Precandidate;
+    assert_eq!(summary(&status, &links).badge, Badge::Electing);
+    status.nodes[0].last_index = 2;
+    assert_eq!(summary(&status, &links).badge, Badge::NoQuorum);
+}
+
+#[test]
+fn nodes_that_are_starting_are_not_missed() {
+    let status = with(cluster(3), &[1, 2, 3].map(|id| (id, State::Stopped)));
+    let badge = |starting| {
+        summary(&status, &[])
+            .while_starting(&status, starting)
+            .badge
+    };
+    assert_eq!(
+        [badge(&[1]), badge(&[1, 2])],
+        [Badge::NoQuorum, Badge::Starting]
     );
 }

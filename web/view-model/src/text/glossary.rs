@@ -8,7 +8,7 @@ pub const WORDS: [(&str, &str); 22] = [
     (
         "Vote",
         "The node that this one voted for in its term. A node votes once per term, and stores its \
-         vote before sending it.",
+         vote before it counts.",
     ),
     (
         "Log",

@@ -250,7 +250,7 @@ fn check_summary(
     );
     let promises_commit = matches!(summary.badge, Badge::Healthy | Badge::Degraded)
         || summary.text.contains("can still commit");
-    if promises_commit || summary.text.contains("wait for a new leader") {
+    if promises_commit || summary.text.contains("need a new leader") {
         let is_cut = |a, b| {
             links
                 .iter()
