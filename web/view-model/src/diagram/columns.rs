@@ -179,6 +179,9 @@ fn fits(point: &Point, used: &[&Point], has_labels: bool) -> bool {
         (What::Stored | What::Appended { .. }, What::Appended { .. } | What::Committed { .. }) => {
             false
         }
+        (What::Committed { .. }, What::Appended { .. }) => false,
+        // A new role may bring an entry, which would cover the mark before it.
+        (What::Stored | What::Appended { .. } | What::Committed { .. }, What::Became) => false,
         (What::Became | What::Started, What::Became) => false,
         (What::Became, What::Appended { .. } | What::Committed { .. }) => !has_labels,
         _ => true,

@@ -558,3 +558,15 @@ fn a_moment_in_a_fold_is_drawn_unfolded() {
         );
     }
 }
+
+#[test]
+fn a_new_leaders_entry_does_not_cover_the_write_of_its_vote() {
+    let mut script = Script::new();
+    script.add(2, What::Stored, |_| {});
+    script.add(2, What::Became, |it| it.role = model::Role::Leader);
+    script.append(2, 5, 3);
+    let svg = view(&script).draw().svg;
+    assert!(
+        number_after(&svg, "\"disk\" x=\"") + 7.0 < number_after(&svg, "data-index=\"5\" x=\"")
+    );
+}
