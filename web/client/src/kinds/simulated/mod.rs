@@ -172,10 +172,15 @@ impl SimulatedCluster {
         for id in down.iter().chain(crashed).chain(paused) {
             self.control.peers.time.settled().await?;
             let nodes = &self.control.nodes;
-            match *id {
-                id if paused.contains(&id) => nodes.pause(id, None).await?,
-                id if crashed.contains(&id) => nodes.crash(id).await?,
-                id => nodes.stop(id).await?,
+            let caused = match *id {
+                id if paused.contains(&id) => nodes.pause(id, None).await,
+                id if crashed.contains(&id) => nodes.crash(id).await,
+                id => nodes.stop(id).await,
+            };
+            match caused {
+                // The copy of a wiped or damaged disk has never started.
+                Err(error) if error.code == Code::NotRunning && !paused.contains(id) => {}
+                other => other?,
             }
         }
         Ok(())
