@@ -347,7 +347,7 @@ pub async fn simulated_tools_are_honest(case: &Case) -> Result<()> {
         await tabraft.crash(leader);
         return [nodes.findIndex(({ id }) => id === leader), stored]";
     let (line, stored): (usize, usize) = tab.query(crash).await?;
-    tab.says("sentence", "Writes wait").await?;
+    tab.says("sentence", "Writes need a new leader").await?;
     tab.press("edit-logs").await?;
     let logs = "return document.querySelector('[data-testid=logs-text]').value.split('\\n')";
     tab.until("the('logs-text')").await?;
