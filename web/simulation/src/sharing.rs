@@ -107,6 +107,7 @@ fn is_sound(image: &Image) -> bool {
         && start.disks.iter().all(|disk| disk.node > 0)
         && is_tick(start.tick_ms)
         && start.leaders.len() <= start.disks.len().max(NODES_MAX as usize)
+        && start.volatile.len() <= start.disks.len().max(NODES_MAX as usize)
         && (start.logs.is_empty() || start.logs.parse::<model::logs::Logs>().is_ok())
         && is_live(&start.live)
         && in_order

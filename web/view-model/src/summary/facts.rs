@@ -91,7 +91,7 @@ impl<'a> Facts<'a> {
             .count() as u64
     }
 
-    /// How many of these aren't known to have a newer log (section 5.4.1).
+    /// How many running voters a candidate reaches whose logs aren't known to be newer (section 5.4.1).
     fn possible_votes(&self, candidate: &NodeStatus) -> u64 {
         let last = |node: &NodeStatus| Some((node.term_at(node.last_index)?, node.last_index));
         let voters = self.running.iter().filter(|voter| {
