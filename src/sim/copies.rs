@@ -368,4 +368,13 @@ mod tests {
         }
         assert_eq!(resumed(&after_one_entry(&[]), &[1], 1), [3; 3]);
     }
+
+    #[test]
+    fn a_majority_does_not_confirm_a_commit_that_a_later_term_can_replace() {
+        for (third, is_committed) in [(vec![1], true), (vec![1, 3], false)] {
+            let mut copy = world(8);
+            copy.add_logs(&[vec![1, 2], vec![1, 2], third]);
+            assert_eq!(copy.is_committed(1, 2), is_committed);
+        }
+    }
 }
