@@ -33,7 +33,10 @@ pub async fn reload(case: &Case) -> Result<()> {
         epochs.iter().all(|it| *it >= 4),
         "the replicas were opened {epochs:?} times instead of 4"
     );
-    Ok(())
+    tab.call("partition", json!([[[1], [2, 3]]])).await?;
+    tab.reload().await?;
+    tab.says("notices", "began with working links").await?;
+    tab.healthy(3).await.map(drop)
 }
 
 /// The browser freezes the tab that hosts all nodes. The others say so within seconds, and what helps.

@@ -2,6 +2,7 @@
 
 use super::nodes::Nodes;
 use super::peers::Peers;
+use crate::page::reload;
 use browser::clock::wall_ms;
 use model::event::Occurrence;
 use model::message::CLIENT;
@@ -96,6 +97,7 @@ impl Links {
         let has_changed = before != links.faults();
         // A simulation records its links itself.
         if has_changed && !self.peers.page.capabilities.time {
+            reload::remember_faulty_links(&self.peers.page.name, !links.faults().is_empty());
             let point = Point::new(
                 links.newest() as f64,
                 CLIENT,

@@ -1,4 +1,4 @@
-//! Remembers which nodes this tab hosts, for its own reload. When the user duplicates a tab, the
+//! Remembers this tab's nodes and whether links are faulty, for its own reload. When the user duplicates a tab, the
 //! browser copies this data. So the tab's number is stored as well: a duplicate notices that the
 //! original is still alive.
 
@@ -25,6 +25,22 @@ pub fn remember(cluster: &str, tab: &str, hosted: &[u64]) {
 pub fn hosted_before(cluster: &str) -> Before {
     let stored = web_storage::session().and_then(|it| it.get_item(&key(cluster)).ok()?);
     parse(&stored.unwrap_or_default())
+}
+
+pub fn remember_faulty_links(cluster: &str, are_faulty: bool) {
+    if let Some(storage) = web_storage::session() {
+        let stored = storage.set_item(&links_key(cluster), if are_faulty { "faulty" } else { "" });
+        warn_if_failed("remember the links for a reload", stored);
+    }
+}
+
+pub fn had_faulty_links(cluster: &str) -> bool {
+    let stored = web_storage::session().and_then(|it| it.get_item(&links_key(cluster)).ok()?);
+    stored.is_some_and(|text| !text.is_empty())
+}
+
+fn links_key(cluster: &str) -> String {
+    format!("tabraft:{cluster}:links")
 }
 
 fn parse(stored: &str) -> Before {

@@ -36,7 +36,7 @@ pub async fn decide(control: &'static Control, record: &ClusterRecord) -> Result
             ));
         } else {
             peers.page.notices.add(format!(
-                "The address says host={id}, but the cluster has no node {id}. It was ignored."
+                "The address says host={id}, but the cluster has no node {id}. Without “host”, a tab starts the nodes if none runs."
             ));
         }
     }
@@ -94,6 +94,11 @@ async fn host_automatically(control: &'static Control, members: Vec<u64>) -> Res
     join_all(ids.iter().map(|id| local.try_start(*id, false))).await;
     if ids.len() == members.len() {
         local.elect_at_once();
+        if reload::had_faulty_links(&peers.page.name) && peers.state().links.newest() == 0 {
+            reload::remember_faulty_links(&peers.page.name, false);
+            let sentence = "This page began with working links. Faults of links aren't stored, so they end with the last open page.";
+            peers.page.notices.add(sentence.into());
+        }
     }
     Ok(())
 }
