@@ -147,8 +147,11 @@ pub async fn replay_only_if_wanted(case: &Case) -> Result<()> {
     tab.go_to(&case.url("off", "")).await?;
     tab.healthy(3).await?;
     tab.allow_replays().await?;
-    tab.press("put").await?;
-    only_offered(&tab).await
+    for write in ["put", "cas", "delete"] {
+        tab.press(write).await?;
+        only_offered(&tab).await?;
+    }
+    Ok(())
 }
 
 /// Waits for a replay and stops it at its first scene.

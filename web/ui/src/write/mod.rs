@@ -194,6 +194,7 @@ pub fn Write(
         let (cluster, key) = (client.cluster(), key.get_untracked());
         action.run(timed(client, async move {
             let w = cluster.data.delete(&key, choice.options()).await?;
+            replay.follow(w.index);
             let what = if w.effect {
                 "Deleted"
             } else {
@@ -354,6 +355,7 @@ fn CompareAndSwap(
                     choice.options(),
                 )
                 .await?;
+            replay.follow(w.index);
             let what = match (w.effect, expected) {
                 (true, _) => "Swapped",
                 (false, None) => "Not swapped because the key existed; decided",
