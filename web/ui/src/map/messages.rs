@@ -58,26 +58,31 @@ pub fn Messages(
             set_timeout(move || _ = wave.try_set(Vec::new()), WAVE);
         }
     });
-    let of_moment = Memo::new(move |_| shown.messages());
+    let of_moment = Memo::new(move |_| (shown.messages(), shown.is_arrival()));
     // Replies move after the requests have disappeared.
     let draw_wave = move || {
         let (requests, replies): (Vec<_>, Vec<_>) = wave
             .get()
             .into_iter()
             .partition(|(message, _): &(Message, bool)| message.agrees.is_none());
-        [requests, replies].map(|all| draw(&ring.read_value(), &all, open))
+        [requests, replies].map(|all| draw(&ring.read_value(), &all, false, open))
     };
     view! {
         <div class="flights sampled" aria-hidden="true" translate="no" hidden=move || shown.is_past()>{draw_wave}</div>
         <div class="flights" aria-hidden="true" translate="no" data-testid="map-messages">
             // New elements for each moment, because each moves only once.
-            <For each=move || [of_moment.get()] key=|all| all.clone() let:all>{draw(&ring.read_value(), &all, open)}</For>
+            <For each=move || [of_moment.get()] key=Clone::clone let((all, has_arrived))>{draw(&ring.read_value(), &all, has_arrived, open)}</For>
         </div>
     }
 }
 
 /// Draws messages that move at the same time, each with whether it is lost.
-fn draw(ring: &Ring, all: &[(Message, bool)], open: Callback<Message>) -> impl IntoView + use<> {
+fn draw(
+    ring: &Ring,
+    all: &[(Message, bool)],
+    has_arrived: bool,
+    open: Callback<Message>,
+) -> impl IntoView + use<> {
     let reach = |message: &Message, is_lost: bool| match is_lost {
         true => walls::reach(ring, message.from, message.to),
         false => 1.0,
@@ -88,6 +93,7 @@ fn draw(ring: &Ring, all: &[(Message, bool)], open: Callback<Message>) -> impl I
         // Requests end and replies begin near the node that is asked, where they don't meet others.
         position: match (message.agrees, ring.ids().count() > 3) {
             _ if *is_lost => reach(message, true).min(0.5),
+            _ if has_arrived => 0.9,
             (_, false) => 0.5,
             (None, true) => 0.62,
             (Some(_), true) => 0.38,

@@ -294,6 +294,17 @@ impl Shown {
             .collect()
     }
 
+    /// Whether the moment is the arrival of a message.
+    pub fn is_arrival(self) -> bool {
+        let arrives = |at_ms| {
+            self.history(|history| {
+                let last = history.points.until(at_ms).next();
+                last.is_some_and(|point| matches!(point.what, What::Received(_)))
+            })
+        };
+        self.scene().is_none() && self.past_ms().is_some_and(arrives)
+    }
+
     /// The refusals whose reasons are in view, each with its node. Newest first.
     pub fn refusals(self) -> Vec<(u64, Refused)> {
         self.track_points();

@@ -122,9 +122,12 @@ fn place_all(ring: &Ring, flights: &[Flight<'_>], has_words: bool) -> Vec<Option
         let Some(way) = ring.way(message.from, message.to) else {
             continue;
         };
+        // A wall stops a message among the links of its sender's side.
+        let is_ambiguous =
+            is_crowded && flight.travel == 0.0 || cards.len() > 3 && flight.reach < 1.0;
         let text = match message.agrees {
             _ if message.is_heartbeat() => String::new(),
-            _ if has_words && is_crowded && flight.travel == 0.0 => format!(
+            _ if has_words && is_ambiguous => format!(
                 "{}→{} {}",
                 short_id(message.from),
                 short_id(message.to),
