@@ -500,15 +500,19 @@ impl<'a> Painter<'a> {
             .and_then(|focus| focus.index);
         let entry =
             index.and_then(|index| Some((index, history.term_at(point.node, index, point.at_ms)?)));
-        let had = |(index, _): (u64, u64)| {
-            let before = history.points.lanes.at(point.node, point.at_ms.next_down());
-            before
-                .and_then(|known| known.state)
-                .is_none_or(|(_, state)| index <= state.last)
-        };
+        let before = history.points.lanes.at(point.node, point.at_ms.next_down());
+        let before = before.and_then(|known| known.state).map(|(_, state)| state);
+        let had = |(index, _): (u64, u64)| before.is_none_or(|state| index <= state.last);
         let replaces =
             matches!(point.what, What::Appended { replaces: true, .. }) && entry.is_none_or(had);
         let mut label = words::label(point, entry, replaces);
+        // The colours repeat, so the band may not show a new term.
+        if let Some((before, now)) = before.zip(point.state)
+            && before.term != now.term
+            && before.term % LOOKS == now.term % LOOKS
+        {
+            label.get_or_insert((1, format!("term {}", now.term)));
+        }
         let (shape, class) = match &point.what {
             What::Stored => (
                 format!(

@@ -570,3 +570,16 @@ fn a_new_leaders_entry_does_not_cover_the_write_of_its_vote() {
         number_after(&svg, "\"disk\" x=\"") + 7.0 < number_after(&svg, "data-index=\"5\" x=\"")
     );
 }
+
+#[test]
+fn a_new_term_with_the_colour_of_the_last_one_has_a_label() {
+    let mut script = Script::new();
+    for term in [3, 4, 10] {
+        script.add(3, What::Became, |state| state.term = term);
+    }
+    let (_, texts) = read(&view(&script));
+    assert_eq!(
+        ["term 4", "term 10"].map(|text| count(&texts, text)),
+        [0, 1]
+    );
+}
