@@ -1,7 +1,7 @@
 //! A message as the map and the diagram show it: who sends what to whom, in a few words.
 
 use serde::{Deserialize, Serialize};
-use tabraft::kv::Op;
+use tabraft::kv::{Op, Outcome, Refusal};
 use tabraft::node::Rules;
 use tabraft::wire::{Address, Answer, Ask, Body, RaftKind, RaftMessage, Read, Reply, Request};
 
@@ -126,7 +126,7 @@ impl Message {
                 request_content(requests)
             }
             Body::Replies { replies, .. } => reply_content(replies),
-            Body::Hello => other(None, "hello"),
+            Body::Hello => other(None, "checking in"),
             Body::Snapshot { .. } => other(None, "snapshot"),
             Body::SnapshotAnswer { .. } => other(Some(true), "snapshot reply"),
             Body::NotMember { .. } => other(Some(false), "not on my list"),
@@ -280,11 +280,25 @@ fn reply_content(replies: &[Reply]) -> Option<Content> {
         Answer::Applied(applied) => Some(applied.index),
         _ => None,
     });
+    let done = match replies {
+        [
+            Reply {
+                answer: Answer::Applied(applied),
+                ..
+            },
+        ] => match applied.outcome {
+            Outcome::Swapped(false) => "not swapped",
+            Outcome::Refused(_) => "no effect",
+            _ => "done",
+        },
+        _ => "done",
+    };
     let (agrees, entries, label) = match indices.next() {
-        Some(first) => (true, (first, indices.next_back().unwrap_or(first)), "done"),
+        Some(first) => (true, (first, indices.next_back().unwrap_or(first)), done),
         None => answers.find_map(|answer| match answer {
             Answer::Value(Some(_)) => Some((true, NO_ENTRIES, "value")),
             Answer::Value(None) => Some((true, NO_ENTRIES, "no value")),
+            Answer::Refused(Refusal::ConfChangePending) => Some((false, NO_ENTRIES, "not yet")),
             Answer::Refused(_) => Some((false, NO_ENTRIES, "refused")),
             Answer::Retry => Some((false, NO_ENTRIES, "try again")),
             _ => None,
@@ -299,4 +313,22 @@ pub fn shortened(text: &str, max: usize) -> String {
         Some((end, _)) => format!("{}…", &text[..end]),
         None => text.to_owned(),
     }
+}
+
+#[test]
+fn a_reply_says_whether_the_write_had_an_effect() {
+    let outcomes = [
+        Outcome::Swapped(true),
+        Outcome::Swapped(false),
+        Outcome::Refused(Refusal::SessionExpired),
+    ];
+    let labels = outcomes.map(|outcome| {
+        let answer = Answer::Applied(tabraft::kv::Applied {
+            index: 4,
+            term: 2,
+            outcome,
+        });
+        reply_content(&[Reply { id: 1, answer }]).unwrap().3
+    });
+    assert_eq!(labels, ["done", "not swapped", "no effect"]);
 }

@@ -95,9 +95,10 @@ fn common_verbs(allowed: Memo<AllowedVerbs>) -> [Signal<Verb>; 3] {
 #[component]
 pub fn RowVerbs(node: NodeControls, action: ActionStatus) -> impl IntoView {
     let asked = Asked::new(None);
+    let has_tabs = node.controls.client.capabilities().disks;
     let verbs = common_verbs(node.allowed)
         .into_iter()
-        .chain([Signal::stored(Verb::OpenTab)]);
+        .chain(has_tabs.then(|| Signal::stored(Verb::OpenTab)));
     verbs
         .map(|verb| view! { <VerbButton node action asked verb /> })
         .collect_view()

@@ -56,7 +56,7 @@ pub fn Welcome(
             " Time stands still. Click a node to time it out, or a message to deliver it. ▶ lets time pass."
         }
         false if shown.is_paper.get() => {
-            " The ring around a node is its election timer. Click a node or a message to see its fields."
+            " In the present, a ring shows each election timer. Click a node or a message to see its fields."
         }
         false => " The leader replicates every write.",
     };

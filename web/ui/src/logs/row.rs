@@ -81,7 +81,7 @@ pub fn Row(
         let (left, _) = window.get().place(next, window.get().to.max(next))?;
         // Below a much later index, the node would seem to be ahead.
         let words = if next < window.get().from {
-            format!("has reported up to {}, may have more", grouped(next - 1))
+            format!("has up to {}, may have more", grouped(next - 1))
         } else {
             "may have more".to_owned()
         };

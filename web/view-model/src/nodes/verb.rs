@@ -83,7 +83,7 @@ impl Verb {
             Self::Start => (
                 "Start",
                 "start",
-                "Reads its log from its disk, and joins the others",
+                "Reads its disk, and joins the others if its data is intact",
                 "Started.",
             ),
             Self::Pause => (

@@ -8,7 +8,7 @@ use super::{Badge, Help, Summary};
 use crate::map::impairment::{ImpairmentKind, deed};
 use crate::map::ways::Ways;
 use crate::text::node_names::{are, nodes, subject};
-use model::{Code, NodeStatus, Role, State};
+use model::{Code, FaultyLink, NodeStatus, Role, State};
 
 /// Whether it is paused because the browser has frozen its tab.
 fn is_asleep(node: &NodeStatus) -> bool {
@@ -191,7 +191,13 @@ impl Facts<'_> {
             ),
             None => format!("{why} Writes need a new leader."),
         };
-        Summary::new(Badge::Electing, text).with_help(help)
+        let summary = Summary::new(Badge::Electing, text).with_help(help);
+        let is_slow = |link: &FaultyLink| link.fault.delay_ms + link.fault.jitter_ms > 0.0;
+        if self.faults.iter().any(is_slow) {
+            let hint = "if no election succeeds, heal the slow links. A candidate needs its votes before its next timeout.";
+            return summary.with_hint(hint.to_owned());
+        }
+        summary
     }
 
     /// The candidates of the highest term, and that term. If there are none, the nodes that ask
@@ -334,14 +340,18 @@ impl Facts<'_> {
         let mut text = format!("{leads}.");
         for old in &self.running {
             if old.role == Role::Leader && old.term < leader.term {
-                text += &format!(" Node {} has not heard of that term yet.", old.id);
+                text += &format!(
+                    " Node {} has not heard of that term yet, and still leads term {}.",
+                    old.id, old.term
+                );
             }
         }
         let is_rival =
             |node: &&&NodeStatus| node.role == Role::Candidate && node.term <= leader.term;
         let rivals = Vec::from_iter(self.running.iter().filter(is_rival).map(|node| node.id));
         if !rivals.is_empty() {
-            text += &format!(" That news has not reached {} yet.", nodes(&rivals));
+            let has = if rivals.len() == 1 { "has" } else { "have" };
+            text += &format!(" {} {has} not heard who won yet.", subject(&rivals));
         }
         if !behind.is_empty() {
             let (learner, catch) = match behind.len() {

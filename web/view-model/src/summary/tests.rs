@@ -515,7 +515,8 @@ fn a_new_tab_announces_no_election_before_it_has_heard_from_the_leader() {
 fn a_leader_of_an_earlier_term_is_mentioned() {
     let mut status = cluster(3);
     (status.nodes[0].role, status.nodes[0].term) = (Role::Leader, 4);
-    let text = "Node 2 leads in term 5. Node 1 has not heard of that term yet.";
+    let text =
+        "Node 2 leads in term 5. Node 1 has not heard of that term yet, and still leads term 4.";
     check(&status, &[], Badge::Healthy, text, None);
 }
 
@@ -523,7 +524,7 @@ fn a_leader_of_an_earlier_term_is_mentioned() {
 fn a_candidate_that_has_lost_is_mentioned() {
     let mut status = cluster(3);
     status.nodes[0].role = Role::Candidate;
-    let text = "Node 2 leads in term 5. That news has not reached node 1 yet.";
+    let text = "Node 2 leads in term 5. Node 1 has not heard who won yet.";
     check(&status, &[], Badge::Healthy, text, None);
 }
 
@@ -581,4 +582,21 @@ fn nodes_that_are_starting_are_not_missed() {
         [badge(&[1]), badge(&[1, 2])],
         [Badge::NoQuorum, Badge::Starting]
     );
+}
+
+#[test]
+fn slow_links_are_named_as_a_reason_for_failed_elections() {
+    let mut status = cluster(3);
+    status.nodes[1].role = Role::Candidate;
+    let fault = LinkFault {
+        delay_ms: 900.0,
+        ..LinkFault::default()
+    };
+    let slow = [FaultyLink {
+        from: 2,
+        to: 1,
+        fault,
+    }];
+    assert!(summary(&status, &slow).hint.contains("slow links"));
+    assert_eq!(summary(&status, &[]).hint, "");
 }
