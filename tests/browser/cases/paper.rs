@@ -59,6 +59,8 @@ pub async fn rules_in_tabs(case: &Case) -> Result<()> {
     host.press("rules-production").await?;
     host.says(&format!("map-role-{old}"), "pre-vote").await?;
     tab.says("rules", "production").await?;
+    tab.reload().await?;
+    tab.says("rules", "production").await?;
     tab.call("heal", json!([])).await?;
     tab.ensure_value("k", "1").await
 }

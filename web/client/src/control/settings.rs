@@ -44,6 +44,7 @@ impl LiveSettings {
         self.store();
         self.send();
         peers.on_state_changed();
+        self.update_address(&before);
         let after = page.settings();
         let differing = before
             .values()
@@ -56,6 +57,14 @@ impl LiveSettings {
             peers.report(0, Occurrence::Configured(changes));
         }
         self.nodes.update_all().await
+    }
+
+    /// A simulation keeps its address, because a reload begins it again.
+    fn update_address(self, before: &Settings) {
+        let page = self.peers.page;
+        if before.rules() != page.settings().rules() && !page.capabilities.time {
+            address::remove_rules();
+        }
     }
 
     /// Makes the rules that this tab's URL names those of the whole cluster.
@@ -101,6 +110,7 @@ impl LiveSettings {
             self.store();
         }
         if before.0 != page.settings() {
+            self.update_address(&before.0);
             self.peers.on_state_changed();
             self.nodes.update_here_soon();
         }

@@ -22,6 +22,13 @@ pub fn replace(url: &str) {
     _ = replace_state(JsValue::NULL, "", url);
 }
 
+/// Removes the rules from the page's URL, so that a reload doesn't bring them back.
+pub fn remove_rules() {
+    if let Ok(url) = page_without_rules() {
+        replace(&url.href());
+    }
+}
+
 /// The other address of a server on this machine, if this page has one of them. The browser stores
 /// data for each separately.
 pub fn other_name() -> Option<String> {
@@ -79,12 +86,9 @@ pub fn for_host(cluster: &str, id: u64) -> Result<String, ApiError> {
         );
         return Err(ApiError::new(Code::Framed, sentence));
     }
-    let url = page()?;
+    let url = page_without_rules()?;
     url.search_params().set("cluster", cluster);
     url.search_params().set("host", &id.to_string());
-    RULE_NAMES
-        .iter()
-        .for_each(|name| url.search_params().delete(name));
     url.search_params().delete("experiment");
     Ok(url.href())
 }
@@ -123,6 +127,14 @@ pub fn with_question(link: &str, question: &str, answer: &str) -> String {
     let [question, answer] =
         [question, answer].map(|text| String::from(js_sys::encode_uri_component(text)));
     link.replacen('?', &format!("?question={question}&answer={answer}&"), 1)
+}
+
+fn page_without_rules() -> Result<web_sys::Url, ApiError> {
+    let url = page()?;
+    for name in RULE_NAMES {
+        url.search_params().delete(name);
+    }
+    Ok(url)
 }
 
 fn page() -> Result<web_sys::Url, ApiError> {

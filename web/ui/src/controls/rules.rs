@@ -31,14 +31,6 @@ impl Controls {
             self.client
                 .direct(&ToSimulation::Play(moment.plays, moment.speed.min(SLOW)));
         }
-        // Otherwise a reload would bring back the rules that the address names.
-        if let (false, Ok(url)) = (self.client.capabilities().time, window().location().href()) {
-            let names = ["rules=production", "rules=paper"];
-            client::page::address::replace(&url.replace(
-                names[usize::from(!rules.is_paper)],
-                names[usize::from(rules.is_paper)],
-            ));
-        }
         let change = self.settings.read_untracked().change_to(rules);
         self.configure(change, action);
     }
