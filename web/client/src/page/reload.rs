@@ -27,6 +27,17 @@ pub fn hosted_before(cluster: &str) -> Before {
     parse(&stored.unwrap_or_default())
 }
 
+/// Whether this page was opened by a link or by its address, and not by a reload or from the history.
+pub fn is_new_visit() -> bool {
+    let kind = || {
+        let entries = web_sys::window()?
+            .performance()?
+            .get_entries_by_type("navigation");
+        js_sys::Reflect::get(&entries.get(0), &"type".into()).ok()
+    };
+    kind().is_some_and(|kind| kind == "navigate")
+}
+
 pub fn remember_faulty_links(cluster: &str, are_faulty: bool) {
     if let Some(storage) = web_storage::session() {
         let stored = storage.set_item(&links_key(cluster), if are_faulty { "faulty" } else { "" });

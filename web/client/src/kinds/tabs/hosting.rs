@@ -89,7 +89,10 @@ async fn host_automatically(control: &'static Control, members: Vec<u64>) -> Res
         TimeoutFuture::new(20).await;
     };
     for id in before.hosted.iter().copied().filter(is_in_other_tab) {
-        take_over(control, id, false);
+        // On a new visit, the other tab may have had them for a long time.
+        if !reload::is_new_visit() {
+            take_over(control, id, false);
+        }
     }
     join_all(ids.iter().map(|id| local.try_start(*id, false))).await;
     if ids.len() == members.len() {
