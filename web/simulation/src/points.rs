@@ -117,8 +117,9 @@ impl Stage {
                 HostState::Up(node) => recorder.look(node, State::Running, has_stored),
                 HostState::Paused(node) => recorder.look(node, State::Paused, false),
                 HostState::Down => {
-                    if self.stopped.contains(&host.id) {
-                        recorder.add_last_write(host.disk.durable.last_index);
+                    let stored = host.disk.durable.last_index;
+                    if self.stopped.contains(&host.id) && recorder.stored() < stored {
+                        recorder.add_last_write(stored);
                     }
                     ended.push(host.id);
                 }

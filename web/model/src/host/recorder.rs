@@ -278,11 +278,16 @@ impl Recorder {
             .drain(..self.scans.len().saturating_sub(SCANS_MAX));
     }
 
+    /// The last index that is recorded as stored.
+    pub fn stored(&self) -> u64 {
+        self.state.map_or(0, |state| state.stored)
+    }
+
     /// Records that the write with which a node ends has stored the entries up to this index.
     pub fn add_last_write(&mut self, stored: u64) {
         if let Some(state) = self
             .state
-            .filter(|state| state.stored < stored && stored <= state.last)
+            .filter(|state| (state.stored..=state.last).contains(&stored))
         {
             self.busy_ms = None;
             self.add(What::Stored, Some(NodeState { stored, ..state }));
