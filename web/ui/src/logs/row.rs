@@ -74,8 +74,7 @@ pub fn Row(
     };
     let unreported = move || {
         let next = node.with(|node| {
-            node.as_of
-                .may_have_more
+            (node.as_of.may_have_more && !node.has_lost_its_disk())
                 .then(|| node.last_index.saturating_add(1))
         })?;
         let (left, _) = window.get().place(next, window.get().to.max(next))?;
@@ -98,7 +97,7 @@ pub fn Row(
             <span class="name"><span class="unseen">"node "</span>{short_id(id)}</span>
             <div class="track" aria-hidden="true" translate="no">
                 {move || parts.get().into_iter().map(draw).collect_view()}
-                {move || is_unknown.get().then(|| view! { <span class="unread">{move || if shown.is_wiped(id) { "its disk is wiped" } else { "not known while it is down" }}</span> })}
+                {move || is_unknown.get().then(|| view! { <span class="unread">{move || if shown.is_wiped(id) { "its disk is wiped" } else if node.read().was_removed() { "removed from the cluster" } else { "not known while it is down" }}</span> })}
                 {move || node.read().has_lost_its_disk().then(|| view! { <span class="unread">"its disk can't be used"</span> })}
                 {unreported} {decided} {applied}
                 {matched}

@@ -64,6 +64,7 @@ pub fn Facts(node: Memo<NodeStatus>) -> impl IntoView {
             <Fact name="digest" hook="digest" value=digest
                 title=move || node.with(|n| n.digest.clone()) />
         </dl>
+        <p class="hint" hidden=move || !node.read().as_of.may_have_more>"This is the last report that this tab has. The node may have got further."</p>
     }
 }
 

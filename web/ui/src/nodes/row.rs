@@ -15,7 +15,7 @@ use crate::parts::visibility::in_sight;
 use crate::shown::Shown;
 use model::NodeStatus;
 use view_model::map::whereabouts;
-use view_model::nodes::log_range::{log_range, short_log_range};
+use view_model::nodes::log_range::{log_range, plus, short_log_range};
 use view_model::nodes::look::Look;
 use view_model::nodes::progress;
 use view_model::text::figures;
@@ -122,8 +122,8 @@ fn Figures(shown: Shown, node: Memo<NodeStatus>, id: u64) -> impl IntoView {
     view! {
         <td class="term">{figure(|n| n.term)}</td>
         <td class="vote">{vote}</td>
-        <td class="commit">{figure(|n| n.commit)}</td>
-        <td class="applied">{figure(|n| n.applied)}</td>
+        <td class="commit">{figure(|n| n.commit)}{move || node.with(plus)}</td>
+        <td class="applied">{figure(|n| n.applied)}{move || node.with(plus)}</td>
         <td class="log" title=move || node.with(log_range)>{move || node.with(short_log_range)}</td>
         <td class="match">{matched}</td>
     }

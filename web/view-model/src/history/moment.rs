@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use super::History;
 use super::lanes::Known;
+use super::readings::Then;
 use crate::nodes::log_range::is_log_unknown;
 use model::point::{Ending, NodeState};
 use model::{FaultyLink, NodeStatus, Progress, Role, State, Status};
@@ -67,7 +68,7 @@ impl History {
 
     /// Whether a node may have got entries after its last report: before its end, or during a gap. A simulation reports everything.
     fn may_have_more(&self, node: &NodeStatus, status: &Status, at_ms: f64) -> bool {
-        if self.is_fine || is_log_unknown(node) || node.has_lost_its_disk() {
+        if self.is_fine || is_log_unknown(node) {
             return false;
         }
         let lanes = &self.points.lanes;
@@ -145,6 +146,31 @@ impl History {
             node.role = Role::Unknown;
         }
         node
+    }
+
+    /// What is known of the keys at a moment. A hidden or busy page notices writes late, so the record decides
+    /// whether a reading still holds.
+    pub fn keys_at(&self, at_ms: f64) -> Then<'_> {
+        let then = self.readings.at(at_ms);
+        let Then::Was(reading) = then else {
+            return then;
+        };
+        let source_at = |at_ms| {
+            let nodes = self.status_at(at_ms, "")?.nodes.into_iter();
+            let sources = nodes.filter(|node| reading.source.node.is_none_or(|id| id == node.id));
+            sources.max_by_key(|node| node.applied)
+        };
+        let has_changed = |(read, now): (NodeStatus, NodeStatus)| {
+            read.applied != now.applied && (now.digest.is_empty() || read.digest != now.digest)
+        };
+        if source_at(reading.from_ms)
+            .zip(source_at(at_ms))
+            .is_some_and(has_changed)
+        {
+            Then::HadBeen(reading, self.readings.after(at_ms))
+        } else {
+            then
+        }
     }
 
     /// The faulty links at a moment.

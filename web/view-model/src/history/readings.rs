@@ -156,6 +156,11 @@ impl Readings {
         }
     }
 
+    /// The first reading after a moment.
+    pub(super) fn after(&self, at_ms: f64) -> Option<&Reading> {
+        self.readings.iter().find(|reading| reading.from_ms > at_ms)
+    }
+
     /// Makes room for more. The newest quarter is kept completely.
     fn thin(&mut self) {
         let older = self.readings.len() - self.readings.len() / 4;

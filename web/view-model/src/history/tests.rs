@@ -243,3 +243,21 @@ fn a_term_that_was_never_stored_ends_with_its_node() {
     let node = &script.history.status_at(moment::PRESENT, "").unwrap().nodes[2];
     assert_eq!((node.is_hosted(), node.term, node.vote), (false, 2, 0));
 }
+
+#[test]
+fn a_reading_ends_with_a_write_that_the_page_has_not_noticed() {
+    let mut script = crate::replay::tests::Script::new();
+    let mut apply = |index, digest| {
+        script.add(1, What::Changed, |it| {
+            (it.applied, it.digest) = (index, digest)
+        });
+        script.now_ms
+    };
+    let times = [apply(2, 7), apply(3, 7), apply(4, 8)];
+    let mut history = script.history;
+    history
+        .readings
+        .add(times[0], Default::default(), Vec::new(), false);
+    let holds = times.map(|at_ms| matches!(history.keys_at(at_ms), readings::Then::Was(_)));
+    assert_eq!(holds, [true, true, false]);
+}

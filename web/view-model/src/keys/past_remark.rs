@@ -17,7 +17,7 @@ pub fn words(then: Then<'_>, at_ms: f64, prefix: &str, time: FormatTime) -> Stri
         Then::HadBeen(reading, next) => (reading, Some(next)),
     };
     let source = &reading.source;
-    let mut words = format!("Read at {}", time(reading.to_ms.min(at_ms)));
+    let mut words = format!("Read at {}", time(reading.from_ms));
     if let Some(id) = source.node {
         words += &format!(" from node {id}");
     }
@@ -28,7 +28,7 @@ pub fn words(then: Then<'_>, at_ms: f64, prefix: &str, time: FormatTime) -> Stri
         None => "; nothing had changed since.".to_owned(),
         Some(next) => format!(
             ", {} before this moment. {}",
-            figures::duration(at_ms - reading.to_ms),
+            figures::duration(at_ms - reading.from_ms),
             what_came(reading, next, at_ms)
         ),
     };
@@ -85,13 +85,13 @@ mod tests {
         assert_eq!(said(&all, 1.0, ""), "No keys had been read by then.");
         assert_eq!(
             said(&all, 12_000.0, "a"),
-            format!("Read at {}; nothing had changed since.", time(12_000.0))
+            format!("Read at {}; nothing had changed since.", time(10_000.0))
         );
         assert_eq!(
             said(&all, 16_000.0, ""),
             format!(
-                "Read at {}, 1.00 s before this moment. 4.00 s later, one of these keys had changed.",
-                time(15_000.0)
+                "Read at {}, 6.00 s before this moment. 4.00 s later, one of these keys had changed.",
+                time(10_000.0)
             )
         );
         assert!(said(&all, 31_000.0, "").ends_with("Writes in between are unknown."));

@@ -35,7 +35,7 @@ impl Listing {
         }
         words
             + match () {
-                () if self.is_old => ", read earlier",
+                () if self.is_old => ", may be outdated",
                 () if self.has_more => ", some shown",
                 () if self.is_newest_first => ", newest first",
                 () => "",
@@ -96,7 +96,10 @@ mod tests {
         assert_eq!(list.caption(1_200), "1,200 in total, some shown");
         assert_eq!(list.caption(7), "more than 100, some shown");
         (list.is_old, list.source.node) = (true, Some(3));
-        assert_eq!(list.caption(1_200), "more than 100 on node 3, read earlier");
+        assert_eq!(
+            list.caption(1_200),
+            "more than 100 on node 3, may be outdated"
+        );
         list.source.prefix = "a".to_owned();
         assert!(
             list.caption(1_200)

@@ -36,7 +36,8 @@ pub fn short_log_range(node: &NodeStatus) -> String {
     }
 }
 
-fn plus(node: &NodeStatus) -> &'static str {
+/// Marks an index that may have grown since the node reported it.
+pub fn plus(node: &NodeStatus) -> &'static str {
     if node.as_of.may_have_more { "+" } else { "" }
 }
 

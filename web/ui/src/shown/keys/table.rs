@@ -34,7 +34,7 @@ impl KeySource {
         let at_ms = scene_ms.or_else(|| self.shown.past_ms())?;
         Some(
             self.shown
-                .history(|history| read(history.readings.at(at_ms), at_ms)),
+                .history(|history| read(history.keys_at(at_ms), at_ms)),
         )
     }
 
@@ -147,8 +147,17 @@ impl KeySource {
         let prefix = self.prefix.get();
         let past =
             self.with_past(|then, at_ms| past_remark::words(then, at_ms, &prefix, time_of_day));
-        if let Some(remark) = past.or_else(|| self.ask.get().obstacle) {
+        if let Some(remark) = past {
             return Ok(remark);
+        }
+        if let Some(obstacle) = self.ask.get().obstacle {
+            let has_rows = !self.latest.read().rows.is_empty() && !self.is_of_other_choice();
+            return Ok(obstacle
+                + if has_rows {
+                    " These values were read earlier."
+                } else {
+                    ""
+                });
         }
         let latest = self.latest.get();
         let is_stale = self.choice.consistency.get() == Consistency::Stale;
