@@ -216,7 +216,7 @@ impl Occurrence {
         match self {
             Self::Role { role, leader } => match role {
                 Role::Leader => format!("Node {node} leads in term {term}."),
-                Role::Candidate => format!("Node {node} asks for votes in term {term}."),
+                Role::Candidate => format!("Node {node} is a candidate in term {term}."),
                 Role::Unknown => format!("Node {node} is in term {term}."),
                 Role::Precandidate => {
                     format!("Node {node} asks whether it could win an election.")

@@ -40,8 +40,8 @@ impl Difference {
                  of a later term, but commits nothing without a majority."
             ),
             Self::NoTimeout => format!(
-                "Node {node} began one recent election without waiting for a timeout or a pre-vote. In the paper, \
-                 each election begins with a timeout."
+                "Node {node} began one recent election without waiting for a timeout or a pre-vote, and may have asked before its own \
+                 vote was stored. In the paper, each election begins with a timeout."
             ),
             Self::Lease => format!(
                 "Node {node} ignored a request for a vote or a pre-vote, because it believed that its term had a live leader. In \

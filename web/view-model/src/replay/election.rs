@@ -101,7 +101,7 @@ impl<'a> Election<'a> {
                 self.cause(
                     before,
                     first.node,
-                    asked.is_some() || self.has_timed_out(first),
+                    asked.is_some() || self.has_timed_out(first) == Some(true),
                 )
                 .map(|words| (before, words, Vec::new())),
             );
@@ -132,6 +132,8 @@ impl<'a> Election<'a> {
                 format!(
                     "Node {node} starts term {term}, too. It votes for itself, so it can't vote for its rival."
                 )
+            } else if self.vote_request(*campaign).is_none() {
+                format!("Node {node} starts term {term} and votes for itself.")
             } else {
                 format!("Node {node} starts term {term}, votes for itself and asks for more votes.")
             };
@@ -189,6 +191,10 @@ impl<'a> Election<'a> {
 
     /// Where a candidate began to ask whether it could win, and where it last had asked everybody.
     fn pre_vote(&self, campaign: Campaign) -> Option<(usize, usize)> {
+        // A successor doesn't wait for the answers to an earlier pre-vote.
+        if self.has_timed_out(campaign) == Some(false) {
+            return None;
+        }
         let own = || {
             self.points[..campaign.at]
                 .iter()
@@ -213,17 +219,20 @@ impl<'a> Election<'a> {
         Some((began, sent))
     }
 
-    /// Whether a candidate's requests say that its own timeout began the election.
-    fn has_timed_out(&self, campaign: Campaign) -> bool {
+    /// `None` if the candidate ended or gave up before its requests left.
+    fn vote_request(&self, campaign: Campaign) -> Option<&'a Message> {
         let mut messages = self.points[campaign.at..]
             .iter()
             .filter_map(|point| point.message());
-        let request = messages.find(|it| {
+        messages.find(|it| {
             (it.kind, it.from, it.term) == (MessageKind::Vote, campaign.node, campaign.term)
-        });
-        request
-            .and_then(|it| it.fields)
-            .is_some_and(|fields| !fields.is_handover)
+                && it.agrees.is_none()
+        })
+    }
+
+    /// Whether a candidate's own timeout began the election, if its requests say.
+    fn has_timed_out(&self, campaign: Campaign) -> Option<bool> {
+        Some(!self.vote_request(campaign)?.fields?.is_handover)
     }
 
     /// Whose votes have reached each candidate of the newest term by this place.
@@ -322,16 +331,16 @@ impl<'a> Election<'a> {
             .find(|id| self.votes_given(**id, term) >= needed)
         {
             return format!(
-                "Node {id} is given the {needed} votes that it needs in term {term}, but too few arrive in time."
+                "Node {id} was given the {needed} votes that it needed in term {term}, but too few arrived in time."
             );
         }
         match rivals[..] {
             [one] => format!(
-                "Node {one} needs {needed} votes in term {term}, but gets only {most} in time."
+                "Node {one} needed {needed} votes in term {term}, but its election ended with only {most}."
             ),
             // A single candidate would have failed, too.
             _ if counts.sum::<usize>() < needed => format!(
-                "{} each need {needed} votes in term {term}, but too few arrive in time.",
+                "{} each needed {needed} votes in term {term}, but their elections ended with fewer.",
                 subject(&rivals)
             ),
             _ => format!(

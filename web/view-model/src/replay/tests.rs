@@ -375,6 +375,23 @@ fn a_lost_vote_makes_no_split_vote() {
     script.add(1, What::Lost(vote), |_| {});
     script.elect(4);
     let scenes = election::scenes(&script.history);
-    let words = "Node 3 is given the 2 votes that it needs in term 3, but too few arrive in time.";
+    let words =
+        "Node 3 was given the 2 votes that it needed in term 3, but too few arrived in time.";
     assert!(scenes.iter().any(|it| it.words == words), "{scenes:#?}");
+}
+
+#[test]
+fn a_candidate_that_ends_before_its_requests_leave_asks_nobody() {
+    let mut script = Script::new();
+    script.add(3, What::Became, |it| {
+        (it.role, it.term, it.vote) = (Role::Candidate, 3, 3)
+    });
+    script.add(3, What::Ended(Ending::Stopped), |_| {});
+    script.add(3, What::Started, |it| it.role = Role::Follower);
+    script.elect(4);
+    let scenes = election::scenes(&script.history);
+    assert_eq!(
+        scenes[0].words,
+        "Node 3 starts term 3 and votes for itself."
+    );
 }

@@ -47,9 +47,9 @@ impl Facts<'_> {
                 .iter()
                 .all(|n| !n.tab.is_empty() && n.tab == first.tab)
             {
-                " Writes wait until that tab is shown."
+                " No new write succeeds until that tab is shown."
             } else {
-                " Writes wait until those tabs are shown."
+                " No new write succeeds until those tabs are shown."
             };
             return Summary::new(Badge::NoQuorum, text);
         }
@@ -57,13 +57,15 @@ impl Facts<'_> {
         let has_cuts = self.faults.iter().any(|link| link.fault.is_cut());
         text += &match (help, missing) {
             // More nodes may not be enough.
-            _ if has_cuts => " Links are cut, too. Writes wait.".to_owned(),
-            (Some(Help::Resume(id)), 1) => format!(" Writes wait until node {id} or another runs."),
-            (Some(Help::Resume(_)), more) => {
-                format!(" Writes wait until {more} more {voter}s run.")
+            _ if has_cuts => " Links are cut, too. No new write succeeds.".to_owned(),
+            (Some(Help::Resume(id)), 1) => {
+                format!(" No new write succeeds until node {id} or another runs.")
             }
-            (_, 1) => format!(" Writes wait until one more {voter} starts."),
-            (_, more) => format!(" Writes wait until {more} more {voter}s start."),
+            (Some(Help::Resume(_)), more) => {
+                format!(" No new write succeeds until {more} more {voter}s run.")
+            }
+            (_, 1) => format!(" No new write succeeds until one more {voter} starts."),
+            (_, more) => format!(" No new write succeeds until {more} more {voter}s start."),
         };
         Summary::new(Badge::NoQuorum, text).with_help(help)
     }
@@ -96,7 +98,7 @@ impl Facts<'_> {
             ("running ", "")
         };
         let text = format!(
-            "Links are cut: no {} {running}{}s can reach each other.{} Writes wait{until}.",
+            "Links are cut: no {} {running}{}s can reach each other.{} No new write succeeds{until}.",
             self.quorum,
             self.voter(),
             self.down_words()
@@ -119,7 +121,7 @@ impl Facts<'_> {
             .max_by_key(|n| n.term);
         if let Some(node) = deposed.filter(|node| self.prevents_election(node)) {
             let text = format!(
-                "Node {} leads in term {}, but no majority answers it. Its heartbeats keep others from taking over. Writes wait.",
+                "Node {} leads in term {}, but no majority answers it. Its heartbeats keep others from taking over. No new write succeeds.",
                 node.id, node.term
             );
             return Summary::new(Badge::NoQuorum, text).with_help(Some(Help::Heal));
@@ -136,13 +138,13 @@ impl Facts<'_> {
         let why = if let Some(dead) = self.dead_leader() {
             match &asking {
                 Some((Role::Candidate, ids, _)) => {
-                    let take = if ids.len() == 1 {
-                        "asks for votes"
+                    let role = if ids.len() == 1 {
+                        "is a candidate"
                     } else {
-                        "ask for votes"
+                        "are candidates"
                     };
                     format!(
-                        "Node {}, the leader, is down; {} {take}.",
+                        "Node {}, the leader, is down; {} {role}.",
                         dead.id,
                         nodes(ids)
                     )
@@ -152,8 +154,8 @@ impl Facts<'_> {
         } else if let Some((role, ids, term)) = &asking {
             let (who, one) = (subject(ids), ids.len() == 1);
             match (role, one) {
-                (Role::Candidate, true) => format!("{who} asks for votes in term {term}."),
-                (Role::Candidate, false) => format!("{who} ask for votes in term {term}."),
+                (Role::Candidate, true) => format!("{who} is a candidate in term {term}."),
+                (Role::Candidate, false) => format!("{who} are candidates in term {term}."),
                 (_, true) => format!("{who} asks whether it could win an election."),
                 (_, false) => format!("{who} ask whether they could win an election."),
             }
@@ -258,7 +260,7 @@ impl Facts<'_> {
                 let away = nodes(&away);
                 format!("put a key and watch {away} fall behind, then heal the links.")
             } else {
-                "put a key and see which messages get lost, then heal the links.".to_owned()
+                "put a key and compare the logs, then heal the links.".to_owned()
             };
             return Summary::new(Badge::Degraded, text)
                 .with_help(Some(Help::Heal))

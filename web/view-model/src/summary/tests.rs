@@ -116,16 +116,15 @@ fn disks_that_hang() {
 #[test]
 fn no_quorum() {
     let status = with(cluster(3), &[(1, State::Stopped), (2, State::Stopped)]);
-    let text = "1 of 3 nodes is running. Writes wait until one more node starts.";
+    let text = "1 of 3 nodes is running. No new write succeeds until one more node starts.";
     check(&status, &[], Badge::NoQuorum, text, Some(Help::Start(1)));
 
     let status = with(cluster(3), &[(1, State::Stopped), (2, State::Paused)]);
-    let text =
-        "1 of 3 nodes is running. Node 2 is paused. Writes wait until node 2 or another runs.";
+    let text = "1 of 3 nodes is running. Node 2 is paused. No new write succeeds until node 2 or another runs.";
     check(&status, &[], Badge::NoQuorum, text, Some(Help::Resume(2)));
 
     let down = [1, 2, 3, 4].map(|id| (id, State::Stopped));
-    let text = "1 of 5 nodes is running. Writes wait until 2 more nodes start.";
+    let text = "1 of 5 nodes is running. No new write succeeds until 2 more nodes start.";
     check(
         &with(cluster(5), &down),
         &[],
@@ -135,7 +134,7 @@ fn no_quorum() {
     );
 
     let text = "1 of 3 nodes is running. Node 2 failed; see Tools. That did no harm to its data. \
-                Writes wait until one more node starts.";
+                No new write succeeds until one more node starts.";
     let status = with(cluster(3), &[(1, State::Stopped), (2, State::Failed)]);
     check(&status, &[], Badge::NoQuorum, text, Some(Help::Start(1)));
 }
@@ -149,12 +148,12 @@ fn no_quorum_because_a_tab_sleeps() {
         node.tab = "B".into();
     }
     let text = "1 of 3 nodes is running. Nodes 1 and 2 are in tab B, which does not answer. \
-                Writes wait until that tab is shown.";
+                No new write succeeds until that tab is shown.";
     check(&status, &[], Badge::NoQuorum, text, None);
 
     status.nodes[0].tab = "A".into();
     let text = "1 of 3 nodes is running. Nodes 1 and 2 are in tabs A and B, which do not answer. \
-                Writes wait until those tabs are shown.";
+                No new write succeeds until those tabs are shown.";
     check(&status, &[], Badge::NoQuorum, text, None);
 }
 
@@ -163,7 +162,7 @@ fn no_quorum_because_a_tab_sleeps() {
 fn no_quorum_and_all_data_intact() {
     let down = [1, 2, 3].map(|id| (id, State::Failed));
     let text = "0 of 3 nodes are running. Nodes 1, 2 and 3 failed; see Tools. That did no harm to \
-                their data. Writes wait until 2 more nodes start.";
+                their data. No new write succeeds until 2 more nodes start.";
     let help = Some(Help::StartAll);
     for code in [
         Code::StorageFull,
@@ -179,7 +178,7 @@ fn no_quorum_and_all_data_intact() {
     // Two of three failed, and the third is behind a partition: it may lack writes that they
     // acknowledged.
     let text = "1 of 3 nodes is running. Nodes 1 and 2 failed; see Tools. That did no harm to \
-                their data. Links are cut, too. Writes wait.";
+                their data. Links are cut, too. No new write succeeds.";
     let status = failed_by(with(cluster(3), &down[..2]), Code::StorageFull);
     let faults = cut(&[(1, 3), (2, 3)]);
     check(&status, &faults, Badge::NoQuorum, text, help);
@@ -212,8 +211,7 @@ fn no_quorum_and_data_lost() {
 
 #[test]
 fn no_quorum_by_cut_links() {
-    let text =
-        "Links are cut: no 2 nodes can reach each other. Writes wait until links are restored.";
+    let text = "Links are cut: no 2 nodes can reach each other. No new write succeeds until links are restored.";
     let faults = cut(&[(1, 2), (1, 3), (2, 3)]);
     check(
         &cluster(3),
@@ -232,12 +230,12 @@ fn electing() {
 
     status.nodes[0].role = Role::Candidate;
     (status.nodes[0].term, status.term) = (6, 6);
-    let text = "Node 2, the leader, is down; node 1 asks for votes. Writes need a new leader.";
+    let text = "Node 2, the leader, is down; node 1 is a candidate. Writes need a new leader.";
     check(&status, &[], Badge::Electing, text, None);
 
     // It died long ago, and another node has led since.
     (status.nodes[0].term, status.term) = (8, 8);
-    let text = "Node 1 asks for votes in term 8. Writes need a new leader.";
+    let text = "Node 1 is a candidate in term 8. Writes need a new leader.";
     check(&status, &[], Badge::Electing, text, None);
 
     status.nodes[1].role = Role::Follower;
@@ -253,7 +251,7 @@ fn electing() {
     for node in [0, 2] {
         status.nodes[node].role = Role::Candidate;
     }
-    let text = "Nodes 1 and 3 ask for votes in term 8. Writes need a new leader.";
+    let text = "Nodes 1 and 3 are candidates in term 8. Writes need a new leader.";
     check(&status, &[], Badge::Electing, text, None);
     status.nodes[2].role = Role::Follower;
 
@@ -452,7 +450,7 @@ fn a_learner_neither_counts_nor_helps() {
     for node in &mut status.nodes {
         (node.voters, node.learners) = (vec![1, 2, 3], vec![4]);
     }
-    let text = "1 of 3 voters is running. Writes wait until one more voter starts.";
+    let text = "1 of 3 voters is running. No new write succeeds until one more voter starts.";
     for state in [State::Running, State::Paused] {
         let status = with(status.clone(), &[(4, state)]);
         check(&status, &[], Badge::NoQuorum, text, Some(Help::Start(2)));
@@ -471,7 +469,7 @@ fn a_dead_leader_is_not_named_once_it_had_a_successor() {
 
 #[test]
 fn a_leader_that_is_heard_but_not_answered_causes_no_election() {
-    let text = "Node 2 leads in term 5, but no majority answers it. Its heartbeats keep others from taking over. Writes wait.";
+    let text = "Node 2 leads in term 5, but no majority answers it. Its heartbeats keep others from taking over. No new write succeeds.";
     let mut one_way = cut(&[(1, 2), (3, 2)]);
     one_way.retain(|link| link.to == 2);
     check(
@@ -532,10 +530,10 @@ fn a_candidate_that_has_lost_is_mentioned() {
 fn writes_wait_for_no_election_while_the_old_leader_has_a_majority() {
     let mut status = cluster(3);
     (status.term, status.nodes[0].term, status.nodes[0].role) = (6, 6, Role::Candidate);
-    let text = "Node 1 asks for votes in term 6. Node 2 can still commit in term 5.";
+    let text = "Node 1 is a candidate in term 6. Node 2 can still commit in term 5.";
     check(&status, &[], Badge::Electing, text, None);
     status.nodes[2].term = 6;
-    let text = "Node 1 asks for votes in term 6. Writes need a new leader.";
+    let text = "Node 1 is a candidate in term 6. Writes need a new leader.";
     check(&status, &[], Badge::Electing, text, None);
 }
 
