@@ -46,6 +46,12 @@ pub fn Bar(
         false => summary.with(|s| s.help),
     });
     let action = ActionStatus::passing().until_any_action();
+    // Another tab may have solved the problem.
+    Effect::new(move |_| {
+        if badge.get() == Badge::Healthy {
+            action.forget_failure();
+        }
+    });
     let words = NodeRef::<html::P>::new();
     let tab = Memo::new(move |_| {
         if shown.foreign.get() {

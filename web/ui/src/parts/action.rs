@@ -109,9 +109,7 @@ impl ActionStatus {
     pub fn until_any_action(self) -> Self {
         Effect::new(move |_| {
             self.viewing.inspect(|viewing| viewing.acted.track());
-            if matches!(*self.outcome.read_untracked(), Outcome::Failed(_)) {
-                self.clear();
-            }
+            self.forget_failure();
         });
         self
     }
@@ -215,6 +213,12 @@ impl ActionStatus {
     /// Clears the result of an action that has succeeded.
     pub fn forget_success(self) {
         if matches!(*self.outcome.read_untracked(), Outcome::Done(_)) {
+            self.clear();
+        }
+    }
+
+    pub fn forget_failure(self) {
+        if matches!(*self.outcome.read_untracked(), Outcome::Failed(_)) {
             self.clear();
         }
     }

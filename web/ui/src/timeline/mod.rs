@@ -145,14 +145,14 @@ pub fn Timeline(player: Player, time: View) -> impl IntoView {
     });
     let since = move || {
         let first = picture.with(|p| p.first_ms);
-        first.map(|at| format!("since {}", time_of_day(at)))
+        first.map(|at| format!("since {}, only this page's writes", time_of_day(at)))
     };
 
     view! {
         <section class="timeline" aria-labelledby="timeline-title" node_ref=panel>
             <div class="head">
                 <h2 class="unseen" id="timeline-title">"Timeline"</h2>
-                <span class="count" title="Recorded while this page is open">{since}</span>
+                <span class="count" title="Writes from other tabs or from before a reload aren't counted">{since}</span>
                 <div class="zooms" role="group" aria-label="Visible time span">
                     {Zoom::ALL.map(|it| view! {
                         <button type="button" data-testid=it.hook() on:click=move |_| zoom.set(it)

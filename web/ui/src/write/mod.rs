@@ -19,7 +19,7 @@ use crate::parts::program::Later;
 use crate::replay::Replay;
 use crate::shown::Shown;
 use browser::clock;
-use model::{ApiError, CallOptions, Consistency, Written};
+use model::{ApiError, CallOptions, Code, Consistency, Written};
 use view_model::text::figures;
 
 /// Maximum length of a value in a result, in characters.
@@ -150,8 +150,15 @@ pub fn Write(
                 .cluster()
                 .data
                 .put(&write.0, write.1.clone().into(), options)
-                .await?;
-            unanswered.write().take_if(|last| *last == write);
+                .await;
+            // Sending a bad key again wouldn't help.
+            if w.as_ref()
+                .err()
+                .is_none_or(|error| error.code == Code::BadArgument)
+            {
+                unanswered.write().take_if(|last| *last == write);
+            }
+            let w = w?;
             replay.follow(w.index);
             Ok(written(client, "Written", w))
         }));
