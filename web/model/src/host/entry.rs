@@ -1,6 +1,6 @@
 //! Describes one entry of a node's log for the page.
 
-use tabraft::kv::{NO_SESSION, Op};
+use tabraft::kv::{self, NO_SESSION, Op};
 use tabraft::node::Node;
 use tabraft::node::entry::{Content, Slot};
 use tabraft::wire::MemberChange;
@@ -16,8 +16,12 @@ const TOLD_MAX: usize = 120;
 const BRIEF_MAX: usize = 24;
 const COMMANDS_MAX: usize = 32;
 
-/// How many entries are searched for an earlier attempt of a write.
-const RETRY_ENTRIES: usize = 8;
+/// How many entries and bytes are searched for an earlier attempt of a write.
+const RETRY_ENTRIES: usize = 4_096;
+const RETRY_BYTES: usize = 2 << 20;
+/// The search ends after this many writes that were answered before this one was sent. Only their own late retries can
+/// come after its first attempt.
+const RETRY_ANSWERED: usize = 8;
 
 /// How many entries [`newest_keys`] reads at most, and after how many bytes it stops.
 const NEWEST_ENTRIES: usize = 128;
@@ -26,7 +30,10 @@ const NEWEST_BYTES: u64 = 2 << 20;
 pub fn told(node: &Node, steps: &Steps, index: u64) -> EntryAt {
     let slot = node.slot(index);
     let key = key_of(&slot);
-    let (kind, term, bytes, text) = words(slot);
+    let (kind, term, bytes, mut text) = words(slot);
+    if is_retry(node, index) {
+        text += ". It repeats an earlier entry, and takes effect only once";
+    }
     EntryAt {
         node: node.id(),
         kind: kind.to_owned(),
@@ -61,11 +68,7 @@ pub fn newest_keys(node: &Node) -> Vec<String> {
 pub fn commands(node: &Node, first: u64, last: u64) -> Vec<Command> {
     let command = |index| match node.slot(index) {
         Slot::Entry { term, content, .. } => {
-            let again = if is_retry(node, index, &content) {
-                "again: "
-            } else {
-                ""
-            };
+            let again = if is_retry(node, index) { "again: " } else { "" };
             // raft-rs appends one in place of a change of members that isn't possible now.
             if matches!(content, Content::Empty)
                 && node.log().term_at(index.saturating_sub(1)) == Some(term)
@@ -82,27 +85,41 @@ pub fn commands(node: &Node, first: u64, last: u64) -> Vec<Command> {
         .collect()
 }
 
-/// Whether one of the entries just before has the same write of the same client. It is applied once.
-fn is_retry(node: &Node, index: u64, content: &Content) -> bool {
-    let id = |content: &Content| match *content {
-        Content::Write { session, seq, .. } if session != NO_SESSION => Some((session, seq)),
+/// Whether an earlier entry has the same write of the same client. It is applied once.
+fn is_retry(node: &Node, index: u64) -> bool {
+    let (log, mut read_bytes) = (node.log(), 0);
+    let entries = (log.first()..=index).rev().take(RETRY_ENTRIES);
+    repeats_earlier(entries.map_while(|index| {
+        let entry = log
+            .iter_from(index)
+            .next()
+            .filter(|_| read_bytes < RETRY_BYTES)?;
+        read_bytes += entry.data.len();
+        Some(kv::Command::decode(&entry.data))
+    }))
+}
+
+/// Whether the first command repeats one of the others. `None` stands for an entry without a command.
+fn repeats_earlier(mut newest_first: impl Iterator<Item = Option<kv::Command>>) -> bool {
+    let id = |command| match command {
+        Some(kv::Command::Write {
+            session,
+            seq,
+            answered_below,
+            ..
+        }) if session != NO_SESSION => Some((session, seq, answered_below)),
         _ => None,
     };
-    let Some((session, seq)) = id(content) else {
+    let Some((session, seq, answered_below)) = newest_first.next().and_then(id) else {
         return false;
     };
-    let earlier = (1..index)
-        .rev()
-        .take(RETRY_ENTRIES)
-        .filter_map(|index| match node.slot(index) {
-            Slot::Entry { content, .. } => id(&content),
-            Slot::Compacted { .. } | Slot::Beyond { .. } => None,
-        });
-    // A client sends its writes in order, so the search usually ends at the entry before.
-    let mut own = earlier
-        .filter(|(other, _)| *other == session)
-        .map(|(_, seq)| seq);
-    own.find(|other| *other <= seq) == Some(seq)
+    newest_first
+        .filter_map(id)
+        .filter(|(other, earlier, _)| {
+            *other == session && (*earlier == seq || *earlier < answered_below)
+        })
+        .take(RETRY_ANSWERED)
+        .any(|(_, earlier, _)| earlier == seq)
 }
 
 /// A command for a cell of the logs.
@@ -328,4 +345,27 @@ mod tests {
         assert_eq!(quoted(just.as_bytes()), format!("“{just}”"));
         assert_eq!(quoted(&[0xff]), "“\u{fffd}”");
     }
+}
+
+#[test]
+fn a_retry_is_found_among_many_writes_in_flight() {
+    let is_retry = |session, seq| {
+        let write = |(session, seq)| {
+            let op = Op::Delete {
+                key: "k".to_owned(),
+            };
+            Some(kv::Command::Write {
+                session,
+                seq,
+                answered_below: 20,
+                op,
+            })
+        };
+        let log = (1..=90)
+            .chain(20..50)
+            .map(|seq| (7, seq))
+            .chain([(session, seq)]);
+        repeats_earlier(log.rev().map(write))
+    };
+    assert!(is_retry(7, 50) && !is_retry(7, 91) && !is_retry(8, 50));
 }
