@@ -42,6 +42,8 @@ struct Updates {
     /// What has been sent since the last frame.
     sent: RefCell<BTreeMap<(u64, u64), (Message, bool)>>,
     has_seen_leader: Cell<bool>,
+    /// Until when [`Self::keep_up_while_hidden`] has nothing to do.
+    covered_ms: Cell<f64>,
 }
 
 /// Keeps the signals up to date for the lifetime of the page. Calls `on_jump` when a simulated
@@ -54,6 +56,7 @@ pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl F
         due: RefCell::default(),
         sent: RefCell::default(),
         has_seen_leader: Cell::new(false),
+        covered_ms: Cell::new(0.0),
     });
     // Also records while nothing is drawn: in hidden tabs, and what was skipped because it came too
     // early.
@@ -85,6 +88,8 @@ pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl F
                 let needs_frame = updates.due.borrow_mut().note(update, now);
                 if needs_frame {
                     updates.clone().schedule();
+                } else if now >= updates.covered_ms.get() {
+                    updates.clone().keep_up_while_hidden(now);
                 }
             }
         }));
@@ -173,6 +178,16 @@ impl Updates {
             set_timeout(|| self.schedule(), Duration::from_millis(wait_ms as u64));
         } else {
             set_timeout(|| self.request_frame(), Duration::ZERO);
+        }
+    }
+
+    /// Keeps a hidden tab's title true. A frame that was requested before the tab was hidden doesn't come, and a chain of
+    /// timers may run only once a minute.
+    fn keep_up_while_hidden(self: Rc<Self>, now_ms: f64) {
+        self.covered_ms
+            .set(now_ms + HIDDEN_EVERY.as_millis() as f64);
+        if document().hidden() {
+            set_timeout(move || self.set_signals(), HIDDEN_EVERY);
         }
     }
 
