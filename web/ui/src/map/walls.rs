@@ -23,7 +23,8 @@ pub fn Walls(shown: Shown, ring: StoredValue<Ring>) -> impl IntoView {
             hook,
         ) = (area, format!("side-{}", nodes[0]));
         let words = move || {
-            let (count, verdict) = shown.status(|status| strength(&nodes, status))?;
+            let (count, verdict) =
+                shown.status(|status| shown.faults(|faults| strength(&nodes, status, faults)))?;
             [format!("{count}: {verdict}"), verdict.to_owned(), count]
                 .into_iter()
                 .find(|text| text.len() as f64 * LETTER_WIDTH <= right - left)

@@ -21,6 +21,8 @@ const HEIGHT: f64 = 22.0;
 const DOT: f64 = 18.0;
 /// How far a label may be above or below its link. Its edge is then at the line.
 const LIFTS: [f64; 3] = [0.0, -11.5, 11.5];
+/// How far a label must be from the middle of a node to pass it.
+const DETOUR: f64 = 44.0;
 
 /// A message on its link. Positions go from 0 at the sender to 1 at the receiver.
 #[derive(Clone, Copy)]
@@ -152,9 +154,18 @@ fn place_all(ring: &Ring, flights: &[Flight<'_>], has_words: bool) -> Vec<Option
         } else {
             &LIFTS
         };
-        labels[n] = [&cards[..], &[]]
+        // No link is drawn through a wall, so such a label may leave its line to avoid a node.
+        let detour = DETOUR.copysign(ring.height / 2.0 - way.from.y);
+        let detours = if flight.reach < 1.0 {
+            &[detour][..]
+        } else {
+            &[]
+        };
+        labels[n] = [(lifts, &cards[..]), (detours, &cards), (lifts, &[])]
             .into_iter()
-            .find_map(|avoided| place_one(*flight, way, &text, lifts, avoided, &mut taken));
+            .find_map(|(lifts, avoided)| {
+                place_one(*flight, way, &text, lifts, avoided, &mut taken)
+            });
     }
     labels
 }
@@ -290,4 +301,27 @@ fn an_append_that_the_log_has_left_behind_no_longer_fits() {
         fits_nodes(&append, &status)
     });
     assert_eq!(fits, [true, false]);
+}
+
+#[test]
+fn a_label_at_a_wall_covers_no_node() {
+    use super::walls::{layout, reach};
+    let ring = layout(&[vec![1, 2], vec![3, 4, 5]], (928.0, 270.0));
+    for from in 3..=5 {
+        let message =
+            crate::replay::tests::message(from, 2, MessageKind::Vote, None, "vote for me?");
+        let reach = reach(&ring, from, 2);
+        let flight = Flight {
+            message: &message,
+            position: reach.min(0.5),
+            travel: 0.28,
+            reach,
+        };
+        let label = place(&ring, &[flight]).remove(0).unwrap();
+        assert!(label.text.starts_with(&format!("{from}→2")));
+        let covered = ring
+            .ids()
+            .find(|id| ring.body(*id).touches(area(&label.text, label.to)));
+        assert_eq!(covered, None, "{label:?}");
+    }
 }

@@ -44,21 +44,33 @@ pub fn links_to_join(id: u64, side: &[u64], members: &[u64]) -> Vec<FaultyLink> 
 }
 
 /// "2 of 5" and "no majority". Only voters that run count.
-pub fn strength(side: &[u64], status: &Status) -> Option<(String, &'static str)> {
+pub fn strength(
+    side: &[u64],
+    status: &Status,
+    faults: &[FaultyLink],
+) -> Option<(String, &'static str)> {
     let voters = &newest(status)?.voters;
     let here = status
         .nodes
         .iter()
         .filter(|node| side.contains(&node.id) && voters.contains(&node.id));
-    let (count, all) = (
-        here.filter(|node| node.state == State::Running).count(),
-        voters.len(),
-    );
+    let running = here
+        .filter(|node| node.state == State::Running)
+        .map(|node| node.id);
+    let (count, all) = (running.clone().count(), voters.len());
+    let reach = |id| {
+        running
+            .clone()
+            .filter(|other| id == *other || !Ways::new((id, *other), faults).is_cut())
+            .count()
+    };
     let unit = if count == side.len() { "" } else { " votes" };
     Some((
         format!("{count} of {all}{unit}"),
-        if 2 * count > all {
+        if running.clone().any(|id| 2 * reach(id) > all) {
             "a majority"
+        } else if 2 * count > all {
+            "too many cut links"
         } else {
             "no majority"
         },
@@ -74,16 +86,21 @@ fn a_side_has_all_nodes_that_messages_can_reach() {
 }
 
 #[test]
-fn a_node_that_is_down_makes_no_majority() {
+fn a_node_that_is_down_or_out_of_reach_makes_no_majority() {
     let mut status = crate::history::tests::led(1, 2);
     status.nodes[0].voters = vec![1, 2, 3];
     assert_eq!(
-        strength(&[1, 2], &status),
+        strength(&[1, 2], &status, &[]),
         Some(("2 of 3".to_owned(), "a majority"))
+    );
+    let one_way = &links_to_join(1, &[], &[1, 2])[..1];
+    assert_eq!(
+        strength(&[1, 2], &status, one_way).unwrap().1,
+        "too many cut links"
     );
     status.nodes[1].state = State::Stopped;
     assert_eq!(
-        strength(&[1, 2], &status),
+        strength(&[1, 2], &status, &[]),
         Some(("1 of 3 votes".to_owned(), "no majority"))
     );
 }
