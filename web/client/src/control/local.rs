@@ -129,11 +129,13 @@ impl LocalNodes {
             }
             Action::Crash => {
                 let death = self.deaths.subscribe(id);
+                // The others may react before this tab gets to report it.
+                let at_ms = browser::clock::cluster_ms();
                 if !self.terminate(id) {
                     return Err(ApiError::not_running(id));
                 }
                 self.peers.announce_end(id, epoch, Ending::Crashed);
-                self.peers.report(id, Occurrence::Crashed);
+                self.peers.report_at(id, Occurrence::Crashed, at_ms);
                 self.await_release(id, death).await;
             }
             Action::Pause { ms } => {

@@ -131,7 +131,11 @@ impl Peers {
 
     /// Adds an event in all tabs. `node` is 0 for the page itself.
     pub fn report(&self, node: u64, what: Occurrence) {
-        let (term, at_ms) = (0, cluster_ms());
+        self.report_at(node, what, cluster_ms());
+    }
+
+    pub(super) fn report_at(&self, node: u64, what: Occurrence, at_ms: f64) {
+        let term = 0;
         self.page.events.add(Event::of(node, term, at_ms, &what));
         self.send(TabMessage::Event {
             node,
