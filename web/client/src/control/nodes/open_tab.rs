@@ -12,7 +12,7 @@ use model::names::TabId;
 use model::{ApiError, Code};
 
 /// How long a newly opened tab may take to take over its node, in milliseconds.
-const OPEN_TAB_TIMEOUT_MS: f64 = 5_000.0;
+const OPEN_TAB_TIMEOUT_MS: f64 = 10_000.0;
 
 impl Nodes {
     /// Moves a node to a new tab with its own process. If an open tab is already waiting for the
