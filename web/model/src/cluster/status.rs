@@ -45,9 +45,7 @@ impl ClusterState {
             );
         } else if !node.member && !runs {
             // If it runs, it may be about to learn of its removal.
-            node.problem = format!(
-                "Node {id} is not a member of the cluster. Add it again under the same id, or wipe it."
-            );
+            node.problem = format!("Node {id} is not a member of the cluster. You can wipe it.");
         }
         if let Some(failure) = self.failure(id).filter(|_| node.member || runs) {
             node.state = State::Failed;

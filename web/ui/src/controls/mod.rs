@@ -84,8 +84,16 @@ impl Controls {
         action.run(async move {
             let control = cluster.control()?;
             let done = match help {
-                Help::Start(id) => return verb::run(Verb::Start, cluster, id).await,
-                Help::Resume(id) => return verb::run(Verb::Resume, cluster, id).await,
+                Help::Start(id) => {
+                    return verb::run(Verb::Start, cluster, id)
+                        .await
+                        .map(|_| format!("Started node {id}."));
+                }
+                Help::Resume(id) => {
+                    return verb::run(Verb::Resume, cluster, id)
+                        .await
+                        .map(|_| format!("Resumed node {id}."));
+                }
                 Help::StartAll => control.nodes.start_all().await.map(|_| "Started."),
                 Help::Heal => control.links.heal().await.map(|_| "All links work."),
                 Help::Continue(_) => control

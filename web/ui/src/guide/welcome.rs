@@ -90,7 +90,7 @@ pub fn Welcome(
                             {move || shown.is_paper.get().then_some("Its election timeout may be shorter: see Rules. ")}
                         </span>
                         <a data-testid="real-cluster" href=format!("?cluster={name}")>"Back to the real cluster"</a>
-                        " restarts any nodes that this tab had, except for stopped ones, and may heal their links."
+                        " may restart nodes and heal links."
                     </p>
                 })}
             </div>

@@ -56,7 +56,7 @@ pub fn Map(
     details: RwSignal<bool>,
     marked: Marked,
 ) -> impl IntoView {
-    let action = ActionStatus::passing();
+    let action = ActionStatus::passing().until_any_action();
     let sides = Memo::new(move |_| shown.faults(|faults| sides(&shown.members.get(), faults)));
     let stage = NodeRef::<html::Div>::new();
     let follows = shown.follows(in_sight(stage));

@@ -145,7 +145,7 @@ pub fn Timeline(player: Player, time: View) -> impl IntoView {
     });
     let since = move || {
         let first = picture.with(|p| p.first_ms);
-        first.map(|at| format!("since {}, only this page's writes", time_of_day(at)))
+        first.map(|at| format!("since {}", time_of_day(at)))
     };
 
     view! {

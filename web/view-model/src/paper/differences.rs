@@ -40,7 +40,7 @@ impl Difference {
                  of a later term, but commits nothing without a majority."
             ),
             Self::NoTimeout => format!(
-                "Node {node} began one recent election without waiting for a timeout or a pre-vote, and may have asked before its own \
+                "Node {node} began one recent election without waiting for a timeout or winning a pre-vote, and may have asked before its own \
                  vote was stored. In the paper, each election begins with a timeout."
             ),
             Self::Lease => format!(

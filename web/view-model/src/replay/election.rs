@@ -325,7 +325,6 @@ impl<'a> Election<'a> {
         }
         let rivals: Vec<u64> = campaigns.map(|it| it.node).collect();
         let counts = rivals.iter().filter_map(|id| votes.get(id)).map(Vec::len);
-        let most = counts.clone().max().unwrap_or(1);
         if let Some(id) = rivals
             .iter()
             .find(|id| self.votes_given(**id, term) >= needed)
@@ -336,7 +335,7 @@ impl<'a> Election<'a> {
         }
         match rivals[..] {
             [one] => format!(
-                "Node {one} needed {needed} votes in term {term}, but its election ended with only {most}."
+                "Node {one} needed {needed} votes in term {term}, but its election ended with fewer."
             ),
             // A single candidate would have failed, too.
             _ if counts.sum::<usize>() < needed => format!(
