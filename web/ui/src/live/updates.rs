@@ -88,8 +88,9 @@ pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl F
                 let needs_frame = updates.due.borrow_mut().note(update, now);
                 if needs_frame {
                     updates.clone().schedule();
-                } else if now >= updates.covered_ms.get() {
-                    updates.clone().keep_up_while_hidden(now);
+                }
+                if matches!(update, model::Update::Status) && now >= updates.covered_ms.get() {
+                    updates.keep_up_while_hidden(now);
                 }
             }
         }));
@@ -181,13 +182,13 @@ impl Updates {
         }
     }
 
-    /// Keeps a hidden tab's title true. A frame that was requested before the tab was hidden doesn't come, and a chain of
+    /// Keeps a hidden tab's title true. A frame that was requested before the tab was hidden doesn't come, and its
     /// timers may run only once a minute.
-    fn keep_up_while_hidden(self: Rc<Self>, now_ms: f64) {
+    fn keep_up_while_hidden(&self, now_ms: f64) {
         self.covered_ms
             .set(now_ms + HIDDEN_EVERY.as_millis() as f64);
         if document().hidden() {
-            set_timeout(move || self.set_signals(), HIDDEN_EVERY);
+            self.set_signals();
         }
     }
 
