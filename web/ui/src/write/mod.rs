@@ -291,7 +291,7 @@ pub fn Write(
                         <button type="button" data-testid="delete" aria-disabled=move || action.disabled() on:click=delete>"Delete"</button>
                         <ReplicaChooser controls choice of="write" />
                     </div>
-                    <CompareAndSwap client replay key value choice action />
+                    <CompareAndSwap client replay key value choice action unanswered />
                 </Later></div>
             </form>
         </section>
@@ -345,10 +345,13 @@ fn CompareAndSwap(
     value: RwSignal<String>,
     choice: Choice,
     action: ActionStatus,
+    /// The put that *Send again* repeats.
+    unanswered: RwSignal<Option<(String, String)>>,
 ) -> impl IntoView {
     let expected = RwSignal::new(String::new());
     let absent = RwSignal::new(false);
     let swap = move || {
+        unanswered.set(None);
         replay.begin_write();
         let (cluster, key, value) = (client.cluster(), key.get_untracked(), value.get_untracked());
         let expected = (!absent.get_untracked()).then(|| expected.get_untracked());
