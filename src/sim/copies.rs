@@ -100,6 +100,23 @@ impl World {
                 .all(|node| node.log().term_at(node.log().last()) <= Some(term))
     }
 
+    /// A leader's match indices of the nodes that have left its term. They end at its commit index, so they commit nothing new.
+    fn former_followers(&self, leader: &VolatileState, term: u64) -> Vec<(NodeId, u64)> {
+        if !self.is_committed(leader.node, leader.commit) {
+            return Vec::new();
+        }
+        let has_left = |id| {
+            self.hosts
+                .get(id)
+                .and_then(Host::node)
+                .is_some_and(|node| node.term() > term)
+        };
+        let former = leader.matched.iter().filter(|(id, _)| has_left(id));
+        former
+            .map(|(id, index)| (*id, leader.commit.min(*index)))
+            .collect()
+    }
+
     /// Lets a copy lead on, if the disks show that it led its term and has all entries of that term.
     fn resume_leader(&mut self, id: NodeId, state: Option<&VolatileState>) {
         let leader = self
@@ -133,10 +150,11 @@ impl World {
                 ));
             }
         }
+        let former = state.map_or_else(Vec::new, |state| self.former_followers(state, term));
         let Some((leader, _)) = self.hosts.get_mut(&id).and_then(Host::running) else {
             return;
         };
-        leader.resume_as_leader(&matched);
+        leader.resume_as_leader(&[&matched[..], &former].concat());
         let commit = leader.commit();
         self.carry_out(id);
         for (follower, index) in matched.into_iter().filter(|(other, _)| *other != id) {
@@ -376,5 +394,26 @@ mod tests {
             copy.add_logs(&[vec![1, 2], vec![1, 2], third]);
             assert_eq!(copy.is_committed(1, 2), is_committed);
         }
+    }
+
+    #[test]
+    fn an_old_leader_remembers_followers_that_have_a_new_one() {
+        let mut real = after_one_entry(&[]);
+        real.set_rules(crate::node::Rules::PAPER);
+        for (from, to) in [(1, 2), (2, 1), (1, 3), (3, 1)] {
+            real.network.cut(from, to);
+        }
+        real.run(5_000);
+        let states = [1, 2, 3].map(|node| VolatileState {
+            node,
+            commit: commits(&real)[node as usize - 1],
+            matched: vec![(2, 3), (3, 3)],
+        });
+        assert_eq!(commits(&real), [3, 4, 4]);
+        let mut copy = world(8);
+        copy.add_copies(disks(&real));
+        copy.resume_copies(&[1], &states);
+        let progress = copy.hosts[&1].node().unwrap().report().progress;
+        assert_eq!(progress.iter().map(|it| it.matched).min(), Some(3));
     }
 }
