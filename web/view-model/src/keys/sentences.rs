@@ -44,7 +44,7 @@ pub fn sentence(stands: &Stands, counted: Option<&Counted>) -> String {
     if !moving.is_empty() {
         sentences.push(are(
             &moving,
-            "not compared yet, because entries may be on their way.",
+            "not compared yet. That needs a read while no entries are on their way.",
         ));
     }
     if !away.is_empty() {

@@ -26,7 +26,7 @@ pub struct AllowedVerbs {
 pub fn newest(status: &Status) -> Option<&NodeStatus> {
     let telling = |n: &&NodeStatus| n.member && !n.voters.is_empty();
     let tellers = status.nodes.iter().filter(telling);
-    tellers.max_by_key(|n| (n.id == status.leader, n.applied))
+    tellers.max_by_key(|n| (n.applied, n.id == status.leader))
 }
 
 impl AllowedVerbs {

@@ -48,7 +48,7 @@ impl Difference {
                  figure 2, any later term deposes the leader."
             ),
             Self::Salvage => format!(
-                "Node {node} read entries from the old leader's disk, which cut links don't prevent \
+                "In one recent election, node {node} read entries from the old leader's disk, which cut links don't prevent \
                  (salvage). In the paper, only messages carry entries."
             ),
             Self::Retry => format!(

@@ -598,3 +598,14 @@ fn slow_links_are_named_as_a_reason_for_failed_elections() {
     assert!(summary(&status, &slow).hint.contains("slow links"));
     assert_eq!(summary(&status, &[]).hint, "");
 }
+
+#[test]
+fn a_leader_that_is_cut_off_does_not_decide_who_the_voters_are() {
+    let mut status = cluster(4);
+    (status.nodes[1].voters, status.nodes[2].state) = (vec![1, 2, 3], State::Stopped);
+    for node in status.nodes.iter_mut().filter(|node| node.id != 2) {
+        (node.term, node.applied) = (6, node.applied + 3);
+    }
+    let links = crate::map::sides::links_to_join(2, &[4], &[1, 2, 3, 4]);
+    assert_eq!(summary(&status, &links).badge, Badge::Electing);
+}

@@ -162,7 +162,7 @@ fn who_is_on_its_way_is_not_said_to_be_behind() {
     let said = compare(&first, Some(&held(newer)), &BTreeMap::new(), true);
     assert_eq!(
         said.sentence,
-        "Nodes 1 and 3 are not compared yet, because entries may be on their way."
+        "Nodes 1 and 3 are not compared yet. That needs a read while no entries are on their way."
     );
     are(&said, &[("a", "")]);
     // Node 1 has caught up, node 3 hasn't moved.
