@@ -260,7 +260,7 @@ impl Page {
             }
             if says(format!("Node {id} starts term")) || says("A split vote".to_owned()) {
                 ensure!(
-                    role == "candidate" && self.sentence.contains(" for votes"),
+                    role == "candidate" && self.sentence.contains(" candidate"),
                     "node {id} doesn't campaign"
                 );
             }
