@@ -30,10 +30,8 @@ const NEWEST_BYTES: u64 = 2 << 20;
 pub fn told(node: &Node, steps: &Steps, index: u64) -> EntryAt {
     let slot = node.slot(index);
     let key = key_of(&slot);
-    let (kind, term, bytes, mut text) = words(slot);
-    if is_retry(node, index) {
-        text += ". It repeats an earlier entry, and takes effect only once";
-    }
+    // Experiments recognise the attempts of one write by their equal texts.
+    let (kind, term, bytes, text) = words(slot);
     EntryAt {
         node: node.id(),
         kind: kind.to_owned(),
