@@ -288,7 +288,7 @@ fn reply_content(replies: &[Reply]) -> Option<Content> {
             },
         ] => match applied.outcome {
             Outcome::Swapped(false) => "not swapped",
-            Outcome::Refused(_) => "no effect",
+            Outcome::Refused(_) => "refused",
             _ => "done",
         },
         _ => "done",
@@ -316,7 +316,7 @@ pub fn shortened(text: &str, max: usize) -> String {
 }
 
 #[test]
-fn a_reply_says_whether_the_write_had_an_effect() {
+fn a_failed_write_is_not_answered_with_done() {
     let outcomes = [
         Outcome::Swapped(true),
         Outcome::Swapped(false),
@@ -330,5 +330,5 @@ fn a_reply_says_whether_the_write_had_an_effect() {
         });
         reply_content(&[Reply { id: 1, answer }]).unwrap().3
     });
-    assert_eq!(labels, ["done", "not swapped", "no effect"]);
+    assert_eq!(labels, ["done", "not swapped", "refused"]);
 }

@@ -42,8 +42,8 @@ struct Updates {
     /// What has been sent since the last frame.
     sent: RefCell<BTreeMap<(u64, u64), (Message, bool)>>,
     has_seen_leader: Cell<bool>,
-    /// Until when [`Self::keep_up_while_hidden`] has nothing to do.
-    covered_ms: Cell<f64>,
+    /// When [`Self::update_if_hidden`] may run again.
+    next_hidden_update_ms: Cell<f64>,
 }
 
 /// Keeps the signals up to date for the lifetime of the page. Calls `on_jump` when a simulated
@@ -56,7 +56,7 @@ pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl F
         due: RefCell::default(),
         sent: RefCell::default(),
         has_seen_leader: Cell::new(false),
-        covered_ms: Cell::new(0.0),
+        next_hidden_update_ms: Cell::new(0.0),
     });
     // Also records while nothing is drawn: in hidden tabs, and what was skipped because it came too
     // early.
@@ -89,8 +89,10 @@ pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl F
                 if needs_frame {
                     updates.clone().schedule();
                 }
-                if matches!(update, model::Update::Status) && now >= updates.covered_ms.get() {
-                    updates.keep_up_while_hidden(now);
+                if matches!(update, model::Update::Status)
+                    && now >= updates.next_hidden_update_ms.get()
+                {
+                    updates.update_if_hidden(now);
                 }
             }
         }));
@@ -184,8 +186,8 @@ impl Updates {
 
     /// Keeps a hidden tab's title true. A frame that was requested before the tab was hidden doesn't come, and its
     /// timers may run only once a minute.
-    fn keep_up_while_hidden(&self, now_ms: f64) {
-        self.covered_ms
+    fn update_if_hidden(&self, now_ms: f64) {
+        self.next_hidden_update_ms
             .set(now_ms + HIDDEN_EVERY.as_millis() as f64);
         if document().hidden() {
             self.set_signals();

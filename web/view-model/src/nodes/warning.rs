@@ -13,8 +13,8 @@ pub fn warning(verb: Verb, of: &AllowedVerbs) -> Option<String> {
              tab and copies the data from the others. Node {id} stays listed, with any data, until you wipe it."
         ),
         Verb::Wipe if of.member => format!(
-            "Wipe node {id}? It then has no log, no snapshot and no vote. It can never start \
-             again, but you can replace it with a new node."
+            "Wipe node {id}? It then has no log, no snapshot and no vote. It will refuse \
+             to start, but you can replace it with a new node."
         ),
         Verb::Wipe => format!(
             "Wipe node {id}? This takes it off the list and deletes any data. It was removed, so the \
