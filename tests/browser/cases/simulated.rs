@@ -314,6 +314,28 @@ pub async fn stop_time(case: &Case) -> Result<()> {
     Ok(())
 }
 
+/// A copy doesn't offer to start nodes whose disks are wiped or damaged, also after a jump in time.
+pub async fn copy_of_lost_disks(case: &Case) -> Result<()> {
+    let tab = case.open("main", "&nodes=5").await?;
+    tab.agreement(5).await?;
+    for id in [4, 5] {
+        tab.call("stop", json!([id])).await?;
+    }
+    tab.call("wipe", json!([4])).await?;
+    tab.call("corrupt", json!([5, { "what": "wal", "where": "last" }]))
+        .await?;
+    tab.focus("stop-time").await?;
+    let link: String = tab.property("stop-time", "href").await?;
+
+    let copy = case.open_at(&link).await?;
+    for ms in [6_000, 3_000] {
+        time(&copy, json!({ "to": ms })).await?;
+        copy.says("sentence", "Nodes 4 and 5 lost their data")
+            .await?;
+    }
+    Ok(())
+}
+
 /// A lost request for a vote changes who wins. A planted bug stops time at the failed check.
 pub async fn single_events(case: &Case) -> Result<()> {
     let tab = case.open("main", "&engine=sim&nodes=3&seed=7").await?;

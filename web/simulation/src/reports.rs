@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use tabraft::sim::host::{Host, State as HostState};
+use tabraft::sim::loss::Loss;
 use tabraft::wire::NodeId;
 
 use super::stage::Stage;
@@ -26,6 +27,7 @@ pub struct Reports {
 
     moment: Moment,
     running: BTreeSet<NodeId>,
+    lost: BTreeMap<NodeId, Loss>,
     reported_ms: f64,
 }
 
@@ -33,6 +35,7 @@ impl Reports {
     /// Makes the next report complete.
     pub fn repeat(&mut self) {
         self.statuses.clear();
+        self.lost.clear();
         self.reported_ms = 0.0;
     }
 
@@ -107,6 +110,7 @@ impl Stage {
             let problem = self.world.hosts.get(id).and_then(problem_of);
             self.send(TabMessage::Ended { node: *id, problem });
         }
+        self.publish_lost_disks();
         // Slow time moves in fractions of a millisecond, too.
         self.moment.ms = self.world.agenda.now() as f64 + self.due_ms.clamp(0.0, 0.999);
         self.moment.running = running.iter().copied().collect();
@@ -126,6 +130,25 @@ impl Stage {
         if self.reports.moment != self.moment {
             self.reports.moment = self.moment.clone();
             self.tell(&FromSimulation::Moment(Box::new(self.moment.clone())));
+        }
+    }
+
+    /// Reports the nodes that can't start again. In a copy, they may never have run.
+    fn publish_lost_disks(&mut self) {
+        if self.reports.lost == self.world.lost {
+            return;
+        }
+        self.reports.lost = self.world.lost.clone();
+        for (&node, loss) in &self.world.lost {
+            let (code, reason) = match loss {
+                Loss::Damaged => (Code::Damaged, "is damaged"),
+                Loss::Evicted => (Code::Forgotten, "is empty"),
+                Loss::Forgot => (Code::Forgotten, "has lost its newest writes"),
+                Loss::Removed => continue,
+            };
+            let sentence = format!("Its disk {reason}, so it can't run under this id again.");
+            let problem = Some(ApiError::new(code, sentence));
+            self.send(TabMessage::Ended { node, problem });
         }
     }
 
