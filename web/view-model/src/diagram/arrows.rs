@@ -49,6 +49,9 @@ pub fn arrows<'a>(view: &View<'_>, columns: &Columns<'a>) -> Vec<Arrow<'a>> {
             _ => continue,
         };
         let position = placed.position();
+        // The first attempt counts even if it isn't drawn.
+        let is_retry =
+            message.request != 0 && message.agrees.is_none() && !requests.insert(message.request);
         if !placed.is_drawn {
             // A fold may hide one end of a message whose other end is drawn.
             let in_fold = placed.is_in_fold.then_some(position);
@@ -61,16 +64,9 @@ pub fn arrows<'a>(view: &View<'_>, columns: &Columns<'a>) -> Vec<Arrow<'a>> {
             }
             continue;
         }
-        let is_retry = match message.agrees {
-            _ if message.request == 0 => false,
-            None => !requests.insert(message.request),
-            Some(agrees) => {
-                if agrees {
-                    answered.entry(message.request).or_insert(position);
-                }
-                false
-            }
-        };
+        if message.request != 0 && message.agrees == Some(true) {
+            answered.entry(message.request).or_insert(position);
+        }
         let new = Arrow {
             message,
             first: placed,

@@ -77,7 +77,10 @@ impl Focus {
         let (mut own_request, mut attempts) = (0, BTreeSet::new());
         // A later leader commits it together with the first entry of its own term.
         let mut first_entries = BTreeMap::new();
+        // No message explains a salvaged entry, but a note in the same turn does.
+        let (mut salvages, mut appending_turns) = (Vec::new(), Vec::new());
         for point in points {
+            salvages.extend(point.is_salvage().then_some(point));
             let (node, state) = (point.node, point.state);
             let has_entry = state.is_some_and(|it| index <= it.last);
             let had_entry = state
@@ -98,6 +101,7 @@ impl Focus {
                         }
                     }
                     unstored.insert(node);
+                    appending_turns.push((node, point.turn));
                     true
                 }
                 What::Appended { .. } | What::Became => {
@@ -148,6 +152,11 @@ impl Focus {
                 _ => false,
             };
             if belongs {
+                focus.add(point);
+            }
+        }
+        for point in salvages {
+            if appending_turns.contains(&(point.node, point.turn)) {
                 focus.add(point);
             }
         }

@@ -146,6 +146,20 @@ fn a_request_that_is_sent_again_says_so() {
 }
 
 #[test]
+fn a_focus_marks_a_retry_whose_first_attempt_is_left_out() {
+    let mut script = Script::new();
+    for to in [2, 1] {
+        let put = message(0, to, MessageKind::Client, None, "put a");
+        script.receive(&Message { request: 7, ..put });
+    }
+    script.append(1, 5, 2);
+    let focus = Focus::on_entry(&script.history, 5);
+    let mut view = view(&script);
+    (view.filter.focus, view.filter.only_focus) = (Some(&focus), true);
+    assert!(view.draw().svg.contains("again: put a"));
+}
+
+#[test]
 fn a_late_attempt_leaves_before_the_answer_arrives() {
     let mut script = Script::new();
     let of_request = |from, to, agrees, label| Message {

@@ -51,12 +51,7 @@ pub fn sentence(point: &Point) -> String {
             _ if vote != 0 => format!("is in term {term} and has voted for node {}", name(vote)),
             _ => format!("is in term {term}"),
         },
-        What::Appended { first, .. }
-            if point
-                .checkpoint
-                .as_ref()
-                .is_some_and(|node| node.first_index > *first) =>
-        {
+        What::Appended { .. } if installs_snapshot(point) => {
             format!("replaces its log with a snapshot, and has everything up to {last}")
         }
         What::Appended {
@@ -83,6 +78,11 @@ pub fn ending(ending: Ending) -> &'static str {
     }
 }
 
+fn installs_snapshot(point: &Point) -> bool {
+    let log_start = point.checkpoint.as_ref().map(|node| node.first_index);
+    matches!(point.what, What::Appended { first, .. } if log_start > Some(first))
+}
+
 fn is_paused(point: &Point) -> bool {
     point.state.is_some_and(|it| it.state == State::Paused)
 }
@@ -99,6 +99,7 @@ pub fn label(point: &Point, entry: Option<(u64, u64)>, replaces: bool) -> Option
     Some(match (&point.what, entry) {
         (What::Became, _) if leads => (0, format!("leads term {}", state.term)),
         (What::Became, _) if state.role == Role::Candidate => (4, format!("term {}", state.term)),
+        _ if installs_snapshot(point) => (1, "from a snapshot".to_owned()),
         (What::Appended { .. }, Some(entry)) if replaces => (0, format!("replaced by {entry}")),
         (What::Appended { first, .. }, None) if replaces => (0, format!("replaces from {first}")),
         (What::Appended { .. }, Some(entry)) => {
