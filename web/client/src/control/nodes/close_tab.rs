@@ -30,7 +30,10 @@ impl Nodes {
         }
         peers.send(TabMessage::Close { tab: tab.clone() });
         let deadline = wall_ms() + CLOSE_TIMEOUT_MS;
-        while wall_ms() < deadline {
+        let mut is_late = false;
+        while !is_late {
+            // This tab may be the slow one, so it looks once more after the deadline.
+            is_late = wall_ms() >= deadline;
             peers.query_locks().await;
             if !peers.state().is_running(id) || peers.state().tab_of(id) != Some(&tab) {
                 return Ok(());
