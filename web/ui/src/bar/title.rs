@@ -29,7 +29,7 @@ fn title(tab: &str, status: &Status) -> String {
         .iter()
         .filter(|n| n.here && n.state != State::Stopped);
     let words: Vec<String> = here
-        .map(|n| format!("{} {}", n.id, Look::from_node(n).class()))
+        .map(|n| format!("{} {}", Look::from_node(n).class(), n.id))
         .collect();
     let parts = [
         tab.to_owned(),

@@ -90,7 +90,7 @@ pub fn ReplicaChooser(
             <span>{name}</span>
             <select data-testid=format!("{of}-from") prop:value=chosen on:change=choose
                 disabled=idle>
-                <option value="leader">"leader"</option>
+                <option value="leader">"leader, if any"</option>
                 <For each=move || controls.live.members.get() key=|id| *id let:id>
                     <option value=id.to_string()>"node " {id}</option>
                 </For>

@@ -45,7 +45,7 @@ impl Difference {
             ),
             Self::Lease => format!(
                 "Node {node} ignored a request for a vote or a pre-vote, because it believed that its term had a live leader. In \
-                 figure 2, any later term deposes the leader."
+                 figure 2, any later term deposes the leader. Section 6 adds this exception."
             ),
             Self::Salvage => format!(
                 "In one recent election, node {node} read entries from the old leader's disk, which cut links don't prevent \

@@ -287,14 +287,9 @@ impl Facts<'_> {
                 (_, Some(Help::Start(id) | Help::Resume(id))) if !self.connected(leader.id, id) => {
                     format!("heal the links, then let node {id} run again.")
                 }
-                // It may have been wiped before this page was opened.
-                (_, Some(Help::Start(id)))
-                    if self.down.iter().any(|node| node.id == id && node.term == 0) =>
-                {
-                    format!("start node {id}. If it still has its data, it catches up.")
-                }
+                // Only a start finds out whether a disk is damaged.
                 (_, Some(Help::Start(id))) => {
-                    format!("put a few keys, then start node {id} and watch it catch up.")
+                    format!("put a key, then start node {id}. With an intact disk, it catches up.")
                 }
                 (_, Some(Help::Resume(id))) => {
                     format!("put a few keys, then resume node {id} and watch it catch up.")

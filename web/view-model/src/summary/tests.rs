@@ -488,11 +488,7 @@ fn a_leader_that_is_heard_but_not_answered_causes_no_election() {
 fn a_node_that_is_cut_off_is_not_promised_to_catch_up() {
     for state in [State::Paused, State::Stopped] {
         let status = with(cluster(3), &[(3, state)]);
-        assert!(
-            summary(&status, &cut(&[(1, 3)]))
-                .hint
-                .ends_with("catch up.")
-        );
+        assert!(summary(&status, &cut(&[(1, 3)])).hint.contains("catch"));
         assert!(summary(&status, &cut(&[(2, 3)])).hint.starts_with("heal"));
     }
 }
