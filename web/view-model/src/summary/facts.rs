@@ -158,6 +158,15 @@ impl<'a> Facts<'a> {
         leader.voters.is_empty() || 2 * reached.count() > leader.voters.len()
     }
 
+    /// Any leader that can still commit, even one that is about to step down.
+    pub fn committer(&self) -> Option<&'a NodeStatus> {
+        self.status.nodes.iter().find(|node| {
+            (node.state, node.role) == (State::Running, Role::Leader)
+                && !node.voters.is_empty()
+                && self.has_own_majority(node)
+        })
+    }
+
     /// Whether a voter that a leader reaches is in a later term. The leader steps down when it
     /// hears that.
     pub fn is_outdated(&self, leader: &NodeStatus) -> bool {

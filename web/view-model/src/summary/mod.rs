@@ -178,10 +178,10 @@ fn state_of(status: &Status, faults: &Faults<'_>) -> Summary {
         return Summary::new(Badge::Starting, "No node has reported yet.");
     }
     if (facts.running.len() as u64) < facts.quorum {
-        return facts.too_few();
+        return facts.led_by_old_voters().unwrap_or_else(|| facts.too_few());
     }
     if facts.widest_group() < facts.quorum {
-        return facts.torn();
+        return facts.led_by_old_voters().unwrap_or_else(|| facts.torn());
     }
     match facts.leader() {
         Some(leader) => facts.led_by(leader),

@@ -106,6 +106,15 @@ impl Facts<'_> {
         Summary::new(Badge::NoQuorum, text).with_help(Some(Help::Heal))
     }
 
+    /// If a leader can commit although the voters lack a majority, it has yet to apply a change of members.
+    pub fn led_by_old_voters(&self) -> Option<Summary> {
+        let text = format!(
+            "The members are changing. Node {} still reaches a majority of the old voters, but not of the new ones.",
+            self.committer()?.id
+        );
+        Some(Summary::new(Badge::Degraded, text))
+    }
+
     pub fn leaderless(&self) -> Summary {
         // One of these may lead.
         let unheard = self.running.iter().filter(|n| n.role == Role::Unknown);
@@ -119,7 +128,9 @@ impl Facts<'_> {
             .iter()
             .filter(|n| n.role == Role::Leader)
             .max_by_key(|n| n.term);
-        if let Some(node) = deposed.filter(|node| self.prevents_election(node)) {
+        if let Some(node) = deposed.filter(|node| self.prevents_election(node))
+            && self.committer().is_none()
+        {
             let text = format!(
                 "Node {} leads in term {}, but no majority answers it. Its heartbeats keep others from taking over. No new write succeeds.",
                 node.id, node.term
@@ -181,12 +192,7 @@ impl Facts<'_> {
         } else {
             format!("Term {} has no leader now.", self.status.term)
         };
-        let can_commit = |node: &&NodeStatus| {
-            (node.state, node.role) == (State::Running, Role::Leader)
-                && !node.voters.is_empty()
-                && self.has_own_majority(node)
-        };
-        let text = match self.status.nodes.iter().find(can_commit) {
+        let text = match self.committer() {
             Some(old) => format!(
                 "{why} Node {} can still commit in term {}.",
                 old.id, old.term

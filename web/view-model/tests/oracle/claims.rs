@@ -250,7 +250,9 @@ fn check_summary(
     );
     let promises_commit = matches!(summary.badge, Badge::Healthy | Badge::Degraded)
         || summary.text.contains("can still commit");
-    if promises_commit || summary.text.contains("need a new leader") {
+    let denies_commit =
+        summary.badge == Badge::NoQuorum || summary.text.contains("need a new leader");
+    if promises_commit || denies_commit {
         let is_cut = |a, b| {
             links
                 .iter()

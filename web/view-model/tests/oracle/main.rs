@@ -70,6 +70,11 @@ fn the_late_end_of_an_earlier_epoch_ends_no_node_during_a_gap() {
 }
 
 #[test]
+fn a_leader_with_a_majority_of_the_old_voters_can_still_commit() {
+    assert_eq!([190, 1_212].map(check), [Ok(()), Ok(())]);
+}
+
+#[test]
 fn the_views_say_only_what_happened() {
     let number = |name| {
         env::var(name)
