@@ -69,6 +69,8 @@ pub struct ActionStatus {
     taken: StoredValue<u64>,
     /// The number of the last of them that acted on the live cluster.
     last_live: StoredValue<Option<u64>>,
+    /// When the last one began, on the cluster's clock.
+    began_ms: StoredValue<f64>,
     /// Whether a success disappears after a while, because it also shows elsewhere.
     passing: bool,
     /// Whether results name the node, because they aren't next to it.
@@ -83,6 +85,7 @@ impl ActionStatus {
             outcome: RwSignal::new(Outcome::Nothing),
             taken: StoredValue::new(0),
             last_live: StoredValue::new(None),
+            began_ms: StoredValue::new(0.0),
             passing: false,
             names_nodes: false,
             viewing: use_context(),
@@ -175,6 +178,7 @@ impl ActionStatus {
         action: impl Future<Output = Result<S, ApiError>> + 'static,
     ) {
         let mine = self.next();
+        self.began_ms.try_set_value(browser::clock::cluster_ms());
         self.tell(mine, Outcome::Waiting(String::new()));
         spawn_local(async move {
             let outcome = match action.await {
@@ -183,6 +187,11 @@ impl ActionStatus {
             };
             self.tell(mine, outcome);
         });
+    }
+
+    /// When the action began that this place shows.
+    pub fn began_ms(self) -> Option<f64> {
+        (*self.outcome.read() != Outcome::Nothing).then(|| self.began_ms.get_value())
     }
 
     /// Says what to do if the running action has no effect.

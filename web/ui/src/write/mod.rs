@@ -19,7 +19,7 @@ use crate::parts::program::Later;
 use crate::replay::Replay;
 use crate::shown::Shown;
 use browser::clock;
-use model::{ApiError, CallOptions, Code, Consistency, Written};
+use model::{ApiError, CallOptions, Code, Consistency, NodeStatus, Status, Written};
 use view_model::text::figures;
 
 /// Maximum length of a value in a result, in characters.
@@ -220,12 +220,11 @@ pub fn Write(
     }
     // Whether the moment that is shown comes before the answer.
     let is_early = Memo::new(move |_| {
-        let is_open =
-            |index| shown.status(|status| status.nodes.iter().all(|node| node.commit < index));
-        shown.is_past()
-            && !shown.viewing.get()
-            && shown.capabilities.logs
-            && action.entry().is_some_and(is_open)
+        let is_before_answer = |at_ms| match action.entry().filter(|_| shown.capabilities.logs) {
+            Some(index) => shown.status(|status| is_unanswered(status, index)),
+            None => action.began_ms() > Some(at_ms),
+        };
+        !shown.viewing.get() && shown.past_ms().is_some_and(is_before_answer)
     });
     view! {
         <section class="write" aria-labelledby="write-title">
@@ -266,7 +265,7 @@ pub fn Write(
                 // The result contains keys and values.
                 <div class="answer" translate="no" class:early=is_early>
 
-                    <p class="waits" hidden=move || !is_early.get()>"Your last write was answered after this moment."</p>
+                    <p class="waits" hidden=move || !is_early.get()>"Your last request ends after this moment."</p>
                     <ActionMessage action hook="result" />
                     <button class="quiet again" type="button" data-testid="send-again" title="Sends it to the leader, as a new command"
                         hidden=move || !shown.is_paper.get() || unanswered.read().is_none()
@@ -296,6 +295,14 @@ pub fn Write(
             </form>
         </section>
     }
+}
+
+/// Whether a write has yet to be committed, or to be applied by the leader that took it.
+fn is_unanswered(status: &Status, index: u64) -> bool {
+    let owes_answer = |node: &NodeStatus| {
+        node.id == status.leader && node.term_at(index) == Some(node.term) && node.applied < index
+    };
+    status.nodes.iter().all(|node| node.commit < index) || status.nodes.iter().any(owes_answer)
 }
 
 /// Says where requests go if a person has chosen that under *More*, which may be closed. A click undoes it.

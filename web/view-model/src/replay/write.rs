@@ -4,6 +4,7 @@ use super::{Scene, WriteProgress, after_sending, messages, voters_of};
 use crate::history::History;
 use crate::text::node_names::{are, nodes, subject};
 use model::Role;
+use model::message::CLIENT;
 use model::point::{Point, What};
 
 /// How many of the newest points are searched for the write.
@@ -107,6 +108,16 @@ fn follow(history: &History, index: u64) -> Option<Vec<Scene>> {
     let answers = messages(&points[sent..committed], |it| {
         it.agrees == Some(true) && it.entries.1 >= index
     });
+    // A leader with a slow disk answers later, when it has stored the entry itself.
+    let has_replied = points[..=after_sending(points, committed)]
+        .iter()
+        .filter_map(|point| point.message())
+        .any(|message| message.to == CLIENT && message.has_entry(index));
+    let reply = if has_replied {
+        format!(" Node {leader} answers you.")
+    } else {
+        String::new()
+    };
     let count = majority.len();
     let has_learners = members().count() > all;
     let counted = if has_learners { "voters" } else { "nodes" };
@@ -136,7 +147,7 @@ fn follow(history: &History, index: u64) -> Option<Vec<Scene>> {
         ),
         scene(
             after_sending(points, committed),
-            format!("So it is committed, and survives a crash. Node {leader} answers you."),
+            format!("So it is committed, and survives a crash.{reply}"),
             Vec::new(),
         ),
     ];
