@@ -35,7 +35,7 @@ pub fn Lesson(
     next: Option<Experiment>,
     begins: bool,
 ) -> impl IntoView {
-    let trial = Trial::new(it.clone());
+    let trial = Trial::new(player.shown, it.clone());
     if begins {
         trial.begin(true);
     }

@@ -1,12 +1,14 @@
 //! What keeps an experiment from starting, and what helps.
 
 use js_sys::Promise;
+use leptos::prelude::untrack;
 use serde::Deserialize;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 
 use crate::controls::Controls;
 use crate::parts::action::ActionStatus;
+use crate::shown::Shown;
 use view_model::summary;
 
 #[wasm_bindgen]
@@ -71,10 +73,21 @@ impl Obstacle {
 
 /// What keeps this experiment from starting; `None` if it can start. It has `patience_ms` to go away by itself,
 /// as nodes may be just starting.
-pub async fn find(id: &str, patience_ms: u32) -> Option<Obstacle> {
+pub async fn find(shown: Shown, id: &str, patience_ms: u32) -> Option<Obstacle> {
     // If this fails, the experiment itself will say what is wrong.
     let found = JsFuture::from(obstacle_of(id, patience_ms).ok()?)
         .await
         .ok()?;
-    serde_wasm_bindgen::from_value::<Option<Obstacle>>(found).ok()?
+    let found = serde_wasm_bindgen::from_value::<Option<Obstacle>>(found).ok()??;
+    // Until a wiped node tries to start, only the record knows that it can't.
+    if found.help == Help::Start && untrack(|| shown.is_wiped(found.node)) {
+        return Some(Obstacle {
+            words: format!(
+                "Node {}'s disk is wiped. Click it, then press More and Replace.",
+                found.node
+            ),
+            ..Obstacle::default()
+        });
+    }
+    Some(found)
 }

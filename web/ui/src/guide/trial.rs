@@ -6,6 +6,7 @@ use leptos::task::spawn_local;
 
 use super::obstacle::{self, Obstacle};
 use crate::parts::action::ActionStatus;
+use crate::shown::Shown;
 use browser::clock;
 use client::experiments::{self, Experiment, Finding, News, Taker};
 use model::{ApiError, Code};
@@ -36,6 +37,7 @@ pub enum Phase {
 
 #[derive(Clone, Copy)]
 pub struct Trial {
+    shown: Shown,
     pub experiment: StoredValue<Experiment>,
     pub progress: RwSignal<Progress>,
     /// The results, once it is over.
@@ -57,7 +59,7 @@ pub struct Trial {
 
 impl Trial {
     /// The run ends with the view that created it, when another experiment is opened.
-    pub fn new(experiment: Experiment) -> Self {
+    pub fn new(shown: Shown, experiment: Experiment) -> Self {
         let obstacle = RwSignal::new(experiment.elsewhere.then(Obstacle::default));
         let experiment = StoredValue::new(experiment);
         let progress = RwSignal::new(Progress::default());
@@ -90,6 +92,7 @@ impl Trial {
             }
         });
         Self {
+            shown,
             experiment,
             progress,
             findings,
@@ -117,7 +120,7 @@ impl Trial {
                 }
                 had_ended = has_ended;
                 if phase == Phase::Idle {
-                    let found = obstacle::find(&id, PATIENCE_MS).await;
+                    let found = obstacle::find(self.shown, &id, PATIENCE_MS).await;
                     self.show_obstacle(found);
                 }
                 TimeoutFuture::new(LOOK_EVERY_MS).await;
@@ -152,7 +155,7 @@ impl Trial {
         self.action.clear();
         let id = self.experiment.with_value(|it| it.id.clone());
         spawn_local(async move {
-            let found = obstacle::find(&id, START_PATIENCE_MS).await;
+            let found = obstacle::find(self.shown, &id, START_PATIENCE_MS).await;
             // The guide may be closed by now.
             if self.is_busy.is_disposed() {
                 return;
