@@ -64,6 +64,7 @@ pub fn ReplicaChooser(
             choice.node.set(None);
         }
     });
+    let has_leader = Memo::new(move |_| controls.live.status.read().leader != 0);
     let chosen = move || {
         choice
             .node
@@ -90,7 +91,7 @@ pub fn ReplicaChooser(
             <span>{name}</span>
             <select data-testid=format!("{of}-from") prop:value=chosen on:change=choose
                 disabled=idle>
-                <option value="leader">"leader, if any"</option>
+                <option value="leader">{move || if has_leader.get() { "leader" } else { "any" }}</option>
                 <For each=move || controls.live.members.get() key=|id| *id let:id>
                     <option value=id.to_string()>"node " {id}</option>
                 </For>

@@ -140,7 +140,7 @@ pub fn RulesForm(controls: Controls) -> impl IntoView {
         format!("{least} to {} ms", 2.0 * least)
     };
     view! {
-        {set(Rules::PAPER, "rules-paper", "The paper.", "Elections begin with a timeout, unless you transfer the lead. Time is slow. A write is sent once.".into())}
+        {set(Rules::PAPER, "rules-paper", "The paper.", "Elections begin with a timeout, unless you transfer the lead. Time is slow. A write is sent once, without section 8's retries.".into())}
         {set(Rules::PRODUCTION, "rules-production", "Production.", Signal::derive(move || production(&controls.settings.read())))}
         {switch(|rules| &mut rules.pre_vote, "pre-vote", "Pre-vote.",
             "After a timeout, a node first asks whether it could win, so one that was cut off doesn't depose the leader.")}

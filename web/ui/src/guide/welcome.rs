@@ -157,7 +157,7 @@ fn Remarks(shown: Shown, marked: Marked) -> impl IntoView {
         }
     };
     (
-        list("Not as in the paper: see Rules", "differences", differences),
+        list("Beyond basic Raft: see Rules", "differences", differences),
         list("Why requests were refused", "refusals", refusals),
     )
 }

@@ -1,4 +1,4 @@
-//! Notices when the cluster does something that the paper's Raft wouldn't.
+//! Notices when the cluster does something that the paper's figure 2 doesn't have.
 
 use std::collections::BTreeMap;
 
@@ -40,7 +40,7 @@ impl Difference {
                  of a later term, but commits nothing without a majority."
             ),
             Self::NoTimeout => format!(
-                "Node {node} began one recent election without waiting for a timeout or winning a pre-vote, and may have asked before its own \
+                "Node {node} needed neither a timeout nor a pre-vote for one recent election, and may have asked before its own \
                  vote was stored. In the paper, each election begins with a timeout."
             ),
             Self::Lease => format!(
@@ -52,8 +52,8 @@ impl Difference {
                  (salvage). In the paper, only messages carry entries."
             ),
             Self::Retry => format!(
-                "A client retried a request by itself, at node {node}. With the paper's rules a write is \
-                 sent once, so you can see it get lost."
+                "A client retried a request by itself, at node {node}, as in section 8 of the paper. Under Rules, \
+                 “The paper” turns that off, so you can see a write get lost."
             ),
         }
     }

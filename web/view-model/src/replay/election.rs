@@ -390,7 +390,7 @@ impl<'a> Election<'a> {
         } else if was_asked {
             format!("It had asked node {id} to take over.")
         } else {
-            format!("The browser tells node {id} at once, so it skips its election timeout.")
+            format!("The browser tells node {id}, which then needs no election timeout.")
         };
         let has_salvaged = self.points[..=before]
             .iter()

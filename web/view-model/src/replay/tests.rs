@@ -217,6 +217,23 @@ fn a_write_is_committed_when_a_majority_has_it() {
 }
 
 #[test]
+fn a_leader_answers_only_when_its_reply_leaves() {
+    let answers = |script: &Script| {
+        write::scenes(&script.history, 5)[3]
+            .words
+            .contains("answers you")
+    };
+    let mut script = Script::new();
+    script.write(5);
+    assert!(!answers(&script));
+    script.send(&Message {
+        entries: (5, 5),
+        ..message(1, CLIENT, MessageKind::Client, Some(true), "done")
+    });
+    assert!(answers(&script));
+}
+
+#[test]
 fn an_election_begins_with_its_cause() {
     let mut script = Script::new();
     script.end_leader(Ending::TabClosed);
@@ -225,7 +242,7 @@ fn an_election_begins_with_its_cause() {
     assert_eq!(
         words(&scenes),
         [
-            "Node 1, the leader, has ended with its tab. The browser tells node 2 at once, so it skips its election timeout.",
+            "Node 1, the leader, has ended with its tab. The browser tells node 2, which then needs no election timeout.",
             "Node 2 starts term 3, votes for itself and asks for more votes.",
             "Node 3 votes for node 2.",
             "2 of 3 votes have arrived, a majority: node 2 leads in term 3.",

@@ -370,7 +370,7 @@ impl Facts<'_> {
         let learner = self.learners(leader).find(|id| !behind.contains(id));
         let mut guide = None;
         let hint = if let Some(id) = removed.first() {
-            format!("wipe node {id} (in Tools, under Nodes) to take it off the list.")
+            format!("take node {id} off the list with Wipe (in Tools, under Nodes).")
         } else if let Some(id) = learner {
             format!("promote node {id} (click it, then More) to let it vote.")
         } else if self.voters.len() > 1 {

@@ -393,7 +393,7 @@ fn a_removed_node_is_named_until_it_is_wiped() {
     status.nodes[3].last_index = 7;
     let text = "Node 2 leads in term 5. Node 4 was removed.";
     check(&status, &[], Badge::Healthy, text, None);
-    assert!(summary(&status, &[]).hint.starts_with("wipe node 4"));
+    assert!(summary(&status, &[]).hint.starts_with("take node 4 off"));
     check(
         &status,
         &[crate::history::tests::cut(2, 4)],
