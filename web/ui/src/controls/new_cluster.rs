@@ -75,7 +75,7 @@ pub fn OtherSize(controls: Controls) -> impl IntoView {
         address::with(&parameters).ok()
     };
     view! {
-        <a class="leaves" data-testid="other-size" href=link title="Opens another cluster with the same rules">
+        <a class="leaves" data-testid="other-size" href=link title="Leaves this cluster, and opens another one with these rules">
             {move || if is_large.get() { "Three nodes" } else { "Five nodes" }}
         </a>
     }

@@ -126,7 +126,7 @@ impl Verb {
             Self::Snapshot => (
                 "Snapshot now",
                 "snapshot",
-                "The node writes a snapshot and compacts its log",
+                "The node writes a snapshot. Its log may keep recent entries",
                 "Snapshot taken.",
             ),
             Self::Save => (
@@ -138,13 +138,13 @@ impl Verb {
             Self::SlowDisk => (
                 "Slow disk",
                 "slow-disk",
-                "Delays every write by 200 ms",
+                "Delays every write by 200 ms, until the node restarts",
                 "Disk slowed by 200 ms, until the node restarts.",
             ),
             Self::FullDisk => (
                 "Full disk",
                 "full-disk",
-                "Every write fails as if the disk were full",
+                "Its next write finds the disk full, so the node fails. A restart gives it room again",
                 "Disk filled, until the node restarts.",
             ),
             Self::FailNextWrite => (

@@ -53,7 +53,7 @@ impl Difference {
             ),
             Self::Retry => format!(
                 "A client retried a request by itself, at node {node}, as in section 8 of the paper. Under Rules, \
-                 “The paper” turns that off, so you can see a write get lost."
+                 “The paper” sends each put once, so you can see it get lost."
             ),
         }
     }
