@@ -4,6 +4,8 @@
 use serde::{Deserialize, Serialize};
 use tabraft::node::{Election, Node};
 
+use crate::Role;
+
 /// After at most this many ticks, a follower of a leader that works hears from it. An idle leader
 /// sends a heartbeat every four ticks.
 const HEARD_TICKS: u32 = 5;
@@ -13,6 +15,14 @@ pub struct Activity {
     pub election: Election,
     /// The total length of its keys and values.
     pub data_bytes: u64,
+}
+
+/// A node's election timer and votes, with the term and the role that they belong to.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Timer {
+    pub term: u64,
+    pub role: Role,
+    pub election: Election,
 }
 
 impl Activity {

@@ -1,7 +1,7 @@
 //! What views are told when something changes.
 
 use crate::Status;
-use crate::activity::Activity;
+use crate::activity::Timer;
 use crate::event::Event;
 use crate::point::Point;
 use crate::speed::{Figures, Load};
@@ -15,7 +15,7 @@ pub enum Update {
     Died,
     Event(Event),
     /// A node's election timer.
-    Activity(u64, Activity),
+    Timer(u64, Timer),
     Points(Vec<Point>),
     /// The faulty links have changed.
     Faults,

@@ -3,10 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use tabraft::node::Election;
-
 use crate::history::events::EVENTS_MAX;
 use crate::history::pace::Meter;
+use model::activity::Timer;
 use model::{Event, Status, Update};
 
 /// How long nothing is drawn after a node's death.
@@ -84,7 +83,7 @@ pub struct Due {
     pub events: Vec<Event>,
     points: bool,
     /// The election timer and votes of each node.
-    pub elections: BTreeMap<u64, Election>,
+    pub elections: BTreeMap<u64, Timer>,
     pub meter: Meter,
     pub effort: Effort,
     /// Whether a frame is scheduled or being drawn. Whoever draws it schedules the next one.
@@ -125,8 +124,8 @@ impl Due {
                 }
                 self.events.push(event.clone());
             }
-            Update::Activity(node, activity) => {
-                self.elections.insert(*node, activity.election);
+            Update::Timer(node, timer) => {
+                self.elections.insert(*node, *timer);
                 self.status = true;
             }
             // They are shown with the statuses, so that all views agree.

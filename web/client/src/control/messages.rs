@@ -7,6 +7,7 @@ use wasm_bindgen_futures::spawn_local;
 use super::Control;
 use crate::workers::WorkerEvent;
 use browser::clock::within;
+use model::activity::Timer;
 use model::names::TabId;
 use model::point::Point;
 use model::protocol::{Action, TabMessage};
@@ -31,6 +32,11 @@ impl Control {
             TabMessage::Status(mut status, activity, as_of) => {
                 status.as_of = as_of;
                 let id = status.id;
+                let timer = Timer {
+                    term: status.term,
+                    role: status.role,
+                    election: activity.election,
+                };
                 peers.on_status(from, *status);
                 if let Some(connection) = peers.connection()
                     && peers.state().leader() == Some(id)
@@ -39,7 +45,7 @@ impl Control {
                         .requests
                         .handle(Input::DataBytes(activity.data_bytes));
                 }
-                peers.page.updates.publish(Update::Activity(id, activity));
+                peers.page.updates.publish(Update::Timer(id, timer));
             }
             TabMessage::Event {
                 node,

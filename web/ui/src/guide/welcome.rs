@@ -44,7 +44,8 @@ pub fn Welcome(
         })
     });
     let title = move || {
-        if shown.is_paper.get() {
+        // The past may have had other rules.
+        if shown.has_only_paper_rules.get() && !shown.is_past() {
             "Raft as in the paper"
         } else {
             "A Raft cluster in your browser"

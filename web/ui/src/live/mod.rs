@@ -11,13 +11,13 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use tabraft::check::journal::Standing;
-use tabraft::node::Election;
 
 use crate::signal::set_if_changed;
 use browser::clock;
 use client::Cluster;
 use client::kinds::facts::NodeFacts;
 use client::state::capabilities::Capabilities;
+use model::activity::Timer;
 use model::message::Message;
 
 use model::reset::Stage;
@@ -88,7 +88,7 @@ pub struct Live {
     /// Samples of the messages that nodes have just sent to each other, and whether each was lost.
     pub just_sent: RwSignal<Vec<(Message, bool)>>,
     /// The election timer and votes of each node.
-    pub timers: RwSignal<BTreeMap<u64, Election>>,
+    pub timers: RwSignal<BTreeMap<u64, Timer>>,
     pub virtual_time: VirtualTime,
     pub pace: RwSignal<Pace>,
     /// Whether the cluster is busy, so that views are updated less often.

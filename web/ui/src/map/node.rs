@@ -81,9 +81,7 @@ pub fn MapNode(
 }
 
 fn campaign(shown: Shown, node: &NodeStatus) -> Campaign {
-    let election = shown
-        .timer(node.id)
-        .filter(|_| node.state == State::Running);
+    let election = shown.timer(node).filter(|_| node.state == State::Running);
     let waits = matches!(
         node.role,
         Role::Follower | Role::Candidate | Role::Precandidate

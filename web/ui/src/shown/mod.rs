@@ -14,7 +14,7 @@ pub mod player;
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use tabraft::node::{Election, Refused};
+use tabraft::node::{Election, Refused, Rules};
 
 use crate::live::{Live, sorted_ids};
 use crate::parts::visibility::page_visible;
@@ -72,6 +72,8 @@ pub struct Shown {
     pub coming: Memo<Vec<Coming>>,
     /// Whether the live cluster is shown, and has the paper's rules now.
     pub is_paper: Memo<bool>,
+    /// Whether the live cluster adds neither pre-vote nor check quorum to them.
+    pub has_only_paper_rules: Memo<bool>,
     pub is_puzzle: bool,
 }
 
@@ -91,6 +93,7 @@ impl Shown {
             is_visible: page_visible(),
             capabilities,
             is_paper: Memo::new(move |_| settings.read().is_paper && run.with(Option::is_none)),
+            has_only_paper_rules: Memo::new(move |_| settings.read().rules() == Rules::PAPER),
             is_puzzle: settings.read_untracked().simulation.puzzle.is_some(),
             ids: ids(|_| true),
             members: ids(|node| node.member),
@@ -246,10 +249,11 @@ impl Shown {
         past.unwrap_or_else(|| self.live.pace.get())
     }
 
-    /// A node's election timer and votes. They aren't recorded.
-    pub fn timer(self, id: u64) -> Option<Election> {
-        let timer = self.live.timers.read().get(&id).copied();
-        timer.filter(|_| !self.is_past())
+    /// A node's election timer and votes. They aren't recorded, and may arrive before or after the points of their election.
+    pub fn timer(self, node: &NodeStatus) -> Option<Election> {
+        let timer = *self.live.timers.read().get(&node.id)?;
+        let is_current = (timer.term, timer.role) == (node.term, node.role) && !self.is_past();
+        is_current.then_some(timer.election)
     }
 
     /// Samples of the messages that were just sent, and whether each was lost. A change of the moment
