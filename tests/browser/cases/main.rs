@@ -228,6 +228,7 @@ const CASES: &[Entry] = &[
     // `experiments_run` includes these in Chromium.
     entry!(NONE of ALL, simulated::slow_experiments),
     entry!(CHROMIUM of ALL, simulated::stop_time),
+    entry!(CHROMIUM, simulated::time_waits_for_the_page),
     entry!(CHROMIUM, simulated::copy_of_lost_disks),
     entry!(CHROMIUM, basics::client_only_tab),
     entry!(CHROMIUM, basics::relocatable),

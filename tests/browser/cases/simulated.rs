@@ -336,6 +336,18 @@ pub async fn copy_of_lost_disks(case: &Case) -> Result<()> {
     Ok(())
 }
 
+/// A page that is too busy to handle the simulation's reports gets only a few of them.
+pub async fn time_waits_for_the_page(case: &Case) -> Result<()> {
+    let tab = case.open("main", "&engine=sim&nodes=3").await?;
+    tab.healthy(3).await?;
+    let block = "const before = await tabraft.time({ plays: true, speed: 1 });
+        for (const end = performance.now() + 3000; performance.now() < end; );
+        return (await tabraft.time({ plays: false })).ms - before.ms";
+    let passed_ms: f64 = tab.query(block).await?;
+    ensure!(passed_ms < 1_500.0, "{passed_ms} ms have passed");
+    Ok(())
+}
+
 /// A lost request for a vote changes who wins. A planted bug stops time at the failed check.
 pub async fn single_events(case: &Case) -> Result<()> {
     let tab = case.open("main", "&engine=sim&nodes=3&seed=7").await?;

@@ -76,6 +76,8 @@ pub struct CopiedDisk {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum ToSimulation {
     Begin(Box<Beginning>),
+    /// The page has handled a [`FromSimulation::Moment`]. This doesn't count as a command.
+    Ack,
     /// Whether time passes, and how fast.
     Play(bool, f64),
     /// Go to the next event.

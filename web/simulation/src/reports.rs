@@ -20,6 +20,8 @@ use model::{NodeStatus, State};
 
 /// Minimum time between two routine statuses, in milliseconds.
 const STATUS_EVERY_MS: f64 = 90.0;
+/// Time waits while the page has yet to handle this many moments. Otherwise a slow page would never catch up.
+const UNACKED_MAX: u32 = 4;
 
 #[derive(Default)]
 pub struct Reports {
@@ -29,6 +31,7 @@ pub struct Reports {
     running: BTreeSet<NodeId>,
     lost: BTreeMap<NodeId, Loss>,
     reported_ms: f64,
+    unacked: u32,
 }
 
 impl Reports {
@@ -41,7 +44,18 @@ impl Reports {
 
     /// Forgets what was reported, because the cluster is at another moment now.
     pub fn forget(&mut self) {
-        *self = Self::default();
+        *self = Self {
+            unacked: self.unacked,
+            ..Self::default()
+        };
+    }
+
+    pub fn ack(&mut self) {
+        self.unacked = self.unacked.saturating_sub(1);
+    }
+
+    pub fn is_page_behind(&self) -> bool {
+        self.unacked >= UNACKED_MAX
     }
 }
 
@@ -129,6 +143,7 @@ impl Stage {
         self.list_events();
         if self.reports.moment != self.moment {
             self.reports.moment = self.moment.clone();
+            self.reports.unacked += 1;
             self.tell(&FromSimulation::Moment(Box::new(self.moment.clone())));
         }
     }

@@ -200,8 +200,8 @@ impl Stage {
     pub fn handle(&mut self, command: ToSimulation) {
         self.moment.commands += 1;
         match command {
-            // There is one world per worker.
-            ToSimulation::Begin(_) => {}
+            // The worker handles these itself.
+            ToSimulation::Begin(_) | ToSimulation::Ack => {}
             ToSimulation::Heartbeats(wanted) => self.wants_heartbeats = wanted,
             ToSimulation::Report => self.reports.repeat(),
             ToSimulation::Puzzle(position) => self.open_puzzle(&position),

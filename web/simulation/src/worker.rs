@@ -51,6 +51,12 @@ pub fn run() {
                 new.open_scenario();
                 *stage = Some(new);
             }
+            Ok(ToSimulation::Ack) => {
+                if let Some(stage) = &mut *stage {
+                    stage.reports.ack();
+                }
+                return;
+            }
             Ok(command) => {
                 if let Some(stage) = &mut *stage {
                     stage.handle(command);
@@ -72,6 +78,9 @@ pub fn run() {
     Interval::new(FRAME_MS, move || {
         let now_ms = clock::ticking_ms();
         if let Some(stage) = &mut *stage.borrow_mut() {
+            if stage.reports.is_page_behind() {
+                return;
+            }
             stage.pass(now_ms - last_ms);
             stage.prepare();
             stage.publish();

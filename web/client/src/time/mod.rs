@@ -95,6 +95,9 @@ impl Time {
                     self.set_moment(*moment);
                     on_moment(&self.moment.borrow());
                     self.page.updates.publish(Update::Moment);
+                    if let Err(error) = self.post(&ToSimulation::Ack) {
+                        self.fail(error.code, error.message);
+                    }
                 }
                 Ok(FromSimulation::Jumped(jump)) => on_jump(*jump),
                 Ok(FromSimulation::Saved(saved)) => {
