@@ -101,6 +101,13 @@ impl<'a> Facts<'a> {
         voters.count() as u64
     }
 
+    /// Whether any voter reaches a majority that might vote for it.
+    pub fn can_elect(&self) -> bool {
+        self.running
+            .iter()
+            .any(|node| self.possible_votes(node) >= self.quorum)
+    }
+
     pub fn widest_group(&self) -> u64 {
         self.running
             .iter()

@@ -137,6 +137,14 @@ impl Facts<'_> {
             );
             return Summary::new(Badge::NoQuorum, text).with_help(Some(Help::Heal));
         }
+        // An old leader may still bring a log up to date.
+        if deposed.is_none() && self.committer().is_none() && !self.can_elect() {
+            let text = format!(
+                "Links are cut, and each node that reaches a majority has too old a log to get its votes.{}",
+                self.down_words()
+            );
+            return Summary::new(Badge::NoQuorum, text).with_help(Some(Help::Heal));
+        }
         let asking = self.asking();
         let frozen = self
             .voters

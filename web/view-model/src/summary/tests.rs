@@ -565,6 +565,18 @@ fn a_node_with_an_old_log_is_no_hope_for_an_election() {
 }
 
 #[test]
+fn nobody_is_elected_if_only_an_old_log_reaches_a_majority() {
+    let mut status = with(cluster(5), &[(2, State::Stopped), (4, State::Stopped)]);
+    let links = &cut(&[(1, 3)])[..1];
+    for node in &mut status.nodes {
+        (node.last_index, node.terms) = (9, vec![(1, 5)]);
+    }
+    assert_eq!(summary(&status, links).badge, Badge::Electing);
+    status.nodes[4].last_index = 2;
+    assert_eq!(summary(&status, links).badge, Badge::NoQuorum);
+}
+
+#[test]
 fn nodes_that_are_starting_are_not_missed() {
     let status = with(cluster(3), &[1, 2, 3].map(|id| (id, State::Stopped)));
     let badge = |starting| {
