@@ -72,18 +72,19 @@ pub fn Row(
             view! { <span class="decided" data-index=index style:left=format!("{left:.3}%") style:width=format!("{width:.3}%")></span> },
         )
     };
-    let unreported = move || {
-        let next = node.with(|node| {
-            (node.as_of.may_have_more && !node.has_lost_its_disk())
-                .then(|| node.last_index.saturating_add(1))
-        })?;
-        let (left, _) = window.get().place(next, window.get().to.max(next))?;
-        // Below a much later index, the node would seem to be ahead.
-        let words = if next < window.get().from {
-            format!("has up to {}, may have more", grouped(next - 1))
-        } else {
-            "may have more".to_owned()
+    let remark = move || {
+        let (node, window) = (node.read(), window.get());
+        let next = node.last_index.saturating_add(1);
+        // If the log ends before the window, an empty row would look like an empty log.
+        let is_behind = (1..window.from).contains(&node.last_index);
+        let words = match (is_behind, node.as_of.may_have_more) {
+            _ if node.has_lost_its_disk() => return None,
+            (true, true) => format!("has up to {}, may have more", grouped(node.last_index)),
+            (true, false) => format!("has up to {}", grouped(node.last_index)),
+            (false, true) => "may have more".to_owned(),
+            (false, false) => return None,
         };
+        let (left, _) = window.place(next, window.to.max(next))?;
         Some(view! { <span class="unread more" style:left=format!("{left:.3}%")>{words}</span> })
     };
     let gone = move || node.with(|n| matches!(n.state, State::Stopped | State::Failed));
@@ -99,7 +100,7 @@ pub fn Row(
                 {move || parts.get().into_iter().map(draw).collect_view()}
                 {move || is_unknown.get().then(|| view! { <span class="unread">{move || if shown.is_wiped(id) { "its disk is wiped" } else if node.read().was_removed() { "removed from the cluster" } else { "not known while it is down" }}</span> })}
                 {move || node.read().has_lost_its_disk().then(|| view! { <span class="unread">"its disk can't be used"</span> })}
-                {unreported} {decided} {applied}
+                {remark} {decided} {applied}
                 {matched}
                 {next}
             </div>
