@@ -123,13 +123,11 @@ impl Change {
             }
             Step::Transfer { to, retry_at_ms } => match cluster.leader() {
                 Some(leader) if leader == to => vec![],
-                leader if is_late && retry_at_ms > 0.0 => {
-                    let rest = leader.map_or_else(
-                        || " There is no leader that could hand over.".to_owned(),
-                        |leader| format!(" Node {leader} still leads."),
-                    );
+                _ if is_late && retry_at_ms > 0.0 => {
+                    let rest =
+                        " It needs a leader that hands over, and then the votes of a majority.";
                     let what = format!("Node {to} did not become leader");
-                    return Err(self.late(Code::TransferFailed, &what, &rest));
+                    return Err(self.late(Code::TransferFailed, &what, rest));
                 }
                 Some(leader) if now_ms >= retry_at_ms => vec![
                     Do(Output::Transfer {
