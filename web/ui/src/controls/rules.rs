@@ -137,7 +137,7 @@ pub fn RulesForm(controls: Controls) -> impl IntoView {
     );
     let timeout = |tick_ms: f64| {
         let least = tick_ms * ELECTION_TICKS as f64;
-        format!("about {least} to {} ms", 2.0 * least)
+        format!("≈ {least}–{} ms", 2.0 * least)
     };
     view! {
         {set(Rules::PAPER, "rules-paper", "The paper.", "Elections begin with a timeout, unless you transfer the lead. Time is slow. A write is sent once, without section 8's retries.".into())}
