@@ -75,7 +75,7 @@ pub fn Welcome(
     let copied = Some(settings.simulation.copy).filter(|name| !name.is_empty());
     view! {
         <div class="welcome">
-            <div class="page" tabindex=move || is_exercise().then_some("0")>
+            <div class="page" tabindex=move || (is_exercise() || hint.read().is_some()).then_some("0")>
                 {has_question.then(|| view! { <Question question=settings.question answer=settings.answer /> })}
                 <h2 class="intro" hidden=has_question>{title}</h2>
                 <p class="intro" class:hint=has_question>{move || (!is_exercise()).then_some(shown.capabilities.words.nodes)}{advice}</p>
