@@ -36,6 +36,8 @@ pub(crate) enum Change {
     IdleNodes,
     /// A leader hands over to a voter that it still hears, if there is one.
     HandoverSkipsSilent,
+    /// Without pre-vote, a node tells its term to a candidate that it doesn't know as a voter.
+    NewVoterLearnsTerm,
 }
 
 thread_local! {
@@ -60,7 +62,10 @@ pub fn get() -> u8 {
 /// Whether this thread repeats a run from before a change.
 pub(crate) fn replays_without(change: Change) -> bool {
     match change {
-        Change::LateNews | Change::IdleNodes | Change::HandoverSkipsSilent => get() < 4,
+        Change::LateNews
+        | Change::IdleNodes
+        | Change::HandoverSkipsSilent
+        | Change::NewVoterLearnsTerm => get() < 4,
         Change::RealClient => get() < 3,
         _ => get() < 2,
     }

@@ -8,6 +8,7 @@ use raft::{ProgressState, StateRole};
 use serde::{Deserialize, Serialize};
 
 use super::Node;
+use crate::edition::{self, Change};
 use crate::wire::{NodeId, RaftKind, RaftMessage};
 
 /// The rules of a node. Begin with one of the constants, and change its fields.
@@ -91,6 +92,9 @@ impl Node {
         let kind = match request.kind {
             _ if request.term >= self.term() => return,
             RaftKind::RequestVote if is_paper => RaftKind::RequestVoteResponse,
+            RaftKind::RequestVote if !pre_vote && self.never_asks(request.from) => {
+                RaftKind::RequestVoteResponse
+            }
             RaftKind::Append | RaftKind::Heartbeat if !pre_vote && !check_quorum => {
                 RaftKind::AppendResponse
             }
@@ -106,6 +110,15 @@ impl Node {
             ..RaftMessage::empty()
         };
         self.raw.raft.msgs.push(response.into_raft());
+    }
+
+    /// Whether this node campaigns without asking node `id`, because it doesn't know it as a voter. Then
+    /// only an answer can tell that node how far the term has risen.
+    fn never_asks(&self, id: NodeId) -> bool {
+        let raft = &self.raw.raft;
+        raft.leader_id == 0
+            && !raft.prs().conf().voters().contains(id)
+            && !edition::replays_without(Change::NewVoterLearnsTerm)
     }
 
     /// Keeps a refused vote from raft-rs, which would give up once a majority has refused. The paper's

@@ -6,6 +6,7 @@ use tabraft::sim::disk::Durability;
 use tabraft::sim::network::LinkFault;
 use tabraft::sim::origin::Origin;
 use tabraft::sim::{Settings, World};
+use tabraft::wire::{Address, Ask, Body, Envelope, MemberChange, Request};
 
 const FIGURE_7: &str = "1114455666 111445566 1114 11144556666 111445566677 1114444 11122233333";
 
@@ -104,6 +105,35 @@ fn followers_that_were_split_off_depose_the_leader() {
         world.run(100);
         assert_eq!(node(&world, 1).term() > 5, rules.is_paper);
     }
+}
+
+#[test]
+fn without_pre_vote_a_new_voter_learns_the_term_of_a_voter_that_does_not_know_it() {
+    let mut rules = Rules::PRODUCTION;
+    rules.pre_vote = false;
+    let mut world = world(rules, "1 1 1", Some(50));
+    world.expire_timer(1);
+    world.run(400);
+    world.network.partition(&[1, 2], &[3]);
+    world.add_joiner(4);
+    for (id, change) in (1..).zip([MemberChange::AddLearner(4), MemberChange::AddVoter(4)]) {
+        let ask = Ask::ChangeMembership(vec![change]);
+        let envelope = Envelope {
+            cluster: 0xc1,
+            from: Address::Client(1),
+            body: Body::Requests(vec![Request { id, ask }]),
+        };
+        world.send(envelope, Address::Node(1));
+        world.run(60_000);
+    }
+    assert_eq!(node(&world, 4).membership().voters, [1, 2, 3, 4]);
+    // Only node 4 reaches a majority, and that includes node 3.
+    world.crash(1, false);
+    let has_won = (0..600).any(|_| {
+        world.run(50);
+        node(&world, 4).is_leader()
+    });
+    assert!(has_won);
 }
 
 #[test]
