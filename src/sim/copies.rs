@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::World;
 use super::disk::{Disk, Durable};
 use super::host::Host;
-use crate::node::Node;
+use crate::node::{Input, Node};
 use crate::wal::{self, Record, Recovered, Snapshot, Tables};
 use crate::wire::{ClusterId, NodeId};
 
@@ -67,6 +67,19 @@ impl World {
             {
                 node.resume_commit(state.commit);
                 self.carry_out(state.node);
+            }
+        }
+    }
+
+    /// Lets all nodes apply what they know to be committed, without any time passing. A long log takes several turns.
+    pub fn apply_committed(&mut self) {
+        for id in Vec::from_iter(self.hosts.keys().copied()) {
+            let mut before = None;
+            while let Some(node) = self.hosts[&id].node()
+                && node.applied() < node.commit()
+                && before.replace(node.applied()) < Some(node.applied())
+            {
+                self.input(id, Input::Again);
             }
         }
     }
@@ -211,7 +224,7 @@ fn durable(recovered: &Recovered) -> Durable {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::{Input, Limits};
+    use crate::node::Limits;
     use crate::sim::Settings;
     use crate::sim::campaign::leader;
     use crate::sim::client::{Client, Plan};
@@ -354,6 +367,27 @@ mod tests {
         assert_eq!(copy.replicas.violations(), [""; 0]);
         assert!(commits(&copy).iter().all(|commit| *commit >= 3));
         at_first
+    }
+
+    #[test]
+    fn a_copy_applies_more_entries_than_fit_into_a_turn() {
+        let mut real = after_one_entry(&[]);
+        real.run(1_000);
+        let mut copy = world(8);
+        copy.settings.limits.apply_per_turn = 1;
+        copy.add_copies(disks(&real));
+        let applied = |world: &World| {
+            Vec::from_iter(
+                world
+                    .hosts
+                    .values()
+                    .filter_map(Host::node)
+                    .map(Node::applied),
+            )
+        };
+        assert!(applied(&copy) < commits(&copy));
+        copy.apply_committed();
+        assert_eq!(applied(&copy), commits(&real));
     }
 
     #[test]

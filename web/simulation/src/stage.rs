@@ -149,7 +149,11 @@ impl Stage {
             });
             self.world.add_copies(disks.collect());
             self.world.set_rules(start.rules);
-            return self.world.resume_copies(&start.leaders, &start.volatile);
+            self.world.resume_copies(&start.leaders, &start.volatile);
+            if start.edition >= 4 {
+                self.world.apply_committed();
+            }
+            return;
         }
         if let Ok(logs) = start.logs.parse::<Logs>() {
             return self.world.add_logs(logs.terms());
