@@ -2,12 +2,18 @@
 
 use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::storage;
+use tabraft_browser_tests::wait::CALL_TIMEOUT_MS;
 
 /// Under load, a learner joins and is promoted, a follower is removed and wiped, the leader is removed, and
 /// leadership is transferred. No write fails or is lost.
 pub async fn members_change(case: &Case) -> Result<()> {
     let (tab, client) = case.open_with_client().await?;
-    let load = Load::start(&client, "load", Shape::default()).await?;
+    let shape = Shape {
+        timeout_ms: CALL_TIMEOUT_MS,
+        ..Shape::default()
+    };
+    let options = json!({ "timeoutMs": CALL_TIMEOUT_MS });
+    let load = Load::start(&client, "load", shape).await?;
     load.goes_on(&case.server, 50).await?;
 
     let new = client.add_node(None, true).await?;
@@ -21,7 +27,7 @@ pub async fn members_change(case: &Case) -> Result<()> {
         })
         .await?;
     load.goes_on(&case.server, 50).await?;
-    client.call("promote", json!([new])).await?;
+    client.call("promote", json!([new, options])).await?;
     has_voters(&client, &[1, 2, 3, 4]).await?;
     client.healthy(4).await?;
 
@@ -50,7 +56,9 @@ pub async fn members_change(case: &Case) -> Result<()> {
         .await?;
     let heir = status.followers().first().copied();
     let heir = heir.context("there is no follower")?;
-    client.call("transferLeader", json!([heir])).await?;
+    client
+        .call("transferLeader", json!([heir, options]))
+        .await?;
     let leads = client.status().await?.leader;
     ensure!(
         leads == heir,
@@ -74,7 +82,8 @@ async fn has_voters(tab: &Tab, wanted: &[u64]) -> Result<()> {
 
 /// Removes a node and waits until its status says so.
 async fn remove(tab: &Tab, id: u64) -> Result<()> {
-    tab.call("removeNode", json!([id])).await?;
+    tab.call("removeNode", json!([id, { "timeoutMs": CALL_TIMEOUT_MS }]))
+        .await?;
     tab.sees("the node to be removed", |status| {
         let node = status.node(id)?;
         let says = node.problem.contains("was removed from the cluster");

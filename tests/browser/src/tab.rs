@@ -13,7 +13,7 @@ use thirtyfour::WindowHandle;
 use crate::browser::{Browser, Kind};
 use crate::processes;
 use crate::status::{Agreement, Status, others};
-use crate::wait::{SOON, eventually};
+use crate::wait::{CALL_TIMEOUT_MS, SOON, eventually};
 
 /// How long a page may take on a busy machine to load, compile and resolve `tabraft.ready`.
 const LOADED: Duration = Duration::from_secs(60);
@@ -300,8 +300,9 @@ impl Tab {
 
     /// Starts a new replica in this tab and adds it to the cluster. Returns its id.
     pub async fn add_node(&self, id: Option<u64>, learner: bool) -> Result<u64> {
-        let add = "return tabraft.addNode(args.id ?? undefined, { learner: args.learner })";
-        self.eval(add, json!({ "id": id, "learner": learner }))
+        let add = "return tabraft.addNode(args.id ?? undefined, args.options)";
+        let options = json!({ "learner": learner, "timeoutMs": CALL_TIMEOUT_MS });
+        self.eval(add, json!({ "id": id, "options": options }))
             .await
     }
 

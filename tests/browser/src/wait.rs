@@ -6,6 +6,10 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result};
 
+/// The `timeoutMs` of a call that must succeed. A development build under load, on one core, may need more than the default.
+/// WebDriver ends a script after 60 s.
+pub const CALL_TIMEOUT_MS: u64 = 55_000;
+
 /// A violated invariant: a lost write, replicas with different contents, a panic. It fails the test at once,
 /// without waiting any longer.
 #[derive(Debug)]

@@ -95,7 +95,12 @@ impl Change {
             },
             Step::RetryConfirm if is_late => {
                 let no_quorum = cluster.check_quorum("to agree on anything").err();
-                let late = || self.late(Code::Timeout, "No leader confirmed the membership", "");
+                // After a first confirmation, other steps may have taken the time.
+                let what = match self.report {
+                    Some(_) => "The change of members was not finished",
+                    None => "No leader confirmed the membership",
+                };
+                let late = || self.late(Code::Timeout, what, "");
                 let refusal = self.refusal.clone().filter(|error| !is_final(error));
                 let refusal = refusal
                     .filter(|error| error.code != Code::LearnerBehind || no_quorum.is_none());
