@@ -337,13 +337,19 @@ export const checkMajorityHasData = (status) => {
   }
 };
 
+/** Repeats a call while it times out, because another tab is busy. @param {Lab} lab @param {() => Promise<unknown>} call */
+export const retryOnTimeout = (lab, call) => {
+  const succeeds = () => call().then(() => true, (error) => error.code !== "TIMEOUT" && Promise.reject(error));
+  return lab.until("a tab does not answer", succeeds);
+};
+
 /** Heals all links, starts all members that don't run, and replaces those whose data is lost. */
 export const restore = async (lab) => {
-  await tabraft.heal();
+  await retryOnTimeout(lab, () => tabraft.heal());
   await lab.until("the nodes do not agree", async (status) => {
     // People may go on pressing buttons meanwhile.
     await play();
-    if ((await tabraft.links()).length) await tabraft.heal();
+    if ((await tabraft.links()).length) await retryOnTimeout(lab, () => tabraft.heal());
     if (isSimulated() && (await tabraft.time()).violation) return true;
     let isNews = false;
     for (const { id, state } of membersOf(status).filter((node) => !isAsleep(node))) {

@@ -1,7 +1,7 @@
 // Runs an experiment from its first step to its outcome, and goes back if a step must be taken again.
 
 import { Moved } from "./changes.js";
-import { Astray, Lab, isSetback, isSimulated, noticeOf, obstacle, valueOf } from "./lab.js";
+import { Astray, Lab, isSetback, isSimulated, noticeOf, obstacle, retryOnTimeout, valueOf } from "./lab.js";
 import { Attempt } from "./step.js";
 
 /** @typedef {import("./changes.js").Turn} Turn */
@@ -111,7 +111,8 @@ export const run = async (experiment, how, report, guidance, turn) => {
     await prepare(experiment, lab);
   }
   try {
-    if (experiment.settings && !turn.taken) await tabraft.configure(experiment.settings);
+    const { settings } = experiment;
+    if (settings && !turn.taken) await retryOnTimeout(lab, () => tabraft.configure(settings));
     isOffered = how.canMove;
     done.forEach(([seen, why, atMs = 0], n) => tell(n, "done", seen, why, { atMs }));
     await pauseIfDue();
@@ -132,7 +133,7 @@ export const run = async (experiment, how, report, guidance, turn) => {
     isOffered = false;
     await lab.keep();
     lab.goOn();
-    if (lab.settings) await tabraft.configure(lab.settings);
+    if (lab.settings) await retryOnTimeout(lab, () => tabraft.configure(lab.settings));
     await experiment.after?.(lab);
     turn.note();
   }

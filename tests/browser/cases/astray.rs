@@ -201,9 +201,15 @@ pub async fn another_experiment(case: &Case) -> Result<()> {
     tab.says_all("guide", &["A write is replicated", "waits for a new write"])
         .await?;
     tab.press("help-it").await?;
+    // A busy tab makes the cleanup time out once. That must not replace the outcome.
+    let time_out = "const { heal } = tabraft; \
+        tabraft.heal = async () => { tabraft.heal = heal; globalThis.timedOut = true; throw { code: 'TIMEOUT' }; }; \
+        return tabraft.heal !== heal";
+    ensure!(tab.query::<bool>(time_out).await?);
     done(&tab, 0).await?;
     tab.press("next-it").await?;
     done(&tab, 1).await?;
+    tab.until("globalThis.timedOut").await?;
     tab.says("experiment-told", "as Raft promises").await?;
     tab.agreement(3).await?;
     Ok(())
