@@ -5,7 +5,7 @@ use wasm_bindgen_futures::spawn_local;
 
 use super::replica::Replica;
 use super::to_page::reply;
-use model::host::entry;
+use model::host::{effect, entry};
 use model::protocol::{CommandResult, NodeCommand, WorkerCall};
 use model::{ApiError, Code};
 
@@ -64,7 +64,7 @@ impl Replica {
                 CommandResult::Nothing
             }
             NodeCommand::NewestKeys => {
-                CommandResult::Keys(entry::newest_keys(&self.0.node.borrow()))
+                CommandResult::Keys(effect::newest_keys(&self.0.node.borrow()))
             }
             NodeCommand::Commands(first, last) => {
                 CommandResult::Commands(entry::commands(&self.0.node.borrow(), first, last))

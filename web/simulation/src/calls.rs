@@ -11,7 +11,7 @@ use super::events::sent_message;
 use super::recording::Act;
 use super::stage::{ONLY_MOVES, Stage};
 use model::event::Occurrence;
-use model::host::entry;
+use model::host::{effect, entry};
 use model::names::TabId;
 use model::protocol::{Action, CommandResult, NodeCommand, Reply, TabMessage};
 use model::{ApiError, Code, DiskFault};
@@ -173,7 +173,7 @@ impl Stage {
                     NodeCommand::Commands(first, last) => {
                         CommandResult::Commands(entry::commands(node, first, last))
                     }
-                    _ => CommandResult::Keys(entry::newest_keys(node)),
+                    _ => CommandResult::Keys(effect::newest_keys(node)),
                 });
             }
         }

@@ -1,10 +1,11 @@
 //! Describes one entry of a node's log for the page.
 
-use tabraft::kv::{self, NO_SESSION, Op};
+use tabraft::kv::{NO_SESSION, Op};
 use tabraft::node::Node;
 use tabraft::node::entry::{Content, Slot};
 use tabraft::wire::MemberChange;
 
+use super::effect::{Skipped, skipped};
 use super::steps::Steps;
 use crate::EntryAt;
 use crate::entry::Command;
@@ -16,22 +17,14 @@ const TOLD_MAX: usize = 120;
 const BRIEF_MAX: usize = 24;
 const COMMANDS_MAX: usize = 32;
 
-/// How many entries and bytes are searched for an earlier attempt of a write.
-const RETRY_ENTRIES: usize = 4_096;
-const RETRY_BYTES: usize = 2 << 20;
-/// The search ends after this many writes that were answered before this one was sent. Only their own late retries can
-/// come after its first attempt.
-const RETRY_ANSWERED: usize = 8;
-
-/// How many entries [`newest_keys`] reads at most, and after how many bytes it stops.
-const NEWEST_ENTRIES: usize = 128;
-const NEWEST_BYTES: u64 = 2 << 20;
-
 pub fn told(node: &Node, steps: &Steps, index: u64) -> EntryAt {
     let slot = node.slot(index);
     let key = key_of(&slot);
     // Experiments recognise the attempts of one write by their equal texts.
-    let (kind, term, bytes, text) = words(slot);
+    let (kind, term, bytes, mut text) = words(slot);
+    if key.is_some() && skipped(node, index) == Some(Skipped::Late) {
+        text += ". It has no effect: its client had stopped waiting and sent a later write";
+    }
     EntryAt {
         node: node.id(),
         kind: kind.to_owned(),
@@ -44,36 +37,18 @@ pub fn told(node: &Node, steps: &Steps, index: u64) -> EntryAt {
     }
 }
 
-/// The keys that the last applied entries write, newest first and each once. The state machine
-/// doesn't know when a key was written, but the log does.
-pub fn newest_keys(node: &Node) -> Vec<String> {
-    let (mut keys, mut read_bytes) = (Vec::new(), 0);
-    for index in (1..=node.applied()).rev().take(NEWEST_ENTRIES) {
-        let slot = node.slot(index);
-        let is_failed_swap = matches!(&slot,
-            Slot::Entry { content: Content::Write { op: Op::Cas { key, value, .. }, .. }, .. }
-                if node.store().get(key) != Some(value));
-        keys.extend(key_of(&slot).filter(|key| !is_failed_swap && !keys.contains(key)));
-        match slot {
-            Slot::Entry { bytes, .. } if read_bytes + bytes < NEWEST_BYTES => read_bytes += bytes,
-            _ => break,
-        }
-    }
-    keys
-}
-
 /// The commands of some entries, as far as the log has them.
 pub fn commands(node: &Node, first: u64, last: u64) -> Vec<Command> {
     let command = |index| match node.slot(index) {
         Slot::Entry { term, content, .. } => {
-            let again = if is_retry(node, index) { "again: " } else { "" };
+            let prefix = skipped(node, index).map_or("", Skipped::prefix);
             // raft-rs appends one in place of a change of members that isn't possible now.
             if matches!(content, Content::Empty)
                 && node.log().term_at(index.saturating_sub(1)) == Some(term)
             {
                 return Some((index, term, "empty entry".to_owned()));
             }
-            Some((index, term, format!("{again}{}", brief(&content, term))))
+            Some((index, term, format!("{prefix}{}", brief(&content, term))))
         }
         _ => None,
     };
@@ -81,43 +56,6 @@ pub fn commands(node: &Node, first: u64, last: u64) -> Vec<Command> {
         .take(COMMANDS_MAX)
         .filter_map(command)
         .collect()
-}
-
-/// Whether an earlier entry has the same write of the same client. It is applied once.
-fn is_retry(node: &Node, index: u64) -> bool {
-    let (log, mut read_bytes) = (node.log(), 0);
-    let entries = (log.first()..=index).rev().take(RETRY_ENTRIES);
-    repeats_earlier(entries.map_while(|index| {
-        let entry = log
-            .iter_from(index)
-            .next()
-            .filter(|_| read_bytes < RETRY_BYTES)?;
-        read_bytes += entry.data.len();
-        Some(kv::Command::decode(&entry.data))
-    }))
-}
-
-/// Whether the first command repeats one of the others. `None` stands for an entry without a command.
-fn repeats_earlier(mut newest_first: impl Iterator<Item = Option<kv::Command>>) -> bool {
-    let id = |command| match command {
-        Some(kv::Command::Write {
-            session,
-            seq,
-            answered_below,
-            ..
-        }) if session != NO_SESSION => Some((session, seq, answered_below)),
-        _ => None,
-    };
-    let Some((session, seq, answered_below)) = newest_first.next().and_then(id) else {
-        return false;
-    };
-    newest_first
-        .filter_map(id)
-        .filter(|(other, earlier, _)| {
-            *other == session && (*earlier == seq || *earlier < answered_below)
-        })
-        .take(RETRY_ANSWERED)
-        .any(|(_, earlier, _)| earlier == seq)
 }
 
 /// A command for a cell of the logs.
@@ -343,27 +281,4 @@ mod tests {
         assert_eq!(quoted(just.as_bytes()), format!("“{just}”"));
         assert_eq!(quoted(&[0xff]), "“\u{fffd}”");
     }
-}
-
-#[test]
-fn a_retry_is_found_among_many_writes_in_flight() {
-    let is_retry = |session, seq| {
-        let write = |(session, seq)| {
-            let op = Op::Delete {
-                key: "k".to_owned(),
-            };
-            Some(kv::Command::Write {
-                session,
-                seq,
-                answered_below: 20,
-                op,
-            })
-        };
-        let log = (1..=90)
-            .chain(20..50)
-            .map(|seq| (7, seq))
-            .chain([(session, seq)]);
-        repeats_earlier(log.rev().map(write))
-    };
-    assert!(is_retry(7, 50) && !is_retry(7, 91) && !is_retry(8, 50));
 }

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use model::entry::Command;
+use model::host::effect::Skipped;
 use model::{NodeStatus, State, Status};
 
 /// Maximum number of commands. Those with the lowest indices are dropped.
@@ -14,17 +15,19 @@ pub struct KnownCommands(BTreeMap<(u64, u64), String>);
 
 /// A command for a narrow cell: without the beginning of a key like `experiment/before`.
 pub fn without_path(command: &str) -> String {
-    let (again, command) = command
-        .strip_prefix("again: ")
-        .map_or(("", command), |rest| ("again: ", rest));
+    let mut prefixes = [Skipped::Retry, Skipped::Late]
+        .map(Skipped::prefix)
+        .into_iter();
+    let prefix = prefixes.find(|it| command.starts_with(it)).unwrap_or("");
+    let command = &command[prefix.len()..];
     // A condition must stay, and may contain anything.
     let put = command
         .split_once(" = ")
         .filter(|_| !command.starts_with("if ") && !command.starts_with("delete "));
     let key = put.map_or("", |(key, _)| key);
     match key.trim_end_matches('/').rfind('/').filter(|at| *at > 2) {
-        Some(at) => format!("{again}…{}", &command[at..]),
-        None => format!("{again}{command}"),
+        Some(at) => format!("{prefix}…{}", &command[at..]),
+        None => format!("{prefix}{command}"),
     }
 }
 
