@@ -123,6 +123,19 @@ pub async fn close_the_leaders_tab(case: &Case) -> Result<()> {
     .await
 }
 
+/// The × of a crashed node's tab also works in a tab that was opened after the crash.
+pub async fn close_the_tab_of_a_crashed_node(case: &Case) -> Result<()> {
+    let first = case.open("main", "&host=1&revive=manual").await?;
+    let second = case.open("main", "&host=2,3&revive=manual").await?;
+    second.healthy(3).await?;
+    first.call("crash", json!([1])).await?;
+    let tab = case.open("main", "&host=none&revive=manual").await?;
+    tab.says("frame-1", "Tab A").await?;
+    tab.press("close-tab-1").await?;
+    tab.says("frame-1", "Page ended").await?;
+    Ok(())
+}
+
 pub async fn open_tab(case: &Case, tab: &Tab) -> Result<Tab> {
     tab.says("next-it", "Open a tab").await?;
     let before = case.browser.windows().await?;

@@ -157,6 +157,7 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, guided::experiments_by_hand),
     entry!(CHROMIUM, astray::experiments_gone_astray),
     entry!(CHROMIUM, astray::wrong_tab_closed),
+    entry!(CHROMIUM, close_tab::close_the_tab_of_a_crashed_node),
     entry!(CHROMIUM, astray::first_button_on_a_phone),
     entry!(CHROMIUM, astray::another_experiment),
     entry!(CHROMIUM, astray::step_is_not_offered_early),

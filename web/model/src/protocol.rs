@@ -162,6 +162,8 @@ pub enum TabMessage {
         node: u64,
         problem: Option<ApiError>,
     },
+    /// From a page, for a new tab: this node doesn't run, and ran there last.
+    Hosted { node: u64 },
     /// The links' faults, as far as this tab knows them.
     Links(Links),
     /// The changed settings, as far as this tab knows them.

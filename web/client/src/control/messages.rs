@@ -28,7 +28,17 @@ impl Control {
                         problem: Some(problem),
                     });
                 }
+                let own = peers.connection().map(|it| &it.tabs.tab);
+                let mut ended = peers.state().listed();
+                ended.retain(|id| {
+                    let state = peers.state();
+                    !state.is_running(*id) && state.tab_of(*id) == own
+                });
+                for node in ended {
+                    peers.send(TabMessage::Hosted { node });
+                }
             }
+            TabMessage::Hosted { node } => peers.state.borrow_mut().on_hosted(node, from),
             TabMessage::Status(mut status, activity, as_of) => {
                 status.as_of = as_of;
                 let id = status.id;

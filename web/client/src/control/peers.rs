@@ -254,7 +254,7 @@ impl Peers {
             let closed = self.state.borrow_mut().take_closed_tabs(is_open);
             for (node, tab) in closed {
                 let last = self.state().node(node);
-                if last.state != State::Failed {
+                if last.state != State::Failed && last.epoch > 0 {
                     self.record_end(node, last.epoch, Ending::TabClosed);
                 }
                 self.page.events.add(Event::of(

@@ -62,16 +62,26 @@ impl ClusterState {
                 1 => "Another is paused. Resume or start",
                 _ => "Others are paused. Resume or start",
             };
-            match needed - running {
-                1 => format!("; {runs} running. {remedy} one more."),
-                more => format!("; {runs} running. {remedy} {more} more."),
-            }
+            let more = match needed - running {
+                1 => "one".to_owned(),
+                more => more.to_string(),
+            };
+            let links = if self.has_faulty_links() {
+                " They must also reach each other, and some links are cut or impaired."
+            } else {
+                ""
+            };
+            format!("; {runs} running. {remedy} {more} more.{links}")
         };
         let sentence = format!(
             "{needed} of {} voters are needed {purpose}{cause}",
             voters.len()
         );
         Err(ApiError::new(Code::NoQuorum, sentence))
+    }
+
+    fn has_faulty_links(&self) -> bool {
+        self.has_simulated_cuts || !self.links.faults().is_empty()
     }
 
     /// Whether so many voters have lost their data that the others can never form a majority.
@@ -114,9 +124,7 @@ impl ClusterState {
             unreached.message
         } else if let Some(id) = silent_for(SILENT_MS) {
             self.asleep_sentence(id)
-        } else if error != Error::SendWindowFull
-            && (self.has_simulated_cuts || !self.links.faults().is_empty())
-        {
+        } else if error != Error::SendWindowFull && self.has_faulty_links() {
             "Some links are cut or impaired.".to_owned()
         } else if matches!(error, Error::NoSession(_)) && silent_for(timeout_ms / 2.0).is_none() {
             "A majority may have slow disks or links.".to_owned()
@@ -171,7 +179,7 @@ fn request_error(error: Error) -> ApiError {
         ),
         Error::NoLeader => (
             Code::NoLeader,
-            "No running leader was found in time. The request had no effect.",
+            "No running leader was found in time. The request had no effect on the keys.",
         ),
         Error::SessionExpired => (
             Code::SessionExpired,

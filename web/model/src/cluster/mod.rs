@@ -38,6 +38,7 @@ pub struct ClusterState {
     /// Nodes that this tab is waiting to host, and what it is waiting for.
     pub waiting: BTreeMap<u64, String>,
     reports: BTreeMap<u64, Report>,
+    hosts: BTreeMap<u64, Host>,
     /// Nodes whose lock is held.
     running: BTreeSet<u64>,
     /// Nodes that failed, each with its epoch and the reason.
@@ -51,11 +52,15 @@ pub struct ClusterState {
     checked_ms: f64,
 }
 
-/// A node's last status, the tab that sent it, and when it arrived.
+/// A node's last status, and when it arrived.
 struct Report {
     status: NodeStatus,
-    tab: TabId,
     at_ms: f64,
+}
+
+/// The tab in which a node runs, or ran last.
+struct Host {
+    tab: TabId,
     /// Whether the end of that tab has been noticed.
     is_tab_closed: bool,
 }
@@ -79,16 +84,23 @@ impl ClusterState {
         {
             self.running.insert(id);
             self.asleep.remove(&id);
-            self.reports.insert(
+            self.reports.insert(id, Report { status, at_ms });
+            self.hosts.insert(
                 id,
-                Report {
-                    status,
+                Host {
                     tab,
-                    at_ms,
                     is_tab_closed: false,
                 },
             );
         }
+    }
+
+    /// A tab says that an ended node ran there last. What the node itself has reported counts more.
+    pub fn on_hosted(&mut self, id: u64, tab: TabId) {
+        self.hosts.entry(id).or_insert(Host {
+            tab,
+            is_tab_closed: false,
+        });
     }
 
     /// Places the answer to a request for a node's status, which names no turn and doesn't say what is stored. `asked` is the
@@ -138,7 +150,7 @@ impl ClusterState {
     pub fn take_closed_tabs(&mut self, is_open: impl Fn(&str) -> bool) -> Vec<(u64, String)> {
         let mut closed = Vec::new();
         for id in self.members() {
-            let Some(last) = self.reports.get_mut(&id) else {
+            let Some(last) = self.hosts.get_mut(&id) else {
                 continue;
             };
             let name = crate::names::tab_name(&last.tab);
@@ -171,11 +183,15 @@ impl ClusterState {
 
     /// Finds the nodes of other tabs that are asleep. Returns whether they have changed.
     pub fn check_silence(&mut self, now_ms: f64, here: &[u64]) -> bool {
-        if now_ms - std::mem::replace(&mut self.checked_ms, now_ms) > OWN_SLEEP_MS {
-            self.reports
-                .values_mut()
-                .for_each(|report| report.at_ms = now_ms);
+        let has_slept = now_ms - std::mem::replace(&mut self.checked_ms, now_ms) > OWN_SLEEP_MS;
+        if has_slept {
             self.unheard_since_ms.clear();
+        }
+        // Silence counts only while this tab listens and the node has a host.
+        for (id, report) in &mut self.reports {
+            if has_slept || !self.running.contains(id) {
+                report.at_ms = now_ms;
+            }
         }
         let since_ms = |id| self.unheard_since_ms.get(&id).copied().unwrap_or(now_ms);
         let unheard = self.running().filter(|id| !self.reports.contains_key(id));
@@ -211,6 +227,10 @@ impl ClusterState {
     pub fn forget_node(&mut self, id: u64) {
         self.failed.remove(&id);
         self.reports.remove(&id);
+        // The map still draws a wiped member in its tab.
+        if !self.members().contains(&id) {
+            self.hosts.remove(&id);
+        }
     }
 }
 
@@ -255,7 +275,7 @@ impl ClusterState {
 
     /// The tab that hosts or last hosted a node.
     pub fn tab_of(&self, id: u64) -> Option<&TabId> {
-        self.reports.get(&id).map(|report| &report.tab)
+        self.hosts.get(&id).map(|host| &host.tab)
     }
 
     fn is_silent_since(&self, id: u64, since_ms: f64) -> bool {

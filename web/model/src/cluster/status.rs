@@ -32,8 +32,8 @@ impl ClusterState {
     pub fn node(&self, id: u64) -> NodeStatus {
         let (report, runs) = (self.reports.get(&id), self.is_running(id));
         let mut node = report.map_or_else(|| NodeStatus::unknown(id), |last| last.status.clone());
-        if let Some(report) = report.filter(|_| runs) {
-            node.tab = tab_name(&report.tab).to_owned();
+        if let Some(tab) = self.tab_of(id).filter(|_| runs && report.is_some()) {
+            node.tab = tab_name(tab).to_owned();
         }
         node.member = self.members().contains(&id);
         if self.record.removed.contains(&id) {

@@ -41,6 +41,8 @@ fn a_lost_quorum_is_told_in_numbers() {
     );
     (1..=2).for_each(|id| report(&mut three, 0.0, id, State::Paused));
     assert!(sentence(&three).ends_with("Others are paused. Resume or start one more."));
+    three.has_simulated_cuts = true;
+    assert!(sentence(&three).ends_with("some links are cut or impaired."));
     (1..=2).for_each(|id| three.on_ended(id, Some(ApiError::new(Code::Damaged, ""))));
     assert!(sentence(&three).contains("fewer still have their data"));
     let mut five = cluster(5);
@@ -126,4 +128,17 @@ fn a_late_answer_does_not_undo_an_election() {
     assert_eq!(cluster.place_answer(answer, asked), None);
     elected.commit += 1;
     assert!(cluster.place_answer(elected, asked).is_some());
+}
+
+#[test]
+fn a_node_that_starts_after_a_long_time_is_not_asleep() {
+    let mut cluster = cluster(3);
+    cluster.on_ended(2, None);
+    for second in 1..=20 {
+        if second == 19 {
+            cluster.set_running([1, 2, 3].into());
+        }
+        cluster.check_silence(f64::from(second) * 1_000.0, &[1, 3]);
+    }
+    assert_eq!(cluster.node(2).problem_code, None);
 }
