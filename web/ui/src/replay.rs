@@ -52,6 +52,8 @@ pub struct Replay {
     shown: RwSignal<Option<(Tape, usize)>>,
     /// Whether the next scene comes by itself.
     runs: RwSignal<bool>,
+    /// Whether a person has begun, paused or stepped it. Then a new election doesn't end it.
+    is_chosen: StoredValue<bool>,
     /// How fast the scenes follow each other. 1 leaves time to read them.
     pub speed: RwSignal<f64>,
     /// Number of timers that were set. Older ones are ignored.
@@ -86,6 +88,7 @@ impl Replay {
             latest: RwSignal::new(None),
             shown: RwSignal::new(None),
             runs: RwSignal::new(false),
+            is_chosen: StoredValue::new(false),
             speed: RwSignal::new(1.0),
             timer: StoredValue::new(0),
             seen: StoredValue::new(Vec::new()),
@@ -136,7 +139,8 @@ impl Replay {
         Effect::new(move |before: Option<(u64, u64, usize)>| {
             let now = present.get();
             let (leader, term, running) = before.unwrap_or(now);
-            if (leader, term) != (now.0, now.1) || running > now.2 {
+            let is_election = (leader, term) != (now.0, now.1);
+            if running > now.2 || is_election && !replay.is_chosen.get_value() {
                 replay.end();
             }
             now
@@ -282,6 +286,7 @@ impl Replay {
         });
         if is_watched && !is_slow && is_expected && is_free && works {
             self.seen.update_value(|seen| seen.push(what));
+            self.is_chosen.set_value(false);
             self.play();
         }
     }
@@ -329,12 +334,14 @@ impl Replay {
 
     /// Goes to the next or previous scene, which then stays.
     pub fn step(self, by: isize) {
+        self.is_chosen.set_value(true);
         self.runs.set(false);
         self.go(by);
     }
 
     /// Starts it, stops it where it is, or lets it continue.
     pub fn toggle(self) {
+        self.is_chosen.set_value(true);
         if !untrack(|| self.is_on()) {
             return self.play();
         }
@@ -402,7 +409,7 @@ impl Replay {
         self.latest.with(Option::is_some)
     }
 
-    /// "Replay, 2 of 5, after 3.1 ms". `None` if it isn't shown.
+    /// "Replay 2/5, after 3.1 ms". `None` if it isn't shown.
     pub fn place(self) -> Option<String> {
         let scene = self.player.shown.scene()?;
         let (Tape { scenes, .. }, at) = self.shown.get()?;
@@ -412,10 +419,10 @@ impl Replay {
             .then(|| duration(scene.at_ms - began_ms))
             .map(|time| match scene.write {
                 Some(_) => format!(", after {time}"),
-                None => format!(", {time} after scene 2"),
+                None => format!(", scene 2 + {time}"),
             });
         Some(format!(
-            "Replay, {} of {}{}",
+            "Replay {}/{}{}",
             at + 1,
             scenes.len(),
             after.unwrap_or_default()

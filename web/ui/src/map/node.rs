@@ -98,7 +98,11 @@ fn campaign(shown: Shown, node: &NodeStatus) -> Campaign {
             Some(scene) => scene.votes.get(&node.id).map(|granted| Votes {
                 granted: granted.len(),
                 rejected: 0,
-                all: scene.voters,
+                // It may know other voters than the winner does.
+                all: match node.voters.len() {
+                    0 => scene.voters,
+                    known => known,
+                },
             }),
             None => election.filter(|_| asks).map(|it| Votes {
                 // Its own vote counts even before its timer reports it.

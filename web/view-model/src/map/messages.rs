@@ -5,6 +5,7 @@
 
 use super::labels::positions;
 use super::ring::{Area, Link, Point, Ring};
+use crate::replay::ARRIVED;
 use crate::text::bidi::isolated;
 use crate::text::figures::short_id;
 use model::message::{Message, MessageKind};
@@ -58,6 +59,16 @@ fn short(label: &str) -> &str {
         "AppendEntries" => "Append",
         "RequestVote" => "Vote?",
         other => other,
+    }
+}
+
+fn sign(message: &Message) -> &'static str {
+    match message.agrees {
+        None if message.is_about_votes() => "?",
+        None if message.entries != (0, 0) => "+",
+        None => "·",
+        Some(true) => "✓",
+        Some(false) => "✕",
     }
 }
 
@@ -124,26 +135,28 @@ fn place_all(ring: &Ring, flights: &[Flight<'_>], has_words: bool) -> Vec<Option
         let Some(way) = ring.way(message.from, message.to) else {
             continue;
         };
-        // A wall stops a message among the links of its sender's side.
-        let is_ambiguous =
-            is_crowded && flight.travel == 0.0 || cards.len() > 3 && flight.reach < 1.0;
-        let text = match message.agrees {
+        // No link is drawn through a wall, so such a message lies among the links of others. It may have
+        // arrived before the wall was there.
+        let meets_wall = flight
+            .reach
+            .min(super::walls::reach(ring, message.from, message.to))
+            < 1.0;
+        let is_ambiguous = is_crowded && flight.travel == 0.0
+            || meets_wall && (cards.len() > 3 || flight.reach == 1.0);
+        let text = match has_words {
             _ if message.is_heartbeat() => String::new(),
-            _ if has_words && is_ambiguous => format!(
+            true if is_ambiguous => format!(
                 "{}→{} {}",
                 short_id(message.from),
                 short_id(message.to),
                 isolated(short(&message.label))
             ),
-            _ if has_words && ring.width < NARROW => {
-                way.with_arrow(&isolated(short(&message.label)))
+            true if ring.width < NARROW => way.with_arrow(&isolated(short(&message.label))),
+            true => way.with_arrow(&isolated(&message.label)),
+            false if message.label.ends_with(ARRIVED) => {
+                way.with_arrow(&format!("{} arrived", sign(message)))
             }
-            _ if has_words => way.with_arrow(&isolated(&message.label)),
-            None if message.is_about_votes() => way.with_arrow("?"),
-            None if message.entries != (0, 0) => way.with_arrow("+"),
-            None => way.with_arrow("·"),
-            Some(true) => way.with_arrow("✓"),
-            Some(false) => way.with_arrow("✕"),
+            false => way.with_arrow(sign(message)),
         };
         // Labels that share a link pass each other on both sides of it.
         let sharing = flights.iter().filter(|Flight { message: other, .. }| {
@@ -154,13 +167,9 @@ fn place_all(ring: &Ring, flights: &[Flight<'_>], has_words: bool) -> Vec<Option
         } else {
             &LIFTS
         };
-        // No link is drawn through a wall, so such a label may leave its line to avoid a node.
+        // Without a link, a label may leave its line to avoid a node.
         let detour = DETOUR.copysign(ring.height / 2.0 - way.from.y);
-        let detours = if flight.reach < 1.0 {
-            &[detour][..]
-        } else {
-            &[]
-        };
+        let detours = if meets_wall { &[detour][..] } else { &[] };
         labels[n] = [(lifts, &cards[..]), (detours, &cards), (lifts, &[])]
             .into_iter()
             .find_map(|(lifts, avoided)| {
@@ -324,4 +333,44 @@ fn a_label_at_a_wall_covers_no_node() {
             .find(|id| ring.body(*id).touches(area(&label.text, label.to)));
         assert_eq!(covered, None, "{label:?}");
     }
+}
+
+#[test]
+fn a_message_from_before_a_wall_names_its_ends() {
+    let ring = super::walls::layout(&[vec![1, 3, 5], vec![2, 4]], (928.0, 270.0));
+    let is_named = |to| {
+        let message = crate::replay::tests::message(5, to, MessageKind::Vote, Some(true), "yes");
+        let flight = Flight {
+            message: &message,
+            position: 0.38,
+            travel: 0.28,
+            reach: 1.0,
+        };
+        place(&ring, &[flight])
+            .remove(0)
+            .unwrap()
+            .text
+            .starts_with(&format!("5→{to}"))
+    };
+    assert_eq!([3, 4].map(is_named), [false, true]);
+}
+
+#[test]
+fn a_sign_says_that_its_message_has_arrived() {
+    let ring = Ring::new(&Vec::from_iter(1..=6), (928.0, 270.0));
+    let says_so = |label: &str| {
+        let message = crate::replay::tests::message(2, 1, MessageKind::Vote, Some(true), label);
+        let flight = Flight {
+            message: &message,
+            position: 0.38,
+            travel: 0.28,
+            reach: 1.0,
+        };
+        place(&ring, &[flight])
+            .remove(0)
+            .unwrap()
+            .text
+            .contains("✓ arrived")
+    };
+    assert_eq!(["yes", "yes (arrived)"].map(says_so), [false, true]);
 }

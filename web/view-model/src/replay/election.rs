@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{Scene, after_sending, messages, voters_of};
+use super::{Scene, after_sending, messages, voters_of, without_cut_links};
 use crate::history::History;
 use crate::text::node_names::{nodes, subject};
 use model::message::{Message, MessageKind, TAKE_OVER};
@@ -25,6 +25,14 @@ struct Campaign {
     /// The place of the point at which it became a candidate.
     at: usize,
     state: NodeState,
+    /// How many voters it knows. While the members change, its rivals may know others.
+    voters: usize,
+}
+
+impl Campaign {
+    fn needed(&self) -> usize {
+        self.voters / 2 + 1
+    }
 }
 
 /// The points of an election. The last one is the victory.
@@ -39,9 +47,8 @@ struct Election<'a> {
 /// The last election that a node won, as scenes. It begins with its cause, if that is known. Empty
 /// if there was none, or if the winner's campaign wasn't recorded.
 pub fn scenes(history: &History) -> Vec<Scene> {
-    Election::last(history)
-        .and_then(|it| it.scenes())
-        .unwrap_or_default()
+    let scenes = Election::last(history).and_then(|it| it.scenes());
+    without_cut_links(history, scenes.unwrap_or_default())
 }
 
 impl<'a> Election<'a> {
@@ -54,10 +61,10 @@ impl<'a> Election<'a> {
         points.reverse();
         points.push(won);
         let last_term = won.state?.term;
+        let nodes_at = |at_ms| history.status_at(at_ms, "").unwrap_or_default().nodes;
         // A node that is cut off may campaign for a term that another has won.
         let is_led = |term: u64, at_ms: f64| {
-            let nodes = history.status_at(at_ms, "").unwrap_or_default().nodes;
-            nodes
+            nodes_at(at_ms)
                 .iter()
                 .any(|node| node.role == Role::Leader && node.term >= term)
         };
@@ -65,16 +72,19 @@ impl<'a> Election<'a> {
             let state = point.became(Role::Candidate)?;
             let is_near =
                 won.at_ms - point.at_ms < FAILED_BEFORE_MS && state.term + FAILED_MAX >= last_term;
-            (is_near && state.term <= last_term && !is_led(state.term, point.at_ms)).then_some(
+            (is_near && state.term <= last_term && !is_led(state.term, point.at_ms)).then(|| {
                 Campaign {
                     node: point.node,
                     term: state.term,
                     at,
                     state,
-                },
-            )
+                    voters: voters_of(&nodes_at(point.at_ms), point.node).len(),
+                }
+            })
         };
-        let campaigns = points.iter().enumerate().filter_map(campaign).collect();
+        let mut campaigns = Vec::from_iter(points.iter().enumerate().filter_map(campaign));
+        // The terms are told in order. A node that is behind may begin one that the others have left.
+        campaigns.dedup_by(|later, earlier| later.term < earlier.term);
         let nodes = history.status_at(won.at_ms, "")?.nodes;
         let voters = voters_of(&nodes, won.node);
         Some(Self {
@@ -96,15 +106,18 @@ impl<'a> Election<'a> {
         let mut cuts = Vec::new();
         let asked = self.pre_vote(first);
         let begins = asked.map_or(first.at, |(became, _)| became);
+        let waited = asked.is_some() || self.has_timed_out(first) == Some(true);
+        // A silence has no points, so the point before its end may be much older.
+        let moment = |at: usize| {
+            if waited && at + 1 == begins {
+                points[begins].at_ms.next_down()
+            } else {
+                points[at].at_ms
+            }
+        };
         if let Some(before) = begins.checked_sub(1) {
-            cuts.extend(
-                self.cause(
-                    before,
-                    first.node,
-                    asked.is_some() || self.has_timed_out(first) == Some(true),
-                )
-                .map(|words| (before, words, Vec::new())),
-            );
+            let cause = self.cause(before, moment(before), first.node, waited);
+            cuts.extend(cause.map(|words| (before, words, Vec::new())));
         }
         if let Some((became, sent)) = asked.filter(|_| self.campaigns.len() == 1) {
             let (id, is_pre_vote) = (first.node, |it: &Message| it.kind == MessageKind::PreVote);
@@ -128,15 +141,6 @@ impl<'a> Election<'a> {
                     self.answers(failed.term, ends),
                 ));
             }
-            let words = if earlier.iter().any(|it| it.term == term) {
-                format!(
-                    "Node {node} starts term {term}, too. It votes for itself, so it can't vote for its rival."
-                )
-            } else if self.vote_request(*campaign).is_none() {
-                format!("Node {node} starts term {term} and votes for itself.")
-            } else {
-                format!("Node {node} starts term {term}, votes for itself and asks for more votes.")
-            };
             // A rival may begin before this one's requests leave.
             let next = self.campaigns.get(n + 1).map_or(won, |it| it.at);
             let sent = after_sending(points, at).min(next - 1);
@@ -152,7 +156,17 @@ impl<'a> Election<'a> {
                     && it.term == term
                     && (it.from == node || arrives_later(it))
             };
-            cuts.push((sent, words, messages(&points[..=sent], asks)));
+            let requests = messages(&points[..=sent], asks);
+            let words = if earlier.iter().any(|it| it.term == term) {
+                format!(
+                    "Node {node} starts term {term}, too. It votes for itself, so it can't vote for its rival."
+                )
+            } else if requests.is_empty() {
+                format!("Node {node} starts term {term} and votes for itself.")
+            } else {
+                format!("Node {node} starts term {term}, votes for itself and asks for more votes.")
+            };
+            cuts.push((sent, words, requests));
         }
         let (id, term, all) = (winner.node, winner.term, self.voters.len());
         cuts.push((
@@ -174,7 +188,7 @@ impl<'a> Election<'a> {
 
         let mut scenes = Vec::<Scene>::new();
         for (at, words, messages) in cuts {
-            let at_ms = points[at].at_ms;
+            let at_ms = moment(at);
             if !words.is_empty() && scenes.last().is_none_or(|last| last.at_ms < at_ms) {
                 scenes.push(Scene {
                     at_ms,
@@ -289,6 +303,26 @@ impl<'a> Election<'a> {
                 voters.extend((!voters.contains(&it.from)).then_some(it.from));
             }
         }
+        let lanes = &self.history.points.lanes;
+        let is_storing = |id: &u64| {
+            let known = lanes.at(*id, self.points[until].at_ms);
+            let state = known
+                .filter(|it| it.ending.is_none() && !it.is_gap)
+                .and_then(|it| it.state);
+            let has_answered = self.points[campaign.at..=until].iter().any(|point| {
+                point
+                    .message()
+                    .is_some_and(|it| (it.kind, it.from) == (MessageKind::Vote, *id))
+            });
+            !has_answered
+                && state.is_some_and(|(_, it)| {
+                    it.role == Role::Follower
+                        && (it.term, it.vote) == (campaign.term, campaign.node)
+                })
+        };
+        let storing = Vec::from_iter(lanes.ids().filter(is_storing));
+        let unsent =
+            (!storing.is_empty()).then(|| format!("No answer has left {} yet.", nodes(&storing)));
         let sentence = |(why, ids): (Option<&str>, Vec<u64>)| {
             let (who, s) = (subject(&ids), if ids.len() == 1 { "s" } else { "" });
             match why {
@@ -299,6 +333,7 @@ impl<'a> Election<'a> {
         by_answer
             .into_iter()
             .map(sentence)
+            .chain(unsent)
             .collect::<Vec<_>>()
             .join(" ")
     }
@@ -316,35 +351,44 @@ impl<'a> Election<'a> {
             .is_some_and(|(role, _)| role != Role::Leader)
     }
 
-    /// Why the known candidates of a term didn't win it.
+    /// Why the known candidates of a term don't win it. At the scene's moment, they may still be waiting.
     fn failure(&self, term: u64, until: usize) -> String {
-        let (votes, needed) = (self.votes(until), self.voters.len() / 2 + 1);
-        let campaigns = self.campaigns.iter().filter(|it| it.term == term);
-        if !campaigns.clone().all(|campaign| self.has_lost(campaign)) {
+        let votes = self.votes(until);
+        let campaigns = Vec::from_iter(self.campaigns.iter().filter(|it| it.term == term));
+        if !campaigns.iter().all(|campaign| self.has_lost(campaign)) {
             return format!("No winner of term {term} is known.");
         }
-        let rivals: Vec<u64> = campaigns.map(|it| it.node).collect();
+        let rivals = Vec::from_iter(campaigns.iter().map(|it| it.node));
         let counts = rivals.iter().filter_map(|id| votes.get(id)).map(Vec::len);
-        if let Some(id) = rivals
+        if let Some(unlucky) = campaigns
             .iter()
-            .find(|id| self.votes_given(**id, term) >= needed)
+            .find(|it| self.votes_given(it.node, term) >= it.needed())
         {
+            let (id, needed) = (unlucky.node, unlucky.needed());
             return format!(
-                "Node {id} was given the {needed} votes that it needed in term {term}, but too few arrived in time."
+                "Node {id} needs {needed} votes in term {term}, but too few reach it in time."
             );
         }
+        let needed = campaigns[0].needed();
+        let links = self.history.faults_at(self.points[campaigns[0].at].at_ms);
+        let then = if links.iter().any(|link| link.fault.is_cut()) {
+            "Links were cut when this term began."
+        } else {
+            "Each waits for a random time, so that one is first in the next term."
+        };
         match rivals[..] {
-            [one] => format!(
-                "Node {one} needed {needed} votes in term {term}, but its election ended with fewer."
+            [one] => format!("Node {one} needs {needed} votes in term {term}, but gets fewer."),
+            _ if campaigns.iter().any(|it| it.needed() != needed) => format!(
+                "{} know different voters. None of them gets a majority in term {term}.",
+                subject(&rivals)
             ),
             // A single candidate would have failed, too.
             _ if counts.sum::<usize>() < needed => format!(
-                "{} each needed {needed} votes in term {term}, but their elections ended with fewer.",
+                "{} each need {needed} votes in term {term}, but get fewer.",
                 subject(&rivals)
             ),
             _ => format!(
-                "A split vote: {} share the votes, and none has the {needed} that it needs. Each waits for a random \
-                 time, so that one is first in the next term.",
+                "A split vote: {} share the votes, and none has the {needed} that it needs. {then}",
                 nodes(&rivals)
             ),
         }
@@ -352,8 +396,7 @@ impl<'a> Election<'a> {
 
     /// Why node `id` began the election, as far as this page knows. Only a node whose election
     /// timeout has ended has `waited`.
-    fn cause(&self, before: usize, id: u64, waited: bool) -> Option<String> {
-        let at_ms = self.points[before].at_ms;
+    fn cause(&self, before: usize, at_ms: f64, id: u64, waited: bool) -> Option<String> {
         let status = self.history.status_at(at_ms, "")?;
         let others = status
             .nodes

@@ -8,6 +8,7 @@ pub mod write;
 
 use std::collections::BTreeMap;
 
+use crate::history::History;
 use model::message::{CLIENT, Message};
 use model::point::{Point, What};
 use model::{NodeStatus, Role};
@@ -15,7 +16,8 @@ use model::{NodeStatus, Role};
 /// How long each scene is shown, and how much longer for each letter that people read.
 const SCENE_MS: u64 = 1_000;
 const LETTER_MS: u64 = 22;
-const ARRIVED: &str = " (arrived)";
+/// Ends the label of a message that has arrived by the moment of its scene.
+pub const ARRIVED: &str = " (arrived)";
 
 /// A moment of an election or of a write, which takes only milliseconds.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -70,6 +72,22 @@ fn messages(points: &[&Point], wanted: impl Fn(&Message) -> bool) -> Vec<(Messag
         }
     }
     last.into_values().collect()
+}
+
+/// Leaves out the messages that passed a link before it was cut. On the map, they would seem to cross the cut.
+fn without_cut_links(history: &History, mut scenes: Vec<Scene>) -> Vec<Scene> {
+    for scene in &mut scenes {
+        let faults = history.faults_at(scene.at_ms);
+        let is_cut = |it: &Message| {
+            faults
+                .iter()
+                .any(|link| (link.from, link.to) == (it.from, it.to) && link.fault.is_cut())
+        };
+        scene
+            .messages
+            .retain(|(message, is_lost)| *is_lost || !is_cut(message));
+    }
+    scenes
 }
 
 /// The voters that node `id` counts. While the members change, other nodes may know different ones.

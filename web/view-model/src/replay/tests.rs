@@ -260,6 +260,33 @@ fn an_election_begins_with_its_cause() {
 }
 
 #[test]
+fn a_vote_from_before_a_cut_does_not_cross_it() {
+    let shows_vote = |cut_off| {
+        let mut script = Script::new();
+        script.campaign(2, 3);
+        script.add(3, What::Became, |it| (it.term, it.vote) = (3, 2));
+        let vote = Message {
+            term: 3,
+            ..message(3, 2, MessageKind::Vote, Some(true), "yes")
+        };
+        script.send(&vote);
+        script.add(
+            CLIENT,
+            What::Links(crate::map::sides::links_to_join(cut_off, &[], &[1, 2, 3])),
+            |_| {},
+        );
+        script.receive(&vote);
+        script.add(2, What::Became, |it| it.role = Role::Leader);
+        let scenes = election::scenes(&script.history);
+        scenes
+            .iter()
+            .flat_map(|scene| &scene.messages)
+            .any(|(it, _)| it.from == 3)
+    };
+    assert_eq!([1, 3].map(shows_vote), [true, false]);
+}
+
+#[test]
 fn an_idle_leader_ends_without_earlier_points() {
     let mut script = Script::new();
     script.history.points.rewind(0.0);
@@ -392,8 +419,7 @@ fn a_lost_vote_makes_no_split_vote() {
     script.add(1, What::Lost(vote), |_| {});
     script.elect(4);
     let scenes = election::scenes(&script.history);
-    let words =
-        "Node 3 was given the 2 votes that it needed in term 3, but too few arrived in time.";
+    let words = "Node 3 needs 2 votes in term 3, but too few reach it in time.";
     assert!(scenes.iter().any(|it| it.words == words), "{scenes:#?}");
 }
 
@@ -411,4 +437,69 @@ fn a_candidate_that_ends_before_its_requests_leave_asks_nobody() {
         scenes[0].words,
         "Node 3 starts term 3 and votes for itself."
     );
+}
+
+#[test]
+fn a_silence_is_shown_at_its_end() {
+    let mut script = Script::new();
+    script.now_ms = 11_000.0;
+    script.add(2, What::Became, |it| it.role = Role::Precandidate);
+    script.send(&message(2, 3, MessageKind::PreVote, None, ""));
+    script.elect(3);
+    let scenes = election::scenes(&script.history);
+    assert!(scenes[0].words.contains("hears nothing"), "{scenes:#?}");
+    assert!((11_000.0..11_001.0).contains(&scenes[0].at_ms));
+}
+
+#[test]
+fn a_campaign_is_not_judged_before_it_begins() {
+    let mut script = Script::new();
+    script.end_leader(Ending::Crashed);
+    script.campaign(2, 3);
+    script.add(3, What::Stored, |_| {});
+    script.campaign(2, 4);
+    script.campaign(3, 3);
+    script.elect(5);
+    let scenes = election::scenes(&script.history);
+    let failure = "Node 2 needs 2 votes in term 3, but gets fewer.";
+    assert!(words(&scenes).contains(&failure), "{scenes:#?}");
+}
+
+#[test]
+fn a_vote_that_is_still_being_stored_is_mentioned() {
+    let mut script = Script::new();
+    script.campaign(2, 3);
+    script.add(1, What::Became, |it| {
+        (it.role, it.term, it.vote) = (Role::Follower, 3, 2)
+    });
+    script.answer(3, 3, true);
+    script.add(2, What::Became, |it| it.role = Role::Leader);
+    let scenes = election::scenes(&script.history);
+    let answers = "Node 3 votes for node 2. No answer has left node 1 yet.";
+    assert!(words(&scenes).contains(&answers), "{scenes:#?}");
+}
+
+#[test]
+fn a_lost_entry_is_said_to_arrive_later() {
+    let mut script = Script::new();
+    let entry = Message {
+        entries: (5, 5),
+        ..message(1, 2, MessageKind::Append, None, "entry 5")
+    };
+    script.append(1, 5, 2);
+    script.add(1, What::Lost(entry.clone()), |_| {});
+    script.add(1, What::Stored, |it| it.stored = 5);
+    script.receive(&message(2, 1, MessageKind::Append, Some(false), "no"));
+    script.send(&entry);
+    script.receive(&entry);
+    script.append(2, 5, 2);
+    script.add(2, What::Stored, |it| it.stored = 5);
+    script.add(1, What::Committed { first: 5 }, |it| it.commit = 5);
+    let scenes = write::scenes(&script.history, 5);
+    assert!(
+        scenes[1]
+            .words
+            .ends_with("It is lost on the way to node 2.")
+    );
+    assert!(scenes[2].words.starts_with("It reaches node 2 later."));
 }

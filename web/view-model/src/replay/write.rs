@@ -1,6 +1,6 @@
 //! A write step by step, as scenes of a replay: from the leader's log to the answer.
 
-use super::{Scene, WriteProgress, after_sending, messages, voters_of};
+use super::{Scene, WriteProgress, after_sending, messages, voters_of, without_cut_links};
 use crate::history::History;
 use crate::text::node_names::{are, nodes, subject};
 use model::Role;
@@ -13,7 +13,7 @@ const SEARCHED: usize = 2_048;
 /// Follows the entry at an index. Empty if there is only one voter, if an election or a change of voters
 /// came in between, or if too little was recorded.
 pub fn scenes(history: &History, index: u64) -> Vec<Scene> {
-    follow(history, index).unwrap_or_default()
+    without_cut_links(history, follow(history, index).unwrap_or_default())
 }
 
 fn follow(history: &History, index: u64) -> Option<Vec<Scene>> {
@@ -118,6 +118,15 @@ fn follow(history: &History, index: u64) -> Option<Vec<Scene>> {
     } else {
         String::new()
     };
+    let was_missed = |id: &u64| {
+        *id != leader && (lost.contains(id) || down.contains(id) || !receivers.contains(id))
+    };
+    let missed = Vec::from_iter(majority.iter().copied().filter(was_missed));
+    let resent = if missed.is_empty() {
+        String::new()
+    } else {
+        format!("It reaches {} later. ", nodes(&missed))
+    };
     let count = majority.len();
     let has_learners = members().count() > all;
     let counted = if has_learners { "voters" } else { "nodes" };
@@ -140,7 +149,7 @@ fn follow(history: &History, index: u64) -> Option<Vec<Scene>> {
         scene(
             committed - 1,
             format!(
-                "{} have it on their disks: {count} of {all} {counted} are a majority.",
+                "{resent}{} have it on their disks: {count} of {all} {counted} are a majority.",
                 subject(&majority)
             ),
             answers,

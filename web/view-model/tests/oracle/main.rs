@@ -75,6 +75,11 @@ fn a_leader_with_a_majority_of_the_old_voters_can_still_commit() {
 }
 
 #[test]
+fn a_replay_counts_the_voters_that_a_failed_candidate_knew() {
+    assert_eq!(check(459), Ok(()));
+}
+
+#[test]
 fn the_views_say_only_what_happened() {
     let number = |name| {
         env::var(name)

@@ -65,10 +65,21 @@ fn winner(truth: &Truth, term: u64) -> Option<&Report> {
 
 fn check_election(truth: &Truth, scene: &Scene) -> Result<(), String> {
     if let Some(losers) = before(scene, LOSES)
-        && let [losers @ .., _needed, term] = &numbers(losers)[..]
+        && let [losers @ .., needed, term] = &numbers(losers)[..]
     {
         let has_won = winner(truth, *term).is_some_and(|leader| losers.contains(&leader.id));
         ensure!(!has_won, "it won term {term}");
+        for id in losers {
+            ensure!(scene.votes.contains_key(id), "node {id} had not begun");
+            let nodes = truth.facts[id].iter().map(|fact| &fact.node);
+            let candidacy = nodes.filter(|node| (node.role, node.term) == (Role::Candidate, *term));
+            let quorums =
+                Vec::from_iter(candidacy.map(|node| node.membership.voters.len() as u64 / 2 + 1));
+            ensure!(
+                quorums.is_empty() || quorums.contains(needed),
+                "node {id} needed {quorums:?} votes"
+            );
+        }
     }
     if let (Some(_), [.., id, term]) = (before(scene, LEADS), &numbers(&scene.words)[..]) {
         let leader = winner(truth, *term).filter(|leader| leader.id == *id);
