@@ -68,6 +68,7 @@ pub fn Diagram(
             () if !shown.capabilities.control && !shown.viewing.get() => {
                 "etcd doesn't report its messages"
             }
+            () if heartbeats.get() && shown.is_past() => "Heartbeats are recorded only while shown",
             () if heartbeats.get() || details.get() => "",
             () => "heartbeats hidden",
         }

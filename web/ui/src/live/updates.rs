@@ -111,7 +111,7 @@ impl Updates {
         self.live.virtual_time.0.set(moment);
     }
 
-    fn measure_pace(&self) {
+    fn measure_pace(self: &Rc<Self>) {
         let now = clock::ticking_ms();
         let pace = self.due.borrow_mut().meter.pace(now);
         let tally = self.due.borrow_mut().meter.tally();
@@ -122,6 +122,11 @@ impl Updates {
             .rates
             .add(now_ms, every_ms, tally);
         set_if_changed(self.live.pace, pace);
+        // While time stands still, no status arrives to show that the cluster is no longer busy.
+        if self.live.busy.get_untracked() && self.due.borrow_mut().note(&model::Update::Status, now)
+        {
+            self.clone().schedule();
+        }
     }
 
     fn add_points(&self, points: &[Point]) {

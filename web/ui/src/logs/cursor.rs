@@ -11,9 +11,9 @@ use crate::parts::pinch::Pinch;
 use crate::parts::swipe::own_swipes;
 use crate::shown::Shown;
 use crate::shown::entry::EntrySelection;
-use view_model::logs::segments::entry_words;
+use view_model::logs::segments::{column_words, entry_words};
 use view_model::logs::window::View;
-use view_model::text::figures::grouped;
+use view_model::text::figures::{grouped, short_id};
 
 /// The id of the slider that chooses an entry, to focus it.
 pub const CURSOR: &str = "log-cursor";
@@ -35,7 +35,12 @@ pub fn told_of(shown: Shown, index: u64) -> String {
     let words = shown.status(|s| {
         let leads = s.nodes.iter().find(|n| n.id == s.leader);
         let most = || s.nodes.iter().max_by_key(|n| n.last_index);
-        leads.or_else(most).map(|n| entry_words(n, index))
+        let node = leads.or_else(most)?;
+        let mut terms = s.nodes.iter().filter_map(|other| other.term_at(index));
+        let differs =
+            node.first_index <= index && terms.any(|term| Some(term) != node.term_at(index));
+        let whose = differs.then(|| format!(" on node {}", short_id(node.id)));
+        Some(entry_words(node, index) + &whose.unwrap_or_default())
     });
     format!("Entry {}: {}", grouped(index), words.unwrap_or_default())
 }
@@ -171,7 +176,7 @@ pub fn Cursor(shown: Shown, scroll: Scroll, selection: EntrySelection) -> impl I
         <div class="entries" id=CURSOR role="slider" tabindex="0" aria-label="Entry of the log"
             data-testid="log-cursor" node_ref=slider use:own_swipes
             aria-valuemin=first aria-valuemax=last aria-valuenow=now aria-valuetext=text
-            title=move || pointed.get().map(|index| told_of(shown, index))
+            title=move || pointed.get().map(|index| shown.status(|status| column_words(&status.nodes, index)))
             on:pointerdown=press on:pointermove=point on:click=click
             on:pointerup=move |event| pinch.release(&event) on:pointercancel=move |event| pinch.release(&event)
             on:pointerleave=move |_| pointed.set(None) on:wheel=wheel on:keydown=keys>

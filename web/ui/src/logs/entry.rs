@@ -4,6 +4,7 @@
 use leptos::prelude::*;
 
 use crate::parts::action::ActionMessage;
+use crate::parts::input::on_escape;
 use crate::parts::visible_text;
 use crate::shown::Shown;
 use crate::shown::entry::EntrySelection;
@@ -33,7 +34,7 @@ pub fn Entry(shown: Shown, selection: EntrySelection) -> impl IntoView {
         )
     };
     view! {
-        <div class="entry" data-testid="entry" hidden=move || index.get().is_none()>
+        <div class="entry" data-testid="entry" hidden=move || index.get().is_none() on:keydown=on_escape(move || selection.close())>
             <div class="head">
                 <h2>{title}</h2>
                 <div class="acts">

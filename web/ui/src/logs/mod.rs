@@ -94,6 +94,9 @@ pub fn Logs(
                 <h2 id="logs-title">"Logs"</h2>
                 <Tally shown />
                 <ActionMessage action hook="logs-told" />
+                <Later>
+                    <p class="hint" data-testid="logs-note" hidden=move || !shown.is_sampled()>"Busy: the rows are from different moments"</p>
+                </Later>
                 <div class="choosers" id=LOGS_DETAILS hidden=move || !details.get()>
                     <p class="legend">
                         <span title="The node has applied its log up to here"><i class="sample mark"></i>"applied"</span>

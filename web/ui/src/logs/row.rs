@@ -89,16 +89,26 @@ pub fn Row(
     };
     let gone = move || node.with(|n| matches!(n.state, State::Stopped | State::Failed));
     // An empty row would say that its entries are gone.
-    let is_unknown = Memo::new(move |_| {
-        let is_any_known = shown.status(|status| !status.nodes.iter().all(is_log_unknown));
-        is_any_known && node.with(|node| is_log_unknown(node) && node.state == State::Stopped)
-    });
+    let is_unknown =
+        Memo::new(move |_| node.with(|node| is_log_unknown(node) && node.state == State::Stopped));
+    let why_unknown = move || {
+        if shown.is_wiped(id) {
+            "its disk is wiped"
+        } else if node.read().was_removed() {
+            "removed from the cluster"
+        } else if shown.status(|status| status.nodes.iter().all(is_log_unknown)) {
+            // The nodes may be starting.
+            "not read yet"
+        } else {
+            "not known while it is down"
+        }
+    };
     view! {
         <li class:gone=gone data-node=id data-testid=format!("log-{id}")>
             <span class="name"><span class="unseen">"node "</span>{short_id(id)}</span>
             <div class="track" aria-hidden="true" translate="no">
                 {move || parts.get().into_iter().map(draw).collect_view()}
-                {move || is_unknown.get().then(|| view! { <span class="unread">{move || if shown.is_wiped(id) { "its disk is wiped" } else if node.read().was_removed() { "removed from the cluster" } else { "not known while it is down" }}</span> })}
+                {move || is_unknown.get().then(|| view! { <span class="unread">{why_unknown}</span> })}
                 {move || node.read().has_lost_its_disk().then(|| view! { <span class="unread">"its disk can't be used"</span> })}
                 {remark} {decided} {applied}
                 {matched}

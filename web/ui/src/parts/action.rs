@@ -69,8 +69,8 @@ pub struct ActionStatus {
     taken: StoredValue<u64>,
     /// The number of the last of them that acted on the live cluster.
     last_live: StoredValue<Option<u64>>,
-    /// When the last one began, on the cluster's clock.
-    began_ms: StoredValue<f64>,
+    /// When the last one ended, on the cluster's clock. While it runs, when it began.
+    since_ms: StoredValue<f64>,
     /// Whether a success disappears after a while, because it also shows elsewhere.
     passing: bool,
     /// Whether results name the node, because they aren't next to it.
@@ -85,7 +85,7 @@ impl ActionStatus {
             outcome: RwSignal::new(Outcome::Nothing),
             taken: StoredValue::new(0),
             last_live: StoredValue::new(None),
-            began_ms: StoredValue::new(0.0),
+            since_ms: StoredValue::new(0.0),
             passing: false,
             names_nodes: false,
             viewing: use_context(),
@@ -178,20 +178,23 @@ impl ActionStatus {
         action: impl Future<Output = Result<S, ApiError>> + 'static,
     ) {
         let mine = self.next();
-        self.began_ms.try_set_value(browser::clock::cluster_ms());
+        self.since_ms.try_set_value(browser::clock::cluster_ms());
         self.tell(mine, Outcome::Waiting(String::new()));
         spawn_local(async move {
             let outcome = match action.await {
                 Ok(said) => Outcome::Done(said.into()),
                 Err(error) => Outcome::Failed(error),
             };
+            if self.taken.try_get_value() == mine {
+                self.since_ms.try_set_value(browser::clock::cluster_ms());
+            }
             self.tell(mine, outcome);
         });
     }
 
-    /// When the action began that this place shows.
-    pub fn began_ms(self) -> Option<f64> {
-        (*self.outcome.read() != Outcome::Nothing).then(|| self.began_ms.get_value())
+    /// When the shown action got its result, or began to wait for one.
+    pub fn since_ms(self) -> Option<f64> {
+        (*self.outcome.read() != Outcome::Nothing).then(|| self.since_ms.get_value())
     }
 
     /// Says what to do if the running action has no effect.
@@ -235,6 +238,7 @@ impl ActionStatus {
     /// The number of the next action. `None` if the place is gone: removing a node removes its
     /// row, and opening another experiment replaces the guide.
     fn next(self) -> Option<u64> {
+        self.since_ms.try_set_value(0.0);
         self.taken.try_update_value(|n| {
             *n += 1;
             *n

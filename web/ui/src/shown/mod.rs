@@ -195,6 +195,13 @@ impl Shown {
         self.history(|history| history.is_wiped(id, at_ms))
     }
 
+    /// See [`History::is_sampled`].
+    pub fn is_sampled(self) -> bool {
+        self.track_points();
+        let at_ms = self.past_ms().unwrap_or(PRESENT);
+        self.history(|history| history.is_sampled(at_ms))
+    }
+
     /// The status in which wiped members count as lost.
     pub fn with_wiped(self, status: &Status) -> Status {
         self.track_points();

@@ -101,7 +101,7 @@ pub fn TimeBar(
             <div class="track lane">
                 <Later or=is_past>{leaders}{ends}<Scrub player picture summary /></Later>
             </div>
-            <p data-testid="past-moment">{moment}</p>
+            <p data-testid="past-moment" title=moment>{moment}</p>
             <Show when=move || player.shown.capabilities.time && !player.shown.viewing.get()>
                 <RunChoice client virtual_time />
                 <ContinueHere player client />

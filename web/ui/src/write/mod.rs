@@ -222,7 +222,7 @@ pub fn Write(
     let is_early = Memo::new(move |_| {
         let is_before_answer = |at_ms| match action.entry().filter(|_| shown.capabilities.logs) {
             Some(index) => shown.status(|status| is_unanswered(status, index)),
-            None => action.began_ms() > Some(at_ms),
+            None => action.since_ms() > Some(at_ms),
         };
         !shown.viewing.get() && shown.past_ms().is_some_and(is_before_answer)
     });
@@ -338,7 +338,7 @@ fn Pace(shown: Shown) -> impl IntoView {
     };
     view! {
         <p class="pace" hidden=move || shown.pace().writes_per_s < 3.0 title="Writes by this tab in the last 3 seconds, and their median latency">
-            <span data-testid="rate">{rate}</span>" writes/s, "
+            "last 3 s: "<span data-testid="rate">{rate}</span>" writes/s, "
             <span data-testid="latency">{median}</span>
         </p>
     }

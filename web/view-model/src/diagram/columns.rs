@@ -4,7 +4,7 @@
 use super::View;
 use crate::history::folding::is_folded;
 use model::Role;
-use model::message::CLIENT;
+use model::message::{CLIENT, MessageKind};
 use model::point::{Point, What};
 
 /// How many points after the view are searched for the other ends of its messages.
@@ -56,7 +56,7 @@ impl<'a> Columns<'a> {
                 wanted -= usize::from(wanted > 0 && filter.shows(point));
                 wanted > 0
             });
-        let start = end - earlier.count();
+        let start = (end - earlier.count()).max(view.history.restated_count());
         let after_cursor = view.cursor_ms.map(|at_ms| all.count_until(at_ms));
 
         let (mut points, mut column, mut last) = (Vec::new(), 0, 0);
@@ -161,6 +161,14 @@ fn fits(point: &Point, used: &[&Point], has_labels: bool) -> bool {
             | What::Note(_),
         ) => false,
         (What::Gap, _) => false,
+        // In a later turn, its cause is a timeout.
+        (What::Received(_), What::Became) if point.became(Role::Candidate).is_some() => {
+            before.turn == point.turn
+        }
+        // In a later turn, its cause is a heartbeat that isn't drawn.
+        (What::Received(it), What::Committed { .. }) if it.kind != MessageKind::Append => {
+            before.turn == point.turn
+        }
         (What::Lost(lost), _) if lost.to == before.node => false,
         // One label must not stand for a yes and a no.
         (What::Sent(one) | What::Lost(one), What::Sent(other) | What::Lost(other)) => {

@@ -3,6 +3,7 @@
 //! The page's stylesheet gives the classes their look.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 
 use super::arrows::{Arrow, Fate, arrows};
 use super::columns::{Columns, FOLD, Placed};
@@ -24,6 +25,8 @@ const OPEN_END: f64 = 0.45;
 const LOST_BEFORE: f64 = 0.35;
 /// The room above the first lane and below the last, in pixels.
 const MARGIN: f64 = 12.0;
+/// How far before its sender's lane a message begins that left before the view, in pixels.
+pub const BEFORE_LANE: f64 = 14.0;
 
 type Place = (f64, f64);
 
@@ -183,6 +186,7 @@ impl<'a> Painter<'a> {
             _ => self.x(self.columns.last as f64 + OPEN_END),
         };
         let (mut svg, mut has_gap) = (String::new(), false);
+        let mut bands = Vec::new();
         for &id in &self.lanes {
             let Some(y) = self.y(id) else { continue };
             let name = if id == CLIENT {
@@ -230,6 +234,7 @@ impl<'a> Painter<'a> {
                             y - height / 2.0,
                             (x - since).max(0.0)
                         );
+                        bands.push((term, since..x, y));
                     }
                     if is_gap && x > since {
                         svg += &format!("<path class=\"gap\" d=\"M{since:.1} {y:.0}H{x:.1}\"/>");
@@ -241,7 +246,32 @@ impl<'a> Painter<'a> {
             }
         }
         self.svg += &svg;
+        self.label_terms(&bands);
         has_gap
+    }
+
+    /// The colours repeat. Where two terms in view have the same one, their bands say which is which.
+    fn label_terms(&mut self, bands: &[(u64, Range<f64>, f64)]) {
+        let terms = BTreeSet::from_iter(bands.iter().map(|(term, ..)| *term));
+        for (term, Range { start, end }, y) in bands {
+            let is_alike = |other: &u64| other != term && other % LOOKS == term % LOOKS;
+            let text = format!("t{term}");
+            // If the text covered an end of its band, it would seem to be about the next one.
+            let margin = Labels::half_width(&text) + 4.0;
+            let (start, end) = (start + margin, end - margin);
+            if terms.iter().any(is_alike) && start <= end {
+                let parts = [0.5, 0.25, 0.75, 0.0, 1.0].iter();
+                self.labels.push(Label {
+                    rank: 2,
+                    text,
+                    class: "strong".to_owned(),
+                    is_of_arrow: false,
+                    places: parts
+                        .map(|part| (start + (end - start) * part, *y))
+                        .collect(),
+                });
+            }
+        }
     }
 
     /// Draws a double line where elections are folded. Returns whether there is one.
@@ -341,6 +371,9 @@ impl<'a> Painter<'a> {
             message.label.insert_str(0, "again: ");
         } else if self.is_stale_vote(&arrow) {
             message.label = format!("term {}: {}", message.term, message.label);
+        } else if self.x(from) < NAMES && message.is_about_votes() && message.agrees.is_none() {
+            // Its sender may have another role by now.
+            message.label.insert_str(0, "earlier: ");
         }
         self.line(
             &message,
@@ -355,14 +388,20 @@ impl<'a> Painter<'a> {
         );
     }
 
-    /// Whether a vote arrives in a later term than its own. It would seem to count there.
+    /// Whether a vote leaves or arrives in a later term than its own. It would seem to count there.
     fn is_stale_vote(&self, arrow: &Arrow<'_>) -> bool {
         let (message, lanes) = (arrow.message, &self.view.history.points.lanes);
         let receiver = arrow
             .end_ms
             .and_then(|at_ms| lanes.at(message.to, at_ms)?.state);
+        let sender = arrow
+            .from
+            .and_then(|_| lanes.at(message.from, arrow.first.point.at_ms)?.state);
         (message.kind, message.agrees) == (MessageKind::Vote, Some(true))
-            && receiver.is_some_and(|(_, state)| (1..state.term).contains(&message.term))
+            && sender
+                .into_iter()
+                .chain(receiver)
+                .any(|(_, state)| (1..state.term).contains(&message.term))
     }
 
     /// Returns the middle of the line.
@@ -375,7 +414,13 @@ impl<'a> Painter<'a> {
     ) -> Option<Place> {
         let (y0, y1) = (self.y(message.from)?, self.y(message.to)?);
         // It may have begun before the view. If it were cut at the edge, it would seem to come from another lane.
-        let x0 = x0.max(NAMES);
+        // Only a name of one or two digits leaves room before its lane.
+        let has_room = (1..100).contains(&message.from);
+        let x0 = if x0 < NAMES && has_room {
+            NAMES - BEFORE_LANE
+        } else {
+            x0.max(NAMES)
+        };
         let at = |part: f64| (x0 + (x1 - x0) * part, y0 + (y1 - y0) * part);
         let length = (x1 - x0).hypot(y1 - y0).max(1.0);
         let lane = |id| self.lanes.iter().position(|other| *other == id);
@@ -388,6 +433,7 @@ impl<'a> Painter<'a> {
         );
         let (dx, dy) = ((x1 - x0) / length, (y1 - y0) / length);
         let end = if is_lost {
+            self.room.reserve((x, y), 1.0);
             cross((x, y), "lost", 3.0)
         } else {
             let (back_x, back_y, aside_x, aside_y) =

@@ -414,14 +414,14 @@ fn a_message_that_left_long_ago_comes_from_the_edge() {
     (5..60).for_each(|index| script.write(index));
     script.receive(&late);
     let ([(start, _), _], _) = *view(&script).draw().arrows.last().unwrap();
-    assert_eq!(start, NAMES);
+    assert_eq!(start, NAMES - svg::BEFORE_LANE);
 }
 
 #[test]
-fn a_vote_that_arrives_in_a_later_term_names_its_own() {
-    for (term, label) in [(3, "term 3: yes"), (4, "yes")] {
+fn a_vote_that_leaves_or_arrives_in_a_later_term_names_its_own() {
+    for (node, term, label) in [(1, 3, "term 3: yes"), (2, 3, "term 3: yes"), (2, 4, "yes")] {
         let mut script = Script::new();
-        script.add(2, What::Became, |it| it.term = 4);
+        script.add(node, What::Became, |it| it.term = 4);
         let vote = Message {
             term,
             ..message(1, 2, MessageKind::Vote, Some(true), "yes")
@@ -596,4 +596,34 @@ fn a_new_term_with_the_colour_of_the_last_one_has_a_label() {
         ["term 4", "term 10"].map(|text| count(&texts, text)),
         [0, 1]
     );
+}
+
+#[test]
+fn bands_of_two_terms_with_one_colour_name_their_terms() {
+    for (term, labels) in [(7, [0, 0]), (8, [2, 1])] {
+        let mut script = Script::new();
+        script.add(3, What::Became, |state| state.term = term);
+        (5..15).for_each(|index| script.write(index));
+        let (_, texts) = read(&view(&script));
+        assert_eq!(
+            [2, term].map(|term| count(&texts, &format!("t{term}"))),
+            labels
+        );
+    }
+}
+
+#[test]
+fn a_record_that_begins_after_an_election_shows_no_earlier_term() {
+    let mut script = Script::new();
+    script.add(1, What::Ended(Ending::Crashed), |_| {});
+    script.elect(3);
+    let status = script.history.status_at(script.now_ms, "").unwrap();
+    let restated = script.history.points.lanes.restate(script.now_ms);
+    script.history = History::default();
+    script.history.points.add(restated);
+    script.history.record(script.now_ms, &status, &[]);
+    script.append(2, 5, 3);
+    let svg = view(&script).draw().svg;
+    assert!(svg.contains("data-term=\"3\"") && !svg.contains("data-term=\"2\""));
+    assert!(svg.contains(">crashed<") && !svg.contains("class=\"end\""));
 }

@@ -9,7 +9,7 @@ use super::History;
 use super::lanes::Known;
 use super::readings::Then;
 use crate::nodes::log_range::is_log_unknown;
-use model::point::{Ending, NodeState};
+use model::point::{Ending, NodeState, Point, What};
 use model::{FaultyLink, NodeStatus, Progress, Role, State, Status};
 
 /// The moment after all points.
@@ -18,7 +18,17 @@ pub const PRESENT: f64 = f64::INFINITY;
 impl History {
     /// `cluster` is the cluster's name. `None` if nothing was recorded.
     pub fn status_at(&self, at_ms: f64, cluster: &str) -> Option<Status> {
-        Some(self.fold(self.at(at_ms)?.status(cluster), at_ms))
+        let sample = self.at(at_ms)?;
+        let mut status = sample.status(cluster);
+        for node in &mut status.nodes {
+            // A node that has had a turn since the sample is awake.
+            let state = self.points.lanes.at(node.id, at_ms).and_then(|it| it.state);
+            if state.is_some_and(|(turn, _)| turn.stamp.ms() > sample.at_ms) {
+                node.problem_code
+                    .take_if(|code| *code == model::Code::TabAsleep);
+            }
+        }
+        Some(self.fold(status, at_ms))
     }
 
     /// Brings a sampled status to a moment.
@@ -173,6 +183,20 @@ impl History {
         }
     }
 
+    /// How many points only [restate](super::lanes::Lanes::restate) what was known when the record begins. What happened
+    /// between them is missing.
+    pub fn restated_count(&self) -> usize {
+        let is_restated = |point: &&Point| {
+            Some(point.at_ms) <= self.first_ms()
+                && (point.is_end()
+                    || matches!(
+                        point.what,
+                        What::Changed | What::Gap | What::Wiped | What::Links(_)
+                    ))
+        };
+        self.points.iter().take_while(is_restated).count()
+    }
+
     /// The faulty links at a moment.
     pub fn faults_at(&self, at_ms: f64) -> Arc<[FaultyLink]> {
         let sampled = || Some(&self.at(at_ms)?.faults);
@@ -186,6 +210,14 @@ impl History {
         known
             .and_then(|known| known.ending)
             .unwrap_or(Ending::Unknown)
+    }
+
+    /// Whether only samples say what some node is at a moment. Nodes take them at different times, so a
+    /// follower may seem to be ahead of its leader.
+    pub fn is_sampled(&self, at_ms: f64) -> bool {
+        let lanes = &self.points.lanes;
+        let mut known = lanes.ids().filter_map(|id| lanes.at(id, at_ms));
+        !self.is_fine && known.any(|known| known.is_gap && known.ending.is_none())
     }
 
     pub fn is_wiped(&self, id: u64, at_ms: f64) -> bool {

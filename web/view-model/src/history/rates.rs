@@ -111,22 +111,21 @@ impl Rates {
         }
     }
 
-    /// The entry that includes a moment.
-    pub fn at(&self, at_ms: f64) -> Option<&Rate> {
-        let after = self.0.partition_point(|r| r.from_ms <= at_ms);
-        let rate = self.0.get(after.checked_sub(1)?)?;
-        (at_ms <= rate.to_ms).then_some(rate)
+    /// The writes that were counted in the last seconds before a moment, if any. The entry that includes the moment is
+    /// left out, because all of its writes may have come later.
+    pub fn before(&self, at_ms: f64) -> Option<Rate> {
+        let recent = self.between(at_ms - WINDOW_MS, at_ms).copied();
+        let counted = recent.filter(|rate| rate.writes > 0 && rate.to_ms <= at_ms);
+        let mut all = counted.reduce(Rate::join)?;
+        all.from_ms = all.from_ms.min(all.to_ms - WINDOW_MS);
+        Some(all)
     }
 
     /// How fast writes were at a moment. Like the present pace, this is a mean over the last seconds.
     pub fn pace_at(&self, at_ms: f64) -> Pace {
-        let from_ms = at_ms - WINDOW_MS;
-        let share = |rate: &Rate| {
-            rate.per_second() * (rate.to_ms.min(at_ms) - rate.from_ms.max(from_ms)) / WINDOW_MS
-        };
-        self.at(at_ms).map_or_else(Pace::default, |rate| Pace {
-            writes_per_s: self.between(from_ms, at_ms).map(share).sum(),
-            median_ms: (rate.writes > 0).then_some(rate.median_ms),
+        self.before(at_ms).map_or_else(Pace::default, |rate| Pace {
+            writes_per_s: rate.per_second(),
+            median_ms: Some(rate.median_ms),
         })
     }
 
@@ -146,6 +145,16 @@ mod tests {
         let mut rates = Rates::default();
         rates.add(5_000.0, 250.0, tally(1, 2.0));
         assert!((rates.pace_at(5_000.0).writes_per_s - 1.0 / 3.0).abs() < 0.01);
+    }
+
+    #[test]
+    fn a_moment_counts_no_later_write() {
+        let mut rates = Rates::default();
+        rates.add(10_000.0, 10_000.0, tally(0, 0.0));
+        (21..40).for_each(|n| rates.add(f64::from(n) * 500.0, 500.0, tally(60, 2.0)));
+        let paces =
+            [10_499.0, 10_500.0, 15_200.0, 22_500.0].map(|at_ms| rates.pace_at(at_ms).writes_per_s);
+        assert_eq!(paces, [0.0, 20.0, 120.0, 0.0]);
     }
 
     fn tally(writes: u64, median_ms: f64) -> Tally {
@@ -178,9 +187,6 @@ mod tests {
                 (499_500.0, 500_000.0, 5)
             ]
         );
-        assert_eq!(rates.at(1_700.0).map(Rate::per_second), Some(20.0));
-        assert_eq!(rates.at(100.0), None);
-        assert_eq!(rates.at(3_000.0), None);
         assert_eq!(rates.between(1_500.0, 2_000.0).count(), 1);
     }
 

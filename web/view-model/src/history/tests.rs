@@ -261,3 +261,28 @@ fn a_reading_ends_with_a_write_that_the_page_has_not_noticed() {
     let holds = times.map(|at_ms| matches!(history.keys_at(at_ms), readings::Then::Was(_)));
     assert_eq!(holds, [true, true, false]);
 }
+
+#[test]
+fn a_frozen_node_runs_from_its_next_point_on() {
+    let mut script = crate::replay::tests::Script::new();
+    let mut status = led(1, 2);
+    status.nodes[0].state = State::Paused;
+    status.nodes[0].problem_code = Some(model::Code::TabAsleep);
+    script.history.record(3_000.0, &status, &[]);
+    script.now_ms = 4_000.0;
+    script.append(1, 5, 2);
+    let state = |at_ms| script.history.status_at(at_ms, "").unwrap().nodes[0].state;
+    assert_eq!(
+        [4_000.0, 4_001.0].map(state),
+        [State::Paused, State::Running]
+    );
+}
+
+#[test]
+fn a_moment_is_sampled_while_a_running_node_has_a_gap() {
+    let mut script = crate::replay::tests::Script::new();
+    script.add(1, What::Gap, |_| {});
+    script.add(1, What::Ended(model::point::Ending::Crashed), |_| {});
+    let is_sampled = |ago_ms| script.history.is_sampled(script.now_ms - ago_ms);
+    assert_eq!([2.0, 1.0, 0.0].map(is_sampled), [false, true, false]);
+}

@@ -4,6 +4,8 @@
 use super::window::Window;
 use crate::nodes::log_range::is_log_unknown;
 use crate::nodes::progress;
+use crate::text::figures::grouped;
+use crate::text::node_names::subject;
 use model::{NodeStatus, Progress};
 
 /// The terms take turns with this many styles.
@@ -136,6 +138,27 @@ pub fn entry_words(node: &NodeStatus, index: u64) -> String {
     }
 }
 
+/// Describes the entries at one index. Nodes that agree share a line.
+pub fn column_words(nodes: &[NodeStatus], index: u64) -> String {
+    let mut groups = Vec::<(String, Vec<u64>)>::new();
+    for node in nodes
+        .iter()
+        .filter(|it| !is_log_unknown(it) && !it.has_lost_its_disk())
+    {
+        let words = entry_words(node, index);
+        match groups.iter_mut().find(|(other, _)| *other == words) {
+            Some((_, ids)) => ids.push(node.id),
+            None => groups.push((words, vec![node.id])),
+        }
+    }
+    let line = |(words, ids): &(String, Vec<u64>)| format!("\n{}: {words}", subject(ids));
+    format!(
+        "Entry {}{}",
+        grouped(index),
+        String::from_iter(groups.iter().map(line))
+    )
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -226,5 +249,21 @@ mod tests {
             };
             assert!(segments(&long, window).len() <= 2 * 32 + 1);
         }
+    }
+
+    #[test]
+    fn a_column_tells_conflicting_entries_apart() {
+        let nodes = [(1, 3, 1), (2, 4, 2), (3, 4, 2)].map(|(id, term, commit)| NodeStatus {
+            epoch: 1,
+            first_index: 2,
+            last_index: 2,
+            commit,
+            terms: vec![(2, term)],
+            ..NodeStatus::unknown(id)
+        });
+        assert_eq!(
+            column_words(&nodes, 2),
+            "Entry 2\nNode 1: term 3, not known to be committed\nNodes 2 and 3: term 4, committed"
+        );
     }
 }

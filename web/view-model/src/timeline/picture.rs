@@ -91,15 +91,18 @@ pub fn words(history: &History, at_ms: f64) -> String {
     } else {
         leaders.join(", ")
     };
-    if let Some(rate) = history.rates.at(at_ms).filter(|r| r.writes > 0) {
+    if let Some(rate) = history.rates.before(at_ms) {
         let per_second = figures::grouped(rate.per_second().round() as u64);
         let (median, slowest) = (
             figures::duration(rate.median_ms),
             figures::duration(rate.slowest_ms),
         );
         words += &match rate.writes {
-            1 => format!("; one write, {median}"),
-            _ => format!("; {per_second} writes/s, median {median}, slowest {slowest}"),
+            1 => format!("; just before: one write, {median}"),
+            few @ ..10 => format!("; just before: {few} writes, slowest {slowest}"),
+            _ => {
+                format!("; just before: {per_second} writes/s, median {median}, slowest {slowest}")
+            }
         };
     }
     words
@@ -126,10 +129,10 @@ mod tests {
         history.rates.add(2_000.0, 1_000.0, tally);
         assert_eq!(words(&history, 5.0), "before this page was opened");
         assert_eq!(
-            words(&history, 1_500.0),
-            "node 2 leads in term 7; 1,000 writes/s, median 2.00 ms, slowest 40.0 ms"
+            words(&history, 2_000.0),
+            "node 2 leads in term 7; just before: 333 writes/s, median 2.00 ms, slowest 40.0 ms"
         );
-        assert_eq!(words(&history, 3_000.0), "no leader");
+        assert_eq!(words(&history, 5_000.0), "no leader");
     }
 
     #[test]
