@@ -85,7 +85,7 @@ impl ApiError {
     pub fn removed(id: u64) -> Self {
         Self::new(
             Code::Removed,
-            format!("Node {id} was removed from the cluster. You can wipe its disk."),
+            format!("Node {id} was removed from the cluster. Its data is no longer needed."),
         )
     }
 

@@ -30,6 +30,9 @@ pub enum Occurrence {
         index: u64,
         voters: Vec<u64>,
         learners: Vec<u64>,
+        /// The old voters of a joint configuration.
+        #[serde(default)]
+        outgoing: Vec<u64>,
     },
     Removed {
         index: u64,
@@ -237,9 +240,15 @@ impl Occurrence {
                 index,
                 voters,
                 learners,
+                outgoing,
             } => format!(
-                "Node {node} applied a membership change at index {index}: {}; {}.",
+                "Node {node} applied a membership change at index {index}: {}{}; {}.",
                 members("voter", voters),
+                if outgoing.is_empty() {
+                    String::new()
+                } else {
+                    format!(", jointly with the old {}", members("voter", outgoing))
+                },
                 members("learner", learners)
             ),
             Self::Removed { index } => {
@@ -261,7 +270,7 @@ impl Occurrence {
             ),
             Self::LeaderEnded { leader, succeeds } => match succeeds {
                 true => format!(
-                    "Node {leader}, the last leader that node {node} knew, stopped running. Node {node} starts an election."
+                    "Node {leader}, the last leader that node {node} knew, stopped running. Node {node} may start an election without waiting."
                 ),
                 false => format!(
                     "Node {leader}, the last leader that node {node} knew, stopped running."

@@ -76,6 +76,7 @@ pub fn occurrence_of(event: &Event) -> (Occurrence, u64) {
                 index,
                 voters: membership.voters.clone(),
                 learners: membership.learners.clone(),
+                outgoing: membership.voters_outgoing.clone(),
             };
             (members, 0)
         }

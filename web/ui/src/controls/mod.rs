@@ -94,7 +94,8 @@ impl Controls {
                         .await
                         .map(|_| format!("Resumed node {id}."));
                 }
-                Help::StartAll => control.nodes.start_all().await.map(|_| "Started."),
+                // A node may turn out to have lost its disk. The status says which ones run.
+                Help::StartAll => control.nodes.start_all().await.map(|_| ""),
                 Help::Heal => control.links.heal().await.map(|_| "All links work."),
                 Help::Continue(_) => control
                     .snapshots

@@ -140,10 +140,10 @@ pub fn RulesForm(controls: Controls) -> impl IntoView {
         format!("≈ {least}–{} ms", 2.0 * least)
     };
     view! {
-        {set(Rules::PAPER, "rules-paper", "The paper.", "Elections begin with a timeout, unless you transfer the lead. Time is slow. A write is sent once, without section 8's retries.".into())}
+        {set(Rules::PAPER, "rules-paper", "The paper.", "Elections begin with a timeout, unless you transfer the lead. Time is slow. A write is sent once, without section 8's retries. Unlike in figure 2, a leader may hold entries back from a follower that doesn't answer.".into())}
         {set(Rules::PRODUCTION, "rules-production", "Production.", Signal::derive(move || production(&controls.settings.read())))}
         {switch(|rules| &mut rules.pre_vote, "pre-vote", "Pre-vote.",
-            "After a timeout, a node first asks whether it could win, so one that was cut off doesn't depose the leader.")}
+            "After a timeout, a node first asks whether it could win, so an isolated one doesn't raise its term again and again.")}
         {switch(|rules| &mut rules.check_quorum, "check-quorum", "Check quorum.",
             "A leader without a majority steps down, so clients look elsewhere. A node that hears its leader ignores candidates.")}
         <NumberChoice name="Election timeout" hook="timeout" values=&[15.0, 50.0, 200.0] label=timeout state=tick />

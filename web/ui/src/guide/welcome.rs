@@ -80,7 +80,7 @@ pub fn Welcome(
                 <h2 class="intro" hidden=has_question>{title}</h2>
                 <p class="intro" class:hint=has_question>{move || (!is_exercise()).then_some(shown.capabilities.words.nodes)}{advice}</p>
                 <p class="hint" data-testid="hint">{hint}</p>
-                <p class="hint intro">{move || is_first_term().then_some("Production rules may skip the first timeout.")}</p>
+                <p class="hint intro">{move || is_first_term().then_some("The first election may skip its timeout.")}</p>
                 <Later><Remarks shown marked /></Later>
                 {copied.map(|name| view! {
                     <p class="hint">

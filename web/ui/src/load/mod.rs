@@ -188,7 +188,7 @@ fn Live(figures: RwSignal<Option<Figures>>) -> impl IntoView {
             {fact("outcome unknown", "load-unknown", of(|it| grouped(it.unknown)).into_any())}
         </dl>
         <p class="hint behind" hidden=move || !behind.get()>
-            "The cluster cannot keep up, so the load waits for it. No backlog builds up."
+            "Too many requests are unanswered, so the load waits. No backlog builds up."
         </p>
     }
 }

@@ -1,7 +1,7 @@
 //! A node's card on the map, with its role and its term. Votes are shown only during an election.
 
 use leptos::prelude::*;
-use tabraft::node::Reason;
+use tabraft::node::{Reason, Refused};
 
 use crate::nodes::role::short_word;
 use crate::parts::size::rem;
@@ -29,6 +29,23 @@ pub fn NodeLabel(
     let is_alone = Memo::new(move |_| frames.read().iter().any(|it| it.nodes == [id]));
     let reason = Memo::new(move |_| marked.of(id).map(|refused| refused.reason));
     let vote_decided = move || matches!(reason.get(), Some(Reason::VotedFor(_)));
+    // Until the sender has caught up, unless its message is still to come.
+    let term_decided = move || match marked.of(id) {
+        Some(Refused {
+            reason: Reason::LaterTerm(term),
+            from,
+            ..
+        }) => {
+            marked.expected.read().is_some()
+                || shown.status(|status| {
+                    status
+                        .nodes
+                        .iter()
+                        .any(|it| it.id == from && it.term < term)
+                })
+        }
+        _ => false,
+    };
     let is_election = Memo::new(move |_| match shown.scene() {
         Some(scene) => !scene.votes.is_empty(),
         None => shown.status(|status| {
@@ -75,7 +92,7 @@ pub fn NodeLabel(
         <div class=move || format!("{}{}", look.get().class(), if is_alone.get() { " alone" } else { "" }) data-node=id data-term=move || node.read().term style:left=rem(body.left) style:top=rem(body.top)
             style:width=rem(body.right - body.left) style:height=rem(body.bottom - body.top) style=("--radius-of-node", rem(radius))>
             <p class="word" data-testid=format!("map-role-{id}")>{move || short_word(shown, id, look.get())}</p>
-            <p class="term" data-testid=format!("map-term-{id}") class:decided=move || matches!(reason.get(), Some(Reason::LaterTerm(_)))>{below}</p>
+            <p class="term" data-testid=format!("map-term-{id}") class:decided=term_decided>{below}</p>
             <p class="voted" class:decided=vote_decided data-testid=format!("map-vote-{id}")>{vote}</p>
         </div>
     }

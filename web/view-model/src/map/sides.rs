@@ -64,7 +64,11 @@ pub fn strength(
             .filter(|other| id == *other || !Ways::new((id, *other), faults).is_cut())
             .count()
     };
-    let unit = if count == side.len() { "" } else { " votes" };
+    let unit = if count == side.len() {
+        ""
+    } else {
+        " voters up"
+    };
     Some((
         format!("{count} of {all}{unit}"),
         if running.clone().any(|id| 2 * reach(id) > all) {
@@ -101,6 +105,6 @@ fn a_node_that_is_down_or_out_of_reach_makes_no_majority() {
     status.nodes[1].state = State::Stopped;
     assert_eq!(
         strength(&[1, 2], &status, &[]),
-        Some(("1 of 3 votes".to_owned(), "no majority"))
+        Some(("1 of 3 voters up".to_owned(), "no majority"))
     );
 }

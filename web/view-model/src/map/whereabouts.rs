@@ -21,14 +21,15 @@ pub fn own_tab(status: &Status, links: &[FaultyLink]) -> Option<String> {
         .map(|it| it.id)
         .collect();
     let is_shared = running().any(|it| !it.here);
-    let left = running()
-        .filter(|it| !it.here && it.role != Role::Learner)
-        .count() as u64;
+    let voters = || running().filter(|it| it.role != Role::Learner);
+    let left = voters().filter(|it| !it.here).count() as u64;
     let then = match (left >= status.quorum, own.contains(&status.leader)) {
+        _ if (voters().count() as u64) < status.quorum => "there is still no majority",
         (false, _) => "no majority is left until nodes restart",
         _ if links.iter().any(|link| link.fault.is_cut()) => {
             "the others go on only if a majority is connected"
         }
+        _ if status.leader == 0 || !links.is_empty() => "the others are still a majority",
         (true, true) => "the others elect a new leader",
         (true, false) => "the others go on",
     };
@@ -92,5 +93,21 @@ mod tests {
         let saved = |tab| words(State::Running, &home(true, tab), true);
         assert_eq!(saved("A"), "tab A");
         assert_eq!(saved(""), "then");
+    }
+
+    #[test]
+    fn closing_a_tab_does_not_end_a_majority_that_is_gone() {
+        let mut status = crate::history::tests::led(1, 2);
+        for node in &mut status.nodes {
+            node.here = node.id == 1;
+        }
+        status.nodes[2].state = State::Stopped;
+        assert!(
+            own_tab(&status, &[])
+                .unwrap()
+                .contains("no majority is left")
+        );
+        status.nodes[0].state = State::Paused;
+        assert!(own_tab(&status, &[]).unwrap().contains("still no majority"));
     }
 }

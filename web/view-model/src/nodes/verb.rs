@@ -145,7 +145,7 @@ impl Verb {
                 "Full disk",
                 "full-disk",
                 "Its next write finds the disk full, so the node fails. A restart gives it room again",
-                "Disk filled, until the node restarts.",
+                "Disk filled. The node fails at its next write.",
             ),
             Self::FailNextWrite => (
                 "Fail next write",

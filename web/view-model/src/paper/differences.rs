@@ -32,7 +32,7 @@ impl Difference {
     pub fn sentence(self, node: u64) -> String {
         match self {
             Self::PreVote => format!(
-                "Node {node} asked whether it could win (pre-vote), which raises no term. In the paper, each \
+                "Node {node} asked whether it could win (pre-vote), which starts no new term. In the paper, each \
                  timeout raises its term, which deposes any leader that hears of it."
             ),
             Self::StepDown => format!(
@@ -52,7 +52,7 @@ impl Difference {
                  (salvage). In the paper, only messages carry entries."
             ),
             Self::Retry => format!(
-                "A client retried a request by itself, at node {node}, as in section 8 of the paper. Under Rules, \
+                "Earlier, a client retried a request by itself, at node {node}, as in section 8 of the paper. Under Rules, \
                  “The paper” sends each put once, so you can see it get lost."
             ),
         }

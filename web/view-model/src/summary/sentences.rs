@@ -140,7 +140,7 @@ impl Facts<'_> {
         // An old leader may still bring a log up to date.
         if deposed.is_none() && self.committer().is_none() && !self.can_elect() {
             let text = format!(
-                "Links are cut, and each node that reaches a majority has too old a log to get its votes.{}",
+                "Links are cut, and each node that is linked both ways with a majority has too old a log to get its votes.{}",
                 self.down_words()
             );
             return Summary::new(Badge::NoQuorum, text).with_help(Some(Help::Heal));
@@ -255,9 +255,14 @@ impl Facts<'_> {
             } else {
                 "have a two-way link to"
             };
+            let mut majority = self.running.iter().filter(|n| !away.contains(&n.id));
+            let who = if majority.any(|n| away.iter().any(|id| self.connected(n.id, *id))) {
+                subject(&away)
+            } else {
+                format!("A minority is cut off: {}", nodes(&away))
+            };
             let mut text = format!(
-                "A minority is cut off: {} {do_not} {reach} the leader. {leads} and has a majority for writes.",
-                nodes(&away)
+                "{who} {do_not} {reach} the leader. {leads} and has a majority for writes."
             );
             if let Some(old) = self.running.iter().find(|node| {
                 node.role == Role::Leader && node.term < leader.term && away.contains(&node.id)

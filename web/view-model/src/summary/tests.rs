@@ -617,3 +617,16 @@ fn a_leader_that_is_cut_off_does_not_decide_who_the_voters_are() {
     let links = crate::map::sides::links_to_join(2, &[4], &[1, 2, 3, 4]);
     assert_eq!(summary(&status, &links).badge, Badge::Electing);
 }
+
+#[test]
+fn a_node_that_reaches_a_follower_is_not_called_cut_off() {
+    let text =
+        "Node 3 does not reach the leader. Node 2 leads in term 5 and has a majority for writes.";
+    check(
+        &cluster(3),
+        &cut(&[(2, 3)]),
+        Badge::Degraded,
+        text,
+        Some(Help::Heal),
+    );
+}

@@ -70,7 +70,7 @@ pub const WORDS: [(&str, &str); 22] = [
     ),
     (
         "Session",
-        "A client's number. With it, the nodes recognize a write that is sent twice, and apply it once.",
+        "A client's number. With it, the nodes recognize the retry of a write, and apply the write once.",
     ),
     (
         "Succession",

@@ -88,6 +88,8 @@ impl Nodes {
         results.into_iter().try_for_each(|result| match result {
             // Another press or another tab has started it in the meantime.
             Err(error) if error.code == Code::AlreadyRunning => Ok(()),
+            // Only a start finds this out. The node's status now says so.
+            Err(error) if error.code.is_lost_disk() => Ok(()),
             result => result,
         })
     }
