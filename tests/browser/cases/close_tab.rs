@@ -28,13 +28,12 @@ const OWN_AND_NEXT: &str = "
     closeTab.steps[1].seen(lab, { ...args, nodes: args.nodes.map((it) => ({ ...it, here: false })) });
     return [Number(new URLSearchParams(location.search).get('host')), lab.moving]";
 
-/// The first screen is quiet. Six presses later, each node has a tab, the leader's is really closed, and the page has shown
-/// who took over and that the write is still there. The experiment goes on in each new tab.
-pub async fn close_the_leaders_tab(case: &Case) -> Result<()> {
-    let first = case.open("main", "").await?;
-    first.shows_badge("healthy").await?;
-    first.says("diagram-list", "are committed").await?;
-    let (controls, words): (Vec<String>, Vec<String>) = first.query(FIRST_SCREEN).await?;
+pub async fn first_screen_is_quiet(case: &Case) -> Result<()> {
+    // On a slow machine, a second node could time out while the others start. The page would then explain that contest.
+    let tab = case.open("main", "&tick_ms=1000").await?;
+    tab.shows_badge("healthy").await?;
+    tab.says("diagram-list", "are committed").await?;
+    let (controls, words): (Vec<String>, Vec<String>) = tab.query(FIRST_SCREEN).await?;
     println!(
         "  {}: {} controls, {} words",
         case.name,
@@ -45,7 +44,15 @@ pub async fn close_the_leaders_tab(case: &Case) -> Result<()> {
         controls.len() <= FIRST_SCREEN_MAX.0 && words.len() <= FIRST_SCREEN_MAX.1,
         "{controls:?} {words:?}"
     );
+    Ok(())
+}
 
+/// After six presses, each node has a tab, the leader's is really closed, and the page has shown who took over and that the
+/// write is still there. The experiment goes on in each new tab.
+pub async fn close_the_leaders_tab(case: &Case) -> Result<()> {
+    let first = case.open("main", "").await?;
+    first.shows_badge("healthy").await?;
+    first.says("diagram-list", "are committed").await?;
     first.press("guide-me").await?;
     first.says("guide-now", "waits for a new write").await?;
     first.press("put").await?;
@@ -134,6 +141,26 @@ pub async fn close_the_tab_of_a_crashed_node(case: &Case) -> Result<()> {
     tab.press("close-tab-1").await?;
     tab.says("frame-1", "Page ended").await?;
     Ok(())
+}
+
+/// Otherwise, the past would have a moment at which that tab is both open and closed.
+pub async fn nodes_end_together_with_their_tab(case: &Case) -> Result<()> {
+    const ENDS: &str = "[...the('diagram').querySelectorAll('path.end')]";
+    let tab = case.open("main", "&host=none&revive=manual").await?;
+    // The browser lets a page close only a tab that has shown no other page.
+    let url = case.url("main", "&host=1,2,3&revive=manual");
+    tab.run("open(args, '_blank', 'noopener')", json!(url))
+        .await?;
+    tab.healthy(3).await?;
+    // Nothing else may happen while the tab ends.
+    for id in 1..=3 {
+        tab.call("pause", json!([id])).await?;
+    }
+    tab.press("close-tab-1").await?;
+    tab.until(&format!(
+        "{ENDS}.length === 3 && new Set({ENDS}.map((it) => it.getBBox().x)).size === 1"
+    ))
+    .await
 }
 
 pub async fn open_tab(case: &Case, tab: &Tab) -> Result<Tab> {

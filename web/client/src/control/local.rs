@@ -6,7 +6,7 @@ use wasm_bindgen_futures::spawn_local;
 
 use super::deaths::{Death, Deaths};
 use super::peers::Peers;
-use crate::page::reload;
+use crate::page::{reload, window};
 use crate::state::notices::Cause;
 use crate::workers::{Phase, Workers};
 use browser::clock::{wall_ms, within};
@@ -108,6 +108,15 @@ impl LocalNodes {
         if let Some(id) = self.workers.running().into_iter().max_by_key(last_index) {
             // The call is sent at once. If it fails, the timeout remains.
             drop(self.workers.call(id, WorkerCall::Campaign));
+        }
+    }
+
+    /// Ends this tab with all its nodes.
+    pub(super) fn close_tab(&self) {
+        window::close();
+        // In Chromium, no message from `pagehide` arrives if the page has closed itself.
+        if window::is_closed() {
+            self.peers.announce_tab_end(&self.workers.running());
         }
     }
 

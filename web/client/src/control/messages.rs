@@ -86,7 +86,7 @@ impl Control {
             }
             TabMessage::Close { tab } => {
                 if peers.connection().is_some_and(|it| it.tabs.tab == tab) {
-                    crate::page::window::close();
+                    self.local.close_tab();
                 }
             }
             TabMessage::Links(links) => self.links.merge(links),

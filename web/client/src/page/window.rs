@@ -19,6 +19,11 @@ pub fn reload() {
     }
 }
 
+/// Whether the browser has begun to close this tab.
+pub fn is_closed() -> bool {
+    web_sys::window().is_some_and(|window| window.closed().unwrap_or(false))
+}
+
 /// Closes this tab. Browsers allow that only if it has shown no other page. Otherwise, this leaves the page, which ends
 /// its workers just the same.
 pub fn close() {
@@ -28,7 +33,7 @@ pub fn close() {
         return;
     };
     let leave = || {
-        if window.close().is_ok() && window.closed()? {
+        if window.close().is_ok() && is_closed() {
             return Ok(());
         }
         let text = web_sys::Blob::new_with_str_sequence(&js_sys::Array::of1(&LEFT.into()))?;

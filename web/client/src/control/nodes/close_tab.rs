@@ -26,7 +26,7 @@ impl Nodes {
         let tab = peers.state().tab_of(id).cloned();
         let tab = tab.ok_or_else(|| ApiError::not_running(id))?;
         if tab == *own {
-            crate::page::window::close();
+            self.local.close_tab();
         }
         peers.send(TabMessage::Close { tab: tab.clone() });
         let deadline = wall_ms() + CLOSE_TIMEOUT_MS;
