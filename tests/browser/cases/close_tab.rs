@@ -7,9 +7,10 @@ use tabraft_browser_tests::prelude::*;
 use crate::experiments::outcome;
 
 /// The most controls and words on the first screen.
-const FIRST_SCREEN_MAX: (usize, usize) = (20, 100);
+const FIRST_SCREEN_MAX: (usize, usize) = (20, 80);
 
-/// Lists what people can press and read. Numbers and signs aren't words.
+/// Lists what people can press and read. Numbers and signs aren't words. The diagram's labels, about 20 words, are left
+/// out, because they depend on the order of the messages.
 const FIRST_SCREEN: &str = "
     const isSeen = (it) => it.checkVisibility({ visibilityProperty: true }) && !it.closest('.unseen, .sampled, title');
     const controls = [...document.querySelectorAll('a, button, input, select, textarea, [role=slider]')].filter(isSeen);
@@ -17,7 +18,7 @@ const FIRST_SCREEN: &str = "
     const words = [];
     while (texts.nextNode()) {
         const { data, parentElement } = texts.currentNode;
-        if (isSeen(parentElement)) words.push(...data.split(/\\s+/).filter((it) => /\\p{L}/u.test(it)));
+        if (isSeen(parentElement) && !parentElement.closest('[data-testid=diagram] svg')) words.push(...data.split(/\\s+/).filter((it) => /\\p{L}/u.test(it)));
     }
     return [controls.map((it) => it.dataset.testid), words]";
 
@@ -156,7 +157,7 @@ pub async fn nodes_end_together_with_their_tab(case: &Case) -> Result<()> {
     for id in 1..=3 {
         tab.call("pause", json!([id])).await?;
     }
-    tab.press("close-tab-1").await?;
+    tab.call("closeTab", json!([1])).await?;
     tab.until(&format!(
         "{ENDS}.length === 3 && new Set({ENDS}.map((it) => it.getBBox().x)).size === 1"
     ))
