@@ -625,8 +625,14 @@ impl<'a> Painter<'a> {
             let places = [0.0, half - 6.0, 6.0 - half]
                 .into_iter()
                 .flat_map(|aside| [(x + aside, y - 12.0), (x + aside, y + 12.0)]);
+            // Further away, the label of a new term would seem to name another band.
+            let begins_term = point.became(Role::Candidate).is_some()
+                || before
+                    .zip(point.state)
+                    .is_some_and(|(before, now)| before.term != now.term);
             let places = places
                 .chain([(x + half + 8.0, y), (x - half - 8.0, y)])
+                .filter(|(middle, _)| !begins_term || (x..x + half).contains(middle))
                 .collect();
             // Of two changes of the links, the later one still holds. So it chooses first.
             let place = if point.node == CLIENT {

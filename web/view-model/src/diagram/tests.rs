@@ -627,3 +627,24 @@ fn a_record_that_begins_after_an_election_shows_no_earlier_term() {
     assert!(svg.contains("data-term=\"3\"") && !svg.contains("data-term=\"2\""));
     assert!(svg.contains(">crashed<") && !svg.contains("class=\"end\""));
 }
+
+#[test]
+fn the_label_of_a_term_is_not_on_the_band_before_it() {
+    let mut script = Script::new();
+    for term in 3..9 {
+        script.campaign(2, term);
+    }
+    let file = format!("<svg>{}</svg>", view(&script).draw().svg);
+    let parsed = roxmltree::Document::parse(&file).unwrap();
+    let x = |it: roxmltree::Node| it.attribute("x").unwrap().parse::<f64>().unwrap();
+    let texts = parsed.descendants().filter(|it| it.has_tag_name("text"));
+    let labels =
+        Vec::from_iter(texts.filter_map(|it| Some((it.text()?.strip_prefix("term ")?, x(it)))));
+    assert!(labels.len() > 1);
+    for (term, middle) in labels {
+        let band = parsed
+            .descendants()
+            .find(|it| it.attribute("data-term") == Some(term));
+        assert!(middle >= x(band.unwrap()).floor(), "term {term}");
+    }
+}

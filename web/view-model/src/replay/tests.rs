@@ -103,7 +103,7 @@ impl Script {
         self.add(1, What::Committed { first: index }, |it| it.commit = index);
     }
 
-    fn campaign(&mut self, node: u64, term: u64) {
+    pub fn campaign(&mut self, node: u64, term: u64) {
         self.add(node, What::Became, |it| {
             (it.role, it.term, it.vote) = (Role::Candidate, term, node)
         });
