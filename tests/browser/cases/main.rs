@@ -160,6 +160,7 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, astray::wrong_tab_closed),
     entry!(CHROMIUM, close_tab::close_the_tab_of_a_crashed_node),
     entry!(CHROMIUM, close_tab::nodes_end_together_with_their_tab),
+    entry!(CHROMIUM, members::link_to_another_size),
     entry!(CHROMIUM, astray::first_button_on_a_phone),
     entry!(CHROMIUM, astray::another_experiment),
     entry!(CHROMIUM, astray::step_is_not_offered_early),

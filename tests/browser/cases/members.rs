@@ -288,3 +288,18 @@ pub async fn damaged_replaced(case: &Case) -> Result<()> {
     load::verify(&case.server, &tab, "load").await?;
     Ok(())
 }
+
+/// The link to a cluster of another size names no size that this cluster doesn't have.
+pub async fn link_to_another_size(case: &Case) -> Result<()> {
+    for (name, nodes, label) in [("same", 3, "Three nodes"), ("grown", 4, "Other cluster")] {
+        let tab = case
+            .open(name, &format!("&nodes={nodes}&host=none"))
+            .await?;
+        tab.says("other-size", "Five nodes").await?;
+        let link: String = tab.property("other-size", "href").await?;
+        tab.go_to(&link).await?;
+        tab.healthy(5).await?;
+        tab.says("other-size", label).await?;
+    }
+    Ok(())
+}

@@ -176,6 +176,12 @@ pub fn forget_session() {
     }
 }
 
+/// How many members a cluster has, if this browser stores it and can read its record.
+pub async fn member_count(cluster: &str) -> Option<u64> {
+    let record = storage::registry::find(cluster).await.ok()??;
+    Some(record.members.len() as u64)
+}
+
 #[cfg(test)]
 mod tests {
     use wasm_bindgen_test::wasm_bindgen_test as test;

@@ -2,10 +2,12 @@
 //! They usually open in this tab. A real cluster keeps its data, and *Back* starts its nodes again.
 
 use leptos::prelude::*;
+use leptos::task::spawn_local;
 
 use super::Controls;
+use crate::parts::program;
 use client::kinds::simulated::stopped_copy_link;
-use client::page::address;
+use client::page::{address, stored_data};
 use model::point::Ending;
 use view_model::history::moment::PRESENT;
 
@@ -55,14 +57,39 @@ pub fn StopTime(controls: Controls) -> impl IntoView {
 #[component]
 pub fn OtherSize(controls: Controls) -> impl IntoView {
     let is_large = Memo::new(move |_| controls.live.members.read().len() >= 5);
-    let link = move || {
-        let mut settings = controls.settings.get();
+    let target = Memo::new(move |_| {
+        let settings = controls.settings.read();
         let name = settings.cluster.trim_end_matches(FIVE);
-        (settings.nodes, settings.cluster) = match is_large.get() {
+        match is_large.get() {
             false => (5, format!("{:.58}{FIVE}", settings.cluster)),
             true if name == settings.cluster => (3, format!("{name:.58}-three")),
             true => (3, name.to_owned()),
-        };
+        }
+    });
+    // That cluster may exist already, and its members may have changed.
+    let resized = RwSignal::new(None);
+    let is_whole = program::whole();
+    Effect::new(move |_| {
+        if is_whole.get() && controls.client.capabilities().disks {
+            let (nodes, name) = target.get();
+            spawn_local(async move {
+                if stored_data::member_count(&name)
+                    .await
+                    .is_some_and(|count| count != nodes)
+                {
+                    resized.try_set(Some(name));
+                }
+            });
+        }
+    });
+    let label = move || match target.get() {
+        (_, name) if resized.read().as_ref() == Some(&name) => "Other cluster",
+        (3, _) => "Three nodes",
+        _ => "Five nodes",
+    };
+    let link = move || {
+        let mut settings = controls.settings.get();
+        (settings.nodes, settings.cluster) = target.get();
         let mut parameters = settings.unusual();
         parameters.extend((!settings.is_paper).then(|| ("rules", "production".to_owned())));
         parameters.extend(
@@ -76,7 +103,7 @@ pub fn OtherSize(controls: Controls) -> impl IntoView {
     };
     view! {
         <a class="leaves" data-testid="other-size" href=link title="Leaves this cluster, and opens another one with these rules">
-            {move || if is_large.get() { "Three nodes" } else { "Five nodes" }}
+            {label}
         </a>
     }
 }
