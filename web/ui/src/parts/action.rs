@@ -229,6 +229,14 @@ impl ActionStatus {
         }
     }
 
+    /// Clears an error about the input, because that has changed.
+    pub fn forget_bad_argument(self) {
+        if matches!(&*self.outcome.read_untracked(), Outcome::Failed(error) if error.code == Code::BadArgument)
+        {
+            self.clear();
+        }
+    }
+
     pub fn forget_failure(self) {
         if matches!(*self.outcome.read_untracked(), Outcome::Failed(_)) {
             self.clear();

@@ -233,7 +233,7 @@ pub fn Write(
                 <Routed choice />
                 <Pace shown />
             </div>
-            <form on:submit=put autocomplete="off">
+            <form on:submit=put on:input=move |_| action.forget_bad_argument() autocomplete="off">
                 <div class="fields">
                     <input class="data" data-testid="key" aria-label="Key" placeholder="key" bind:value=key
                         data-unchosen=is_unchosen on:beforeinput=move |_| is_unchosen.set(false)
