@@ -9,12 +9,12 @@ pub fn have_crashed(ids: &[u64]) -> String {
     format!("{} {has} crashed", subject(ids))
 }
 
-/// "Node 1's tab was closed or left the page". A new tab may have its name by now.
+/// "Node 1's tab was closed, reloaded or left". A new tab may have its name by now.
 pub fn were_closed(ids: &[u64]) -> String {
     match ids {
-        [id] => format!("Node {id}'s tab was closed or left the page"),
+        [id] => format!("Node {id}'s tab was closed, reloaded or left"),
         _ => format!(
-            "{} ended when a tab was closed or left the page",
+            "{} ended when a tab was closed, reloaded or left",
             subject(ids)
         ),
     }
