@@ -1,6 +1,8 @@
 //! Puts the points in view into columns. Time never goes to the left, and what happens on different
 //! lanes at about the same time shares a column.
 
+use std::collections::BTreeMap;
+
 use super::View;
 use crate::history::folding::is_folded;
 use model::Role;
@@ -64,6 +66,8 @@ impl<'a> Columns<'a> {
         let mut used = Vec::<&Point>::new();
         // A fold is drawn after its column, so no later point may join that.
         let mut follows_fold = false;
+        // The column in which each node last won, ended or paused without a mark.
+        let mut changed_in = BTreeMap::new();
         for (place, point) in all.iter().enumerate().take(end + AFTER).skip(start) {
             let is_drawn = filter.shows(point);
             // What comes after the moment that is shown must be to the right of it, even if it isn't drawn.
@@ -74,12 +78,19 @@ impl<'a> Columns<'a> {
             // The lane shows a start, an end or a new role, even if its mark is left out.
             let changes_lane = point.is_end()
                 || point.what == What::Started
-                || point.what == What::Became && filter.has_only_focus();
+                || matches!(point.what, What::Became | What::Paused) && filter.has_only_focus();
             // Without a column for its election, a leader would seem to go from one term to the next.
             let has_won = filter.has_only_focus() && point.became(Role::Leader).is_some();
-            if !is_drawn && (!used.is_empty() && changes_lane || has_won && column > 0) {
+            // Without a column, the time in which a node led or was down would be missing from its lane.
+            let changes_again = changes_lane && changed_in.get(&point.node) == Some(&column);
+            if !is_drawn
+                && (!used.is_empty() && changes_lane || (has_won || changes_again) && column > 0)
+            {
                 column += 1;
                 used.clear();
+            }
+            if !is_drawn && (has_won || point.is_end() || point.what == What::Paused) {
+                changed_in.insert(point.node, column);
             }
             let is_in_fold = !is_drawn && !filter.has_only_focus() && is_folded(point);
             follows_fold |= is_in_fold;

@@ -4,13 +4,15 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::history::History;
 use model::Role;
-use model::message::{CLIENT, MessageKind};
+use model::message::{CLIENT, Message, MessageKind};
 use model::point::{Point, What};
 
 /// How many points after a finding still belong to it, because they show the damage.
 const AFTER: usize = 24;
 /// How many points before it are shown if nothing more is known.
 const BEFORE: usize = 16;
+/// How many appends of one entry are remembered until their replies leave.
+const UNANSWERED_MAX: usize = 64;
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Focus {
@@ -68,9 +70,9 @@ impl Focus {
             index: Some(index),
             times: BTreeSet::new(),
         };
-        // Who has yet to store it, who owes whom an answer, and whose answer is on its way.
-        let (mut unstored, mut asked, mut answered) =
-            (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
+        // Who has yet to store it, and whose answer is on its way.
+        let (mut unstored, mut answered) = (BTreeSet::new(), BTreeSet::new());
+        let mut unanswered = Unanswered::default();
         let mut request = [None::<&Point>; 2];
         let mut last_indices = BTreeMap::new();
         // The client's request, and the nodes that have got it.
@@ -130,7 +132,9 @@ impl Focus {
                                 && attempts.insert((node, it.to))
                         }
                         (MessageKind::Append, None) if carries => {
-                            asked.extend((it.to == node).then_some((it.to, it.from)));
+                            if matches!(point.what, What::Received(_)) {
+                                unanswered.add(it);
+                            }
                             true
                         }
                         // It answers an earlier append.
@@ -138,7 +142,7 @@ impl Focus {
                             false
                         }
                         (MessageKind::Append, Some(_))
-                            if it.from == node && asked.remove(&(it.from, it.to)) =>
+                            if it.from == node && unanswered.take(it) =>
                         {
                             answered.insert(it.id());
                             true
@@ -177,5 +181,30 @@ impl Focus {
             f64::from_bits(*self.times.first()?),
             f64::from_bits(*self.times.last()?),
         ))
+    }
+}
+
+/// The appends with an entry that have arrived and have no reply yet, oldest first.
+#[derive(Default)]
+struct Unanswered<'a>(Vec<&'a Message>);
+
+impl<'a> Unanswered<'a> {
+    fn add(&mut self, append: &'a Message) {
+        if self.0.len() == UNANSWERED_MAX {
+            self.0.remove(0);
+        }
+        self.0.push(append);
+    }
+
+    /// Removes the append that this reply answers. Returns whether there was one.
+    fn take(&mut self, reply: &Message) -> bool {
+        let index = |message: &Message| message.fields.map(|fields| fields.index);
+        // A refusal names the index before its append, unless it is about the term.
+        let refused = index(reply).filter(|index| reply.agrees == Some(false) && *index > 0);
+        let position = self.0.iter().position(|append| {
+            (append.from, append.to) == (reply.to, reply.from)
+                && (refused.is_none() || refused == index(append))
+        });
+        position.map(|position| self.0.remove(position)).is_some()
     }
 }

@@ -648,3 +648,41 @@ fn the_label_of_a_term_is_not_on_the_band_before_it() {
         assert!(middle >= x(band.unwrap()).floor(), "term {term}");
     }
 }
+
+#[test]
+fn a_focus_has_no_refusal_of_another_append() {
+    let mut script = Script::new();
+    let append = |agrees: Option<bool>, index, entries, label| {
+        let (from, to) = if agrees.is_some() { (3, 1) } else { (1, 3) };
+        let mut it = raft_message(from, to, MessageKind::Append, label);
+        it.fields.as_mut().unwrap().index = index;
+        Message {
+            agrees,
+            entries,
+            ..it
+        }
+    };
+    script.receive(&append(None, 6, (7, 7), "entry 7"));
+    script.receive(&append(None, 4, (5, 7), "entries 5–7"));
+    script.send(&append(Some(false), 6, (0, 0), "lack 6"));
+    script.send(&append(Some(true), 7, (7, 7), "have 7"));
+    let labels = |index| {
+        let focus = Focus::on_entry(&script.history, index);
+        let points = script.history.points.iter().filter(|it| focus.has(it));
+        Vec::from_iter(points.filter_map(|it| Some(it.message()?.label.as_str())))
+    };
+    assert_eq!(labels(5), ["entries 5–7", "have 7"]);
+    assert_eq!(labels(7), ["entry 7", "entries 5–7", "lack 6", "have 7"]);
+}
+
+#[test]
+fn a_focus_shows_the_leader_of_each_term_between_its_steps() {
+    let mut script = Script::new();
+    script.write(5);
+    (3..=4).for_each(|term| script.elect(term));
+    script.append(3, 5, 2);
+    let focus = Focus::on_entry(&script.history, 5);
+    let mut view = view(&script);
+    (view.filter.focus, view.filter.only_focus) = (Some(&focus), true);
+    assert_eq!(count(&read(&view).0, "band leads term-3"), 1);
+}
