@@ -88,8 +88,9 @@
   const hiddenButtons = () => {
     const modal = all("dialog:modal");
     const buttons = (modal.length ? modal : all(DIALOGS)).flatMap((dialog) => all("button", dialog)).filter(isShown);
-    // The tools scroll, and so do the questions in them.
-    return buttons.filter((button) => !(button.closest(".tools") ? reach(button) : hit(button))).map(nameOf);
+    // The tools scroll, and so do the questions in them. A menu may cover them until it is closed.
+    const hasMenu = all(byIds("map-menu-close")).some(isShown);
+    return buttons.filter((button) => !(button.closest(".tools") ? hasMenu || reach(button) : hit(button))).map(nameOf);
   };
 
   /** Closes what covers the views, and makes them show the present. */
