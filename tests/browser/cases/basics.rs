@@ -254,7 +254,7 @@ pub async fn enter_keeps_the_condition(case: &Case) -> Result<()> {
     tab.put("greeting", "old").await?;
     tab.press("write-more").await?;
     for (field, reason) in [
-        ("expected", "did not have that value"),
+        ("expected", "did not have the expected value"),
         ("expect-absent", "existed"),
     ] {
         tab.press(field).await?;

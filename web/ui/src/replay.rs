@@ -400,7 +400,8 @@ impl Replay {
             .with(|latest| latest.as_ref().map(|tape| tape.what))
         {
             Some(What::Write) => "Replay the write",
-            _ => "Replay the election",
+            Some(_) => "Replay the election",
+            None => "Nothing to replay",
         }
     }
 

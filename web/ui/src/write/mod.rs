@@ -376,7 +376,9 @@ fn CompareAndSwap(
             let what = match (w.effect, expected) {
                 (true, _) => "Swapped",
                 (false, None) => "Not swapped because the key existed; decided",
-                (false, Some(_)) => "Not swapped because the key did not have that value; decided",
+                (false, Some(_)) => {
+                    "Not swapped because the key did not have the expected value; decided"
+                }
             };
             Ok(written(client, what, w))
         }));
