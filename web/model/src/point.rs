@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 use tabraft::node::Refused;
+use tabraft::wire::RaftKind;
 
 use crate::entry::Command;
 use crate::message::Message;
@@ -179,6 +180,10 @@ impl Point {
 
     pub fn is_heartbeat(&self) -> bool {
         self.is_routine || self.message().is_some_and(Message::is_heartbeat)
+    }
+
+    pub fn refuses_heartbeat(&self) -> bool {
+        matches!(self.what, What::Refused(refused) if refused.kind == RaftKind::Heartbeat)
     }
 
     /// The node's state, if it has just taken this role.

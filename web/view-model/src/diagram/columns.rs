@@ -172,6 +172,10 @@ fn fits(point: &Point, used: &[&Point], has_labels: bool) -> bool {
             | What::Note(_),
         ) => false,
         (What::Gap, _) => false,
+        // If the heartbeat isn't drawn, another request would seem to be refused.
+        _ if point.refuses_heartbeat() => {
+            matches!(&before.what, What::Received(it) if matches!(it.kind, MessageKind::Heartbeat | MessageKind::Read))
+        }
         // In a later turn, its cause is a timeout.
         (What::Received(_), What::Became) if point.became(Role::Candidate).is_some() => {
             before.turn == point.turn

@@ -686,3 +686,26 @@ fn a_focus_shows_the_leader_of_each_term_between_its_steps() {
     (view.filter.focus, view.filter.only_focus) = (Some(&focus), true);
     assert_eq!(count(&read(&view).0, "band leads term-3"), 1);
 }
+
+#[test]
+fn the_refusal_of_a_hidden_heartbeat_is_not_at_another_arrow() {
+    use tabraft::node::{Reason, Refused};
+    let mut script = Script::new();
+    let request = raft_message(2, 3, MessageKind::Vote, "vote for me?");
+    script.send(&request);
+    script.receive(&request);
+    let refused = Refused {
+        kind: tabraft::wire::RaftKind::Heartbeat,
+        from: 1,
+        term: 2,
+        index: 0,
+        log_term: 0,
+        reason: Reason::LaterTerm(3),
+    };
+    script.add(3, What::Refused(refused), |_| {});
+    let [.., arrival, refusal] = Columns::new(&view(&script)).points[..] else {
+        panic!("points are missing");
+    };
+    assert!(arrival.column < refusal.column);
+    assert_eq!(count(&read(&view(&script)).1, "old heartbeat"), 1);
+}

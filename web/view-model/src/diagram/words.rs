@@ -93,6 +93,9 @@ pub fn label(point: &Point, entry: Option<(u64, u64)>, replaces: bool) -> Option
     if point.is_salvage() {
         return Some((0, "from the leader's disk".to_owned()));
     }
+    if point.refuses_heartbeat() {
+        return Some((4, "old heartbeat".to_owned()));
+    }
     let state = point.state?;
     let leads = state.role == Role::Leader;
     let entry = entry.map(|(index, term)| format!("{index} of term {term}"));
