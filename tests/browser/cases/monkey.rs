@@ -232,20 +232,7 @@ impl Monkey<'_> {
         const PRESSES_MAX: usize = 60;
         let mut last = None;
         for pressed in 0..presses {
-            let guide = eventually("the guide to lead on", SOON, async || {
-                let guide: Guide = self.ask("guide", Value::Null).await?;
-                // Like a person, press again if nothing has happened for a while.
-                let is_early = last.as_ref().is_some_and(|(said, at): &(String, Instant)| {
-                    *said == guide.says && at.elapsed().as_secs() < 2
-                });
-                ensure!(
-                    !guide.runs || (guide.button.is_some() && !is_early),
-                    "it says {:?}",
-                    guide.says
-                );
-                Ok(guide)
-            })
-            .await?;
+            let guide = self.wait_for_guide(last.as_ref()).await?;
             let Some(button) = guide.button.filter(|_| guide.runs) else {
                 // If it didn't run before, its message is about an earlier press.
                 ensure!(
@@ -264,6 +251,34 @@ impl Monkey<'_> {
             last = Some((guide.says, Instant::now()));
         }
         Ok(())
+    }
+
+    /// Waits until the guide has ended or offers a button. `last` is what it said at the last press, and when that was.
+    async fn wait_for_guide(&mut self, last: Option<&(String, Instant)>) -> Result<Guide> {
+        let is_ready = |guide: &Guide| {
+            // Like a person, press again if nothing has happened for a while.
+            let is_early =
+                last.is_some_and(|(said, at)| *said == guide.says && at.elapsed().as_secs() < 2);
+            !guide.runs || (guide.button.is_some() && !is_early)
+        };
+        // If the experiment runs by itself, each new step gets its own time.
+        let mut seen = Vec::new();
+        loop {
+            let guide = eventually("the guide to lead on", SOON, async || {
+                let guide: Guide = self.ask("guide", Value::Null).await?;
+                ensure!(
+                    is_ready(&guide) || !seen.contains(&guide.says),
+                    "it says {:?}",
+                    guide.says
+                );
+                Ok(guide)
+            })
+            .await?;
+            if is_ready(&guide) {
+                return Ok(guide);
+            }
+            seen.push(guide.says);
+        }
     }
 
     async fn ensure_promises_kept(&mut self) -> Result<()> {
