@@ -40,12 +40,17 @@ pub fn Keys(shown: Shown, controls: Controls, source: KeySource) -> impl IntoVie
         let node = source.node();
         shown.status(|s| {
             let id = node.unwrap_or(s.leader);
-            s.nodes.iter().find(|n| n.id == id).map(|n| n.keys)
+            s.nodes.iter().find(|n| n.id == id).map(|n| (id, n.keys))
         })
     });
     let count = move || match total.get() {
         _ if !shown.capabilities.details => String::new(),
-        Some(n) => figures::count(n, "key", "keys"),
+        // That node may be an old leader, and the rows may be from another one.
+        Some((id, n)) => format!(
+            "{} on node {}",
+            figures::count(n, "key", "keys"),
+            figures::short_id(id)
+        ),
         None => String::new(),
     };
     let places = move || 0..rows.with(Vec::len);
