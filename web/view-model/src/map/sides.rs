@@ -71,8 +71,11 @@ pub fn strength(
     };
     Some((
         format!("{count} of {all}{unit}"),
-        if running.clone().any(|id| 2 * reach(id) > all) {
+        if 2 * count > all && running.clone().all(|id| 2 * reach(id) > all) {
             "a majority"
+        } else if running.clone().any(|id| 2 * reach(id) > all) {
+            // The logs decide whether such a node can win.
+            "partly linked"
         } else if 2 * count > all {
             "too many cut links"
         } else {
@@ -106,5 +109,19 @@ fn a_node_that_is_down_or_out_of_reach_makes_no_majority() {
     assert_eq!(
         strength(&[1, 2], &status, &[]),
         Some(("1 of 3 voters up".to_owned(), "no majority"))
+    );
+}
+
+#[test]
+fn a_side_in_which_only_some_reach_a_majority_is_partly_linked() {
+    let mut status = crate::history::tests::led(1, 2);
+    for node in &mut status.nodes {
+        node.voters = vec![1, 2, 3, 4, 5];
+    }
+    let verdict = |faults| strength(&[1, 2, 3], &status, faults).unwrap().1;
+    let cut = links_to_join(1, &[], &[1, 2]);
+    assert_eq!(
+        [&[][..], &cut].map(verdict),
+        ["a majority", "partly linked"]
     );
 }
