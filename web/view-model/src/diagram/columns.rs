@@ -66,7 +66,7 @@ impl<'a> Columns<'a> {
         let mut used = Vec::<&Point>::new();
         // A fold is drawn after its column, so no later point may join that.
         let mut follows_fold = false;
-        // The column in which each node last won, ended or paused without a mark.
+        // The column in which each node last won, stepped down, ended or paused without a mark.
         let mut changed_in = BTreeMap::new();
         for (place, point) in all.iter().enumerate().take(end + AFTER).skip(start) {
             let is_drawn = filter.shows(point);
@@ -81,7 +81,7 @@ impl<'a> Columns<'a> {
                 || matches!(point.what, What::Became | What::Paused) && filter.has_only_focus();
             // Without a column for its election, a leader would seem to go from one term to the next.
             let has_won = filter.has_only_focus() && point.became(Role::Leader).is_some();
-            // Without a column, the time in which a node led or was down would be missing from its lane.
+            // Without a column, the time in which a node led, followed or was down would be missing from its lane.
             let changes_again = changes_lane && changed_in.get(&point.node) == Some(&column);
             if !is_drawn
                 && (!used.is_empty() && changes_lane || (has_won || changes_again) && column > 0)
@@ -89,7 +89,16 @@ impl<'a> Columns<'a> {
                 column += 1;
                 used.clear();
             }
-            if !is_drawn && (has_won || point.is_end() || point.what == What::Paused) {
+            let steps_down = || {
+                let before = all.lanes.at(point.node, point.at_ms.next_down());
+                before
+                    .and_then(|known| known.state)
+                    .is_some_and(|(_, state)| state.role == Role::Leader)
+            };
+            if !is_drawn
+                && changes_lane
+                && (has_won || steps_down() || point.is_end() || point.what == What::Paused)
+            {
                 changed_in.insert(point.node, column);
             }
             let is_in_fold = !is_drawn && !filter.has_only_focus() && is_folded(point);

@@ -679,12 +679,19 @@ fn a_focus_has_no_refusal_of_another_append() {
 fn a_focus_shows_the_leader_of_each_term_between_its_steps() {
     let mut script = Script::new();
     script.write(5);
-    (3..=4).for_each(|term| script.elect(term));
+    script.elect(3);
+    script.add(2, What::Became, |it| it.role = model::Role::Follower);
+    script.elect(4);
     script.append(3, 5, 2);
     let focus = Focus::on_entry(&script.history, 5);
     let mut view = view(&script);
     (view.filter.focus, view.filter.only_focus) = (Some(&focus), true);
     assert_eq!(count(&read(&view).0, "band leads term-3"), 1);
+    assert!(
+        view.draw()
+            .svg
+            .contains("band follows term-3\" data-lane=\"2\"")
+    );
 }
 
 #[test]
