@@ -66,8 +66,7 @@ impl<'a> Columns<'a> {
         let mut used = Vec::<&Point>::new();
         // A fold is drawn after its column, so no later point may join that.
         let mut follows_fold = false;
-        // The column in which each node last won, stepped down, ended or paused without a mark.
-        let mut changed_in = BTreeMap::new();
+        let mut hidden = HiddenChanges::default();
         for (place, point) in all.iter().enumerate().take(end + AFTER).skip(start) {
             let is_drawn = filter.shows(point);
             // What comes after the moment that is shown must be to the right of it, even if it isn't drawn.
@@ -75,31 +74,9 @@ impl<'a> Columns<'a> {
                 column += 1;
                 used.clear();
             }
-            // The lane shows a start, an end or a new role, even if its mark is left out.
-            let changes_lane = point.is_end()
-                || point.what == What::Started
-                || matches!(point.what, What::Became | What::Paused) && filter.has_only_focus();
-            // Without a column for its election, a leader would seem to go from one term to the next.
-            let has_won = filter.has_only_focus() && point.became(Role::Leader).is_some();
-            // Without a column, the time in which a node led, followed or was down would be missing from its lane.
-            let changes_again = changes_lane && changed_in.get(&point.node) == Some(&column);
-            if !is_drawn
-                && (!used.is_empty() && changes_lane || (has_won || changes_again) && column > 0)
-            {
+            if !is_drawn && hidden.needs_column(view, point, column, !used.is_empty()) {
                 column += 1;
                 used.clear();
-            }
-            let steps_down = || {
-                let before = all.lanes.at(point.node, point.at_ms.next_down());
-                before
-                    .and_then(|known| known.state)
-                    .is_some_and(|(_, state)| state.role == Role::Leader)
-            };
-            if !is_drawn
-                && changes_lane
-                && (has_won || steps_down() || point.is_end() || point.what == What::Paused)
-            {
-                changed_in.insert(point.node, column);
             }
             let is_in_fold = !is_drawn && !filter.has_only_focus() && is_folded(point);
             follows_fold |= is_in_fold;
@@ -139,6 +116,41 @@ impl<'a> Columns<'a> {
             last,
             count,
         }
+    }
+}
+
+/// The column in which each node last won, stepped down, ended or paused without a mark.
+#[derive(Default)]
+struct HiddenChanges(BTreeMap<u64, usize>);
+
+impl HiddenChanges {
+    /// Whether a point that isn't drawn begins the column after `column`, which may have marks.
+    fn needs_column(&mut self, view: &View, point: &Point, column: usize, has_marks: bool) -> bool {
+        let has_only_focus = view.filter.has_only_focus();
+        // The lane shows a start, an end or a new role, even if its mark is left out.
+        let changes_lane = point.is_end()
+            || point.what == What::Started
+            || matches!(point.what, What::Became | What::Paused) && has_only_focus;
+        if !changes_lane {
+            return false;
+        }
+        // Without a column for its election, a leader would seem to go from one term to the next.
+        let has_won = point.became(Role::Leader).is_some();
+        // Without a column, the time in which a node led, followed or was down would be missing from its lane.
+        let changes_again = self.0.get(&point.node) == Some(&column);
+        let is_needed = has_marks || (has_won || changes_again) && column > 0;
+        let before = view
+            .history
+            .points
+            .lanes
+            .at(point.node, point.at_ms.next_down());
+        let steps_down = before
+            .and_then(|known| known.state)
+            .is_some_and(|(_, state)| state.role == Role::Leader);
+        if has_won || steps_down || point.is_end() || point.what == What::Paused {
+            self.0.insert(point.node, column + usize::from(is_needed));
+        }
+        is_needed
     }
 }
 
