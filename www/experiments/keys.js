@@ -18,6 +18,8 @@ const NEWEST = 8;
 const LATER_MAX = 128;
 /** The text of an entry has this many characters of a key or a value. */
 const CHARACTERS = 120;
+/** How the text of a write ends if it came too late. Neither it nor its retries are applied. */
+const IGNORED = /\. It has no effect: [^”]*$/;
 
 /** A key or a value, as the text of an entry has it. @param {Tabraft.Value} value */
 export const shortened = (value) => {
@@ -83,7 +85,8 @@ export const readKey = async (before, put, back, options = {}) => {
   const entries = await entriesOf(newest.id, from, newest.commit);
   const all = [{ ...put, kind: "put" }, ...entries.filter(({ key }) => key === put.key)];
   // A write that was sent twice is applied once. Its text names its session and number.
-  const writes = all.filter(({ text }, n) => all.findIndex((other) => other.text === text) === n);
+  const attempts = all.map(({ text }) => text.replace(IGNORED, ""));
+  const writes = all.filter(({ text }, n) => attempts.indexOf(text) === n);
   const source = sourceOf(value, writes, Math.max(...asked.map(({ applied }) => applied)));
   const key = quoted(put.key);
   if (!source && (from > put.index || entries.some(({ kind }) => kind === "compacted"))) {

@@ -20,7 +20,7 @@ const COMMANDS_MAX: usize = 32;
 pub fn told(node: &Node, steps: &Steps, index: u64) -> EntryAt {
     let slot = node.slot(index);
     let key = key_of(&slot);
-    // Experiments recognise the attempts of one write by their equal texts.
+    // `www/experiments/keys.js` reads these texts.
     let (kind, term, bytes, mut text) = words(slot);
     if key.is_some() && skipped(node, index) == Some(Skipped::Late) {
         text += ". It has no effect: its client had stopped waiting and sent a later write";
