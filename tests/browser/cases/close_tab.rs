@@ -148,16 +148,20 @@ pub async fn close_the_tab_of_a_crashed_node(case: &Case) -> Result<()> {
 pub async fn nodes_end_together_with_their_tab(case: &Case) -> Result<()> {
     const ENDS: &str = "[...the('diagram').querySelectorAll('path.end')]";
     let tab = case.open("main", "&host=none&revive=manual").await?;
-    // The browser lets a page close only a tab that has shown no other page.
-    let url = case.url("main", "&host=1,2,3&revive=manual");
-    tab.run("open(args, '_blank', 'noopener')", json!(url))
-        .await?;
+    let host = case.open("main", "&host=1,2,3&revive=manual").await?;
     tab.healthy(3).await?;
     // Nothing else may happen while the tab ends.
     for id in 1..=3 {
         tab.call("pause", json!([id])).await?;
     }
-    tab.call("closeTab", json!([1])).await?;
+    // The tab's last message may be lost.
+    host.execute("BroadcastChannel.prototype.postMessage = () => {}")
+        .await?;
+    host.execute(
+        "history.replaceState(null, '', location.href.replace(/host=[^&]*/, 'host=none'))",
+    )
+    .await?;
+    host.reload().await?;
     tab.until(&format!(
         "{ENDS}.length === 3 && new Set({ENDS}.map((it) => it.getBBox().x)).size === 1"
     ))

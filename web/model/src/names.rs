@@ -106,6 +106,11 @@ pub fn tab_lock(cluster: &str, name: &str) -> String {
     format!("tabraft:{cluster}:tab:{name}")
 }
 
+/// Held by the tab with this id until its page ends. A reloaded tab keeps its name, but gets a new id.
+pub fn alive_lock_of_tab(cluster: &str, tab: &str) -> String {
+    format!("tabraft:{cluster}:page:{tab}")
+}
+
 /// Held while a tab decides what to host.
 pub fn opening_lock(cluster: &str) -> String {
     format!("tabraft:{cluster}:opening")

@@ -156,7 +156,7 @@ impl Point {
         self.what == What::Ended(Ending::TabClosed)
     }
 
-    /// Whether both are ends that one tab has announced for its nodes.
+    /// Whether both are ends of nodes that ended together with their tab.
     pub fn ends_with(&self, other: &Self) -> bool {
         self.is_tab_end() && other.is_tab_end() && self.turn.stamp == other.turn.stamp
     }

@@ -76,23 +76,6 @@ impl Peers {
         }
     }
 
-    /// Tells the other tabs that these nodes end with this one. The browser releases their locks one by one, and
-    /// sometimes only after the cluster has reacted to their silence.
-    pub fn announce_tab_end(&self, hosted: &[u64]) {
-        let now_ms = wall_ms();
-        let end = |id: &u64| {
-            Some(Point::new(
-                now_ms,
-                *id,
-                self.running_epoch(*id)?,
-                What::Ended(Ending::TabClosed),
-            ))
-        };
-        if self.page.capabilities.disks && !hosted.is_empty() {
-            self.send(TabMessage::Points(hosted.iter().filter_map(end).collect()));
-        }
-    }
-
     /// Forgets what a node has reported, because its disk was emptied.
     #[inline(never)]
     pub(super) fn forget_node(&self, id: u64) {

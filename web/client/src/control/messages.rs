@@ -38,7 +38,10 @@ impl Control {
                     peers.send(TabMessage::Hosted { node });
                 }
             }
-            TabMessage::Hosted { node } => peers.state.borrow_mut().on_hosted(node, from),
+            TabMessage::Hosted { node } => {
+                peers.watch_tab(&from);
+                peers.state.borrow_mut().on_hosted(node, from);
+            }
             TabMessage::Status(mut status, activity, as_of) => {
                 status.as_of = as_of;
                 let id = status.id;
@@ -47,6 +50,7 @@ impl Control {
                     role: status.role,
                     election: activity.election,
                 };
+                peers.watch_tab(&from);
                 peers.on_status(from, *status);
                 if let Some(connection) = peers.connection()
                     && peers.state().leader() == Some(id)

@@ -25,6 +25,7 @@ mod revival;
 pub mod settings;
 pub mod snapshots;
 mod store;
+mod tab_ends;
 
 use std::rc::Rc;
 

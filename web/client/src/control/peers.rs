@@ -40,6 +40,7 @@ pub(crate) struct Peers {
     /// After a change, call [`Peers::on_state_changed`].
     pub state: RefCell<ClusterState>,
     pub(super) epochs: RefCell<BTreeMap<u64, Epoch>>,
+    pub(super) watched_tabs: RefCell<Vec<TabId>>,
     connection: OnceCell<Connection>,
     revival: OnceCell<RevivalListener>,
     pub wants_heartbeats: Cell<bool>,
@@ -65,6 +66,7 @@ impl Peers {
             backend,
             state: RefCell::default(),
             epochs: RefCell::default(),
+            watched_tabs: RefCell::default(),
             connection: OnceCell::new(),
             revival: OnceCell::new(),
             wants_heartbeats: Cell::new(false),
@@ -243,26 +245,6 @@ impl Peers {
         for (id, epoch) in epochs {
             if !self.state().is_running(id) {
                 self.record_end(id, epoch, Ending::Unknown);
-            }
-        }
-        if self.page.capabilities.disks {
-            let is_open = |name: &str| {
-                locks
-                    .iter()
-                    .any(|(lock, _)| *lock == names::tab_lock(&self.page.name, name))
-            };
-            let closed = self.state.borrow_mut().take_closed_tabs(is_open);
-            for (node, tab) in closed {
-                let last = self.state().node(node);
-                if last.state != State::Failed && last.epoch > 0 {
-                    self.record_end(node, last.epoch, Ending::TabClosed);
-                }
-                self.page.events.add(Event::of(
-                    node,
-                    0,
-                    cluster_ms(),
-                    &Occurrence::TabClosed(tab),
-                ));
             }
         }
         self.notify_revival(revival::Input::LocksQueried);

@@ -63,6 +63,8 @@ struct Host {
     tab: TabId,
     /// Whether the end of that tab has been noticed.
     is_tab_closed: bool,
+    /// The epoch that the node has reported from there, unless it has failed.
+    epoch: Option<u64>,
 }
 
 /// Inputs. Times are those of a clock that never goes back.
@@ -84,14 +86,21 @@ impl ClusterState {
         {
             self.running.insert(id);
             self.asleep.remove(&id);
-            self.reports.insert(id, Report { status, at_ms });
+            // A status may arrive after the end of its tab.
+            let is_tab_closed = self
+                .hosts
+                .get(&id)
+                .is_some_and(|last| last.is_tab_closed && last.tab == tab);
+            let epoch = Some(status.epoch);
             self.hosts.insert(
                 id,
                 Host {
                     tab,
-                    is_tab_closed: false,
+                    is_tab_closed,
+                    epoch,
                 },
             );
+            self.reports.insert(id, Report { status, at_ms });
         }
     }
 
@@ -100,6 +109,7 @@ impl ClusterState {
         self.hosts.entry(id).or_insert(Host {
             tab,
             is_tab_closed: false,
+            epoch: None,
         });
     }
 
@@ -137,6 +147,7 @@ impl ClusterState {
         if let Some(failure) = failure {
             let epoch = self.reports.get(&id).map_or(0, |last| last.status.epoch);
             self.failed.insert(id, (epoch, failure));
+            self.hosts.entry(id).and_modify(|host| host.epoch = None);
         }
     }
 
@@ -145,25 +156,18 @@ impl ClusterState {
         std::mem::replace(&mut self.running, running) != self.running
     }
 
-    /// The members that don't run and whose last tab has ended, with that tab's name. Each is
-    /// returned once.
-    pub fn take_closed_tabs(&mut self, is_open: impl Fn(&str) -> bool) -> Vec<(u64, String)> {
-        let mut closed = Vec::new();
-        for id in self.members() {
-            let Some(last) = self.hosts.get_mut(&id) else {
-                continue;
-            };
-            let name = crate::names::tab_name(&last.tab);
-            if !self.running.contains(&id)
-                && !name.is_empty()
-                && !last.is_tab_closed
-                && !is_open(name)
-            {
-                closed.push((id, name.to_owned()));
-                last.is_tab_closed = true;
-            }
-        }
-        closed
+    /// Returns the members that ran last in this tab, each once. Those that may have ended with it come with their epoch.
+    pub fn on_tab_closed(&mut self, tab: &str) -> Vec<(u64, Option<u64>)> {
+        let members = self.members();
+        let close = |id| {
+            let host = self
+                .hosts
+                .get_mut(&id)
+                .filter(|host| host.tab == tab && !host.is_tab_closed)?;
+            host.is_tab_closed = true;
+            Some((id, host.epoch))
+        };
+        members.into_iter().filter_map(close).collect()
     }
 
     /// Notes that a node was stopped on purpose, or no longer is, before the record is read again.

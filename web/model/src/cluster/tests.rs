@@ -142,3 +142,13 @@ fn a_node_that_starts_after_a_long_time_is_not_asleep() {
     }
     assert_eq!(cluster.node(2).problem_code, None);
 }
+
+#[test]
+fn a_tab_ends_once_and_without_the_nodes_that_had_failed() {
+    let mut cluster = cluster(2);
+    cluster.on_ended(2, Some(ApiError::new(Code::Failed, "")));
+    assert_eq!(cluster.on_tab_closed("A-0"), []);
+    assert_eq!(cluster.on_tab_closed("A-1"), [(1, Some(0)), (2, None)]);
+    report(&mut cluster, 1.0, 1, State::Running);
+    assert_eq!(cluster.on_tab_closed("A-1"), []);
+}

@@ -148,6 +148,12 @@ impl Lanes {
         last.ending.is_none().then_some(last.position.epoch)
     }
 
+    /// The name of the tab in which a node runs, if this is its last epoch.
+    pub(super) fn tab_of(&self, node: u64, epoch: u64) -> Option<&str> {
+        let (turn, status) = self.nodes.get(&node)?.back()?.checkpoint.as_ref()?;
+        (turn.epoch == epoch && !status.tab.is_empty()).then_some(&status.tab)
+    }
+
     /// The first moment at which an epoch is known to be over, or infinity.
     pub(super) fn end_ms(&self, node: u64, epoch: u64) -> f64 {
         let over = self.nodes.get(&node).and_then(|lane| {

@@ -125,7 +125,20 @@ impl History {
                 && (ended.at_ms..=at_ms).contains(&mark.at_ms)
         };
         let first = lanes.ids().filter_map(ended_with_tab).reduce(f64::min);
-        first.or_else(|| self.marks.iter().find(tells).map(|mark| mark.at_ms))
+        let end_ms = first.or_else(|| self.marks.iter().find(tells).map(|mark| mark.at_ms))?;
+        // The browser ends the workers of a tab one by one.
+        let still_runs = |other: u64| {
+            let epoch_at = |at_ms| {
+                lanes
+                    .at(other, at_ms)
+                    .filter(|known| known.ending.is_none())
+                    .map(|known| known.position.epoch)
+            };
+            epoch_at(at_ms).is_some()
+                && epoch_at(at_ms) == epoch_at(end_ms)
+                && self.tab_of(other, at_ms) == tab
+        };
+        (first.is_none() || !lanes.ids().any(still_runs)).then_some(end_ms)
     }
 }
 

@@ -86,7 +86,9 @@ impl Points {
                     What::Ended(Ending::Unknown),
                 ));
             }
+            let others = queues.pop_ends_with(&point, &self.lanes);
             self.push(point);
+            others.into_iter().for_each(|end| self.push(end));
         }
         self.limit();
     }
@@ -226,6 +228,24 @@ impl Queues {
         let mut point = self.0.get_mut(&node)?.pop_front()?;
         point.turn.stamp = stamp;
         Some(point)
+    }
+
+    /// If a node has ended with its tab, takes the ends of the other nodes there, however much later they were noticed.
+    /// A worker may outlive its page for a moment. If it has recorded anything then, its end stays after that.
+    fn pop_ends_with(&mut self, first: &Point, lanes: &Lanes) -> Vec<Point> {
+        let tab_of = |end: &Point| {
+            end.is_tab_end()
+                .then(|| lanes.tab_of(end.node, end.turn.epoch))?
+        };
+        let Some(tab) = tab_of(first) else {
+            return Vec::new();
+        };
+        let pop = |queue: &mut VecDeque<Point>| {
+            let mut end = queue.pop_front_if(|next| tab_of(next) == Some(tab))?;
+            (end.at_ms, end.turn.stamp) = (first.at_ms, first.turn.stamp);
+            Some(end)
+        };
+        self.0.values_mut().filter_map(pop).collect()
     }
 
     fn waits(&self, point: &Point) -> bool {

@@ -1,6 +1,7 @@
 //! Tests what is recorded, and what is thinned out.
 
 use super::*;
+use model::point::Ending;
 use model::{LinkFault, State};
 
 /// Three running nodes, one of which leads. None leads if `leader` is 0.
@@ -201,7 +202,7 @@ fn a_crashed_leader_may_have_stored_what_it_has_sent() {
 fn a_wipe_without_an_epoch_follows_the_last_one() {
     let mut script = crate::replay::tests::Script::new();
     script.add(3, What::Started, |_| {});
-    script.add(3, What::Ended(model::point::Ending::Stopped), |_| {});
+    script.add(3, What::Ended(Ending::Stopped), |_| {});
     script
         .history
         .add_points(vec![Point::new(9_000.0, 3, 0, What::Wiped)]);
@@ -209,30 +210,11 @@ fn a_wipe_without_an_epoch_follows_the_last_one() {
 }
 
 #[test]
-fn the_nodes_of_a_tab_end_at_the_moment_that_it_announces() {
-    use model::point::Ending;
-    let mut history = crate::replay::tests::Script::new().history;
-    let end = |at_ms, id, ending| Point::new(at_ms, id, 0, What::Ended(ending));
-    history.add_points(vec![end(4_000.0, 3, Ending::Unknown)]);
-    history.add_points([2, 3].map(|id| end(3_000.0, id, Ending::TabClosed)).into());
-    let running = |at_ms| {
-        history
-            .status_at(at_ms, "")
-            .unwrap()
-            .nodes
-            .iter()
-            .filter(|node| node.is_hosted())
-            .count()
-    };
-    assert_eq!([2_999.0, 3_000.0, 5_000.0].map(running), [3, 1, 1]);
-}
-
-#[test]
 fn a_term_that_was_never_stored_ends_with_its_node() {
     let mut script = crate::replay::tests::Script::new();
     let stored = script.history.points.iter().last().unwrap().state;
     script.add(3, What::Became, |it| (it.term, it.vote) = (3, 2));
-    let end = Point::new(3_000.0, 3, 0, What::Ended(model::point::Ending::Unknown));
+    let end = Point::new(3_000.0, 3, 0, What::Ended(Ending::Unknown));
     script.history.add_points(vec![
         end.clone(),
         Point {
@@ -282,7 +264,57 @@ fn a_frozen_node_runs_from_its_next_point_on() {
 fn a_moment_is_sampled_while_a_running_node_has_a_gap() {
     let mut script = crate::replay::tests::Script::new();
     script.add(1, What::Gap, |_| {});
-    script.add(1, What::Ended(model::point::Ending::Crashed), |_| {});
+    script.add(1, What::Ended(Ending::Crashed), |_| {});
     let is_sampled = |ago_ms| script.history.is_sampled(script.now_ms - ago_ms);
     assert_eq!([2.0, 1.0, 0.0].map(is_sampled), [false, true, false]);
+}
+
+/// Nodes 1 and 2 in tab A, and node 3 in tab B. Both tabs are found closed after second 4.
+fn closed_tabs() -> History {
+    let (mut history, mut status) = (History::default(), led(1, 2));
+    for (node, tab) in status.nodes.iter_mut().zip(["A", "A", "B"]) {
+        node.tab = tab.to_owned();
+        history.add_points(vec![Point {
+            state: Some((&*node).into()),
+            checkpoint: Some(node.clone().into()),
+            ..Point::new(1_000.0, node.id, 0, What::Started)
+        }]);
+    }
+    history.record(1_001.0, &status, &[]);
+    let end = |(id, at_ms)| Point::new(at_ms, id, 0, What::Ended(Ending::TabClosed));
+    history.add_points([(1, 4_000.0), (2, 4_000.0), (3, 4_500.0)].map(end).into());
+    history
+}
+
+fn hosted_at(history: &History, at_ms: f64) -> Vec<u64> {
+    let nodes = history.status_at(at_ms, "").unwrap().nodes;
+    nodes
+        .iter()
+        .filter(|node| node.is_hosted())
+        .map(|node| node.id)
+        .collect()
+}
+
+#[test]
+fn the_nodes_of_a_tab_end_with_the_first_that_anybody_has_missed() {
+    let mut history = closed_tabs();
+    history.add_points(vec![Point::new(
+        3_000.0,
+        2,
+        0,
+        What::Ended(Ending::Unknown),
+    )]);
+    assert_eq!(hosted_at(&history, 2_999.0), [1, 2, 3]);
+    assert_eq!(hosted_at(&history, 3_000.0), [3]);
+}
+
+#[test]
+fn a_tab_has_not_ended_while_one_of_its_nodes_still_records() {
+    let mut history = closed_tabs();
+    history.add_points(vec![Point::new(4_100.0, 2, 0, What::Stored)]);
+    assert_eq!(hosted_at(&history, 4_050.0), [2, 3]);
+    assert_eq!(
+        [4_050.0, 4_200.0].map(|at_ms| history.tab_end_ms(1, at_ms)),
+        [None, Some(4_000.0)]
+    );
 }

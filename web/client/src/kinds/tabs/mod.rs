@@ -109,7 +109,7 @@ impl TabCluster {
         control.join(self.data, record.clone(), &tab_name.unwrap_or_default())?;
         control.watch_locks();
         peers.follow_nodes();
-        peers.query_locks().await;
+        join(peers.hold_tab_lock(), peers.query_locks()).await;
         hosting::decide(control, &record).await
     }
 
