@@ -21,7 +21,13 @@ pub fn StopTime(controls: Controls) -> impl IntoView {
             &controls.settings.read(),
             &controls.live.status.read(),
             &controls.live.faults.read(),
-            |id| controls.live.history.read_value().ending(id, PRESENT) == Ending::Crashed,
+            // To Raft, the end of a tab is a crash.
+            |id| {
+                matches!(
+                    controls.live.history.read_value().ending(id, PRESENT),
+                    Ending::Crashed | Ending::TabClosed
+                )
+            },
         )
         .ok()
     };
