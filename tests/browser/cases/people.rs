@@ -75,6 +75,7 @@ pub async fn lines_and_newest_keys(case: &Case) -> Result<()> {
     tab.says("result", "Written at index").await?;
     tab.ensure_value("k30", "one\ntwo").await?;
     tab.says_first("recent-keys", "k30").await?;
+    tab.says("recent-keys", "and more").await?;
     Ok(())
 }
 
@@ -250,5 +251,27 @@ async fn forced_colours(tab: &Tab) -> Result<()> {
     tab.until("document.querySelector('.time .leads')").await?;
     let same: Vec<Vec<String>> = tab.query(look).await?;
     ensure!(same.is_empty(), "these look the same: {same:?}");
+    Ok(())
+}
+
+pub async fn events_list_pauses_and_stops(case: &Case) -> Result<()> {
+    let codes = "(await tabraft.events({})).map((it) => it.code).filter((it) => /^(paused|resumed|stopped)$/.test(it)).join()";
+    for engine in ["", "&engine=sim"] {
+        let tab = case.open("main", engine).await?;
+        tab.healthy(3).await?;
+        for call in ["resume", "pause", "pause", "resume", "stop"] {
+            tab.call(call, json!([2])).await?;
+        }
+        tab.until(&format!("{codes} === 'paused,resumed,stopped'"))
+            .await?;
+    }
+    Ok(())
+}
+
+pub async fn a_tab_for_one_node_says_that_a_reload_healed_the_links(case: &Case) -> Result<()> {
+    let tab = case.open("main", "&host=1").await?;
+    tab.call("partition", json!([[[1], [2, 3]]])).await?;
+    tab.reload().await?;
+    tab.says("notices", "began with working links").await?;
     Ok(())
 }

@@ -232,14 +232,22 @@ impl Replica {
     }
 
     pub(super) fn pause(&self) {
-        self.0.backlog.borrow_mut().get_or_insert_default();
-        self.act();
+        if self.0.backlog.borrow().is_none() {
+            self.0.backlog.replace(Some(Backlog::default()));
+            self.act();
+            self.tell(Occurrence::Paused);
+        }
         self.publish_now();
     }
 
     pub(super) fn resume(&self) {
         let backlog = self.0.backlog.borrow_mut().take();
         if let Some(backlog) = backlog {
+            self.0
+                .recorder
+                .borrow_mut()
+                .begin_turn(clock::unix_ms(), None);
+            self.tell(Occurrence::Resumed);
             self.wake_from_pause();
             for (input, sent) in backlog.inputs {
                 self.input_of(input, sent, 0);

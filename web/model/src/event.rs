@@ -102,6 +102,12 @@ pub enum Occurrence {
     Problem(String),
     /// The tab with this name has ended. The node ran there last.
     TabClosed(String),
+    Paused,
+    Resumed,
+    /// It was told to stop, and has done so. The event has the time of the request.
+    Stopped,
+    /// The same, because another tab wants to host it.
+    HandedOver,
 }
 
 /// An event. Events are in the order in which this tab received them.
@@ -203,6 +209,10 @@ impl Occurrence {
             Self::Endpoint { .. } => "endpoint",
             Self::Problem(_) => "problem",
             Self::TabClosed(_) => "tab-closed",
+            Self::Paused => "paused",
+            Self::Resumed => "resumed",
+            Self::Stopped => "stopped",
+            Self::HandedOver => "handed-over",
         }
     }
 
@@ -292,6 +302,12 @@ impl Occurrence {
                 format!("Tab {tab} is closed, or has left the page. Node {node} last ran there.")
             }
             Self::Crashed => format!("Node {node} was crashed."),
+            Self::Paused => format!("Node {node} was paused."),
+            Self::Resumed => format!(
+                "Node {node} was resumed. It first handles any messages that waited for it."
+            ),
+            Self::Stopped => format!("Node {node} was told to stop."),
+            Self::HandedOver => format!("Node {node} was told to move to another tab."),
             Self::Failed { problem } => format!("Node {node} failed. {problem}"),
             Self::Restarted => format!("Node {node} had failed, and was started again."),
             Self::Overslept { ms } => format!(

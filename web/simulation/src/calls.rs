@@ -110,9 +110,13 @@ impl Stage {
                 self.world.crash(id, true);
                 self.stopped.insert(id);
                 self.record(None);
+                self.event(id, 0, Occurrence::Stopped, self.stamp().next());
                 self.lose_delayed(id);
             }
             Action::Pause { ms } => {
+                if !self.is_paused(id) {
+                    self.event(id, 0, Occurrence::Paused, self.stamp().next());
+                }
                 self.world.pause(id);
                 let now = self.world.agenda.now();
                 let at = ms.map_or(u64::MAX, |ms| now + ms as u64);
@@ -120,12 +124,26 @@ impl Stage {
             }
             Action::Resume => {
                 self.postponed.resumes.remove(&id);
-                self.world.resume(id);
+                self.resume_node(id);
             }
             // The page has already said everything, and commands are carried out elsewhere.
             Action::Sync | Action::Do(_) => {}
         }
         Ok(CommandResult::Nothing)
+    }
+
+    fn is_paused(&self, id: NodeId) -> bool {
+        self.world
+            .hosts
+            .get(&id)
+            .is_some_and(|host| matches!(host.state, HostState::Paused(_)))
+    }
+
+    fn resume_node(&mut self, id: NodeId) {
+        if self.is_paused(id) {
+            self.event(id, 0, Occurrence::Resumed, self.stamp());
+        }
+        self.world.resume(id);
     }
 
     /// Loses what a node has sent over slow links. In tabs, such messages wait with their sender. With the paper's rules,
@@ -200,7 +218,7 @@ impl Stage {
             .map(|(id, _)| id)
             .collect();
         for id in due {
-            self.world.resume(id);
+            self.resume_node(id);
         }
     }
 

@@ -122,6 +122,8 @@ impl LocalNodes {
 
     pub(super) async fn perform(&'static self, id: u64, action: Action) -> Reply {
         let (workers, epoch) = (&self.workers, self.peers.running_epoch(id));
+        // The others may react to an end before this tab gets to report it.
+        let at_ms = browser::clock::cluster_ms();
         match action {
             Action::Do(command) => return workers.call(id, WorkerCall::Command(command)).await,
             Action::Resume => return workers.call(id, WorkerCall::Resume).await,
@@ -134,12 +136,15 @@ impl LocalNodes {
                 let death = self.deaths.subscribe(id);
                 workers.call(id, WorkerCall::Stop).await?;
                 self.peers.announce_end(id, epoch, Ending::Stopped);
+                let what = match action {
+                    Action::Stop => Occurrence::Stopped,
+                    _ => Occurrence::HandedOver,
+                };
+                self.peers.report_at(id, what, at_ms);
                 self.await_release(id, death).await;
             }
             Action::Crash => {
                 let death = self.deaths.subscribe(id);
-                // The others may react before this tab gets to report it.
-                let at_ms = browser::clock::cluster_ms();
                 if !self.terminate(id) {
                     return Err(ApiError::not_running(id));
                 }

@@ -5,6 +5,7 @@ use gloo_timers::future::TimeoutFuture;
 use wasm_bindgen_futures::spawn_local;
 
 use crate::control::Control;
+use crate::control::peers::Peers;
 use crate::page::reload;
 use crate::workers::Phase;
 use browser::clock::{wall_ms, within};
@@ -97,13 +98,18 @@ async fn host_automatically(control: &'static Control, members: Vec<u64>) -> Res
     join_all(ids.iter().map(|id| local.try_start(*id, false))).await;
     if ids.len() == members.len() {
         local.elect_at_once();
-        if reload::had_faulty_links(&peers.page.name) && peers.state().links.newest() == 0 {
-            reload::remember_faulty_links(&peers.page.name, false);
-            let sentence = "This page began with working links. Faults of links aren't stored, so they end with the last open page.";
-            peers.page.notices.add(sentence.into());
-        }
+        notify_of_healed_links(peers);
     }
     Ok(())
+}
+
+/// Says so if the links were faulty before this tab's reload, and no other tab has kept their faults.
+fn notify_of_healed_links(peers: &Peers) {
+    if reload::had_faulty_links(&peers.page.name) && peers.state().links.newest() == 0 {
+        reload::remember_faulty_links(&peers.page.name, false);
+        let sentence = "This page began with working links. Faults of links aren't stored, so they end with the last open page.";
+        peers.page.notices.add(sentence.into());
+    }
 }
 
 /// Hosts a node here as soon as its lock is free, and asks its current host to hand it over.
@@ -115,6 +121,13 @@ fn take_over(control: &'static Control, id: u64, pinned: bool) {
             let mut assignment = local.assignment(id)?;
             assignment.wait = true;
             local.workers.start(assignment, pinned).await?;
+            if peers
+                .state()
+                .running()
+                .all(|other| local.workers.has(other))
+            {
+                notify_of_healed_links(peers);
+            }
             // Otherwise it would not be revived after a crash.
             if was_stopped {
                 control.nodes.set_stopped(id, false).await?;
