@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use crate::history::readings::{Pair, Source};
 use crate::text::figures::grouped;
+use model::Status;
 
 /// What is known about a list of keys.
 #[derive(Clone, Default)]
@@ -41,6 +42,16 @@ impl Listing {
                 () => "",
             }
     }
+}
+
+/// Whether the leader may lack committed writes, because it was replaced or has only just been elected.
+pub fn is_leader_behind(status: &Status) -> bool {
+    let leader = status.nodes.iter().find(|node| node.id == status.leader);
+    leader.is_some_and(|leader| {
+        status.nodes.iter().any(|node| {
+            node.commit > leader.commit || node.term_at(node.last_index) > Some(leader.term)
+        })
+    })
 }
 
 /// Sorts rows as the log says, so that all tabs agree, whenever they have read them. `newest` has
@@ -105,6 +116,21 @@ mod tests {
             list.caption(1_200)
                 .starts_with("only those with the prefix")
         );
+    }
+
+    #[test]
+    fn a_leader_is_behind_once_a_later_one_has_written() {
+        let behind = |change: fn(&mut model::NodeStatus)| {
+            let mut status = crate::history::tests::led(1, 2);
+            change(&mut status.nodes[2]);
+            is_leader_behind(&status)
+        };
+        assert!(!behind(|node| node.term += 1));
+        assert!(behind(|node| node.commit += 1));
+        assert!(behind(|node| {
+            node.last_index += 1;
+            node.terms.push((node.last_index, 3));
+        }));
     }
 
     #[test]

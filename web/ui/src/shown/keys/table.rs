@@ -10,7 +10,7 @@ use model::point::{Point, What};
 use model::{ApiError, Consistency};
 use view_model::history::readings::{Pair, ROWS_MAX, Then};
 use view_model::keys::compare::{Marked, Stands};
-use view_model::keys::recent::{Listing, by_changes, by_log, is_order_known};
+use view_model::keys::recent::{Listing, by_changes, by_log, is_leader_behind, is_order_known};
 use view_model::keys::{past_remark, sentences};
 use view_model::replay::WriteProgress;
 
@@ -116,7 +116,7 @@ impl KeySource {
                 ..Listing::default()
             },
         });
-        past.unwrap_or_else(|| {
+        let mut listing = past.unwrap_or_else(|| {
             let latest = self.latest.read();
             Listing {
                 source: latest.source.clone().unwrap_or_default(),
@@ -130,7 +130,9 @@ impl KeySource {
                     latest.newest.as_deref().unwrap_or_default(),
                 ),
             }
-        })
+        });
+        listing.is_old |= listing.source.node.is_none() && self.shown.status(is_leader_behind);
+        listing
     }
 
     /// Whether the keys can't be read now, so that the rows are old.
