@@ -5,13 +5,16 @@ use tabraft_browser_tests::prelude::*;
 /// Nodes change sides by finger and through their menus. Each side says what it can do, and no link crosses the wall.
 pub async fn walls(case: &Case) -> Result<()> {
     let tab = case.open_healthy(5, "&engine=sim").await?;
-    tab.touch(&[("map-open-1", 0.5), ("map-open-5", 0.1)])
+    tab.touch(&[("map-open-1", 0.5), ("map-open-2", 0.9)])
         .await?;
     tab.says("side-1", "1 of 5: no majority").await?;
     ensure!(!tab.has("map-menu").await?, "a drag has opened the menu");
     tab.touch(&[("map-open-4", 0.5), ("map-open-1", 0.5)])
         .await?;
     tab.says("side-2", "3 of 5: a majority").await?;
+    // Both nodes stay where they were dropped.
+    tab.until("the('map-open-1').offsetLeft > the('map-open-2').offsetLeft")
+        .await?;
     tab.says_exactly("links-count", "12 of 20 directions impaired")
         .await?;
     tab.until("document.querySelectorAll('.ring .link').length === 4")

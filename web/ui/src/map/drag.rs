@@ -10,6 +10,9 @@ use view_model::map::ring::Ring;
 const CLICK: f64 = 10.0;
 const AWAY: f64 = 50.0;
 
+/// The node that was dropped last, and the place of its side from the left.
+pub type Dropped = StoredValue<Option<(u64, usize)>>;
+
 #[derive(Clone, Copy, Default)]
 pub struct Drag {
     pressed_at: StoredValue<Option<(i32, i32)>>,
@@ -53,17 +56,19 @@ impl Drag {
             .map(|(x, y)| format!("{} {}", rem(x), rem(y)))
     }
 
-    /// The nodes that the dragged one joins if it is dropped now, unless nothing would change.
-    pub fn target(self, ring: &Ring, id: u64) -> Option<Vec<u64>> {
+    /// The place and the nodes of the side that the dragged one joins if it is dropped now, unless nothing would change.
+    pub fn target(self, ring: &Ring, id: u64) -> Option<(usize, Vec<u64>)> {
         let (dx, dy) = self.moved_by.get()?;
-        if ring.sides.is_empty() {
-            return (dx.hypot(dy) >= AWAY && ring.ids().count() > 1).then(Vec::new);
-        }
         let x = ring.body(id).middle().x + dx;
-        let side = ring
+        if ring.sides.is_empty() {
+            return (dx.hypot(dy) >= AWAY && ring.ids().count() > 1)
+                .then(|| (usize::from(x > ring.width / 2.0), Vec::new()));
+        }
+        let place = ring
             .sides
             .iter()
-            .rfind(|side| side.area.left <= x.max(0.0))?;
-        (!side.nodes.contains(&id)).then(|| side.nodes.clone())
+            .rposition(|side| side.area.left <= x.max(0.0))?;
+        let nodes = &ring.sides[place].nodes;
+        (!nodes.contains(&id)).then(|| (place, nodes.clone()))
     }
 }

@@ -43,7 +43,7 @@ use crate::replay::Replay;
 use crate::shown::Shown;
 use crate::shown::marked::Marked;
 use view_model::map::frames::frames;
-use view_model::map::sides::sides;
+use view_model::map::sides::{move_side, sides};
 use view_model::map::walls::layout;
 use view_model::map::whereabouts::own_tab;
 
@@ -58,6 +58,7 @@ pub fn Map(
 ) -> impl IntoView {
     let action = ActionStatus::passing().until_any_action();
     let sides = Memo::new(move |_| shown.faults(|faults| sides(&shown.members.get(), faults)));
+    let dropped = drag::Dropped::default();
     let stage = NodeRef::<html::Div>::new();
     let follows = shown.follows(in_sight(stage));
     let size = size_of(stage);
@@ -78,7 +79,11 @@ pub fn Map(
     // The geometry depends only on the membership, the partition and the size. Everything else updates by itself.
     let ring = move || {
         let size = Some(size.get()).filter(|(width, _)| *width > 0.0)?;
-        let geometry = layout(&sides.get(), size);
+        let mut sides = sides.get();
+        if let Some((id, place)) = dropped.get_value() {
+            move_side(&mut sides, id, place);
+        }
+        let geometry = layout(&sides, size);
         let class = format!(
             "ring {}{}",
             geometry.card.class,
@@ -112,7 +117,7 @@ pub fn Map(
                 {shown.capabilities.control.then(|| view! {
                     <div hidden=move || shown.viewing.get() || shown.is_puzzle>
                         <Later><LinkButtons controls links=ring.read_value().links() action selected /></Later>
-                        <NodeButtons shown controls ring selected action />
+                        <NodeButtons shown controls ring selected action dropped />
                     </div>
                 })}
                 {shown.is_puzzle.then(|| view! { <NodeMoves shown controls ring /> })}

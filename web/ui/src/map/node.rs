@@ -4,7 +4,7 @@
 use leptos::prelude::*;
 use tabraft::node::ELECTION_TICKS;
 
-use super::drag::Drag;
+use super::drag::{Drag, Dropped};
 use crate::controls::Controls;
 use crate::controls::selected::{Selected, Selection};
 use crate::nodes::role::word;
@@ -139,6 +139,7 @@ pub fn NodeButtons(
     selected: Selected,
     controls: Controls,
     action: ActionStatus,
+    dropped: Dropped,
 ) -> impl IntoView {
     let ids = Vec::from_iter(ring.read_value().ids());
     let buttons = ids.into_iter().map(|id| {
@@ -147,7 +148,8 @@ pub fn NodeButtons(
         let release = move |_| {
             let side = untrack(target);
             drag.end();
-            if let Some(side) = side {
+            if let Some((place, side)) = side {
+dropped.set_value(Some((id, place)));
                 action.run(controls.join_side(id, side));
             }
         };
@@ -163,7 +165,7 @@ pub fn NodeButtons(
                 style:width=rem(body.right - body.left) style:height=rem(body.bottom - body.top)
                 data-node=id data-testid=format!("map-open-{id}")
                 class:dragged=move || drag.offset().is_some() style:translate=move || drag.offset()
-                data-drop=move || target().map(|side| if side.is_empty() { "Cut off" } else { "Join" })
+                data-drop=move || target().map(|(_, side)| if side.is_empty() { "Cut off" } else { "Join" })
                 on:pointerdown:target=move |event| {
                     // It fails only if the pointer is gone.
                     _ = event.target().set_pointer_capture(event.pointer_id());

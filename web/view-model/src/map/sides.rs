@@ -26,6 +26,14 @@ pub fn sides(ids: &[u64], faults: &[FaultyLink]) -> Vec<Vec<u64>> {
     sides
 }
 
+/// Moves the side of a node to this place from the left, or to the last one.
+pub fn move_side(sides: &mut Vec<Vec<u64>>, id: u64, place: usize) {
+    if let Some(from) = sides.iter().position(|side| side.contains(&id)) {
+        let side = sides.remove(from);
+        sides.insert(place.min(sides.len()), side);
+    }
+}
+
 /// The links that connect a node with these others, and with nobody else.
 pub fn links_to_join(id: u64, side: &[u64], members: &[u64]) -> Vec<FaultyLink> {
     let both_ways = |&other: &u64| {
