@@ -120,7 +120,11 @@ pub fn split<'a>(text: &'a str, terms: &[&'static str]) -> Vec<(&'a str, Option<
         terms.iter().filter_map(first_use).collect();
     for (at, term) in uses {
         let rest = &text[at + term.len()..];
-        let end = text.len() - rest.trim_start_matches(char::is_alphabetic).len();
+        // A line may break after the term's button, but must not begin with a full stop.
+        let rest = rest
+            .trim_start_matches(char::is_alphabetic)
+            .trim_start_matches(['.', ',', ':']);
+        let end = text.len() - rest.len();
         if at >= done {
             parts.extend([(&text[done..at], None), (&text[at..end], Some(term))]);
             done = end;
@@ -138,10 +142,10 @@ fn only_the_first_use_of_a_whole_word_is_marked() {
     );
     let wanted = [
         ("Ü: uncommitted, ", None),
-        ("committed", Some("Commit")),
-        (", commit. A ", None),
-        ("Term", Some("Term")),
-        (".", None),
+        ("committed,", Some("Commit")),
+        (" commit. A ", None),
+        ("Term.", Some("Term")),
+        ("", None),
     ];
     assert_eq!(parts, wanted);
 }
