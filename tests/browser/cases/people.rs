@@ -13,6 +13,11 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, people::typed_and_seen),
     entry!(CHROMIUM, people::lines_and_newest_keys),
     entry!(CHROMIUM, people::newest_keys_in_all_tabs),
+    entry!(CHROMIUM, people::events_list_pauses_and_stops),
+    entry!(
+        CHROMIUM,
+        people::a_tab_for_one_node_says_that_a_reload_healed_the_links
+    ),
 ];
 
 /// The texts that are the same in all tabs of a cluster, in lower case and without spaces.
