@@ -303,9 +303,7 @@ impl Occurrence {
             }
             Self::Crashed => format!("Node {node} was crashed."),
             Self::Paused => format!("Node {node} was paused."),
-            Self::Resumed => format!(
-                "Node {node} was resumed. It first handles any messages that waited for it."
-            ),
+            Self::Resumed => format!("Node {node} was resumed."),
             Self::Stopped => format!("Node {node} was told to stop."),
             Self::HandedOver => format!("Node {node} was told to move to another tab."),
             Self::Failed { problem } => format!("Node {node} failed. {problem}"),

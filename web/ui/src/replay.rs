@@ -401,7 +401,7 @@ impl Replay {
         {
             Some(What::Write) => "Replay the write",
             Some(_) => "Replay the election",
-            None => "Nothing to replay",
+            None => "Replays the next write or election, once it has succeeded",
         }
     }
 

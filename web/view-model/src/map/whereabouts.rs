@@ -25,7 +25,7 @@ pub fn own_tab(status: &Status, links: &[FaultyLink]) -> Option<String> {
     let left = voters().filter(|it| !it.here).count() as u64;
     let then = match (left >= status.quorum, own.contains(&status.leader)) {
         _ if (voters().count() as u64) < status.quorum => "there is still no majority",
-        (false, _) => "no majority is left until nodes restart",
+        (false, _) => "no majority is left until more nodes run",
         _ if links.iter().any(|link| link.fault.is_cut()) => {
             "the others go on only if a majority is connected"
         }

@@ -161,6 +161,10 @@ impl<'a> Election<'a> {
                 format!(
                     "Node {node} starts term {term}, too. It votes for itself, so it can't vote for its rival."
                 )
+            } else if n > 0 && self.has_timed_out(*campaign) == Some(false) {
+                format!(
+                    "Node {node} starts term {term} and votes for itself. As the old leader's successor, it needs no pre-vote."
+                )
             } else if requests.is_empty() {
                 format!("Node {node} starts term {term} and votes for itself.")
             } else {
@@ -374,7 +378,7 @@ impl<'a> Election<'a> {
         let then = if links.iter().any(|link| link.fault.is_cut()) {
             "Links were cut when this term began."
         } else {
-            "Each waits for a random time, so that one is first in the next term."
+            "Election timeouts are random, so another split is unlikely."
         };
         match rivals[..] {
             [one] => format!("Node {one} needs {needed} votes in term {term}, but gets fewer."),
