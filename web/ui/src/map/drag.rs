@@ -10,7 +10,7 @@ use view_model::map::ring::Ring;
 const CLICK: f64 = 10.0;
 const AWAY: f64 = 50.0;
 
-/// The node that was dropped last, and the place of its side from the left.
+/// The side on which a node was dropped last: one of its nodes, and its place from the left.
 pub type Dropped = StoredValue<Option<(u64, usize)>>;
 
 #[derive(Clone, Copy, Default)]
