@@ -52,7 +52,7 @@ impl Difference {
                  (salvage). In the paper, only messages carry entries."
             ),
             Self::Retry => format!(
-                "A client has retried a request by itself, at node {node}, as in section 8 of the paper. Under Rules, \
+                "Earlier, a client retried a request by itself, at node {node}, as in section 8 of the paper. Under Rules, \
                  “The paper” sends each put once, so you can see it get lost."
             ),
         }

@@ -294,8 +294,8 @@ impl Facts<'_> {
                 _ if self.faults.iter().any(|link| link.fault.is_cut()) => {
                     "Links are cut, too.".to_owned()
                 }
-                1 => "One more may fail.".to_owned(),
-                n => format!("Up to {n} more may fail."),
+                1 => "One more voter may fail.".to_owned(),
+                n => format!("Up to {n} more voters may fail."),
             };
             let text = format!("{leads}.{} {left}", self.down_words());
             let help = self.revive();

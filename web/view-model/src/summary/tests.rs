@@ -281,7 +281,7 @@ fn degraded_by_a_node() {
     check(&status, &[], Badge::Degraded, text, Some(Help::Start(1)));
 
     let status = with(cluster(5), &[(4, State::Paused)]);
-    let text = "Node 2 leads in term 5. Node 4 is paused. One more may fail.";
+    let text = "Node 2 leads in term 5. Node 4 is paused. One more voter may fail.";
     check(&status, &[], Badge::Degraded, text, Some(Help::Resume(4)));
 }
 
