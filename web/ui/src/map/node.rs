@@ -149,8 +149,8 @@ pub fn NodeButtons(
             let side = untrack(target);
             drag.end();
             if let Some((place, side)) = side {
-// The others were on that side before, so the past has it in the same place.
-dropped.set_value(Some((side.first().copied().unwrap_or(id), place)));
+                // The others were on that side before, so the past has it in the same place.
+                dropped.set_value(Some((side.first().copied().unwrap_or(id), place)));
                 action.run(controls.join_side(id, side));
             }
         };
