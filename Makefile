@@ -22,11 +22,15 @@ DEV_FEATURES := --features tabraft/planted
 
 BROWSER_TESTS := cargo test --test browser
 MAIN_CASES := TABRAFT_DIST="$(CURDIR)/target/page" $(BROWSER_TESTS) -- --main
+RELEASE_CASES := TABRAFT_DIST="$(CURDIR)/dist" $(BROWSER_TESTS) --
+# What runs beside the cases may bury their report.
+OR_REASONS := || { cat target/browser-failures.txt; exit 1; }
 
-# $(call stage,format) prints the stage and the time since the start.
+# $(call stage,name,command) runs a command, and prints how long it took and the time since the start.
 START := $(shell date +%s)
-minutes = $$(( ($$(date +%s) - $(START)) / 60 )) min $$(( ($$(date +%s) - $(START)) % 60 )) s
-stage = @echo "== $(1)  [$(minutes)]"
+minutes = $$(( ($(1)) / 60 )) min $$(( ($(1)) % 60 )) s
+stage = @echo "== $(1)"; { $(2); } || exit; \
+  echo "== $(1): took $(call minutes,SECONDS)  [$(call minutes,$$(date +%s) - $(START))]"
 
 # $(call both,first,second,niceness) runs two commands at once, and fails if one fails. Without a niceness, the second gets
 # only what the first leaves of the processor. Unlike `&`, a pipe lets Ctrl-C end both.
@@ -82,42 +86,44 @@ package: build ## Make a package of the program `tabraft` that includes the page
 
 .PHONY: test
 test: test-native ## Test that tabraft works: native tests, planted bugs, and the main cases in Chromium
-	$(call stage,main browser tests)
-	@$(MAIN_CASES)
-	$(call stage,make test passed)
+	$(call stage,main browser tests,$(MAIN_CASES))
+	@echo "== make test passed"
 
 # Also builds the page for development.
-.PHONY: test-native
+.PHONY: test-native test-page
 test-native:
-	$(call stage,tools and page)
+	$(call stage,tools and page,$(MAKE) test-page)
+	$(call stage,native tests and planted bugs,cargo test)
+test-page:
 	$(call compile,test)
 	@trunk build $(DEV_FEATURES) --dist target/page
-	$(call stage,native tests and planted bugs)
-	@cargo test
 
 # The release build often keeps only one core busy, and browsers often wait. So each of them has other work beside it.
 # Beside browsers, that work may get no processor for minutes, and so must have no time limits.
-.PHONY: test-all
-test-all: ## Test everything: also lints, all browsers, a release build and its installation
-	$(call stage,tools)
-	@web/setup.sh serve --no-wasm-bindgen
-	@$(call both,web/setup.sh test-all --no-wasm-bindgen,web/setup.sh serve)
-	$(call stage,release build and unit tests in Chromium; meanwhile native tests)
+.PHONY: test-ci
+test-ci: ## Test what each change must pass: also lints, and a release build in all browsers, without the slow cases
+	$(call stage,tools,web/setup.sh serve --no-wasm-bindgen && \
+	  $(call both,web/setup.sh test-all --no-wasm-bindgen,web/setup.sh serve))
 	@# Otherwise the program's build script would read the old page while Trunk replaces it.
 	@rm -rf dist target/browser-failures.txt
-	@$(call both,$(release) && $(MAKE) test-wasm,$(MAKE) START=$(START) test-native test-programs,2)
-	$(call stage,splitting the release; meanwhile lints of the page)
-	@$(call both,$(TOOL) split,$(MAKE) lint-page)
-	@$(TOOL) package target/package
-	$(call stage,browser tests; meanwhile other lints and the installation)
-	@# Clippy comes last, because it holds Cargo's lock, which the browser tests need to start.
-	@$(call both,$(MAIN_CASES) && $(BROWSER_TESTS) -- --rest,$(MAKE) test-builds lint-native) || \
-	  { cat target/browser-failures.txt; exit 1; }
-	$(call stage,the installed programs)
-	@cargo test --test install -- --skip builds
-	$(call stage,make test-all passed)
+	$(call stage,release build and unit tests in Chromium; meanwhile native tests, \
+	  $(call both,$(release) && $(MAKE) test-wasm,$(MAKE) START=$(START) test-native test-programs,2))
+	$(call stage,splitting the release; meanwhile lints of the page,$(call both,$(TOOL) split,$(MAKE) lint-page))
+	$(call stage,main browser tests,$(MAIN_CASES))
+	@# Clippy holds Cargo's lock, which the browser tests need to start. The check of the format comes before it.
+	$(call stage,browser tests of the release; meanwhile other lints, \
+	  $(call both,$(RELEASE_CASES) --quick,$(MAKE) lint-native) $(OR_REASONS))
+	@echo "== make test-ci passed"
 
-# Compiles what `make test-all` runs later.
+.PHONY: test-all
+test-all: test-ci ## Test everything: also the slow cases and the installation
+	$(call stage,package,$(TOOL) package target/package)
+	$(call stage,slow browser tests; meanwhile the installation, \
+	  $(call both,$(RELEASE_CASES) --slow,$(MAKE) test-builds) $(OR_REASONS))
+	$(call stage,the installed programs,cargo test --test install -- --skip builds)
+	@echo "== make test-all passed"
+
+# Compiles what later stages run.
 .PHONY: test-programs
 test-programs:
 	@cargo test --no-run --test browser --test install

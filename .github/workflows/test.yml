@@ -44,7 +44,7 @@ jobs:
       - uses: ./.github/actions/browsers
 
       - name: Test
-        run: make test-all
+        run: make test-ci
 
       - name: Keep what tells why it failed
         if: failure()

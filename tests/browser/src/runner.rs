@@ -4,6 +4,8 @@
 //! cargo test --test browser                          all tests, in default browsers
 //! cargo test --test browser -- --main                only the most important tests, in Chromium
 //! cargo test --test browser -- --rest                all that `--main` leaves out
+//! cargo test --test browser -- --slow                only the tests that are marked `slow()`
+//! cargo test --test browser -- --quick               all that `--slow` leaves out
 //! cargo test --test browser -- --everywhere          all tests, in every browser that they support
 //! cargo test --test browser -- kill_leader           only tests whose name contains `kill_leader`
 //! cargo test --test browser -- firefox/ --jobs 1     only in Firefox, one at a time
@@ -49,6 +51,7 @@ pub struct Entry {
     /// The browsers in which it runs by default. For most tests, the browser makes little difference.
     pub usual: &'static [Kind],
     pub demand: Demand,
+    pub is_slow: bool,
     pub seeds: Option<Seeds>,
     pub body: Body,
 }
@@ -73,6 +76,12 @@ impl Entry {
 
     fn name_with(&self, seed: Option<u64>) -> String {
         seed.map_or(self.name.to_owned(), |seed| format!("{}_{seed}", self.name))
+    }
+
+    /// Leaves the test to `make test-all`, because it takes long and rarely fails.
+    pub const fn slow(mut self) -> Self {
+        self.is_slow = true;
+        self
     }
 
     pub const fn waiting(mut self) -> Self {
@@ -105,6 +114,7 @@ macro_rules! entry {
             kinds: $kinds,
             usual: $usual,
             demand: $crate::runner::Demand::Share,
+            is_slow: false,
             seeds: None,
             body: |case| Box::pin($module::$case(case)),
         }
@@ -140,6 +150,12 @@ struct Options {
     /// Run all that `--main` leaves out.
     #[arg(long)]
     rest: bool,
+    /// Run only the tests that are marked as slow.
+    #[arg(long, conflicts_with = "quick")]
+    slow: bool,
+    /// Run all that `--slow` leaves out.
+    #[arg(long)]
+    quick: bool,
     /// Run each test in every browser that it supports.
     #[arg(long)]
     everywhere: bool,
@@ -191,6 +207,9 @@ pub fn run(main: &'static [Entry], rest: &[&'static [Entry]]) -> ExitCode {
     let (mut beside, mut alone) = (vec![], vec![]);
     let entries = main.iter().chain(rest.iter().copied().flatten());
     for (position, entry) in entries.enumerate() {
+        if options.quick && entry.is_slow || options.slow && !entry.is_slow {
+            continue;
+        }
         let seeds = match entry.seeds.map(|seeds| seeds()) {
             None => vec![None],
             Some(Ok(seeds)) => seeds.map(Some).collect(),
@@ -237,7 +256,7 @@ pub fn run(main: &'static [Entry], rest: &[&'static [Entry]]) -> ExitCode {
     if options.libtest.list {
         return ExitCode::SUCCESS;
     }
-    // Often, only the end of a long output is kept. `make test-all` prints the file after what ran beside the tests.
+    // Often, only the end of a long output is kept. The Makefile prints the file after what ran beside the tests.
     print!("{}", failures());
     if let Err(error) = std::fs::write(
         workspace().join("target/browser-failures.txt"),
