@@ -82,7 +82,7 @@ use self::write::judge::Verdict;
 use client::Cluster;
 
 /// What a page without views says.
-const PLAIN: &str = "This page shows no views because its address says view=none. Use window.tabraft in the \
+const PLAIN: &str = "Views are off (view=none). Use window.tabraft in the \
      console.";
 
 const _: () = assert!(

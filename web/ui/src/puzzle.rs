@@ -159,14 +159,14 @@ pub fn PuzzlePanel(client: Client, virtual_time: VirtualTime) -> impl IntoView {
     let headline = move || {
         game.with(|game| match &game.win {
             Some(win) => format!("Solved. {win}"),
-            None if is_saved() => format!("Here the rule steps in, at move {}.", game.moves.len()),
+            None if is_saved() => format!("The rule prevents it at move {}.", game.moves.len()),
             None if game.is_rule_restored => "With the rule:".to_owned(),
             None => game.goal.clone(),
         })
     };
     let count = move || {
         game.with(|game| match (game.moves.len(), game.solution.len()) {
-            (MOVES_MAX, _) => format!("{MOVES_MAX} moves are the most. Undo, or start over."),
+            (MOVES_MAX, _) => format!("The limit is {MOVES_MAX} moves. Undo, or start over."),
             (moves, least) if game.is_shortest => {
                 format!("Moves: {moves}. The shortest solution has {least}.")
             }
@@ -192,12 +192,13 @@ pub fn PuzzlePanel(client: Client, virtual_time: VirtualTime) -> impl IntoView {
         })
     };
     view! {
-        <section class="guide puzzle-panel" class:is-over=is_over class:is-won=move || game.read().win.is_some() aria-label="Puzzle" data-testid="puzzle">
+        <section class="guide puzzle-panel" class:is-over=is_over class:is-won=move || game.read().win.is_some() aria-label="Puzzle" data-testid="puzzle"
+            data-claims=move || game.with(|game| format!("moves={} won={} over={}", game.moves.len(), game.win.is_some(), is_over()))>
             <select aria-label="Puzzle" data-testid="puzzle-choice" on:change=move |event| session.open(event_target_value(&event), &[], false)>
                 {options}
             </select>
             <div class="page" tabindex="0">
-                <p class="told bad" role="alert">{move || game.get().error}</p>
+                <p class="told bad" role="alert" data-testid="puzzle-error">{move || game.get().error}</p>
                 <ActionMessage action=session.action hook="puzzle-told" />
                 <p class="rule">{lead_in}<span class:lacking=move || !game.read().is_rule_restored>{move || game.get().rule}</span></p>
                 <h2 aria-live="polite" data-testid="puzzle-goal">{headline}</h2>

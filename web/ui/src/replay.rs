@@ -405,6 +405,10 @@ impl Replay {
         }
     }
 
+    pub fn offered(self) -> Option<What> {
+        self.latest.read().as_ref().map(|tape| tape.what)
+    }
+
     /// Whether there is anything to show.
     pub fn is_offered(self) -> bool {
         self.latest.with(Option::is_some)

@@ -44,12 +44,7 @@ pub fn SettingsPanel(client: Client, settings: RwSignal<Settings>) -> impl IntoV
             set_if_changed(settings, cluster.page.settings());
             // Keep what was typed in the meantime.
             typed.update(|typed| typed.retain(|s, value| typing.get(s) != Some(value)));
-            let done = if are_kept {
-                "Applied in all tabs, and kept for this cluster."
-            } else {
-                "Applied."
-            };
-            Ok(done.to_owned())
+            Ok("Applied.".to_owned())
         });
     };
     let switch_replays = move |event| {
@@ -65,8 +60,7 @@ pub fn SettingsPanel(client: Client, settings: RwSignal<Settings>) -> impl IntoV
                     <div class="list">
                         {Setting::live().map(|setting| view! { <Row settings setting typed /> }).collect_view()}
                     </div>
-                    <p class="hint" hidden=!are_kept>"Changes hold for all tabs, and are kept for your next \
-                                     visit to this cluster."</p>
+                    <p class="hint" hidden=!are_kept>"Changes are kept for this cluster."</p>
                     <div class="acts">
                         <button class="primary" type="submit" data-testid="settings-apply"
                             aria-disabled=move || unchanged().then_some("true").or_else(|| action.disabled())>
@@ -84,7 +78,7 @@ pub fn SettingsPanel(client: Client, settings: RwSignal<Settings>) -> impl IntoV
                 <label class="check">
                     <input type="checkbox" data-testid="settings-replays" checked=REPLAYS.is_on().unwrap_or(true)
                         on:change=switch_replays />
-                    <span>"Replay slowly by itself: the first write, the first election, and those of experiments"</span>
+                    <span>"Replay automatically: the first write, the first election, and experiments"</span>
                 </label>
                 <ByAddress settings />
         </section>

@@ -74,7 +74,8 @@ pub fn Bar(
                 </span>
             </h1>
             <div class="state">
-                <span class=move || format!("badge {}", class(badge.get())) data-testid="badge">
+                <span class=move || format!("badge {}", class(badge.get())) data-testid="badge"
+                    data-claims=move || format!("{:?}", badge.get())>
                     <svg viewBox="-8 -8 16 16" aria-hidden="true">
                         <path d=move || mark(badge.get())></path>
                     </svg>
@@ -121,9 +122,10 @@ fn Remedy(
             controls.help(action, help);
         }
     };
+    let claims = move || help.get().map(|help| format!("{help:?}"));
     let label = move || help.get().map(Help::label).unwrap_or_default();
     view! {
-        <button type="button" data-testid="help" node_ref=button on:click=act>
+        <button type="button" data-testid="help" data-claims=claims node_ref=button on:click=act>
             {label}
         </button>
     }

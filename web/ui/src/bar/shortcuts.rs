@@ -69,10 +69,7 @@ const OTHERS: [(&str, &[Row]); 5] = [
             (&["Tab"], "next control; with Shift, the previous one"),
             (&["Enter", "Space"], "press a button, open a section"),
             (&["Enter"], "in a form, press its main button, such as Put"),
-            (
-                &["Esc"],
-                "leave a text field; answer a question with Keep; close a link's form or this list",
-            ),
+            (&["Esc"], "leave a text field, cancel or close"),
             (&["↑", "↓"], "scroll the focused table of keys or events"),
         ],
     ),
@@ -112,7 +109,7 @@ const OTHERS: [(&str, &[Row]); 5] = [
         ],
     ),
     (
-        "On the bar for time",
+        "On the time bar",
         &[
             (&["←", "→"], "go back or forward in time"),
             (&["Page Up", "Page Down"], "next or previous event"),
@@ -217,10 +214,7 @@ impl Shortcuts {
         let word = if on { "on" } else { "off" };
         action.say(match SINGLE_KEYS.switch(on) {
             true => format!("Single-key shortcuts are {word}."),
-            false => format!(
-                "Single-key shortcuts are {word} until you close this page. The browser cannot \
-                 store the choice."
-            ),
+            false => format!("Single-key shortcuts are {word} until you close this page."),
         });
     }
 }
@@ -282,10 +276,10 @@ pub fn ShortcutsDialog(shortcuts: Shortcuts) -> impl IntoView {
             <h3>"Outside text fields"</h3>
             <dl class:off=move || !shortcuts.on.get()>
                 {parts.collect_view()}
-                <Line keys=vec!["?"] words="open this list, like the Keyboard button" />
+                <Line keys=vec!["?"] words="open this list" />
             </dl>
             <p class="hint">
-                "If your keyboard has no Latin letters, press the key in the same place as on a US keyboard."
+                "Without Latin letters, use the positions of a US keyboard."
             </p>
             <label class="check">
                 <input type="checkbox" data-testid="single-keys" prop:checked=shortcuts.on

@@ -23,6 +23,6 @@ pub fn CloseTab(
     };
     view! {
         <button type="button" data-testid=format!("close-tab-{id}") aria-label=format!("Close {name}")
-            title="Really closes this browser tab" hidden=viewing on:click=close>"×"</button>
+            title="Closes this browser tab" hidden=viewing on:click=close>"×"</button>
     }
 }

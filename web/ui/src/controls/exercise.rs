@@ -40,7 +40,7 @@ pub fn LogsForm(controls: Controls) -> impl IntoView {
         None => Some("These logs are an example, not the cluster's.".to_owned()),
         Some(_) if ids.iter().copied().eq(1..=ids.len() as u64) => None,
         Some(_) => Some(format!(
-            "The lines come from {}. Here they are numbered from 1 to {}.",
+            "The logs of {}, renumbered 1 to {}.",
             nodes(&ids),
             ids.len()
         )),
@@ -65,7 +65,7 @@ pub fn LogsForm(controls: Controls) -> impl IntoView {
     let verdict = move || {
         logs.get().map_or_else(
             |why| why,
-            |logs| format!("No broken rule was found. In a link, these logs are written {logs}."),
+            |logs| format!("No broken rule was found. In a link: logs={logs}"),
         )
     };
     // Nodes that are down count only while these are the cluster's own logs.
@@ -124,10 +124,10 @@ pub fn QuestionForm(controls: Controls) -> impl IntoView {
             <textarea rows="3" maxlength=QUESTION_MAX data-testid="question-text" bind:value=question></textarea>
         </label>
         <label>
-            <span>"Answer, shown on request. It can be read in the link"</span>
+            <span>"Answer (readable in the link)"</span>
             <textarea rows="3" maxlength=QUESTION_MAX data-testid="answer-text" bind:value=answer></textarea>
         </label>
-        <p class="hint">{about_link(client)}{client.capabilities().disks.then_some(" To ask about this very moment, press Stop time first.")}</p>
+        <p class="hint">{about_link(client)}{client.capabilities().disks.then_some(" To ask about this moment, press Stop time first.")}</p>
         <ActionMessage action hook="question-told" />
         <div class="acts"><button class="primary" type="button" data-testid="question-copy" on:click=share>"Copy the link"</button></div>
     }

@@ -64,7 +64,8 @@ pub fn LinkList(controls: Controls, viewing: Memo<bool>) -> impl IntoView {
         <section class="link-list" aria-labelledby="links-title">
             <div class="head">
                 <h2 id="links-title">"Links now"</h2>
-                <span class="count" data-testid="links-count">{count}</span>
+                <span class="count" data-testid="links-count"
+                    data-claims=move || format!("impaired={}", controls.live.faults.read().len())>{count}</span>
                 <label class="which" hidden=move || !many.get()>
                     <span>"List"</span>
                     <select data-testid="links-listed" on:change=choose>{choices}</select>
@@ -78,7 +79,7 @@ pub fn LinkList(controls: Controls, viewing: Memo<bool>) -> impl IntoView {
                     </For>
                 </ul>
                 <p class="hint" hidden=move || !shown.with(Vec::is_empty)>
-                    "No link is impaired. Choose a node to list its links, or click a link on the map."
+                    "Choose a node, or click a link on the map."
                 </p>
             </div>
         </section>
@@ -288,7 +289,7 @@ pub(super) fn Editor(
     };
     let fields = MEASURES.iter().zip(draft.typed).map(|(&measure, typed)| {
         let wanted = move || draft.kind.get().measures().contains(&measure);
-        let hook = format!("link-{}", measure.label().to_lowercase());
+        let hook = format!("link-{measure:?}").to_lowercase();
         view! {
             <label class="number" title=measure.meaning() hidden=move || !wanted()>
                 <span>{measure.label()}", "{measure.unit()}</span>

@@ -46,10 +46,8 @@ pub fn StopTime(controls: Controls) -> impl IntoView {
         has(true) && has(false)
     });
     let title = move || match needs_new_tab.get() {
-        true => "Continues from the present in a simulated copy, step by step, in a new tab",
-        false => {
-            "Continues from the present in a simulated copy, step by step. The real nodes of this tab rest until you come back"
-        }
+        true => "Opens a simulated copy in a new tab, to go step by step",
+        false => "Opens a simulated copy, to go step by step",
     };
     view! {
         <a class="leaves stop-time" data-testid="stop-time" href=href on:pointerdown=move |_| update() on:focus=move |_| update()
@@ -88,10 +86,14 @@ pub fn OtherSize(controls: Controls) -> impl IntoView {
             });
         }
     });
-    let label = move || match target.get() {
-        (_, name) if resized.read().as_ref() == Some(&name) => "Other cluster",
-        (3, _) => "Three nodes",
-        _ => "Five nodes",
+    let size = move || {
+        let (nodes, name) = target.get();
+        (resized.read().as_ref() != Some(&name)).then_some(nodes)
+    };
+    let label = move || match size() {
+        None => "Other cluster",
+        Some(3) => "Three nodes",
+        Some(_) => "Five nodes",
     };
     let link = move || {
         let mut settings = controls.settings.get();
@@ -108,7 +110,7 @@ pub fn OtherSize(controls: Controls) -> impl IntoView {
         address::with(&parameters).ok()
     };
     view! {
-        <a class="leaves" data-testid="other-size" href=link title="Leaves this cluster, and opens another one with these rules">
+        <a class="leaves" data-testid="other-size" data-claims=move || format!("{:?}", size()) href=link title="Opens another cluster with these rules">
             {label}
         </a>
     }

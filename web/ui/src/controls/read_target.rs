@@ -73,7 +73,7 @@ pub fn ReplicaChooser(
     };
     let choose = move |ev| choice.node.set(event_target_value(&ev).parse().ok());
     let fresh = move |ev| {
-        let stale = event_target_value(&ev) == word(Consistency::Stale);
+        let stale = event_target_value(&ev) == "stale";
         let consistency = if stale {
             Consistency::Stale
         } else {

@@ -60,15 +60,16 @@ pub fn RulesButton(
     #[prop(into)] is_past: Signal<bool>,
 ) -> impl IntoView {
     let name = move || match controls.settings.read().rules() {
-        Rules::PRODUCTION => ": production",
-        Rules::PAPER => ": the paper",
-        _ => ": mixed",
+        Rules::PRODUCTION => ("Production", ": production"),
+        Rules::PAPER => ("Paper", ": the paper"),
+        _ => ("Mixed", ": mixed"),
     };
     view! {
         <button class="quiet opens-form rules-open" type="button" data-testid="rules" aria-haspopup="dialog" hidden=viewing
             aria-expanded=move || selected.is(Selection::Rules).to_string() on:click=move |_| selected.toggle(Selection::Rules)>
             // The past may have had other rules. A cluster's own are read with its members.
-            "Rules"<span style:visibility=move || (is_past.get() || controls.live.members.read().is_empty()).then_some("hidden")>{name}</span>
+            "Rules"<span style:visibility=move || (is_past.get() || controls.live.members.read().is_empty()).then_some("hidden")
+                data-claims=move || name().0>{move || name().1}</span>
         </button>
     }
 }
@@ -140,18 +141,18 @@ pub fn RulesForm(controls: Controls) -> impl IntoView {
         format!("≈ {least}–{} ms", 2.0 * least)
     };
     view! {
-        {set(Rules::PAPER, "rules-paper", "The paper.", "Elections begin with a timeout, unless you transfer the lead. Time is slow. A write is sent once, without section 8's retries. Unlike in figure 2, a leader may hold entries back from a follower that doesn't answer.".into())}
+        {set(Rules::PAPER, "rules-paper", "The paper.", "Nodes wait for their election timeout. Time is slow, and a write is sent once.".into())}
         {set(Rules::PRODUCTION, "rules-production", "Production.", Signal::derive(move || production(&controls.settings.read())))}
         {switch(|rules| &mut rules.pre_vote, "pre-vote", "Pre-vote.",
-            "After a timeout, a node first asks whether it could win, so an isolated one doesn't raise its term again and again.")}
+            "After a timeout, a node asks whether it could win before it raises its term.")}
         {switch(|rules| &mut rules.check_quorum, "check-quorum", "Check quorum.",
-            "A leader without a majority steps down, so clients look elsewhere. A node that hears its leader ignores candidates.")}
+            "A leader without a majority steps down. A node that hears its leader ignores candidates.")}
         <NumberChoice name="Election timeout" hook="timeout" values=&[15.0, 50.0, 200.0] label=timeout state=tick />
         <NumberChoice name="Delay added to all links" hook="all-delay" values=&[0.0, 50.0, 150.0, 500.0, 2_000.0]
             label=|ms| format!("{ms} ms") state=all_links(|fault| &mut fault.delay_ms) />
         <NumberChoice name="Loss on all links" hook="all-loss" values=&[0.0, 10.0, 30.0, 60.0]
             label=|percent| format!("{percent} %") state=all_links(|fault| &mut fault.loss_pct) />
-        <a href="?engine=sim&rules=paper&logs=1-1-1-1-1" data-testid="first-election">"Simulate a new cluster from before its first election"</a>
+        <a href="?engine=sim&rules=paper&logs=1-1-1-1-1" data-testid="first-election">"Simulate a first election"</a>
         <ActionMessage action hook="rules-told" />
     }
 }
@@ -159,14 +160,12 @@ pub fn RulesForm(controls: Controls) -> impl IntoView {
 /// What production rules mean with these settings. A simulation and a room have fewer shortcuts than tabs.
 fn production(settings: &Settings) -> String {
     let failover = match (settings.succession, settings.salvage) {
-        (true, true) => " When a leader ends, they skip timeout and pre-vote, and read its disk.",
-        (true, false) => " When a leader ends, they skip timeout and pre-vote.",
-        (false, true) => " When a leader ends, they read its disk.",
+        (true, true) => "When the leader crashes, nodes read its disk and elect at once. ",
+        (true, false) => "When the leader crashes, nodes elect at once. ",
+        (false, true) => "When the leader crashes, nodes read its disk. ",
         (false, false) => "",
     };
-    format!(
-        "To recover sooner, nodes may skip the timeout at the start.{failover} Writes are retried. It also adds these two:"
-    )
+    format!("{failover}Writes are retried.")
 }
 
 /// `state` has the value in force, if there is only one, and what changes it.

@@ -62,9 +62,7 @@ pub fn Diagram(
                 "Dotted: not recorded. Double line: repeated elections"
             }
             () if drawing.with(|it| it.has_gap) => "Dotted: too many messages to record",
-            () if drawing.with(|it| it.has_fold) => {
-                "Double line: repeated elections, hidden with the heartbeats"
-            }
+            () if drawing.with(|it| it.has_fold) => "Double line: repeated elections",
             () if !shown.capabilities.control && !shown.viewing.get() => {
                 "etcd doesn't report its messages"
             }
@@ -112,17 +110,20 @@ pub fn Diagram(
         }
     };
     let svg = Memo::new(move |_| drawing.with(|it| it.svg.clone()));
-    let list = Memo::new(move |_| drawing.with(|it| it.list.clone()));
+    let list = Memo::new(move |_| {
+        drawing.with(|it| Vec::from_iter(it.list.iter().cloned().zip(it.claims.clone())))
+    });
     view! {
         <section class="diagram" id="diagram" aria-labelledby="diagram-title" data-testid="diagram">
             <div class="head">
-                <h2 id="diagram-title" title="In the order of events. Distances say nothing about time">"Messages"</h2>
+                <h2 id="diagram-title" title="In order, but not to scale">"Messages"</h2>
                 <label class="check" hidden=move || only().is_none()>
                     <input type="checkbox" data-testid="diagram-only" bind:checked=window.only_focus />
                     <span>{only}</span>
                 </label>
                 <ActionMessage action hook="diagram-told" />
-                <p class="hint" data-testid="diagram-note">{note}</p>
+                <p class="hint" data-testid="diagram-note"
+                    data-claims=move || drawing.with(|it| format!("gap={} fold={}", it.has_gap, it.has_fold))>{note}</p>
                 <button class="quiet" type="button" data-testid="diagram-newest" hidden=move || !window.has_left()
                     on:click=move |_| window.follow()>"Newest"</button>
                 <div class="choosers" id=DIAGRAM_DETAILS hidden=move || !details.get()>
@@ -141,7 +142,7 @@ pub fn Diagram(
                         aria-hidden="true" translate="no" inner_html=svg></svg>
                 </Cursor>
                 <ol class="unseen" aria-label="The diagram as a list" data-testid="diagram-list">
-                    {move || list.get().into_iter().map(|it| view! { <li>{it}</li> }).collect_view()}
+                    {move || list.get().into_iter().map(|(it, claims)| view! { <li data-claims=claims>{it}</li> }).collect_view()}
                 </ol>
                 {shown.capabilities.time.then(|| view! {
                     <div class="coming" data-testid="coming">

@@ -30,7 +30,7 @@ pub fn ClusterFiles(client: Client, work: RwSignal<Option<Work>>) -> impl IntoVi
     view! {
         <div class="item" role="group" aria-labelledby="data-title">
             <h3 id="data-title">"The data"</h3>
-            <p class="hint">"Saves all keys and values as a file, confirmed by a majority."</p>
+            <p class="hint">"Saves all keys and values as a file."</p>
             <div class="acts">
                 <button type="button" data-testid="export" aria-disabled=move || action.disabled()
                     on:click=move |_| action.run(save::save(client.cluster(), None))>
@@ -87,13 +87,10 @@ pub fn Runs(client: Client, history: StoredValue<History>) -> impl IntoView {
         <div class="item" role="group" aria-labelledby="runs-title">
             <h3 id="runs-title">"This run"</h3>
             <p class="hint">
-                {format!("Saves what this page has seen since {since}: status, map, nodes, logs, \
-                          timeline, events, and the keys and values that it showed. You can open \
-                          the file in any browser to look at it.")}
+                {format!("Saves what this page has seen since {since}, including keys and values.")}
             </p>
             <p class="hint">
-                "You can also open the run of another Raft, one file or one per node, to find what went wrong in it. \
-                 Or drop the files on the page."
+                "You can also open or drop the run of another Raft to check it."
             </p>
             <div class="acts">
                 <button type="button" data-testid="save-run" on:click=save

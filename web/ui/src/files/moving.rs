@@ -41,7 +41,7 @@ pub fn Moving(client: Client, work: RwSignal<Option<Work>>) -> impl IntoView {
     view! {
         <section class="moving" aria-labelledby="moving-title">
             <div class="head">
-                <h2 id="moving-title">"Machines"</h2>
+                <h2 id="moving-title">"etcd"</h2>
                 <p class="hint">
                     {match signs_in {
                         true => "This page is a client of an etcd cluster.",
@@ -138,8 +138,7 @@ fn SignIn(client: Client, user: RwSignal<String>, password: RwSignal<String>) ->
     view! {
         <form on:submit=go autocomplete="off" aria-label="Sign in">
             <p class="hint">
-                "Sign in if etcd requires it. The name and password are neither stored nor put \
-                 into the address."
+                "Sign in if etcd requires it. The password isn't stored."
             </p>
             <div class="choosers">
                 <Who user password />
@@ -214,8 +213,7 @@ fn Copying(
                 Way::FromEtcd => ("etcd", "the tabs"),
             };
             Ok(format!(
-                "{} of {from} as of {} {} in {to}, {} of them newly written. Count and digest are \
-                 the same on both sides: {}.",
+                "{} of {from} as of {} {} in {to}, {} newly written. Both sides have the digest {}.",
                 count(moved.tally.pairs, "pair", "pairs"),
                 way.counts(),
                 grouped(moved.as_of),
@@ -241,8 +239,7 @@ fn Copying(
                 </label>
             </div>
             <p class="hint">
-                "Without a prefix, all keys are copied. Type a name and password if etcd requires \
-                 them. They are not stored."
+                "Without a prefix, all keys are copied. The password isn't stored."
             </p>
             <div class="acts">
                 <button type="button" data-testid="export-to" aria-disabled=waits

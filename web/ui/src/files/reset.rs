@@ -36,8 +36,7 @@ pub fn Reset(client: Client) -> impl IntoView {
         <section class="reset" aria-labelledby="reset-title">
             <h2 id="reset-title">"Reset"</h2>
             <p class="hint">
-                "Deletes everything that tabraft keeps in this browser, for all clusters and tabs. \
-                 It first lists what will be deleted and asks you to confirm."
+                "Deletes everything that tabraft keeps in this browser, for all clusters. It asks first."
             </p>
             <div class="acts">
                 <button type="button" data-testid="reset" node_ref=button on:click=ask
@@ -107,6 +106,14 @@ pub fn ResetScreen(reset: RwSignal<Option<Stage>>) -> impl IntoView {
         }
     });
     let stay = move |event: ev::Event| event.prevent_default();
+    let claims = move || {
+        reset.get().map(|stage| match stage {
+            Stage::Begun => "Begun".to_owned(),
+            Stage::Over(deleted) => format!("Over left={}", deleted.left.len()),
+            Stage::GivenUp(_) => "GivenUp".to_owned(),
+            Stage::CutShort => "CutShort".to_owned(),
+        })
+    };
     let reload = move |_| {
         if let Err(error) = window().location().reload() {
             leptos::logging::warn!("the page does not reload: {error:?}");
@@ -115,7 +122,7 @@ pub fn ResetScreen(reset: RwSignal<Option<Stage>>) -> impl IntoView {
     view! {
         <dialog class="reset" aria-labelledby="reset-said" data-testid="reset-screen" node_ref=dialog
             on:cancel=stay>
-            <h2 id="reset-said" data-testid="reset-said">
+            <h2 id="reset-said" data-testid="reset-said" data-claims=claims>
                 <span role="status">{move || reset.get().map(|stage| head(&stage))}</span>
             </h2>
             <p data-testid="reset-more">{move || reset.get().map(|stage| more(&stage))}</p>

@@ -88,7 +88,7 @@ pub fn Keys(shown: Shown, controls: Controls, source: KeySource) -> impl IntoVie
                     </tbody>
                 </table>
             </div>
-            <p class="told" data-testid="keys-told">
+            <p class="told" data-testid="keys-told" data-claims=move || source.past_claim()>
                 {move || match remark.get() {
                     Ok(remark) => visible_text::sentence(&remark),
                     Err(error) => view! { {error.message} " " <code translate="no">{error.code.name()}</code> }.into_any(),
@@ -158,6 +158,10 @@ fn Marks(row: Memo<Option<Marked>>) -> impl IntoView {
         move |look: fn(&Marked) -> String| row.with(|it| it.as_ref().map_or(String::new(), look));
     let differs = move || row.with(|it| it.as_ref().is_some_and(|it| !it.marks.is_empty()));
     let words = move || of(sentences::row);
+    let claims = |row: &Marked| {
+        let marks = row.marks.iter().map(|it| (it.node, it.difference));
+        format!("same={} {:?}", row.same, Vec::from_iter(marks))
+    };
     let shape = move || match (
         differs(),
         row.with(|it| it.as_ref().is_some_and(|it| it.same)),
@@ -167,7 +171,7 @@ fn Marks(row: Memo<Option<Marked>>) -> impl IntoView {
         _ => "",
     };
     view! {
-        <td class="marks" class:differs=differs title=move || of(sentences::title)>
+        <td class="marks" data-claims=move || of(claims) class:differs=differs title=move || of(sentences::title)>
             <span aria-hidden="true">{shape}</span>
             {words}
         </td>
@@ -181,9 +185,11 @@ pub fn OtherAddress(shown: Shown) -> impl IntoView {
         !shown.is_past() && shown.status(|status| status.nodes.iter().all(|node| node.keys == 0))
     };
     let other = client::page::address::other_name().filter(|_| shown.capabilities.disks);
-    other.map(|it| view! {
-    <p class="hint" data-testid="other-address" hidden=move || !is_empty()>
-        {format!("Keys that you wrote at {it} are only there. Browsers keep the two addresses apart.")}
-    </p>
-})
+    other.map(|it| {
+        view! {
+            <p class="hint" data-testid="other-address" hidden=move || !is_empty()>
+                {format!("Keys that you wrote at {it} are only at that address.")}
+            </p>
+        }
+    })
 }

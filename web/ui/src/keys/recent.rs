@@ -38,7 +38,7 @@ pub fn RecentKeys(shown: Shown, source: KeySource) -> impl IntoView {
                         <b>{visible_text::data(&row.key)}</b>" = "{visible_text::data(&row.value)}
                     </li>
                 }).collect_view()}
-                {move || (newest.with(Vec::len) >= LISTED && count.get() > LISTED as u64).then(|| view! { <li>"… and more in All keys"</li> })}
+                {move || (newest.with(Vec::len) >= LISTED && count.get() > LISTED as u64).then(|| view! { <li data-testid="more-keys">"… and more in All keys"</li> })}
             </ul>
         </section>
     }

@@ -102,7 +102,7 @@ pub fn Load(client: Client) -> impl IntoView {
         match runs.get_untracked() {
             true => {
                 client.cluster().load.stop();
-                action.say("It ends when the operations in flight have ended.".to_owned());
+                action.say("Stopping…".to_owned());
             }
             false => action.say("No load runs.".to_owned()),
         };
@@ -141,8 +141,8 @@ fn Fields(draft: Draft) -> impl IntoView {
             {chooser("Values", "load-size", sizes(&SIZES), draft.value_bytes)}
         </div>
         <p class="hint about">
-            "Runs in this tab. Its keys begin with "<code translate="no">"load/…"</code>
-            " and remain. They are checked for linearizability."
+            "Leaves keys under "<code translate="no">"load/…"</code>
+            " and checks them for linearizability."
         </p>
         <fieldset class="choosers mix">
             <legend>"Mix in percent"</legend>
@@ -188,7 +188,7 @@ fn Live(figures: RwSignal<Option<Figures>>) -> impl IntoView {
             {fact("outcome unknown", "load-unknown", of(|it| grouped(it.unknown)).into_any())}
         </dl>
         <p class="hint behind" hidden=move || !behind.get()>
-            "Too many requests are unanswered, so the load waits. No backlog builds up."
+            "Too many requests are unanswered, so the load waits."
         </p>
     }
 }

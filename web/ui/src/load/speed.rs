@@ -14,7 +14,7 @@ use view_model::text::figures::{duration, grouped};
 const OPS: [(u64, u64); 4] = [(1, 300), (16, 3_000), (64, 10_000), (256, 20_000)];
 const SIZES: [(u64, &str); 3] = [(16, "16 B"), (256, "256 B"), (4_096, "4 KiB")];
 const BUILD: &str = if cfg!(debug_assertions) {
-    "This page is a development build, so it is slower than a release. For a release, run make serve PROFILE=release."
+    "This development build is slow. For a fast one, run make serve PROFILE=release."
 } else {
     "This page is a release build."
 };
@@ -68,8 +68,8 @@ pub fn Speed(client: Client, measured: RwSignal<Option<(Load, Figures)>>) -> imp
                 </div>
             </div>
             <p class="hint">
-                "Measures this cluster from this tab, with keys "<code translate="no">"bench/…"</code>
-                ", and compares it with what this browser does without a cluster. "{BUILD}
+                "Writes keys under "<code translate="no">"bench/…"</code>
+                " and compares the speed with IndexedDB alone. "{BUILD}
             </p>
             {move || measured.get().map(|(load, figures)| view! { <Bars load figures name=client.capabilities().words.measured /> })}
             <ActionMessage action hook="speed-told" />

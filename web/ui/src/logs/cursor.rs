@@ -32,7 +32,7 @@ struct Press {
 
 /// Describes an entry as the leader has it or, without a leader, the node with the longest log.
 pub fn told_of(shown: Shown, index: u64) -> String {
-    let words = shown.status(|s| {
+    let words = shown.logs(|s| {
         let leads = s.nodes.iter().find(|n| n.id == s.leader);
         let most = || s.nodes.iter().max_by_key(|n| n.last_index);
         let node = leads.or_else(most)?;
@@ -176,7 +176,7 @@ pub fn Cursor(shown: Shown, scroll: Scroll, selection: EntrySelection) -> impl I
         <div class="entries" id=CURSOR role="slider" tabindex="0" aria-label="Entry of the log"
             data-testid="log-cursor" node_ref=slider use:own_swipes
             aria-valuemin=first aria-valuemax=last aria-valuenow=now aria-valuetext=text
-            title=move || pointed.get().map(|index| shown.status(|status| column_words(&status.nodes, index)))
+            title=move || pointed.get().map(|index| shown.logs(|status| column_words(&status.nodes, index)))
             on:pointerdown=press on:pointermove=point on:click=click
             on:pointerup=move |event| pinch.release(&event) on:pointercancel=move |event| pinch.release(&event)
             on:pointerleave=move |_| pointed.set(None) on:wheel=wheel on:keydown=keys>

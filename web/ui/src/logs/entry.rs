@@ -34,7 +34,7 @@ pub fn Entry(shown: Shown, selection: EntrySelection) -> impl IntoView {
         )
     };
     view! {
-        <div class="entry" data-testid="entry" hidden=move || index.get().is_none() on:keydown=on_escape(move || selection.close())>
+        <div class="entry" data-testid="entry" data-index=index hidden=move || index.get().is_none() on:keydown=on_escape(move || selection.close())>
             <div class="head">
                 <h2>{title}</h2>
                 <div class="acts">
@@ -46,7 +46,8 @@ pub fn Entry(shown: Shown, selection: EntrySelection) -> impl IntoView {
                         on:click=move |_| selection.close()>"Close"</button>
                 </div>
             </div>
-            <div class="scroll" role="region" tabindex="0" aria-label="The entry on each node" data-testid="entry-is">{contents}</div>
+            <div class="scroll" role="region" tabindex="0" aria-label="The entry on each node" data-testid="entry-is"
+                data-claims=move || format!("answers={}", answers.read().is_some())>{contents}</div>
             <Show when=move || !shown.is_past()><ActionMessage action=selection.action hook="entry-told" /></Show>
         </div>
     }

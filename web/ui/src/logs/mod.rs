@@ -7,6 +7,7 @@
 mod choosers;
 mod cursor;
 pub mod entry;
+mod first_entry;
 mod indices;
 mod overview;
 mod row;
@@ -100,8 +101,8 @@ pub fn Logs(
                 <div class="choosers" id=LOGS_DETAILS hidden=move || !details.get()>
                     <p class="legend">
                         <span title="The node has applied its log up to here"><i class="sample mark"></i>"applied"</span>
-                        <span title="The leader knows that the follower's log is on its disk up to here"><i class="sample match"></i>"match"</span>
-                        <span title="The next entry that the leader sends to the follower begins here"><i class="sample next"></i>"next"</span>
+                        <span title="matchIndex: the leader knows that this log matches up to here"><i class="sample match"></i>"match"</span>
+                        <span title="nextIndex: the next entry that the leader sends"><i class="sample next"></i>"next"</span>
                         <span title="Visible indices" data-testid="logs-range">{ends}</span>
                     </p>
                     <Later or=details><Choosers shown scroll selection action /></Later>

@@ -56,7 +56,7 @@ pub fn Overview(scroll: Scroll) -> impl IntoView {
     let title = move || {
         let all = scroll.kept.get();
         let (first, last) = (grouped(all.first), grouped(all.last));
-        format!("The logs contain entries {first} to {last}: click or drag to scroll")
+        format!("Entries {first} to {last}. Drag to scroll")
     };
     view! {
         <div class="overview" aria-hidden="true" data-testid="logs-overview" node_ref=track use:own_swipes

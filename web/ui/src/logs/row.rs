@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 
+use super::first_entry::add_first_entry;
 use super::scroll::Scroll;
 use crate::shown::Shown;
 use crate::shown::marked::Marked;
@@ -28,7 +29,14 @@ pub fn Row(
     marked: Marked,
 ) -> impl IntoView {
     let window = scroll.window;
-    let node = shown.node(id, follows);
+    let stored = shown.node(id, follows);
+    let node = Memo::new(move |_| {
+        let mut node = stored.get();
+        if shown.is_paper.get() {
+            add_first_entry(&mut node);
+        }
+        node
+    });
     let known = Memo::new(move |before: Option<&Option<Progress>>| {
         if let (false, Some(before)) = (follows.get(), before) {
             return *before;
@@ -36,15 +44,11 @@ pub fn Row(
         shown.status(|s| progress::known(s, id))
     });
     let parts = Memo::new(move |_| {
-        let (window, mut node) = (window.get(), node.get());
+        let (window, node) = (window.get(), node.get());
         if node.has_lost_its_disk() {
             return Vec::new();
         }
-        // The first snapshot stands for the paper's first entry.
-        if shown.is_paper.get() && node.first_index == 2 {
-            node.first_index = 1;
-            node.terms.insert(0, (1, 1));
-        }
+
         if window.entries() > CELLS_MAX {
             return segments(&node, window)
                 .into_iter()
@@ -104,7 +108,7 @@ pub fn Row(
         }
     };
     view! {
-        <li class:gone=gone data-node=id data-testid=format!("log-{id}")>
+        <li class:gone=gone data-node=id data-testid=format!("log-{id}") data-claims=move || node.with(claims)>
             <span class="name"><span class="unseen">"node "</span>{short_id(id)}</span>
             <div class="track" aria-hidden="true" translate="no">
                 {move || parts.get().into_iter().map(draw).collect_view()}
@@ -116,7 +120,7 @@ pub fn Row(
             </div>
             <span class="unseen">
                 {move || node.with(words)}
-                {move || known.with(|k| k.as_ref().map(known_words))}
+                <span data-testid="known">{move || known.with(|k| k.as_ref().map(known_words))}</span>
             </span>
         </li>
     }
@@ -164,4 +168,18 @@ fn draw((segment, command): Part) -> impl IntoView {
         <i>{format!("t{term}")}</i>
     </b>
 }.into_any()
+}
+
+fn claims(node: &NodeStatus) -> Option<String> {
+    let NodeStatus {
+        first_index,
+        last_index,
+        commit,
+        ..
+    } = node;
+    let mut claims = format!("first={first_index} last={last_index} commit={commit}");
+    for (from, term) in &node.terms {
+        claims += &format!(" term={term} from={from}");
+    }
+    (!is_log_unknown(node)).then_some(claims)
 }

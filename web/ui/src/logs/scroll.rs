@@ -42,7 +42,7 @@ impl Scroll {
         let room = Memo::new(move |_| {
             if shown.is_paper.get() {
                 let last =
-                    shown.status(|status| status.nodes.iter().map(|node| node.last_index).max());
+                    shown.logs(|status| status.nodes.iter().map(|node| node.last_index).max());
                 let [most, fewest] = PAPER_ENTRY.map(|width| (size.get().0 / width) as u64);
                 return (last.unwrap_or(0) + 1).clamp(fewest, most).max(ENTRIES_MIN);
             }
@@ -53,7 +53,7 @@ impl Scroll {
             (false, Some(before)) => *before,
             _ => {
                 let in_sight = (room.get() as f64 * zoom.get()).round() as u64;
-                shown.status(|status| Kept::new(status, in_sight))
+                shown.logs(|status| Kept::new(status, in_sight))
             }
         });
         let window = Memo::new(move |_| view.get().window(kept.get()));

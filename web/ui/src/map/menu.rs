@@ -196,7 +196,7 @@ fn NodeMenu(shown: Shown, controls: Controls, id: u64, actions: Actions) -> impl
         <div class="acts">
             <SideButtons controls id actions />
             <button type="button" data-testid="put-here" title="Sends the key and value under Data to this node" on:click=put>"Put here"</button>
-            <button type="button" data-testid=format!("details-{id}") title="Its figures, its disk and its membership" on:click=show_row>
+            <button type="button" data-testid=format!("details-{id}") title="State, disk and membership" on:click=show_row>
                 "More"
             </button>
         </div>

@@ -179,7 +179,7 @@ fn SavePicture(shown: Shown, replay: Replay, action: ActionStatus) -> impl IntoV
     };
     view! {
         <button class="quiet" type="button" data-testid="save-picture" on:click=save
-            title="Saves the map, the logs and the messages as an SVG. While a replay plays, it is animated">
+            title="Saves the views as an SVG, animated during a replay">
             "Save picture"
         </button>
     }

@@ -51,7 +51,7 @@ pub fn Facts(node: Memo<NodeStatus>) -> impl IntoView {
             <Fact name="term" hook="term" value=move || known(node.with(|n| n.term.to_string())) />
             <Fact name="vote" hook="vote" value=vote />
             <Fact name="epoch" hook="epoch" value=move || known(node.with(|n| n.epoch.to_string()))
-                title=|| "How often a host has opened its database".to_owned() />
+                title=|| "How often its disk was opened".to_owned() />
             <Fact name="commit" hook="commit" value=move || known(node.with(|n| n.commit.to_string())) />
             <Fact name="applied" hook="applied" value=move || known(node.with(|n| n.applied.to_string())) />
             <Fact name="keys" hook="keys-count"
@@ -60,11 +60,11 @@ pub fn Facts(node: Memo<NodeStatus>) -> impl IntoView {
                 title=|| "First and last index of its log".to_owned() />
             <Fact name="snapshot" hook="snapshot" value=snapshot title=snapshot_title />
             <Fact name="log on disk" hook="wal" value=wal wide=true
-                title=|| "Records and bytes of its write-ahead log, with the write in progress".to_owned() />
+                title=|| "Records and bytes of its write-ahead log".to_owned() />
             <Fact name="digest" hook="digest" value=digest
                 title=move || node.with(|n| n.digest.clone()) />
         </dl>
-        <p class="hint" hidden=move || !node.read().as_of.may_have_more>"This is the last report that this tab has. The node may have got further."</p>
+        <p class="hint" hidden=move || !node.read().as_of.may_have_more>"As of its last report."</p>
     }
 }
 

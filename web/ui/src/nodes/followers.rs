@@ -47,13 +47,15 @@ fn Follower(node: Memo<NodeStatus>, other: u64) -> impl IntoView {
             Some(last.saturating_sub(answered(p)?))
         }),
     );
+    let words =
+        |figure: Memo<Option<u64>>| move || figure.get().map_or("–".to_owned(), figures::grouped);
     let learner = Memo::new(move |_| node.with(|n| n.learners.contains(&other)));
     view! {
         <tr data-follower=other>
             <th scope="row">"node " {other} {move || learner.get().then_some(", learner")}</th>
-            <td translate="no">{matched}</td>
-            <td translate="no">{next}</td>
-            <td translate="no" class:behind=move || behind.with(|b| b != "0" && b != "–")>{behind}</td>
+            <td translate="no">{words(matched)}</td>
+            <td translate="no">{words(next)}</td>
+            <td translate="no" class:behind=move || behind.get().is_some_and(|it| it != 0)>{words(behind)}</td>
         </tr>
     }
 }
@@ -64,12 +66,11 @@ fn figure(
     node: Memo<NodeStatus>,
     other: u64,
     of: impl Fn(u64, &Progress) -> Option<u64> + Send + Sync + 'static,
-) -> Memo<String> {
+) -> Memo<Option<u64>> {
     Memo::new(move |_| {
         node.with(|n| {
             let progress = n.progress.iter().find(|p| p.id == other);
-            let figure = progress.and_then(|p| of(n.last_index, p));
-            figure.map_or("–".to_owned(), figures::grouped)
+            progress.and_then(|p| of(n.last_index, p))
         })
     })
 }

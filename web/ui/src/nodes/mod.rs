@@ -57,7 +57,7 @@ fn Table(shown: Shown, controls: Controls) -> impl IntoView {
                 </For>
             </table>
         </div>
-        <p class="hint">"Each row is a node's last report. Under load, they are from different moments."</p>
+        <p class="hint">"Each row is a node's last report."</p>
         <Problems shown controls />
         <Adding controls of_rows=action />
     }

@@ -21,6 +21,14 @@ pub fn Problems(shown: Shown, controls: Controls) -> impl IntoView {
 #[component]
 fn Problem(shown: Shown, controls: Controls, id: u64) -> impl IntoView {
     let node = shown.node(id, Memo::new(|_| true));
+    let code = move || {
+        node.with(|n| {
+            n.was_removed()
+                .then_some(model::Code::Removed)
+                .or(n.problem_code)
+        })
+        .map(|code| code.name())
+    };
     let text = Memo::new(move |_| {
         node.with(|n| match (n.was_removed(), n.problem.as_str()) {
             (true, "") => format!("Node {id} was removed from the cluster. It can be wiped."),
@@ -32,7 +40,7 @@ fn Problem(shown: Shown, controls: Controls, id: u64) -> impl IntoView {
         <li class="trouble" id=format!("problem-{id}") hidden=move || text.with(String::is_empty)>
             <b aria-hidden="true">{format!("Node {id}")}</b>
             <p class="problem" class:removed=move || !node.with(|n| n.member)
-                data-testid=format!("problem-{id}")>{text}</p>
+                data-claims=code data-testid=format!("problem-{id}")>{text}</p>
             <Remedy node=controls.node(id) />
         </li>
     }

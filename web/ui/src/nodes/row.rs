@@ -42,7 +42,7 @@ pub const HEADS: [(&str, &str, &str); 10] = [
     (
         "log",
         "log",
-        "First and last index of its log. With a +, it may have more than it has reported",
+        "First and last index of its log. A + means at least",
     ),
     (
         "match",

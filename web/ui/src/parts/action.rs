@@ -31,8 +31,7 @@ impl From<String> for Said {
 }
 
 /// Why actions are refused while a saved run is shown.
-const REASON: &str =
-    "A saved run is shown and cannot be changed. Go back to the live cluster first.";
+const REASON: &str = "A saved run can't be changed. Go back to the live cluster first.";
 
 /// What the page shows, if not the present. The page provides it as a context.
 #[derive(Clone, Copy)]
@@ -301,13 +300,30 @@ pub fn ActionMessage(action: ActionStatus, #[prop(optional)] hook: &'static str)
             }
         });
     }
+    Effect::new(move |_| {
+        let is_over = !action.is_refused();
+        if is_over
+            && matches!(&*outcome.read_untracked(), Outcome::Failed(error) if error.code == Code::SavedRun)
+        {
+            action.clear();
+        }
+    });
+    let claims = move || match &*outcome.read() {
+        Outcome::Nothing => String::new(),
+        Outcome::Waiting(_) => "Waiting".to_owned(),
+        Outcome::Done(Said {
+            entry: Some(index), ..
+        }) => format!("Done entry={index}"),
+        Outcome::Done(_) => "Done".to_owned(),
+        Outcome::Failed(error) => format!("Failed {}", error.code.name()),
+    };
     let class = move || match outcome.get() {
         Outcome::Failed(_) => "told bad",
         _ => "told",
     };
     view! {
-        <p class=class role="status" data-testid=(!hook.is_empty()).then_some(hook)>
-            {move || action.is_from_elsewhere().then_some("In the live cluster: ")}
+        <p class=class role="status" data-claims=claims data-testid=(!hook.is_empty()).then_some(hook)>
+            {move || action.is_from_elsewhere().then(|| view! { <span data-claims="Live">"In the live cluster: "</span> })}
             {move || match outcome.get() {
                 Outcome::Nothing => ().into_any(),
                 Outcome::Waiting(advice) => linked(format!("Waiting… {advice}").trim_end()),

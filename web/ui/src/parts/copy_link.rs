@@ -32,11 +32,7 @@ pub async fn copy(link: String) -> Said {
         Ok(copying) => JsFuture::from(copying).await.is_ok(),
         Err(_) => false,
     };
-    let sentence = if copied {
-        "Copied:"
-    } else {
-        "The browser does not allow copying. Copy the link from here:"
-    };
+    let sentence = if copied { "Copied:" } else { "Copy this link:" };
     Said {
         sentence: sentence.to_owned(),
         link: Some((link.clone(), link)),

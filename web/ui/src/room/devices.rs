@@ -19,12 +19,18 @@ const SLOW_TICKS: f64 = 3.0;
 #[derive(Clone, Copy, PartialEq)]
 pub struct Seat {
     id: u64,
-    role: &'static str,
+    is_learner: bool,
+    leads: bool,
 }
 
 impl fmt::Display for Seat {
     fn fmt(&self, f: &mut fmt::Formatter) -> fmt::Result {
-        write!(f, "node {} ({})", self.id, self.role)
+        let role = match (self.is_learner, self.leads) {
+            (true, _) => "learner",
+            (_, true) => "leader",
+            _ => "voter",
+        };
+        write!(f, "node {} ({role})", self.id)
     }
 }
 
@@ -34,13 +40,10 @@ pub fn seats(ids: &[u64], status: &Status) -> Vec<Seat> {
         .nodes
         .iter()
         .filter(|it| it.member && ids.contains(&it.id));
-    let seat = |id| match AllowedVerbs::new(status, id).learner {
-        true => Seat {
-            id,
-            role: "learner",
-        },
-        false if status.leader == id => Seat { id, role: "leader" },
-        false => Seat { id, role: "voter" },
+    let seat = |id| Seat {
+        id,
+        is_learner: AllowedVerbs::new(status, id).learner,
+        leads: status.leader == id,
     };
     members.map(|it| seat(it.id)).collect()
 }
@@ -72,10 +75,7 @@ pub fn Devices(client: Client, shown: Shown, room: Memo<Room>) -> impl IntoView 
                 });
             }
             match voters {
-                Ok(names) => Ok(format!(
-                    "These devices vote: {}.{reasons}",
-                    names.join(", ")
-                )),
+                Ok(names) => Ok(format!("The votes went to {}.{reasons}", names.join(", "))),
                 Err(error) => Err(ApiError {
                     message: error.message + &reasons,
                     ..error
@@ -139,7 +139,7 @@ fn Row(
         let name = device.get_untracked().name;
         action.run(async move {
             let id = client.cluster().teacher()?.add_on(&name, learner).await?;
-            Ok(format!("Device {name} runs node {id}."))
+            Ok(format!("Node {id} was added on device {name}."))
         });
     };
     let seat = move |seat: Seat| {
@@ -152,7 +152,7 @@ fn Row(
                     .members
                     .change(model::membership::Goal::Promote(id))
                     .await?;
-                Ok(format!("Node {id} votes."))
+                Ok(format!("Node {id} became a voter."))
             });
         };
         let remove = move |_| {
@@ -164,7 +164,7 @@ fn Row(
         view! {
             <div class="seat">
                 <span>{seat.to_string()}</span>
-                <button type="button" hidden=!is_teacher || seat.role != "learner" on:click=promote>"Make voter"</button>
+                <button type="button" hidden=!is_teacher || !seat.is_learner on:click=promote>"Make voter"</button>
                 <button type="button" hidden=!is_teacher data-testid=format!("room-remove-{id}") on:click=remove>"Remove"</button>
             </div>
         }

@@ -65,8 +65,7 @@ pub fn RoomPanel(client: Client, shown: Shown) -> impl IntoView {
                 <img src=format!("room/invitation.svg?room={code}") alt="The address as a QR code" />
                 <p class="data address" translate="no" data-testid="room-url">{url}</p>
                 <p class="hint">
-                    "Nothing is encrypted. If the address doesn't load, a firewall blocks it, or the network keeps \
-                     devices apart: use a phone's hotspot."
+                    "Nothing is encrypted. If the address doesn't load, check the firewall or use a phone's hotspot."
                 </p>
             </div>
             <Devices client shown room />
@@ -82,13 +81,13 @@ pub fn RoomReset(client: Client) -> impl IntoView {
         false => action.refuse("Tick the box first."),
         true => action.run(async move {
             client.cluster().teacher()?.reset_room().await?;
-            Ok("The room begins again.".to_owned())
+            Ok("The room was reset.".to_owned())
         }),
     };
     view! {
         <section aria-labelledby="reset-title">
             <h2 id="reset-title">"Reset the room"</h2>
-            <p>"Begins an empty cluster on the teacher's device. The address stays. Only the teacher's page can do this."</p>
+            <p>"The teacher can start an empty cluster at the same address."</p>
             <label class="check">
                 <input type="checkbox" data-testid="room-reset-sure" bind:checked=is_sure />
                 <span>"Delete all keys and nodes, on all devices"</span>

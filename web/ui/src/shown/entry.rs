@@ -98,7 +98,7 @@ impl EntrySelection {
             });
             Ok(match silent.as_slice() {
                 [] => String::new(),
-                _ => format!("The page could not read it from {}.", nodes(&silent)),
+                _ => format!("No answer from {}.", nodes(&silent)),
             })
         });
     }

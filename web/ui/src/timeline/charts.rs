@@ -23,13 +23,13 @@ pub fn Charts(picture: RwSignal<Picture>) -> impl IntoView {
     let longest = move || (!none()).then(|| duration_in_short(charts.with(|c| c.longest_ms)));
     view! {
         <div class="chart" data-testid="timeline-writes">
-            <span class="name" title="Only the writes of this tab, counted at most twice a second">"writes/s"</span>
+            <span class="name" title="This tab's writes">"writes/s"</span>
             <div class="track lane">
                 <svg viewBox=view_box() preserveAspectRatio="none" aria-hidden="true">
                     <path class="area" d=move || charts.with(|c| c.writes.clone())></path>
                 </svg>
                 <span class="top" title="The top of the scale">{most}</span>
-                <span class="none" hidden=move || !none()>"No write of this tab is recorded here."</span>
+                <span class="none" hidden=move || !none()>"No writes recorded."</span>
             </div>
         </div>
         <div class="chart" data-testid="timeline-latency">

@@ -31,7 +31,7 @@ pub fn RunBar(player: Player) -> impl IntoView {
                     <strong role="status" data-testid="run-about">{about}</strong>
                     <span class="hint" title=settings>
                         " Shown: "<span data-testid="run-moment">{moment}</span>
-                        ". Nothing here can be changed."
+                        ". Read-only."
                     </span>
                 </p>
                 <button class:primary=move || !player.shown.foreign.get() type="button" data-testid="close-run" node_ref=back
@@ -45,14 +45,11 @@ pub fn RunBar(player: Player) -> impl IntoView {
 
 fn words(run: &Run) -> String {
     if let Some(verdict) = &run.verdict {
-        return format!(
-            "This is the run in {}: {}.",
-            run.about.cluster, verdict.size
-        );
+        return format!("The run in {}: {}.", run.about.cluster, verdict.size);
     }
     let (from, to) = run.span_ms();
     format!(
-        "You are looking at a saved run of cluster {}, from {} to {}.",
+        "A saved run of cluster {}, from {} to {}.",
         run.about.cluster,
         day_and_time(from),
         time_of_day(to)

@@ -48,6 +48,6 @@ pub fn ContinueHere(player: Player, client: Client) -> impl IntoView {
     };
     view! {
         <button type="button" class="primary" data-testid="continue-here" hidden=move || !shown.get() on:click=go
-            title="Goes back to this moment. If you act there, the old run is kept.">"Continue here"</button>
+            title="Goes back to this moment. The old run is kept.">"Continue here"</button>
     }
 }

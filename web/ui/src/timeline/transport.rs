@@ -146,7 +146,7 @@ pub fn Transport(
             <button type="button" data-testid=move || name(0) aria-label=before title=before on:click=move |_| go(false)>
                 <Icon path=|| "M3 3h2v10H3zM13 3v10L6 8z" />
             </button>
-            <button type="button" data-testid=move || name(1) title=verb on:click=toggle
+            <button type="button" data-testid=move || name(1) title=verb data-claims=move || format!("{:?}", replay.offered()) on:click=toggle
                 aria-disabled=move || (is_present() && !replay.is_offered()).then_some("true")>
                 <Icon path=move || if plays.get() { "M4 2h3v12H4zM9 2h3v12H9z" } else { "M4 2l10 6-10 6z" } />
                 <span class="unseen">{verb}</span>

@@ -153,9 +153,9 @@ fn headline(verdict: &Verdict) -> String {
     match (verdict.questions.is_empty(), verdict.has_logs) {
         (false, _) => "No verdict: not everything could be checked.".to_owned(),
         (true, true) => format!("No broken promise: {size}."),
-        (true, false) => format!(
-            "No broken promise in the elections: {size}. The lines don't say what is in the logs."
-        ),
+        (true, false) => {
+            format!("No broken promise in the elections: {size}. The file has no log entries.")
+        }
     }
 }
 

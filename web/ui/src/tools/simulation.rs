@@ -46,8 +46,7 @@ pub fn BreakRaft(
         <section aria-labelledby="simulation-title">
             <h2 id="simulation-title">"Break Raft"</h2>
             <label>
-                <span>"Plant a bug. This opens another cluster with random faults, a few steps before a check notices the bug. \
-                    The last step may skip up to two minutes, which you can then look at in the time bar."</span>
+                <span>"Plant a bug. This opens a run with random faults, a few steps before a check fails."</span>
                 <select data-testid="break" on:change=plant>
                     <option value="" selected=move || bug.with(Option::is_none)>"No bug"</option>
                     {options}

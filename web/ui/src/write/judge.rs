@@ -15,7 +15,8 @@ use view_model::text::bidi::isolated;
 pub fn Verdict(shown: Shown, verdict: RwSignal<Standing>) -> impl IntoView {
     let broken = move || verdict.with(|it| it.broken.is_some());
     view! {
-        <p class="judged" class:bad=broken hidden=move || (shown.is_past() || verdict.with(|it| it.operations + it.left_out == 0)) && !broken() data-testid="verdict" aria-live="polite"
+        <p class="judged" class:bad=broken hidden=move || (shown.is_past() || verdict.with(|it| it.operations + it.left_out == 0)) && !broken() data-testid="verdict"
+            data-claims=move || if broken() { "Broken" } else { "Linearizable" } aria-live="polite"
             title="This tab's puts, gets, deletes and compare-and-swaps">
             {move || isolated(&verdict.with(sentence))}
         </p>

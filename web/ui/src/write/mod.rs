@@ -247,7 +247,7 @@ pub fn Write(
                         node_ref=key_field spellcheck="false" autocapitalize="off" />
 
                     <textarea class="data" rows="1" data-testid="value" aria-label="Value" placeholder="value"
-                        title="Shift and Enter begin a new line" bind:value=value on:keydown=submit_by_enter
+                        title="Shift+Enter: new line" bind:value=value on:keydown=submit_by_enter
                         on:keydown:target=move |event| a_value.finish_click(|| event.target().select())
                         on:focus=move |_| a_value.enter()
                         on:click:target=move |event| {
@@ -319,7 +319,7 @@ fn Routed(choice: Choice) -> impl IntoView {
     };
     view! {
         <button class="routed" type="button" data-testid="write-routed" hidden=move || words().is_empty()
-            title="Chosen under More. Click to use the leader and linearizable reads again"
+            title="Back to the leader and linearizable reads"
             on:click=move |_| choice.reset()>
             {words} " ✕"
         </button>
@@ -375,10 +375,8 @@ fn CompareAndSwap(
             replay.follow(w.index);
             let what = match (w.effect, expected) {
                 (true, _) => "Swapped",
-                (false, None) => "Not swapped because the key existed; decided",
-                (false, Some(_)) => {
-                    "Not swapped because the key did not have the expected value; decided"
-                }
+                (false, None) => "Not swapped: the key existed",
+                (false, Some(_)) => "Not swapped: the key lacked the expected value",
             };
             Ok(written(client, what, w))
         }));

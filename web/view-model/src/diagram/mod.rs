@@ -5,6 +5,7 @@
 //! what led to an entry or a finding.
 
 mod arrows;
+mod claims;
 mod columns;
 pub mod focus;
 mod labels;
@@ -108,6 +109,8 @@ pub struct Drawing {
     pub columns: Vec<(f64, f64)>,
     /// The same in sentences, oldest first.
     pub list: Vec<String>,
+    /// The facts of each of these sentences.
+    pub claims: Vec<String>,
     /// The coming events that are drawn, and where.
     pub coming: Vec<(u64, (f64, f64))>,
     /// Whether messages in view weren't recorded.

@@ -119,8 +119,11 @@ pub fn draw(view: &View<'_>, columns: &Columns<'_>) -> Drawing {
         .rev()
         .filter(|it| !painter.is_future(it.point))
         .take(LISTED_MAX);
-    drawing.list = listed.map(|it| painter.sentence(it.point)).collect();
+    (drawing.list, drawing.claims) = listed
+        .map(|it| (painter.sentence(it.point), super::claims::of(it.point)))
+        .unzip();
     drawing.list.reverse();
+    drawing.claims.reverse();
     drawing.svg = painter.svg;
     drawing.arrows = painter.arrows;
     drawing

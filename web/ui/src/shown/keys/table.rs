@@ -15,6 +15,16 @@ use view_model::keys::{past_remark, sentences};
 use view_model::replay::WriteProgress;
 
 impl KeySource {
+    /// What is known about the keys of the past moment, for `data-claims`.
+    pub fn past_claim(self) -> Option<&'static str> {
+        self.with_past(|then, _| match then {
+            Then::Was(_) => "Was",
+            Then::HadBeen(..) => "HadBeen",
+            Then::Unread => "Unread",
+            Then::Forgotten => "Forgotten",
+        })
+    }
+
     /// Calls `read` with what is known about a moment of the past, and its time. `None` for the
     /// present.
     fn with_past<T>(self, read: impl FnOnce(Then<'_>, f64) -> T) -> Option<T> {

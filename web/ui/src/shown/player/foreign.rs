@@ -16,8 +16,7 @@ use view_model::run::trace;
 use view_model::text::node_names;
 
 /// Why a file can't be opened.
-const NO_TRACE: &str = "The file is neither a run or snapshot that tabraft has saved, nor the run of another Raft. Each line of such a run has \
-     a message, or a JSON object like {\"id\": 1, \"state\": \"leader\", \"currentTerm\": 2}. Nothing was changed.";
+const NO_TRACE: &str = "The file is not a run. In the run of another Raft, each line has a message, or a JSON object like {\"id\": 1, \"state\": \"leader\", \"currentTerm\": 2}.";
 /// For how many milliseconds a run is read before the page gets a turn, and how many lines are read
 /// between two looks at the clock.
 const TURN_MS: f64 = 100.0;
@@ -32,8 +31,7 @@ impl Player {
         let mut room = TRACE_MAX;
         for (name, bytes) in files {
             let unpacked = deflate::unpacked(bytes, room).await;
-            let unpacked =
-                unpacked.map_err(|_| format!("{name} is damaged. Nothing was changed."))?;
+            let unpacked = unpacked.map_err(|_| format!("{name} is damaged."))?;
             let unpacked = unpacked.ok_or_else(|| too_large(&name))?;
             room -= unpacked.len();
             contents.push(unpacked);
@@ -87,9 +85,7 @@ impl Player {
         )
         .await;
         let why = verdict.questions.first().filter(|_| recording.is_run());
-        let why = why.map(|question| {
-            format!("{name} can't be shown, because {question}. Nothing was changed.")
-        });
+        let why = why.map(|question| format!("{name} can't be shown, because {question}."));
         reader
             .finish(name)
             .ok_or_else(|| why.unwrap_or(NO_TRACE.to_owned()))
