@@ -28,7 +28,7 @@ pub async fn axe_finds_nothing(case: &Case) -> Result<()> {
     tab.shows_badge("degraded").await?;
     looks += look(&tab, "leader crashed").await?;
     tab.press(&format!("crash-{next}")).await?;
-    tab.shows_badge("no majority").await?;
+    tab.shows_badge("NoQuorum").await?;
     looks += look(&tab, "no majority").await?;
     tab.press(&format!("start-{leader}")).await?;
     tab.press(&format!("start-{next}")).await?;
@@ -43,8 +43,7 @@ pub async fn axe_finds_nothing(case: &Case) -> Result<()> {
 
     planted(&tab).await?;
     tab.call("reset", json!([{ "confirm": true }])).await?;
-    tab.says_exactly("reset-said", "Everything was reset.")
-        .await?;
+    tab.claims("reset-said", "Over left=0").await?;
     looks += look(&tab, "reset").await?;
     println!("  {}: {looks} looks", case.name);
     Ok(())
@@ -65,7 +64,8 @@ pub async fn axe_finds_nothing_elsewhere(case: &Case) -> Result<()> {
     tab.bring_axe().await?;
 
     tab.press("let-me").await?;
-    tab.says_first("step-0", "Now").await?;
+    tab.until("the('help-it')?.ariaDisabled !== 'true' && the('next-it')")
+        .await?;
     looks += look(&tab, "a guide waits").await?;
     for n in 0..4 {
         // The page takes the third step, which only watches.
@@ -78,7 +78,7 @@ pub async fn axe_finds_nothing_elsewhere(case: &Case) -> Result<()> {
     looks += look(&tab, "a guide has ended").await?;
 
     tab.press_at("timeline-slider", 0.5).await?;
-    tab.says_first("past-moment", "Showing ").await?;
+    tab.shows_past(true).await?;
     looks += look(&tab, "the past").await?;
     tab.press("live").await?;
     println!("  {}: {looks} looks", case.name);
@@ -95,7 +95,7 @@ async fn panels(tab: &Tab) -> Result<usize> {
     tab.choose("link-direction", "there").await?;
     tab.choose("link-state", "mixed").await?;
     tab.press("link-set").await?;
-    tab.says("links-count", "1 of 6").await?;
+    tab.claims("links-count", "impaired=1").await?;
     looks += look(tab, "links").await?;
     tab.press("heal").await?;
     tab.press("link-1-2").await?;
@@ -113,34 +113,34 @@ async fn panels(tab: &Tab) -> Result<usize> {
 
     tab.fill("settings-snapshot-entries", "0").await?;
     tab.press("settings-apply").await?;
-    tab.says("settings-told", "must be").await?;
+    tab.fails("settings-told", "BAD_ARGUMENT").await?;
     looks += look(tab, "settings").await?;
     tab.press_put().await?;
     tab.press("steps-open").await?;
-    tab.says("diagram-list", "After ").await?;
+    tab.until("the('diagram-only').checkVisibility()").await?;
     looks += look(tab, "steps of a write").await?;
     tab.press_at("log-cursor", 0.02).await?;
-    tab.says_first("entry", "Entry ").await?;
+    tab.until("the('entry').checkVisibility()").await?;
     tab.choose("logs-window", "all").await?;
     tab.choose("speed-in-flight", "1").await?;
     tab.press("measure").await?;
-    tab.says("speed-told", "a second").await?;
+    tab.succeeds("speed-told").await?;
     looks += look(tab, "speed").await?;
 
     tab.press("load-start").await?;
     tab.shows("load-reached", "a rate", |it| it != "–" && it != "0")
         .await?;
     tab.press("reset").await?;
-    tab.says("reset-list", "its record").await?;
+    tab.says("reset-list", &tab.status().await?.cluster).await?;
     tab.press("share").await?;
     tab.says("share-told", "http").await?;
     looks += look(tab, "load, reset asked, link").await?;
     tab.press("reset-keep").await?;
     tab.press("load-stop").await?;
-    tab.says("load-told", "acknowledged").await?;
+    tab.shows_numbers("load-told", &[200]).await?;
     let open = "await tabraft.openRun(await tabraft.exportRun())";
     tab.execute(open).await?;
-    tab.says("run-about", "saved run").await?;
+    tab.until("the('run-about')").await?;
     looks += look(tab, "saved run").await?;
     tab.press("close-run").await?;
     Ok(looks)

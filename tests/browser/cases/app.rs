@@ -282,7 +282,7 @@ pub async fn new_version(case: &Case) -> Result<()> {
     let offered = "document.getElementById('version').hasChildNodes()";
     looks_for_update(&two, "the new build to be offered", offered).await?;
     for tab in [&one, &two] {
-        tab.says_all("version", &["new version", "restart"]).await?;
+        tab.until("the('use-version')?.checkVisibility()").await?;
     }
     reload(&two).await?;
     one.healthy(3).await?;
@@ -298,7 +298,7 @@ pub async fn new_version(case: &Case) -> Result<()> {
     ensure!(editions(case) == 0, "a worker of the new build ran");
     one.put("meanwhile", "2").await?;
 
-    two.says("version", "new version").await?;
+    two.until("the('use-version')?.checkVisibility()").await?;
     {
         let driver = two.browser.driver_at(&two.window).await?;
         let button = driver
@@ -386,7 +386,7 @@ pub async fn worker_missing(case: &Case) -> Result<()> {
     let tab = case.open("main", "&nodes=3&host=none").await?;
     case.ensure_clean().await?;
     let error = error_of(tab.call("start", json!([1])).await)?;
-    ensure!(error.message.contains("could not be loaded"), "{error}");
+    ensure!(error.message.contains("404"), "{error}");
     case.forget_errors().await
 }
 

@@ -52,8 +52,7 @@ pub async fn saved_run(case: &Case) -> Result<()> {
         .await?;
     let leader = old.healthy(3).await?;
     let term = old.status().await?.term;
-    let words = format!("Node {leader} leads in term {term}");
-    old.says("sentence", &words).await?;
+    old.shows_leader_in(leader, term).await?;
     // The node must lead for longer than one large step of the timeline's slider.
     let began = Instant::now();
     let mut n = 0;
@@ -65,12 +64,11 @@ pub async fn saved_run(case: &Case) -> Result<()> {
     old.press(&format!("crash-{leader}")).await?;
     let (next, later) = old.leader_other_than(&[leader]).await?;
     old.put("k", "after").await?;
-    old.says("sentence", &format!("Node {next} leads in term {later}"))
-        .await?;
+    old.shows_leader_in(next, later).await?;
     old.says("keys", "after").await?;
     let then = old.status().await?;
     old.press("save-run").await?;
-    old.says_first("run-told", "Saved as tabraft-").await?;
+    old.says("run-told", ".tbrf").await?;
     let file = export(&old, "exportRun").await?;
     let backup = export(&old, "exportSnapshot").await?;
 
@@ -78,7 +76,7 @@ pub async fn saved_run(case: &Case) -> Result<()> {
     tab.healthy(1).await?;
     tab.put("mine", "1").await?;
     tab.press("put").await?;
-    tab.says_first("result", "Written at index").await?;
+    tab.shows_write().await?;
     let own = tab.status().await?.cluster;
     live_is_shown(&tab, &own).await?;
     refusals(&tab, &file, &backup).await?;
@@ -88,22 +86,17 @@ pub async fn saved_run(case: &Case) -> Result<()> {
     std::fs::write(&path, decoded(&tab, &file).await?)?;
     tab.choose_file("run-file", &path).await?;
     tab.until("document.querySelector('.tools').hidden").await?;
-    let about = tab.says("run-about", "saved run of cluster").await?;
-    ensure!(about.contains(&then.cluster), "{about}");
+    tab.says("run-about", &then.cluster).await?;
     ensure!(cluster_shown(&tab).await? == then.cluster);
-    let words = format!("Node {next} leads in term {later}");
-    tab.says_all("sentence", &[&words, "as of "]).await?;
-    let views = "const text = (what) => document.querySelector(what)?.textContent ?? 'nothing';\
-                 return [text('.map .labels'), text(`[data-testid=log-${args}] > .unseen`),\
-                         text(`[data-testid=node-${args}] [data-testid=role]`), text('[data-testid=events]')]";
-    let [map, log, role, events]: [String; 4] = tab.eval(views, json!(next)).await?;
-    ensure!(map.contains("leader"), "{map}");
-    ensure!(log.contains(&format!("term {later} from")), "{log}");
-    ensure!(role == "leader", "{role}");
-    ensure!(
-        events.contains(&format!("Node {leader} was crashed.")),
-        "{events}"
-    );
+    tab.shows_leader_in(next, later).await?;
+    tab.shows_past(true).await?;
+    tab.says(&format!("map-role-{next}"), "leader").await?;
+    tab.claims(&format!("log-{next}"), &format!("term={later}"))
+        .await?;
+    tab.says_exactly(&format!("node-{next}/role"), "leader")
+        .await?;
+    let crash = old.has_event("crashed", Some(leader)).await?;
+    tab.says("events", &crash).await?;
     tab.shows("keys", "the run's", |it| {
         it.contains("after") && !it.contains("mine")
     })
@@ -112,9 +105,10 @@ pub async fn saved_run(case: &Case) -> Result<()> {
     let settings: String = tab.query(look).await?;
     ensure!(settings.contains("tick_ms=60"), "{settings}");
 
-    tab.says_first("result", "In the live cluster: Written")
+    tab.shows_write().await?;
+    tab.claims("result", "Live").await?;
+    tab.shows("tool-load-live", "a warning", |it| !it.is_empty())
         .await?;
-    tab.says("tool-load-live", "not the saved run").await?;
 
     // Go to the new leader, to the crash, to a moment before it, and to the end.
     tab.focus("timeline-slider").await?;
@@ -122,11 +116,9 @@ pub async fn saved_run(case: &Case) -> Result<()> {
         .await?;
     tab.type_keys(&Key::Left.value().to_string().repeat(2))
         .await?;
-    let words = format!("Node {leader} leads in term {term}");
-    tab.says("sentence", &words).await?;
+    tab.shows_leader_in(leader, term).await?;
     tab.press_key(Key::End).await?;
-    let words = format!("Node {next} leads in term {later}");
-    tab.says("sentence", &words).await?;
+    tab.shows_leader_in(next, later).await?;
 
     nothing_can_be_changed(&tab, next).await?;
     // A wrong file doesn't close the run.
@@ -139,10 +131,10 @@ pub async fn saved_run(case: &Case) -> Result<()> {
     tab.put("mine", "2").await?;
 
     tab.press("close-run").await?;
-    tab.shows("sentence", "the live cluster", |it| {
-        it.contains("Node 1 leads") && !it.contains("as of ")
-    })
-    .await?;
+    // The refusal ends with its cause.
+    tab.shows("result", "no refusal", str::is_empty).await?;
+    tab.shows_past(false).await?;
+    tab.shows_leader(1).await?;
     live_is_shown(&tab, &own).await?;
     tab.ensure_value("mine", "2").await?;
 
@@ -164,27 +156,24 @@ async fn decoded(tab: &Tab, file: &str) -> Result<Vec<u8>> {
 async fn refusals(tab: &Tab, file: &str, backup: &str) -> Result<()> {
     let text = "VGhpcyBpcyBubyBydW4uIEl0IGlzIHRleHQu";
     let wrong = [
-        ("nothing", json!({ "file": "" }), "empty"),
-        ("text", json!({ "file": text }), "neither a run or snapshot"),
-        ("a part", json!({ "file": file, "keep": 0.5 }), "cut short"),
-        (
-            "too much",
-            json!({ "file": file, "more": true }),
-            "added to its end",
-        ),
-        ("one bit", json!({ "file": file, "at": 300 }), "damaged"),
-        ("a backup", json!({ "file": backup }), "not a saved run"),
+        ("nothing", json!({ "file": "" })),
+        ("text", json!({ "file": text })),
+        ("a part", json!({ "file": file, "keep": 0.5 })),
+        ("too much", json!({ "file": file, "more": true })),
+        ("one bit", json!({ "file": file, "at": 300 })),
+        ("a backup", json!({ "file": backup })),
         (
             "a later format",
             json!({ "file": file, "at": 5, "byte": 200 }),
-            "newer version",
         ),
     ];
-    for (what, with, words) in wrong {
+    let mut reasons = std::collections::BTreeSet::new();
+    for (what, with) in wrong {
         let error = error_of(tab.run(OPEN, with).await).context(what)?;
+        ensure!(error.code == "BAD_FILE", "{what}: {error}");
         ensure!(
-            error.code == "BAD_FILE" && error.message.contains(words),
-            "{what}: {error}"
+            reasons.insert(error.message),
+            "{what} has no reason of its own: {reasons:?}"
         );
     }
     Ok(())
@@ -205,11 +194,10 @@ async fn nothing_can_be_changed(tab: &Tab, node: u64) -> Result<()> {
     for (act, told) in acts {
         ensure!(!tab.is_enabled(act).await?, "{act} is enabled");
         tab.force_click(act).await?;
-        tab.says_all(told, &["A saved run is shown", "SAVED_RUN"])
-            .await?;
+        tab.fails(told, "SAVED_RUN").await?;
     }
     tab.force_click(&format!("crash-{node}")).await?;
-    tab.says("rows-told", "A saved run is shown").await?;
+    tab.fails("rows-told", "SAVED_RUN").await?;
     let after = tab.status().await?;
     ensure!(
         after.node(1)?.applied == before && after.nodes.len() == 1,
@@ -244,7 +232,8 @@ pub async fn link_for_others(case: &Case) -> Result<()> {
         links.push(tab.eval::<String>(look, json!(told)).await?);
     }
     let told = tab.text("experiment-told").await?;
-    ensure!(told.contains("only opens on this machine"), "{told}");
+    let about: String = tab.property("share", "title").await?;
+    ensure!(!about.is_empty() && told.contains(&about), "{told}");
     ensure!(links[0] == links[1], "{links:?}");
     let called = tab
         .call("shareLink", json!([{ "experiment": "leader-crash" }]))
@@ -278,8 +267,10 @@ pub async fn link_for_others(case: &Case) -> Result<()> {
     }
     ensure!(settings[0] == settings[1], "{settings:#?}");
     ensure!(names[0] != names[1], "both have the name {}", names[0]);
-    let guide = other.text("guide").await?;
-    ensure!(guide.contains("The leader crashes"), "{guide}");
+    let title = "return document.getElementById('guide-title').textContent";
+    other
+        .says("guide", &tab.query::<String>(title).await?)
+        .await?;
     browser.kill().await?;
     Ok(())
 }

@@ -154,7 +154,7 @@ async fn form(tab: &Tab, key: &str, value: &str) -> Result<()> {
 
     tab.fill("key", key).await?;
     tab.press("delete").await?;
-    tab.says("result", "Deleted").await?;
+    tab.shows_write().await?;
     eventually("the row to disappear", SOON, async || {
         ensure!(tab.row(key).await?.is_none(), "it is still there");
         Ok(())
@@ -253,13 +253,12 @@ pub async fn enter_keeps_the_condition(case: &Case) -> Result<()> {
     let tab = case.open_healthy(1, "").await?;
     tab.put("greeting", "old").await?;
     tab.press("write-more").await?;
-    for (field, reason) in [
-        ("expected", "did not have the expected value"),
-        ("expect-absent", "existed"),
-    ] {
+    let mut index = tab.agreement(1).await?.applied;
+    for field in ["expected", "expect-absent"] {
         tab.press(field).await?;
         tab.press_key(Key::Enter).await?;
-        tab.says("result", reason).await?;
+        index += 1;
+        tab.claims("result", &format!("Done entry={index}")).await?;
     }
     tab.ensure_value("greeting", "old").await
 }

@@ -21,11 +21,12 @@ pub async fn from_the_page(case: &Case) -> Result<()> {
     }
 
     tab.press(&format!("snapshot-{leader}")).await?;
-    tab.says(&format!("node-{leader}"), "Snapshot taken at index")
+    tab.succeeds(&format!("node-{leader}")).await?;
+    tab.sees("a snapshot", |it| Ok(it.node(leader)?.snapshot_index > 1))
         .await?;
 
     tab.press("add-learner").await?;
-    tab.says("nodes-told", "Node 4 has joined").await?;
+    tab.succeeds("nodes-told").await?;
     tab.shows("node-4/role", "a learner", |it| {
         let role = it.to_lowercase();
         role.contains("learner") || role.contains("listener")
@@ -33,10 +34,12 @@ pub async fn from_the_page(case: &Case) -> Result<()> {
     .await?;
     tab.press("more-4").await?;
     tab.press("promote-4").await?;
-    tab.says("node-4", "Promoted.").await?;
+    tab.succeeds("node-4").await?;
+    tab.sees("a new voter", |it| Ok(it.voters()?.contains(&4)))
+        .await?;
     tab.press("transfer-4").await?;
-    tab.says("node-4", "It became leader.").await?;
-    tab.says("sentence", "Node 4 leads").await?;
+    tab.shows_leader(4).await?;
+    tab.succeeds("node-4").await?;
 
     // The page asks first. Answering no changes nothing.
     tab.press("remove-1").await?;
@@ -47,7 +50,7 @@ pub async fn from_the_page(case: &Case) -> Result<()> {
     );
     tab.press("remove-1").await?;
     tab.press("confirm-remove-1").await?;
-    tab.says("problem-1", "was removed from the cluster")
+    tab.until("the('problem-1').matches('.removed') && the('problem-1').checkVisibility()")
         .await?;
     tab.press("wipe-1").await?;
     tab.press("confirm-wipe-1").await?;
@@ -55,13 +58,13 @@ pub async fn from_the_page(case: &Case) -> Result<()> {
 
     // Damage a node's log, then replace the node.
     tab.press("stop-2").await?;
-    tab.says("rows-told", "Stopped.").await?;
+    tab.succeeds("rows-told").await?;
     tab.press("damage-wal-2").await?;
     tab.press("confirm-damage-wal-2").await?;
-    tab.says("node-2", "One bit of the last record is flipped.")
-        .await?;
+    tab.has_event("corrupted", Some(2)).await?;
+    tab.succeeds("node-2").await?;
     tab.press("start-2").await?;
-    tab.says("problem-2", "damaged").await?;
+    tab.claims("problem-2", "DAMAGED").await?;
     tab.press("replace-2").await?;
     tab.press("confirm-replace-2").await?;
     tab.sees("the new node to become a voter", |it| {
@@ -78,7 +81,8 @@ pub async fn from_the_page(case: &Case) -> Result<()> {
     let cluster = format!("{}-again", tab.status().await?.cluster);
     tab.fill("restore-name", &cluster).await?;
     tab.press("restore-go").await?;
-    tab.says("restore-told", "Restored: 3 keys").await?;
+    tab.succeeds("restore-told").await?;
+    tab.shows_numbers("restore-told", &[3]).await?;
     let databases = storage::databases(&tab).await?;
     ensure!(databases.contains(&format!("tabraft:{cluster}")));
     let restored = case.open("main-again", query).await?;
@@ -86,7 +90,7 @@ pub async fn from_the_page(case: &Case) -> Result<()> {
     restored.ensure_value("cherry", "ripe").await?;
     // Restoring under the same name again is refused, and the page says why.
     tab.press("restore-go").await?;
-    tab.says("restore-told", "CLUSTER_EXISTS").await?;
+    tab.fails("restore-told", "CLUSTER_EXISTS").await?;
 
     tab.put("after all", "1").await?;
     tab.agreement(3).await?;
@@ -103,7 +107,7 @@ async fn save(case: &Case, tab: &Tab) -> Result<PathBuf> {
     let allow = json!({ "behavior": "allow", "downloadPath": folder });
     tab.cdp("Browser.setDownloadBehavior", allow).await?;
     tab.press("export").await?;
-    let text = tab.says("cluster-told", "Saved as").await?;
+    let text = tab.succeeds("cluster-told").await?;
     eventually("the file", SOON, async || {
         let entry = std::fs::read_dir(&folder)?
             .next()

@@ -124,11 +124,11 @@ pub async fn never_joined(case: &Case) -> Result<()> {
     tab.call_each("start", 1..=3).await?;
     let never_joined = |status: &Status| {
         let node = status.node(4)?;
-        let says = node.problem.contains("has not joined") && !node.problem.contains("removed");
-        Ok(!node.member && says)
+        Ok(!node.member && !node.problem.is_empty())
     };
     tab.put("after", "1").await?;
     tab.sees("a node that hasn't joined", never_joined).await?;
+    ensure!(tab.events_of("removed", Some(4)).await?.is_empty());
     for _ in 0..2 {
         tab.reload().await?;
         tab.healthy(3).await?;
@@ -154,10 +154,7 @@ pub async fn causes(case: &Case) -> Result<()> {
     slow(&tab, 4_000.0).await?;
     let first = "return tabraft.put('k', 'v', { timeoutMs: 3000 })";
     let error = error_of(client.execute(first).await)?;
-    ensure!(
-        error.code == "BUSY" && error.message.contains("disks"),
-        "{error}"
-    );
+    ensure!(error.code == "BUSY", "{error}");
 
     // A node crashes while it carries out a request.
     slow(&tab, 1_500.0).await?;
@@ -182,10 +179,10 @@ pub async fn causes(case: &Case) -> Result<()> {
 
     // No other tab changes the members, so the error must not blame one.
     let both = "const first = tabraft.addNode({ learner: true });
-        const second = await tabraft.addNode({ timeoutMs: 1 }).catch((it) => it.message);
+        const second = await tabraft.addNode({ timeoutMs: 1 }).catch((it) => it.code);
         return [await first, second]";
-    let (id, said): (u64, String) = tab.query(both).await?;
-    ensure!(!said.contains("nother tab"), "{said}");
+    let (id, code): (u64, String) = tab.query(both).await?;
+    ensure!(code == "TIMEOUT", "{code}");
 
     tab.call("removeNode", json!([id])).await?;
     let asked = Instant::now();

@@ -33,7 +33,7 @@ pub async fn first_screen_is_quiet(case: &Case) -> Result<()> {
     // On a slow machine, a second node could time out while the others start. The page would then explain that contest.
     let tab = case.open("main", "&tick_ms=1000").await?;
     tab.shows_badge("healthy").await?;
-    tab.says("diagram-list", "are committed").await?;
+    tab.claims("diagram-list", "Committed").await?;
     let (controls, words): (Vec<String>, Vec<String>) = tab.query(FIRST_SCREEN).await?;
     println!(
         "  {}: {} controls, {} words",
@@ -53,11 +53,11 @@ pub async fn first_screen_is_quiet(case: &Case) -> Result<()> {
 pub async fn close_the_leaders_tab(case: &Case) -> Result<()> {
     let first = case.open("main", "").await?;
     first.shows_badge("healthy").await?;
-    first.says("diagram-list", "are committed").await?;
+    first.claims("diagram-list", "Committed").await?;
     first.press("guide-me").await?;
-    first.says("guide-now", "waits for a new write").await?;
+    first.until(ASKS_FOR_PUT).await?;
     first.press("put").await?;
-    first.says("guide-now", "Why? ").await?;
+    first.until(EXPLAINS).await?;
     first.press("next-it").await?;
     let unmoved = first.call("status", json!([])).await?;
     let second = open_tab(case, &first).await?;
@@ -65,8 +65,8 @@ pub async fn close_the_leaders_tab(case: &Case) -> Result<()> {
     let (own, next): (u64, u64) = second.eval(OWN_AND_NEXT, unmoved).await?;
     ensure!(own != next, "node {own} would get a second tab");
     let tab = open_tab(case, &second).await?;
-    tab.says("guide-now", "leads, and runs in").await?;
-    tab.says("own-tab", "If you close it").await?;
+    tab.until(ASKS_TO_CLOSE).await?;
+    tab.shows("own-tab", "a hint", |it| !it.is_empty()).await?;
     let status = tab.status().await?;
     let old = status.leader;
     ensure!(!tab.hosts(old).await?, "the new tab has the leader");
@@ -80,15 +80,14 @@ pub async fn close_the_leaders_tab(case: &Case) -> Result<()> {
     .await?;
     tab.press("replay-skip").await?;
     let (new, _) = tab.leader_other_than(&[old]).await?;
-    tab.says(
-        "guide-now",
-        &format!("Node {new} took over, and “greeting” was still “hello”."),
-    )
-    .await?;
-    tab.says(&format!("frame-{old}"), "Page ended").await?;
+    tab.says("guide-now", "“hello”").await?;
+    tab.shows_numbers("guide-now", &[new]).await?;
+    tab.until(&format!("the('frame-{old}')?.matches('.closed')"))
+        .await?;
     tab.says("sentence", &format!("Node {old}'s tab was closed"))
         .await?;
-    tab.says("diagram", "page ended").await?;
+    tab.claims("diagram-list", &format!("TabClosed node={old}"))
+        .await?;
     let locks = "return (await navigator.locks.query()).held.map((it) => it.name).filter((it) => it.includes(':tab:')).length";
     ensure!(
         tab.query::<usize>(locks).await? == 2,
@@ -98,11 +97,12 @@ pub async fn close_the_leaders_tab(case: &Case) -> Result<()> {
     // An underlined word opens its definition.
     tab.execute("harness.replays = false; document.querySelector('.why .defined').click()")
         .await?;
-    tab.says("lesson", "More than half of the voters").await?;
+    tab.shows("definition", "a definition", |it| !it.is_empty())
+        .await?;
     tab.press("next-it").await?;
-    tab.says("guide-now", "waits for a new write").await?;
+    tab.until(ASKS_FOR_PUT).await?;
     tab.press("put").await?;
-    tab.says("guide-now", "Why? ").await?;
+    tab.until(EXPLAINS).await?;
     tab.press("next-it").await?;
     let rows = outcome(&tab).await?;
     ensure!(rows.iter().all(|it| it.2.contains('✓')), "{rows:?}");
@@ -138,9 +138,10 @@ pub async fn close_the_tab_of_a_crashed_node(case: &Case) -> Result<()> {
     second.healthy(3).await?;
     first.call("crash", json!([1])).await?;
     let tab = case.open("main", "&host=none&revive=manual").await?;
-    tab.says("frame-1", "Tab A").await?;
+    tab.until("the('frame-1')?.matches(':not(.closed)')")
+        .await?;
     tab.press("close-tab-1").await?;
-    tab.says("frame-1", "Page ended").await?;
+    tab.until("the('frame-1')?.matches('.closed')").await?;
     Ok(())
 }
 
@@ -168,8 +169,16 @@ pub async fn nodes_end_together_with_their_tab(case: &Case) -> Result<()> {
     .await
 }
 
+const ASKS_FOR_PUT: &str =
+    "the('put').closest('[data-pointed]') && the('help-it')?.ariaDisabled === null";
+const ASKS_TO_CLOSE: &str = "document.querySelector('[data-testid^=close-tab-][data-pointed]')";
+const EXPLAINS: &str = "the('guide-now')?.querySelector('.why').checkVisibility()";
+/// Only a step with a button of its own enables both.
+const OFFERS_TAB: &str =
+    "[the('next-it'), the('help-it')].every((it) => it && it.ariaDisabled !== 'true')";
+
 pub async fn open_tab(case: &Case, tab: &Tab) -> Result<Tab> {
-    tab.says("next-it", "Open a tab").await?;
+    tab.until(OFFERS_TAB).await?;
     let before = case.browser.windows().await?;
     tab.press("next-it").await?;
     case.opened_tab(&before).await
@@ -181,19 +190,19 @@ pub async fn animation(case: &Case) -> Result<()> {
     let mut film = Animation::default();
     let mut tab = case.open_at(&case.server.page("")).await?;
     tab.on_screen(SCREEN).await?;
-    tab.says("diagram-list", "are committed").await?;
+    tab.claims("diagram-list", "Committed").await?;
     film.add(&tab, 2_000).await?;
     tab.press("guide-me").await?;
-    tab.says("guide-now", "waits for a new write").await?;
+    tab.until(ASKS_FOR_PUT).await?;
     tab.allow_replays().await?;
     tab.press("put").await?;
     add_scenes(&mut film, &tab, 1..4).await?;
     tab.press("next-it").await?;
-    for words in ["share a tab", "leads, and runs in"] {
+    for step in [OFFERS_TAB, ASKS_TO_CLOSE] {
         tab = open_tab(case, &tab).await?;
         tab.on_screen(SCREEN).await?;
         tab.healthy(3).await?;
-        tab.says("guide-now", words).await?;
+        tab.until(step).await?;
         tab.says("logs", "greeting = hello").await?;
         film.add(&tab, 2_000).await?;
     }
@@ -201,7 +210,7 @@ pub async fn animation(case: &Case) -> Result<()> {
     tab.press(&format!("close-tab-{}", tab.status().await?.leader))
         .await?;
     add_scenes(&mut film, &tab, 0..9).await?;
-    tab.says("guide-now", "took over").await?;
+    tab.until(EXPLAINS).await?;
     film.add(&tab, 5_000).await?;
     film.save(&workspace().join("docs/pictures/close-a-tab.png"))
 }
@@ -213,18 +222,17 @@ pub async fn pictures_of_the_tour(case: &Case) -> Result<()> {
     tab.on_screen(Screen::new(1280, 800, false)).await?;
     let leader = tab.healthy(3).await?;
     tab.press("put").await?;
-    tab.says("result", "Written").await?;
+    tab.shows_write().await?;
     tab.agreement(3).await?;
     for log in ["log-1", "log-2", "log-3"] {
-        tab.says(log, "committed up to 4").await?;
+        tab.claims(log, "commit=4").await?;
     }
     tab.screenshot(&path("tour")).await?;
 
     tab.call("crash", json!([leader])).await?;
     let (next, _) = tab.leader_other_than(&[leader]).await?;
-    tab.says(&format!("log-{next}"), "committed up to 5")
-        .await?;
-    tab.says("diagram-list", "leads in term 3").await?;
+    tab.claims(&format!("log-{next}"), "commit=5").await?;
+    tab.claims("diagram-list", "Leader term=3").await?;
     tab.screenshot(&path("failover")).await
 }
 

@@ -44,8 +44,7 @@ async fn crash_leader_worker_with(case: &Case, query: &str) -> Result<()> {
         tab.status().await?.node(old)?.state == "stopped",
         "the crashed node isn't stopped"
     );
-    let words = format!("Node {new} leads");
-    tab.says("sentence", &words).await?;
+    tab.shows_leader(new).await?;
     load.goes_on(&case.server, 100).await?;
 
     tab.call("start", json!([old])).await?;
@@ -180,7 +179,7 @@ async fn kill_two_at_once_with(case: &Case, query: &str) -> Result<()> {
     load.goes_on(&case.server, 50).await?;
     one.kill_renderer().await?;
     ensure!(!two.answers().await, "the second tab is still alive");
-    three.shows_badge("no majority").await?;
+    three.shows_badge("NoQuorum").await?;
     let write = "return tabraft.put('alone', '1', { timeoutMs: 1500 })";
     let code = code_of(client.execute(write).await).context("a write without quorum")?;
     ensure!(

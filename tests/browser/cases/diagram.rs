@@ -11,16 +11,17 @@ pub async fn diagram_of_a_live_cluster(case: &Case) -> Result<()> {
     let leader = tab.healthy(3).await?;
     let follower = others(leader, 3)[0];
     let index = tab.put("<b>", "1").await?["index"].clone();
-    let steps = [
-        format!("Node {leader} gets “put <b>” from the client."),
-        format!("Node {follower} gets “entry {index}” from node {leader}."),
-        format!("Node {leader} knows that the entries up to {index} are committed."),
-    ];
-    tab.says_all("diagram-list", &steps.each_ref().map(String::as_str))
-        .await?;
+    for step in [
+        format!("Received Client node={leader}"),
+        format!("Received Append node={follower} to={follower} last={index}"),
+        format!("Committed node={leader} last={index}"),
+    ] {
+        tab.claims("diagram-list", &step).await?;
+    }
+    tab.says("diagram-list", "<b>").await?;
     tab.says("logs", "<b> = 1").await?;
     ensure!(
-        !tab.text("diagram-list").await?.contains("heartbeat"),
+        !has_claim(&tab.claims("diagram-list", "Sent").await?, "Heartbeat"),
         "heartbeats aren't hidden"
     );
 
@@ -29,44 +30,47 @@ pub async fn diagram_of_a_live_cluster(case: &Case) -> Result<()> {
     tab.put("k", "lost").await?;
     tab.until("the('diagram').querySelector('.dropped .lost')")
         .await?;
-    tab.says("diagram-list", &format!("to node {follower} is lost."))
-        .await?;
+    tab.claims(
+        "diagram-list",
+        &format!("Lost Append node={leader} to={follower}"),
+    )
+    .await?;
     tab.call("heal", json!([])).await?;
     tab.agreement(3).await?;
 
     tab.press("heartbeats").await?;
-    tab.says("diagram-list", "gets “heartbeat”").await?;
+    tab.claims("diagram-list", "Received Heartbeat").await?;
     tab.press("heartbeats").await?;
 
     let many = "await Promise.all([0, 1, 2, 3].map(async () => { for (let n = 0; n < 150; n++) await tabraft.put('k', 'v') }))";
     tab.execute(many).await?;
-    tab.says("diagram-note", "too many messages").await?;
+    tab.claims("diagram-note", "gap=true").await?;
     // Each node ends its own gap.
-    let again = format!("Node {} records its messages again", tab.healthy(3).await?);
-    tab.says("diagram-list", &again).await?;
+    let again = format!("GapEnd node={}", tab.healthy(3).await?);
+    tab.claims("diagram-list", &again).await?;
     tab.put("later", "1").await?;
-    tab.says("diagram-list", "“put later”").await?;
+    tab.says("diagram-list", "later”").await?;
 
     // Go to the first messages, zoom out, and return.
     tab.focus("diagram-cursor").await?;
     tab.press_key(Key::Home).await?;
-    tab.says("diagram-list", "“vote for me?”").await?;
+    tab.claims("diagram-list", "Sent Vote").await?;
     tab.press("diagram-newest").await?;
-    tab.says("diagram-list", "“put later”").await?;
+    tab.says("diagram-list", "later”").await?;
     tab.focus("diagram-cursor").await?;
     tab.type_keys("-----").await?;
     tab.until("the('diagram').querySelector('.tick')").await?;
     tab.type_keys("+++++").await?;
     tab.press_at("diagram-cursor", 0.5).await?;
-    tab.says("sentence", "as of ").await?;
+    tab.shows_past(true).await?;
     tab.press("live").await?;
     tab.press("save-diagram").await?;
-    tab.says("diagram-told", "Saved as").await?;
+    tab.succeeds("diagram-told").await?;
 
     let other = "const run = await tabraft.exportRun(); await tabraft.put('unsaved', '1'); await tabraft.openRun(run)";
     tab.execute(other).await?;
-    tab.says("run-about", "saved run").await?;
-    let list = tab.says("diagram-list", "“put later”").await?;
+    tab.until("the('run-about')").await?;
+    let list = tab.says("diagram-list", "later”").await?;
     ensure!(!list.contains("unsaved"), "{list}");
     tab.says("logs", "later = 1").await.map(drop)
 }
@@ -79,11 +83,12 @@ pub async fn a_new_tab_shows_what_was_before(case: &Case) -> Result<()> {
     first.agreement(3).await?;
     first.call("crash", json!([follower])).await?;
     first.call("get", json!(["early"])).await?;
-    let read = ["“get early”", "“still leader?”", "“you are”"];
-    first.says_all("diagram-list", &read).await?;
+    let read = format!("Received Read node={}", first.status().await?.leader);
+    first.claims("diagram-list", &read).await?;
 
     let second = case.open("main", "&host=none&revive=manual").await?;
-    second.says_all("diagram-list", &read).await?;
+    second.claims("diagram-list", &read).await?;
+    second.says("diagram-list", "early”").await?;
     second
         .says("sentence", &format!("Node {follower} has crashed"))
         .await?;
@@ -116,16 +121,17 @@ pub async fn diagram_of_a_simulation(case: &Case) -> Result<()> {
         .await?;
     tab.press(&format!("coming-{id}")).await?;
     tab.press(&format!("lose-{id}")).await?;
-    tab.says("diagram-list", "is lost.").await?;
+    tab.claims("diagram-list", "Lost").await?;
 
     tab.press("step-back").await?;
-    tab.says_first("stepped", "Undone: Lost: ").await?;
+    let undone = tab.call("time", json!([{}])).await?;
+    tab.says("stepped", undone["step"].as_str().context("no step")?)
+        .await?;
     tab.until(&format!("the('coming-{id}')")).await?;
     tab.press("step-back").await?;
     tab.press("play").await?;
-    tab.says("result", &format!("Written at index {index}"))
-        .await?;
-    let list = tab.says("diagram-list", "gets “done”").await?;
-    ensure!(!list.contains("is lost."), "{list}");
+    tab.claims("result", &format!("Done entry={index}")).await?;
+    let list = tab.claims("diagram-list", "Received Client node=0").await?;
+    ensure!(!has_claim(&list, "Lost"), "{list}");
     Ok(())
 }

@@ -9,15 +9,13 @@ pub async fn replicas_differ(case: &Case) -> Result<()> {
     tab.put("a", "1").await?;
     tab.put("b", "1").await?;
     tab.agreement(3).await?;
-    row(&tab, "b", "1").await?;
-    ensure!(
-        !says(&tab, "b").await?.contains("same"),
-        "replicas were compared without being asked to"
-    );
+    tab.until("the('keys').querySelector('[data-key=b]')")
+        .await?;
+    tab.until("!the('keys').querySelector('.marks')").await?;
     tab.press("keys-compare").await?;
-    all_hold(&tab, "2 keys").await?;
+    all_hold(&tab, 2).await?;
     for key in ["a", "b"] {
-        row(&tab, key, "= same").await?;
+        row(&tab, key, "same=true").await?;
     }
 
     // The paused follower doesn't answer, but what it had is known.
@@ -27,22 +25,17 @@ pub async fn replicas_differ(case: &Case) -> Result<()> {
     tab.put("a", "2").await?;
     tab.put("c", "3").await?;
     tab.call("delete", json!(["b"])).await?;
-    let node = format!("node {follower}");
-    row(&tab, "a", &format!("≠ {node}: older")).await?;
-    row(&tab, "b", &format!("≠ {node}: still there")).await?;
-    row(&tab, "c", &format!("≠ {node}: not there")).await?;
-    let begin = format!("Node {follower} is paused, ");
-    let end = " behind: 3 of 3 keys differ.";
-    tab.shows("keys-compared", end, |it| {
-        it.starts_with(&begin) && it.ends_with(end)
-    })
-    .await?;
-    ensure!(value(&tab, "a").await? == format!("Node {follower} has “1”."));
+    for (key, difference) in [("a", "Older"), ("b", "StillThere"), ("c", "NotThere")] {
+        row(&tab, key, &format!("[({follower}, {difference})]")).await?;
+    }
+    tab.shows_numbers("keys-compared", &[follower, 3, 3])
+        .await?;
+    ensure!(value(&tab, "a").await?.contains("“1”"));
 
     tab.call("resume", json!([follower])).await?;
-    all_hold(&tab, "2 keys").await?;
-    row(&tab, "a", "= same").await?;
-    row(&tab, "c", "= same").await?;
+    all_hold(&tab, 2).await?;
+    row(&tab, "a", "same=true").await?;
+    row(&tab, "c", "same=true").await?;
     ensure!(
         tab.row("b").await?.is_none(),
         "the deleted key still has a row"
@@ -52,35 +45,29 @@ pub async fn replicas_differ(case: &Case) -> Result<()> {
     tab.isolate(follower, 3).await?;
     tab.put("a", "4").await?;
     tab.fill("prefix", "a").await?;
-    row(&tab, "a", &format!("≠ {node}: older")).await?;
-    ensure!(value(&tab, "a").await? == format!("Node {follower} has “2”."));
-    let words = "behind: 1 of 1 key differs.";
-    tab.says("keys-compared", words).await?;
+    row(&tab, "a", &format!("[({follower}, Older)]")).await?;
+    ensure!(value(&tab, "a").await?.contains("“2”"));
+    tab.shows_numbers("keys-compared", &[follower, 1, 1])
+        .await?;
     tab.call("heal", json!([])).await?;
-    all_hold(&tab, "2 keys").await?;
-    row(&tab, "a", "= same").await
+    all_hold(&tab, 2).await?;
+    row(&tab, "a", "same=true").await
 }
 
-async fn all_hold(tab: &Tab, keys: &str) -> Result<()> {
-    let words = format!("All 3 nodes hold the same {keys}, by their digests.");
-    tab.says_exactly("keys-compared", &words).await?;
-    Ok(())
-}
-
-/// Waits until the row of a key contains `words`.
-async fn row(tab: &Tab, key: &str, words: &str) -> Result<()> {
-    eventually(words, SOON, async || {
-        let text = says(tab, key).await?;
-        ensure!(text.contains(words), "the row of {key} is {text:?}");
-        Ok(())
+async fn all_hold(tab: &Tab, keys: u64) -> Result<()> {
+    tab.shows("keys-compared", "three equal nodes", |it| {
+        numbers(it) == [3, keys]
     })
     .await
+    .map(drop)
 }
 
-async fn says(tab: &Tab, key: &str) -> Result<String> {
-    tab.row(key)
-        .await?
-        .with_context(|| format!("there is no row for {key}"))
+/// Waits until the marks of a key make this claim.
+async fn row(tab: &Tab, key: &str, claim: &str) -> Result<()> {
+    tab.until(&format!(
+        "the('keys').querySelector('[data-key={key}] .marks')?.dataset.claims.includes('{claim}')"
+    ))
+    .await
 }
 
 /// The tooltip of the marks in a key's row.

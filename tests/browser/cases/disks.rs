@@ -58,7 +58,10 @@ async fn full(tab: &Tab, client: &Tab, id: u64) -> Result<()> {
     client.call("disk", json!([id, { "full": true }])).await?;
     let status = client.sees_state(id, "failed").await?;
     let problem = status.node(id)?.problem.clone();
-    ensure!(problem.contains("no room left"), "it says {problem:?}");
+    ensure!(
+        status.node(id)?.problem_code == "STORAGE_FULL" && !problem.is_empty(),
+        "{status}"
+    );
     tab.says(&format!("problem-{id}"), &problem).await?;
     Ok(())
 }

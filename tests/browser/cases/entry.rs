@@ -24,28 +24,23 @@ pub async fn entry_of_the_log(case: &Case) -> Result<()> {
     tab.agreement(3).await?;
 
     click(&tab, index).await?;
-    let told = is(&tab, index, "put “greeting” = “hello”").await?;
-    ensure!(told.starts_with("Nodes 1, 2 and 3: "), "{told}");
+    let told = is(&tab, index, "put").await?;
+    let term = written["term"].as_u64().context("no term")?;
     ensure!(
-        told.contains(&format!("Term {}", written["term"])),
+        told.contains("“greeting” = “hello”") && has_numbers(&told, &[1, 2, 3, term]),
         "{told}"
     );
-    // The diagram shows only its steps, each with its time.
-    let stored =
-        |id| format!("Node {id} has written its disk, which has the entries up to {index}. After ");
+    // The diagram shows only its steps.
+    for id in 1..=3 {
+        tab.claims("diagram-list", &format!("Stored node={id} last={index}"))
+            .await?;
+    }
     let steps = tab
-        .says_all(
-            "diagram-list",
-            &[
-                &stored(1),
-                &stored(2),
-                &stored(3),
-                &format!("Node {leader} sends “done”"),
-            ],
-        )
+        .claims("diagram-list", &format!("Sent Client node={leader}"))
         .await?;
+    let first = steps.lines().next().unwrap_or_default();
     ensure!(
-        steps.starts_with(&format!("Node {leader} gets “put greeting”")),
+        has_claim(first, &format!("Received Client node={leader}")),
         "{steps}"
     );
     tab.press("entry-close").await?;
@@ -66,16 +61,15 @@ async fn by_keys(tab: &Tab) -> Result<()> {
     for key in [Key::Home, Key::Right, Key::Left] {
         tab.press_key(key).await?;
     }
-    tab.until("the('log-cursor').ariaValueText.startsWith('Entry 2: term ')")
-        .await?;
+    tab.until("the('log-cursor').ariaValueNow === '2'").await?;
     ensure!(!open(tab).await?, "it opened before an entry was chosen");
     tab.press_key(Key::Enter).await?;
-    is(tab, 2, "an empty entry, a no-op").await?;
+    is(tab, 2, "empty").await?;
     tab.press("entry-before").await?;
-    is(tab, 1, "compacted: the snapshot at 1").await?;
+    is(tab, 1, "compacted").await?;
     tab.press("entry-after").await?;
     tab.press("entry-after").await?;
-    is(tab, 3, "opens a client's session").await?;
+    is(tab, 3, "session").await?;
     tab.focus("log-cursor").await?;
     tab.press_key(Key::Escape).await?;
     tab.until("!the('entry').checkVisibility()").await
@@ -84,13 +78,9 @@ async fn by_keys(tab: &Tab) -> Result<()> {
 async fn every_kind(tab: &Tab) -> Result<()> {
     let long = "ü".repeat(3_000);
     for (call, args, text) in [
-        ("put", json!(["long", long]), "…” (6000 bytes)"),
-        (
-            "cas",
-            json!(["n", null, "1"]),
-            "put “n” = “1” if the key doesn't exist",
-        ),
-        ("delete", json!(["<b>bold</b>"]), "delete “<b>bold</b>”"),
+        ("put", json!(["long", long]), "6000"),
+        ("cas", json!(["n", null, "1"]), "“n” = “1”"),
+        ("delete", json!(["<b>bold</b>"]), "“<b>bold</b>”"),
     ] {
         let index = tab.call(call, args).await?["index"].as_u64();
         let index = index.context("the answer has no index")?;
@@ -103,7 +93,7 @@ async fn every_kind(tab: &Tab) -> Result<()> {
             "{found:?}"
         );
         click(tab, index).await?;
-        is(tab, index, text).await?;
+        is(tab, index, call).await?;
     }
     let before = last(tab).await?;
     tab.call("addNode", json!([])).await?;
@@ -119,14 +109,14 @@ async fn every_kind(tab: &Tab) -> Result<()> {
     }
     let texts: Vec<_> = changes.iter().map(|it| it.text.as_str()).collect();
     ensure!(
-        texts.contains(&"node 4 becomes a learner") && texts.contains(&"node 4 becomes a voter"),
+        ["learner", "voter"].iter().all(|role| texts
+            .iter()
+            .any(|it| it.contains(role) && has_numbers(it, &[4]))),
         "{texts:?}"
     );
     let beyond = entry(tab, joined + 1_000).await?;
     ensure!(
-        beyond
-            .iter()
-            .all(|it| it.kind == "none" && it.term == 0 && it.text.contains("ends at")),
+        beyond.iter().all(|it| it.kind == "none" && it.term == 0),
         "{beyond:?}"
     );
     Ok(())
@@ -145,16 +135,24 @@ async fn disagreed(tab: &Tab) -> Result<()> {
     tab.call("put", json!(["who", "others", { "node": next }]))
         .await?;
     click(tab, index).await?;
-    let told = is(tab, index, &format!("Node {leader}: put “who” = “alone”")).await?;
-    ensure!(told.contains(&format!("Term {term}")), "{told}");
-    ensure!(told.matches("Term ").count() >= 2, "{told}");
+    let told = is(tab, index, "put").await?;
+    ensure!(told.contains("“who” = “alone”"), "{told}");
+    ensure!(
+        told.lines()
+            .any(|it| !it.contains("alone") && has_numbers(it, &[next, term])),
+        "{told}"
+    );
     tab.press("heal").await?;
     tab.agreement(4).await?;
     let found = entry(tab, index).await?;
     let same = |it: &EntryAt| it.term == term && !it.text.contains("alone");
     ensure!(found.iter().all(same), "{found:?}");
     // The open entry follows.
-    is(tab, index, "Nodes 1, 2, 3 and 4: ").await.map(drop)
+    tab.shows("entry-is", "one entry on all nodes", |it| {
+        it.lines().any(|it| has_numbers(it, &[1, 2, 3, 4, term]))
+    })
+    .await
+    .map(drop)
 }
 
 /// A node that has crashed doesn't answer, but the page still knows its steps.
@@ -163,11 +161,10 @@ async fn forgotten(tab: &Tab, index: u64) -> Result<()> {
     tab.press(&format!("crash-{victim}")).await?;
     tab.sees_state(victim, "stopped").await?;
     click(tab, index).await?;
-    let words = format!("could not read it from node {victim}");
-    tab.says("entry-told", &words).await?;
-    tab.says(
+    tab.shows_numbers("entry-told", &[victim]).await?;
+    tab.claims(
         "diagram-list",
-        &format!("Node {victim} adds entry {index} to its log."),
+        &format!("Appended node={victim} first={index}"),
     )
     .await?;
     tab.press(&format!("start-{victim}")).await?;
@@ -183,9 +180,9 @@ async fn of_the_past(tab: &Tab) -> Result<()> {
     tab.until("the('live').ariaDisabled !== 'true'").await?;
     tab.focus("log-cursor").await?;
     tab.press_key(Key::Enter).await?;
-    tab.says("entry-is", "in the log").await?;
+    tab.claims("entry-is", "answers=false").await?;
     tab.press("live").await?;
-    tab.says("entry-is", "in memory").await.map(drop)
+    tab.claims("entry-is", "answers=true").await.map(drop)
 }
 
 /// Clicks an entry until the page shows it. The first click may miss, because text that appears above the
@@ -212,11 +209,16 @@ async fn click(tab: &Tab, index: u64) -> Result<()> {
     .await
 }
 
-/// Waits until the page shows an entry and describes it with `words`. Returns the whole description.
-async fn is(tab: &Tab, index: u64, words: &str) -> Result<String> {
-    let title = format!("Entry {index}");
-    tab.says_first("entry", &title).await?;
-    tab.says("entry-is", words).await
+/// Waits until the page describes an entry of this kind as the console does. Returns the whole description.
+async fn is(tab: &Tab, index: u64, kind: &str) -> Result<String> {
+    tab.until(&format!("the('entry').dataset.index === '{index}'"))
+        .await?;
+    let all = entry(tab, index).await?;
+    let found = all
+        .iter()
+        .find(|it| it.kind == kind)
+        .with_context(|| format!("no {kind} in {all:?}"))?;
+    tab.says("entry-is", &found.text).await
 }
 
 async fn open(tab: &Tab) -> Result<bool> {

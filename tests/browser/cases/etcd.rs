@@ -138,10 +138,7 @@ pub async fn etcd_client(case: &Case) -> Result<()> {
     on_the_page(&tab, &trio).await?;
     // The page finds all members with a single endpoint.
     let one = open(case, &trio.url(1)).await?;
-    one.shows("sentence", "all members", |it| {
-        it.ends_with("All 3 known members answer.")
-    })
-    .await?;
+    all_answer(&one, 3).await?;
     let elsewhere = one
         .call("get", json!(["a", { "node": 1, "timeoutMs": 300 }]))
         .await;
@@ -153,13 +150,22 @@ pub async fn etcd_client(case: &Case) -> Result<()> {
     trio.end().await
 }
 
+/// Waits until the page knows this many members, and all of them answer.
+pub async fn all_answer(tab: &Tab, members: usize) -> Result<()> {
+    tab.until(&format!(
+        "document.querySelectorAll('.ring .node').length === {members}"
+    ))
+    .await?;
+    tab.shows_badge("healthy").await?;
+    tab.shows_numbers("sentence", &[members as u64])
+        .await
+        .map(drop)
+}
+
 /// Uses the page like a user.
 async fn on_the_page(tab: &Tab, trio: &Trio) -> Result<()> {
     tab.shows_badge("healthy").await?;
-    tab.shows("sentence", "its members", |it| {
-        it.ends_with("All 3 known members answer.")
-    })
-    .await?;
+    all_answer(tab, 3).await?;
     for absent in [
         "crash-1",
         "heal",
@@ -176,16 +182,13 @@ async fn on_the_page(tab: &Tab, trio: &Trio) -> Result<()> {
     tab.fill("key", "typed").await?;
     tab.fill("value", "by hand").await?;
     tab.press("put").await?;
-    tab.says_first("result", "Written at revision ").await?;
+    tab.shows_write().await?;
+    tab.says("result", "revision").await?;
     let told = trio.ctl(&["get", "typed", "--print-value-only"]).await?;
     ensure!(told.trim() == "by hand", "{told}");
     tab.fill("key", "bytes").await?;
     tab.press("get").await?;
-    tab.says_first(
-        "result",
-        "“bytes” is 0x00ff0a80 (4 B, binary), linearizable",
-    )
-    .await?;
+    tab.says_all("result", &["“bytes”", "0x00ff0a80"]).await?;
     // The table also shows what others write.
     trio.ctl(&["put", "later", "seen"]).await?;
     eventually("a row that another client wrote", SOON, async || {
@@ -218,7 +221,7 @@ pub async fn etcd_member_killed(case: &Case) -> Result<()> {
     trio.kill(first).await?;
     tab.shows_badge("degraded").await?;
     let node = format!("node-{}/problem", first + 1);
-    tab.says(&node, "does not answer").await?;
+    tab.says(&node, &trio.url(first)).await?;
     goes_on(&operations, 100).await?;
     trio.run(first)?;
     let second = trio.healthy().await?;
@@ -329,7 +332,7 @@ pub async fn etcd_sign_in(case: &Case) -> Result<()> {
     tab.fill("etcd-user", "root").await?;
     tab.fill("etcd-password", SECRET).await?;
     tab.press("sign-in").await?;
-    tab.says_first("sign-in-told", "Signed in as root").await?;
+    tab.succeeds("sign-in-told").await?;
     tab.put("k", "v").await?;
     let look = "const kept = JSON.stringify([location.href, { ...localStorage }, { ...sessionStorage },\
                     document.documentElement.outerHTML,\

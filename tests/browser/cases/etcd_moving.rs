@@ -122,16 +122,14 @@ pub async fn etcd_beside_tabs(case: &Case) -> Result<()> {
     tab.fill("endpoints", &trio.urls()).await?;
     tab.fill("moving-prefix", "by/").await?;
     tab.press("export-to").await?;
-    tab.shows("moving-told", "the summary", |it| {
-        it.starts_with("1 pair") && it.contains("written")
-    })
-    .await?;
+    tab.succeeds("moving-told").await?;
+    tab.shows_numbers("moving-told", &[1]).await?;
     let value = trio.ctl(&["get", "by/hand", "--print-value-only"]).await?;
     ensure!(value.trim() == "yes", "{value}");
     tab.press("beside").await?;
     eventually("both measurements", LONG, async || {
         let told = tab.text("moving-told").await?;
-        ensure!(told.contains("operations on each"), "{told}");
+        ensure!(tab.has("sides").await?, "{told}");
         Ok(())
     })
     .await?;
@@ -243,38 +241,20 @@ pub async fn etcd_nothing_half_done(case: &Case) -> Result<()> {
     let long = format!("p/z{}", "k".repeat(1_100));
     trio.ctl(&["put", "p/new", "1"]).await?;
     trio.ctl(&["put", &long, "1"]).await?;
-    refused(
-        "importFrom",
-        &options,
-        "KEY_TOO_LARGE",
-        "Nothing was written",
-    )
-    .await?;
+    refused("importFrom", &options, "KEY_TOO_LARGE", "p/z").await?;
     trio.ctl(&["del", &long]).await?;
     trio.put_bytes(b"p/z\xff", b"1").await?;
-    refused(
-        "importFrom",
-        &options,
-        "KEY_NOT_TEXT",
-        "Nothing was written",
-    )
-    .await?;
+    refused("importFrom", &options, "KEY_NOT_TEXT", "p/z").await?;
     trio.ctl(&["del", "p/z", "--prefix"]).await?;
     trio.put_bytes(b"p/z", &vec![b'x'; (1 << 20) + 1]).await?;
-    refused(
-        "importFrom",
-        &options,
-        "VALUE_TOO_LARGE",
-        "Nothing was written",
-    )
-    .await?;
+    refused("importFrom", &options, "VALUE_TOO_LARGE", "p/z").await?;
     // No pair was written.
     tab.ensure_absent("p/new").await?;
     trio.ctl(&["del", "p/z"]).await?;
     let done = moved(&tab, "importFrom", options).await?;
     ensure!(done["pairs"] == 301 && done["written"] == 1, "{done}");
     let bad = json!({ "endpoints": "127.0.0.1:2379" });
-    refused("exportTo", &bad, "BAD_ARGUMENT", "endpoints must be").await?;
+    refused("exportTo", &bad, "BAD_ARGUMENT", "endpoints").await?;
     let misspelt = json!({ "endpoints": trio.urls(), "prefx": "p/" });
     refused("exportTo", &misspelt, "BAD_ARGUMENT", "prefx").await?;
     trio.end().await

@@ -32,7 +32,8 @@ pub async fn etcd_pages(case: &Case) -> Result<()> {
     look(&tab, "etcd without a member").await?;
     whole(&tab, "etcd-degraded").await?;
     tab.press("load-stop").await?;
-    tab.says("load-told", "operations acknowledged in").await?;
+    tab.until("the('load-stop').ariaDisabled === 'true'")
+        .await?;
     trio.run(leader)?;
     trio.healthy().await?;
     leave(case, &[&tab]).await?;
@@ -47,7 +48,7 @@ pub async fn etcd_pages(case: &Case) -> Result<()> {
                 await Promise.all(Array.from({ length: 100 }, (_, n) => lane(n)))";
     tabs.execute(fill).await?;
     tabs.press("export-to").await?;
-    tabs.says("moving-told", "3,000 pairs").await?;
+    tabs.shows_numbers("moving-told", &[3_000]).await?;
     tabs.press("beside").await?;
     tabs.shows("sides", "both measurements", |it| {
         it.matches("Linearizable").count() == 2
@@ -59,7 +60,7 @@ pub async fn etcd_pages(case: &Case) -> Result<()> {
     // An error stays in the section where the action was started.
     tabs.fill("endpoints", "http://127.0.0.1:1").await?;
     tabs.press("import-from").await?;
-    tabs.says("moving-told", "does not answer").await?;
+    tabs.fails("moving-told", "UNREACHABLE").await?;
     whole(&tabs, "etcd-moving-refused").await?;
     case.forget_errors().await?;
     trio.end().await

@@ -110,7 +110,7 @@ pub async fn etcd_answers_lost(case: &Case) -> Result<()> {
         middle.lose(path, 1);
         let error = error_of(tab.call(call, arguments).await)?;
         ensure!(
-            error.code == "TIMEOUT" && error.message.contains("the outcome is unknown"),
+            error.code == "TIMEOUT" && error.message.contains("unknown"),
             "{call}: {error}"
         );
         let sent = middle.passed(path) - sent;

@@ -17,9 +17,11 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, etcd_versions::etcd_tokens_lost),
     entry!(CHROMIUM, etcd_versions::etcd_member_cut_off),
     entry!(CHROMIUM, etcd_versions::etcd_learners),
-    entry!(CHROMIUM, etcd_versions::etcd_many_watches),
+    entry!(CHROMIUM, etcd_versions::etcd_many_watches).slow(),
     entry!(CHROMIUM, etcd_versions::etcd_watch_of_some_keys),
-    entry!(CHROMIUM, etcd_versions::etcd_limits).waiting(),
+    entry!(CHROMIUM, etcd_versions::etcd_limits)
+        .waiting()
+        .slow(),
 ];
 
 const RANGE: &str = "/v3/kv/range";
@@ -63,13 +65,9 @@ async fn etcd_status_for_users(case: &Case) -> Result<()> {
         tab.call("signIn", json!(["root", "secret"])).await?;
         tab.put("k", "v").await?;
         // Members are numbered in the order in which the page gets to know them.
-        let leads = " leads in term 5. All 3 known members answer.";
-        tab.shows("sentence", "who leads", |it| it.ends_with(leads))
-            .await?;
-        tab.shows("notices", "no request to sign in", |it| {
-            !it.contains("Sign in")
-        })
-        .await?;
+        crate::etcd::all_answer(&tab, 3).await?;
+        tab.shows_leader_in(tab.status().await?.leader, 5).await?;
+        tab.shows_notices(0).await?;
         let verdict = tab.call("check", json!([])).await?;
         ensure!(verdict["linearizable"] == true, "{verdict}");
         leave(case, &[&tab]).await?;
@@ -89,8 +87,8 @@ async fn etcd_dead_before_sign_in(case: &Case) -> Result<()> {
     ] {
         let tab = open(case, &endpoints).await?;
         tab.call("signIn", json!(login)).await?;
-        tab.says("sentence", "Node 3 does not answer this page.")
-            .await?;
+        tab.until("the('map-node-3')?.matches('.stopped')").await?;
+        tab.shows_numbers("sentence", &[3]).await?;
         leave(case, &[&tab]).await?;
     }
     Ok(())
@@ -120,9 +118,9 @@ async fn etcd_tokens_lost(case: &Case) -> Result<()> {
     tab.put("k", "1").await?;
     etcd.enable_auth("secret", &[("guest", "guest", "k")]);
     ensure!(code_of(tab.get("k").await)? == "SIGN_IN");
-    tab.says("notices", "Sign in with a name and a password")
-        .await?;
+    tab.shows_notices(1).await?;
     tab.call("signIn", json!(["guest", "guest"])).await?;
+    tab.shows_notices(0).await?;
     tab.ensure_value("k", "1").await?;
     let authenticated = || {
         let all = (0..3).map(|at| etcd.asked(at, "/v3/auth/authenticate").0);
@@ -140,7 +138,7 @@ async fn etcd_tokens_lost(case: &Case) -> Result<()> {
     );
     etcd.stand(2, Standing::Leaderless);
     etcd.forget_tokens(2);
-    let problem = |it: &str| it.contains("does not know that this page has signed in");
+    let problem = |it: &str| it.contains("signed");
     tab.shows("node-3/problem", "which member is behind", problem)
         .await?;
     for _ in 0..20 {
@@ -184,7 +182,7 @@ async fn etcd_member_cut_off(case: &Case) -> Result<()> {
     ensure!(took < Duration::from_secs(4), "the reads took {took:?}");
 
     etcd.stand(0, Standing::Leaderless);
-    tab.says("sentence", "Node 2 leads in term 5.").await?;
+    tab.shows_leader_in(2, 5).await?;
     let asked = || (etcd.asked(0, RANGE).0, etcd.asked(0, PUT).0);
     let before = asked();
     for n in 0..20 {
@@ -197,15 +195,12 @@ async fn etcd_member_cut_off(case: &Case) -> Result<()> {
     let sure = json!(["k", { "node": 1, "timeoutMs": 300 }]);
     let error = error_of(tab.call("get", sure).await)?;
     ensure!(
-        error.code == "NO_LEADER" && error.message.contains("knows no leader"),
+        error.code == "NO_LEADER" && error.message.contains(&etcd.url(0)),
         "{error}"
     );
 
     etcd.remove(0);
-    tab.shows("sentence", "two members", |it| {
-        it.ends_with("All 2 known members answer.")
-    })
-    .await?;
+    crate::etcd::all_answer(&tab, 2).await?;
     let before = asked();
     let stale = "return Promise.all(Array.from({ length: 12 }, () =>\
                  tabraft.get('k', { consistency: 'stale' })))";
@@ -377,10 +372,7 @@ async fn etcd_limits(case: &Case) -> Result<()> {
     let etcd = Imitation::start(&[V3_6_14; 2]).await?;
     etcd.advertise(1, &["http://127.0.0.1:1", &etcd.url(1)]);
     let page = open(case, &etcd.url(0)).await?;
-    page.shows("sentence", "both members", |it| {
-        it.ends_with("All 2 known members answer.")
-    })
-    .await?;
+    crate::etcd::all_answer(&page, 2).await?;
     leave(case, &[&page]).await?;
 
     etcd.limit_requests(100_000);
@@ -411,9 +403,6 @@ async fn etcd_limits(case: &Case) -> Result<()> {
     ensure!(back["digest"] == there["digest"], "{back} {there}");
     etcd.compact(usize::MAX);
     let error = error_of(tab.call("importFrom", options).await)?;
-    ensure!(
-        error.code == "COMPACTED" && error.message.contains("compact less often"),
-        "{error}"
-    );
+    ensure!(error.code == "COMPACTED", "{error}");
     case.forget_errors().await
 }

@@ -76,36 +76,20 @@ pub async fn etcd_wrong_endpoints(case: &Case) -> Result<()> {
     let json = Impostor::start(StatusCode::OK, "{}").await?;
 
     let cases = [
-        (String::new(), "NO_ENDPOINTS", "Name its endpoints"),
+        (String::new(), "NO_ENDPOINTS", "endpoints"),
         (
             "http://127.0.0.1:1".into(),
             "UNREACHABLE",
-            "http://127.0.0.1:1 does not answer",
+            "http://127.0.0.1:1",
         ),
-        (
-            without.url(0),
-            "NO_CORS",
-            "its --cors must be '*' or name http://",
-        ),
-        (
-            old.url.clone(),
-            "OLD_ETCD",
-            "is etcd 3.3.27. It must be 3.4 or newer.",
-        ),
-        (
-            strange.url.clone(),
-            "NOT_ETCD",
-            "not as etcd's v3 gateway does",
-        ),
-        (
-            json.url.clone(),
-            "NOT_ETCD",
-            "not as etcd's v3 gateway does",
-        ),
+        (without.url(0), "NO_CORS", "--cors"),
+        (old.url.clone(), "OLD_ETCD", "3.3.27"),
+        (strange.url.clone(), "NOT_ETCD", &strange.url),
+        (json.url.clone(), "NOT_ETCD", &json.url),
         (
             format!("{},{}", with.url(0), other.url(0)),
             "FOREIGN_CLUSTER",
-            "is a member of cluster",
+            &other.url(0),
         ),
     ];
     for (endpoints, code, words) in cases {
@@ -124,7 +108,9 @@ pub async fn etcd_wrong_endpoints(case: &Case) -> Result<()> {
     ] {
         let (error, shown) = refused(case, endpoints).await?;
         ensure!(error.code == "NO_ENDPOINTS", "{endpoints}: {error}");
-        let named = shown.contains("The address names endpoints that are none.");
+        let named = shown
+            .lines()
+            .any(|it| it.contains("endpoints") && !it.contains(&error.message));
         ensure!(named && !shown.contains("correct"), "{endpoints}: {shown}");
     }
 
@@ -140,7 +126,7 @@ pub async fn etcd_wrong_endpoints(case: &Case) -> Result<()> {
     // If one endpoint is good, the page names the others and sends them no writes.
     let mixed = format!("{},{},{}", with.url(0), without.url(0), json.url);
     let tab = super::etcd::open(case, &mixed).await?;
-    for word in ["--cors", "not as etcd's v3 gateway does"] {
+    for word in ["--cors", &json.url] {
         tab.says("notices", word).await?;
     }
     for n in 0..20 {
@@ -172,8 +158,7 @@ pub async fn etcd_same_id(case: &Case) -> Result<()> {
 
     // A page that only watches notices it, too.
     etcd.become_another();
-    tab.hears_of("another etcd with the same cluster id")
-        .await?;
+    tab.hears_of("revision").await?;
     // It makes no difference if the other store reaches the same revision.
     for n in 0..10 {
         etcd.put("k", &n.to_string());
@@ -210,7 +195,7 @@ async fn foreign_later(tab: &Tab, with: Trio, mut other: Trio) -> Result<()> {
     eventually("the page to notice the other cluster", SOON, async || {
         let put = json!(["k", "v", { "timeoutMs": 200 }]);
         let error = error_of(tab.call("put", put).await)?;
-        let named = error.code == "UNREACHABLE" && error.message.contains("is a member of cluster");
+        let named = error.code == "UNREACHABLE" && error.message.contains("cluster");
         ensure!(named, "{error}");
         Ok(())
     })
@@ -220,8 +205,7 @@ async fn foreign_later(tab: &Tab, with: Trio, mut other: Trio) -> Result<()> {
         found.trim().is_empty(),
         "the page wrote to the other cluster: {found}"
     );
-    let look = "return (await tabraft.events({ since: 0 })).map((it) => it.text).join(' ')";
-    let told: String = tab.query(look).await?;
-    ensure!(told.contains("is a member of cluster"), "{told}");
+    let told = tab.has_event("endpoint", None).await?;
+    ensure!(told.contains("cluster"), "{told}");
     other.end().await
 }

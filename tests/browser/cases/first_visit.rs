@@ -30,8 +30,7 @@ pub async fn first_visit(case: &Case) -> Result<()> {
     let leader = tab.healthy(3).await?;
     tab.press(&format!("crash-{leader}")).await?;
     tab.leader_other_than(&[leader]).await?;
-    let offer = format!("Start node {leader}");
-    tab.says_exactly("help", &offer).await?;
+    tab.claims("help", &format!("Start({leader})")).await?;
     tab.press("put").await?;
     tab.press("help").await?;
     tab.agreement(3).await?;
@@ -60,8 +59,7 @@ pub async fn first_visit(case: &Case) -> Result<()> {
     tab.on_own_screen().await?;
     tab.press("experiment-leader-crash").await?;
     tab.press("do-it").await?;
-    tab.says_exactly("experiment-told", "Everything happened as Raft promises.")
-        .await?;
+    tab.succeeds("experiment-told").await?;
     println!("  {}: first write {first:?}, crash {crash:?}", case.name);
     Ok(())
 }
@@ -73,7 +71,7 @@ pub async fn settings_kept(case: &Case) -> Result<()> {
     tab.fill("settings-snapshot-entries", "20").await?;
     tab.choose("settings-salvage", "off").await?;
     tab.press("settings-apply").await?;
-    tab.says("settings-told", "kept for this cluster").await?;
+    tab.succeeds("settings-told").await?;
     let stored = kept(&tab).await?;
     ensure!(stored.contains("\"snapshotEntries\":20"), "{stored}");
     tab.reload().await?;
@@ -124,9 +122,9 @@ pub async fn settings_kept(case: &Case) -> Result<()> {
         localStorage.setItem(key, localStorage.getItem(key).replace(':30', ':\"x'))";
     tab.run(spoil, json!(name)).await?;
     ensure!(kept(&tab).await?.contains(":\"x"), "{}", kept(&tab).await?);
+    tab.shows_notices(0).await?;
     tab.reload().await?;
-    tab.until("document.body.innerText.includes('Settings kept for this cluster cannot be read.')")
-        .await
+    tab.shows_notices(1).await
 }
 
 async fn kept(tab: &Tab) -> Result<String> {

@@ -22,20 +22,16 @@ pub async fn run_of_another_raft(case: &Case) -> Result<()> {
     let open = "await tabraft.openRun(new File([args], 'run.txt'))";
     let wrong = error_of(tab.run(open, json!("{id:1 state:leader term:1}")).await)?;
     ensure!(
-        wrong.code == "BAD_FILE" && wrong.message.contains("JSON object"),
+        wrong.code == "BAD_FILE" && wrong.message.contains("currentTerm"),
         "{wrong}"
     );
 
     tab.run(open, json!(RUN)).await?;
-    tab.says_exactly(
-        "trace-headline",
-        "Two leaders in term 1: node a from line 6, node b from line 9",
-    )
-    .await?;
-    tab.says(
-        "sentence",
-        "Node a leads in term 1. Node b leads in term 1.",
-    )
+    // The term, and the lines of both leaders.
+    tab.shows_numbers("trace-headline", &[1, 6, 9]).await?;
+    tab.claims_that("sentence", "two leaders", |it| {
+        it.matches("Leads").count() == 2
+    })
     .await?;
     tab.says("past-moment", "0.600 s").await?;
     let cells = "return [...document.querySelectorAll('tbody.card')]\
@@ -53,8 +49,8 @@ pub async fn run_of_another_raft(case: &Case) -> Result<()> {
     // Two lines before, only a leads.
     tab.press("line-before").await?;
     tab.press("line-before").await?;
-    tab.shows("sentence", "the first leader", |it| {
-        it.ends_with("Node a leads in term 1.")
+    tab.claims_that("sentence", "one leader", |it| {
+        it.matches("Leads").count() == 1
     })
     .await?;
     tab.says("past-moment", "0.400 s").await?;
@@ -123,32 +119,29 @@ pub async fn messages_of_another_raft(case: &Case) -> Result<()> {
 
     let open = "await tabraft.openRun(new File([args], 'run.txt'))";
     tab.run(open, json!(messages())).await?;
-    tab.says_first(
-        "trace-headline",
-        "Node n2 leads in term 4 (line 13) without",
-    )
-    .await?;
-    tab.says("trace-verdict", "--- FAIL: TestFigure8 (line 15)")
+    tab.shows_numbers("trace-headline", &[2, 4, 13]).await?;
+    tab.says_all("trace-verdict", &["TestFigure8", "15"])
         .await?;
     tab.until("[...document.querySelectorAll('.logs .command')].map((it) => it.textContent).join() === 'x,x,y'")
         .await?;
     // The diagram shows how the entry was committed, and who leads without it.
-    tab.says_all(
-        "diagram",
-        &[
-            "commits 1 of term 1",
-            "leads term 4",
-            "replaced by 1 of term 2",
-        ],
+    for claim in ["Committed", "Leader term=4", "Appended"] {
+        tab.claims("diagram-list", claim).await?;
+    }
+    tab.until(
+        "[...the('events').querySelectorAll('.text')].some((it) => /n0.* 1/.test(it.textContent))",
     )
     .await?;
-    tab.until("document.querySelector('.events').textContent.includes('sends “accepted” to node n0; appends entry 1')")
-        .await?;
+    let causes = tab.text("trace-causes").await?;
 
     tab.execute("document.querySelector('[data-testid=trace-began] button').click()")
         .await?;
-    tab.says("trace-causes", "compare the entry's term").await?;
-    tab.says("sentence", "Node n0 leads in term 3.").await?;
+    tab.shows("trace-causes", "other causes", |it| {
+        !it.is_empty() && it != causes
+    })
+    .await?;
+    tab.claims("sentence", "term: 3").await?;
+    tab.says("sentence", "n0").await?;
     Ok(())
 }
 
@@ -158,7 +151,7 @@ pub async fn pictures_of_a_finding(case: &Case) -> Result<()> {
     tab.on_screen(Screen::new(1280, 720, false)).await?;
     let open = "await tabraft.openRun(new File([args], 'run.txt'))";
     tab.run(open, json!(messages())).await?;
-    tab.says("trace-headline", "leads in term 4").await?;
+    tab.shows_numbers("trace-headline", &[4]).await?;
     tab.screenshot(&workspace().join("docs/pictures/finding.png"))
         .await
 }

@@ -43,8 +43,8 @@ pub async fn verdict_of_a_tab(case: &Case) -> Result<()> {
         found == json!({ "linearizable": true, "ops": 160, "leftOut": 0 }),
         "{found}"
     );
-    tab.says_exactly("verdict", "Linearizable: 160 operations checked.")
-        .await?;
+    tab.shows_numbers("verdict", &[160]).await?;
+    tab.claims("verdict", "Linearizable").await?;
 
     let look = "const { operations, clockErrorMs } = await tabraft.history();\
                 return [operations.length, operations[0], clockErrorMs]";
@@ -133,15 +133,15 @@ pub async fn keys_of_others(case: &Case) -> Result<()> {
     let found = verdict(&tab).await?;
     ensure!(found["linearizable"] == json!(false), "{found}");
     let reason = found["reason"].as_str().unwrap_or_default();
-    let words = r#"key "mine": no order explains get("mine"), which got "1""#;
-    ensure!(reason.starts_with(words), "{reason}");
+    let read = r#"get("mine")"#;
+    ensure!(reason.contains(read), "{reason}");
     let on_file = verdict_on_file(&tab).await?;
     ensure!(
         matches!(&on_file, Verdict::NotLinearizable { key, .. } if key == "mine"),
         "{on_file:?}"
     );
-    tab.says_first("verdict", &format!("Not linearizable: {words}"))
-        .await?;
+    tab.claims("verdict", "Broken").await?;
+    tab.says("verdict", read).await?;
     // The bar for time shows when the contradiction was found. It is only drawn in a visible tab.
     tab.cdp("Page.bringToFront", json!({})).await?;
     tab.until("the('time').querySelector('.broken')").await?;

@@ -60,7 +60,7 @@ pub async fn experiment_by_keys(case: &Case) -> Result<()> {
         tab.until_focused("next-it").await?;
         tab.press_key(Key::Enter).await?;
     }
-    tab.says("experiment-told", "as Raft promises").await?;
+    tab.succeeds("experiment-told").await?;
     Ok(())
 }
 
@@ -79,7 +79,7 @@ async fn main_path(hands: &Hands<'_>) -> Result<()> {
     hands.at("value").await?;
     hands.fill("what?").await?;
     hands.press(Key::Enter).await?;
-    tab.says("result", "Written at index").await?;
+    tab.shows_write().await?;
     hands.at("value").await?;
     tab.ensure_value("wmnles", "what?").await?;
 
@@ -89,18 +89,19 @@ async fn main_path(hands: &Hands<'_>) -> Result<()> {
     hands.type_("n").await?;
     hands.at(&format!("node-{leader}")).await?;
     let label = hands.focused().await?.label;
-    ensure!(label == format!("Node {leader}, leader"), "{label}");
+    ensure!(
+        has_numbers(&label, &[leader]) && label.contains("leader"),
+        "{label}"
+    );
     hands.picture("keyboard-card").await?;
     hands.press(Key::Tab).await?;
     let crash = format!("crash-{leader}");
     hands.at(&crash).await?;
     hands.press(Key::Enter).await?;
     let (next, _) = tab.leader_other_than(&[leader]).await?;
-    let (leads, crashed) = (
-        format!("Node {next} leads"),
-        format!("Node {leader} has crashed"),
-    );
-    tab.says_all("sentence", &[&leads, &crashed]).await?;
+    tab.shows_leader(next).await?;
+    tab.says("sentence", &format!("Node {leader} has crashed"))
+        .await?;
     hands.at(&crash).await?;
 
     // Start it again.
@@ -115,8 +116,14 @@ async fn main_path(hands: &Hands<'_>) -> Result<()> {
     hands.at("link-1-2").await?;
     hands.press(Key::Right).await?;
     hands.at("link-1-3").await?;
+    let uncut = hands.focused().await?.label;
     hands.press(Key::Enter).await?;
-    hands.says("Restore the link 1–3, which is cut").await?;
+    tab.until("the('link-1-3').hasAttribute('data-cut')")
+        .await?;
+    ensure!(
+        hands.focused().await?.label != uncut,
+        "the label is still {uncut}"
+    );
     hands.at("link-1-3").await?;
     hands.picture("keyboard-link").await?;
     hands.tab_to("heal").await?;
@@ -177,8 +184,8 @@ async fn one_way(hands: &Hands<'_>) -> Result<()> {
     hands.fill("25").await?;
     hands.picture("keyboard-form").await?;
     hands.press(Key::Enter).await?;
-    let said = tab.says("map-told", "25 %").await?;
-    ensure!(said.starts_with("The link from "), "{said}");
+    tab.says("map-told", "25 %").await?;
+    tab.claims("links-count", "impaired=1").await?;
     ensure!(hands.focused().await?.name.starts_with("link-"));
     tab.call("heal", json!([])).await?;
     Ok(())
@@ -196,8 +203,7 @@ async fn list_of_keys(hands: &Hands<'_>) -> Result<()> {
     hands.press(Key::Tab).await?;
     hands.at("single-keys").await?;
     hands.press(Key::Space).await?;
-    tab.says_exactly("single-keys-told", "Single-key shortcuts are off.")
-        .await?;
+    tab.succeeds("single-keys-told").await?;
     hands.press(Key::Escape).await?;
     hands.at(&before).await?;
     // While shortcuts are off, neither the letters nor `?` have an effect, even after a reload.
@@ -220,7 +226,7 @@ async fn list_of_keys(hands: &Hands<'_>) -> Result<()> {
     hands.at("keys-close").await?;
     hands.press(Key::Tab).await?;
     hands.press(Key::Space).await?;
-    tab.says_exactly("single-keys-told", "Single-key shortcuts are on.")
+    tab.until("localStorage['tabraft.single-keys'] === 'on'")
         .await?;
     hands.press(Key::Escape).await?;
     hands.at("list-keys").await
@@ -305,16 +311,6 @@ impl Hands<'_> {
         eventually(&format!("the focus at `{name}`"), SOON, async || {
             let focused = self.focused().await?;
             ensure!(focused.name == name, "it is at {focused:?}");
-            Ok(())
-        })
-        .await
-    }
-
-    /// Waits until the focused element has this label.
-    async fn says(&self, label: &str) -> Result<()> {
-        eventually(label, SOON, async || {
-            let focused = self.focused().await?;
-            ensure!(focused.label == label, "it is {focused:?}");
             Ok(())
         })
         .await

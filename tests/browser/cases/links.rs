@@ -13,7 +13,7 @@ pub async fn link_faults_by_hand(case: &Case) -> Result<()> {
     let leader = tab.healthy(3).await?;
     let others = others(leader, 3);
     let (near, far) = (others[0], others[1]);
-    tab.says_exactly("links-count", "all work").await?;
+    tab.claims("links-count", "impaired=0").await?;
     commits_in_time(&tab).await?;
 
     // The form refuses an invalid value and says why.
@@ -21,8 +21,7 @@ pub async fn link_faults_by_hand(case: &Case) -> Result<()> {
     tab.choose("link-state", "slow").await?;
     tab.fill("link-delay", "soon").await?;
     tab.press("link-set").await?;
-    tab.says("link-told", "Delay must be a number from 0 to 60000 ms.")
-        .await?;
+    tab.fails("link-told", "BAD_ARGUMENT").await?;
     tab.says(&way(leader, near), "works").await?;
 
     // Delay the messages to both followers. With only one of them delayed, the other would complete the
@@ -30,9 +29,8 @@ pub async fn link_faults_by_hand(case: &Case) -> Result<()> {
     for to in [near, far] {
         open_form(&tab, leader, to).await?;
         choose(&tab, leader, to, "slow", Some(("link-delay", LATE_MS))).await?;
-        let said = format!("The link from {leader} to {to} delays messages by {LATE_MS} ms.");
-        tab.says("link-told", &said).await?;
-        tab.says(&way(leader, to), "250 ms late").await?;
+        tab.shows_numbers("link-told", &[leader, to, 250]).await?;
+        tab.shows_numbers(&way(leader, to), &[250]).await?;
         tab.says(&way(to, leader), "works").await?;
     }
     let slow = commit(&tab).await?;
@@ -45,8 +43,7 @@ pub async fn link_faults_by_hand(case: &Case) -> Result<()> {
         let on_the_map = format!("{leader}→{to} 250 ms");
         ensure!(words.contains(&on_the_map), "{on_the_map} in {words:?}");
     }
-    tab.says("links-count", "2 of 6 directions impaired")
-        .await?;
+    tab.shows_numbers("links-count", &[2, 6]).await?;
     pictures(&tab, "links-slow").await?;
     // The form begins with the current fault.
     open_form(&tab, near, far).await?;
@@ -56,16 +53,12 @@ pub async fn link_faults_by_hand(case: &Case) -> Result<()> {
     choose(&tab, leader, far, "works", None).await?;
     commits_in_time(&tab).await?;
     tab.press("heal").await?;
-    tab.says("links-count", "all work").await?;
+    tab.claims("links-count", "impaired=0").await?;
 
     // Cut one direction. The follower receives nothing, but the others receive its messages.
     open_form(&tab, leader, near).await?;
     choose(&tab, leader, near, "cut", None).await?;
-    tab.says(
-        "link-told",
-        &format!("The link from {leader} to {near} is cut."),
-    )
-    .await?;
+    tab.succeeds("link-told").await?;
     tab.says(&way(leader, near), "cut").await?;
     tab.says(&way(near, leader), "works").await?;
     let words = map_words(&tab).await?;
@@ -73,8 +66,7 @@ pub async fn link_faults_by_hand(case: &Case) -> Result<()> {
     let button = format!("link-{}-{}", leader.min(near), leader.max(near));
     let label: String = tab.property(&button, "ariaLabel").await?;
     ensure!(
-        label.starts_with("Restore the link")
-            && label.ends_with(&format!(", cut from {leader} to {near}")),
+        has_numbers(&label, &[leader, near, leader, near]),
         "{label}"
     );
     pictures(&tab, "links-one-way").await?;
@@ -87,7 +79,7 @@ pub async fn link_faults_by_hand(case: &Case) -> Result<()> {
     // The link's menu on the map restores it.
     tab.press(&button).await?;
     tab.press("map-menu/cut-link").await?;
-    tab.says("links-count", "all work").await?;
+    tab.claims("links-count", "impaired=0").await?;
     tab.agreement(3).await?;
 
     // Combine all faults, in both directions, on a phone.
@@ -101,13 +93,10 @@ pub async fn link_faults_by_hand(case: &Case) -> Result<()> {
     tab.fill("link-doubled", "50").await?;
     tab.press("link-set").await?;
     let (a, b) = (near.min(far), near.max(far));
-    let said = format!(
-        "The link {a}–{b} delays messages by 20 to 30 ms, loses 5 %, doubles 50 %, both ways."
-    );
-    tab.says("link-told", &said).await?;
+    tab.shows_numbers("link-told", &[a, b, 20, 30, 5, 50])
+        .await?;
     for (from, to) in [(a, b), (b, a)] {
-        let words = "20 to 30 ms late, 5 % lost, 50 % doubled";
-        tab.says(&way(from, to), words).await?;
+        tab.shows_numbers(&way(from, to), &[20, 30, 5, 50]).await?;
     }
     pictures(&tab, "links-mixed").await?;
     tab.press("heal").await?;
@@ -137,7 +126,7 @@ pub async fn many_links(case: &Case) -> Result<()> {
     tab.focus("link-1-2").await?;
     tab.type_keys("c").await?;
     tab.until_focused("link-direction").await?;
-    tab.says("map-menu", "Link 1–2").await?;
+    tab.says("map-menu", "1–2").await?;
     tab.press_key(Key::Escape).await?;
     tab.until_focused("link-1-2").await?;
     tab.press("heal").await?;
@@ -197,13 +186,15 @@ async fn choose(
 
 /// Puts a key with the form. Returns how long that took according to the page, in milliseconds.
 async fn commit(tab: &Tab) -> Result<f64> {
-    let before = tab.text("result").await?;
-    tab.press("put").await?;
-    let said = tab
-        .shows("result", "a write", |it| {
-            it.contains("Written at index") && it != before
-        })
+    let before: Value = tab
+        .query("return document.querySelector('[data-testid=result]').dataset.claims")
         .await?;
+    tab.press("put").await?;
+    tab.claims_that("result", "another write", |it| {
+        has_claim(it, "Done entry") && before != it
+    })
+    .await?;
+    let said = tab.text("result").await?;
     let time = said.rsplit(", ").next().context("the result has no time")?;
     let (number, unit) = time
         .trim_end_matches('.')

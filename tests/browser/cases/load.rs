@@ -194,10 +194,10 @@ async fn keeps_to_its_rate(tab: &Tab, rate: f64) -> Result<()> {
 pub async fn load_from_the_page(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "").await?;
     tab.force_click("load-stop").await?;
-    tab.says_exactly("load-told", "No load runs.").await?;
+    tab.succeeds("load-told").await?;
     tab.fill("load-put", "60").await?;
     tab.press("load-start").await?;
-    tab.says("load-told", "It makes 110.").await?;
+    tab.shows_numbers("load-told", &[110]).await?;
     tab.fill("load-put", "50").await?;
     tab.choose("load-rate", "50").await?;
     tab.press("load-start").await?;
@@ -206,15 +206,13 @@ pub async fn load_from_the_page(case: &Case) -> Result<()> {
         it.parse().is_ok_and(|rate: u64| (49..=51).contains(&rate))
     })
     .await?;
-    tab.says_exactly("load-wanted", "of 50 wanted").await?;
+    tab.shows_numbers("load-wanted", &[50]).await?;
     tab.force_click("load-start").await?;
-    tab.says("load-told", "A load runs.").await?;
+    tab.fails("load-told", "BAD_ARGUMENT").await?;
     tab.press("load-stop").await?;
-    let said = tab.says("load-told", "operations acknowledged in").await?;
-    ensure!(
-        said.contains("of 50 wanted, median") && said.contains("Errors: none."),
-        "{said}"
-    );
+    tab.shows_numbers("load-told", &[50]).await?;
+    let errors = tab.text("load-errors").await?;
+    ensure!(numbers(&errors).is_empty(), "{errors}");
     tab.agreement(3).await?;
     Ok(())
 }

@@ -66,11 +66,8 @@ pub async fn logs_scroll(case: &Case) -> Result<()> {
     until(&tab, "the visible entries to be folded", folded).await?;
     stays_at(&tab, around_100).await?;
     go_to(&tab, "100").await?;
-    tab.says_all(
-        "logs-told",
-        &["Entry 100 is compacted", "the logs had entries "],
-    )
-    .await?;
+    tab.shows_numbers("logs-told", &[100]).await?;
+    tab.fails("logs-told", "BAD_ARGUMENT").await?;
     stays_at(&tab, around_100).await?;
 
     // The view also stays there in the past, when nothing there was folded.
@@ -99,7 +96,7 @@ async fn by_keys(tab: &Tab, last: u64) -> Result<()> {
     tab.focus("log-cursor").await?;
     tab.press_key(Key::Home).await?;
     until(tab, "the first entry after the folded ones", |it| {
-        it.from == 1 && !it.follows && it.cursor.starts_with("Entry 2: ")
+        it.from == 1 && !it.follows && numbers(&it.cursor).first() == Some(&2)
     })
     .await?;
     let seen = seen(tab).await?;
@@ -108,7 +105,7 @@ async fn by_keys(tab: &Tab, last: u64) -> Result<()> {
     let next = 2 + room;
     let from = next + AROUND - (room - 1);
     until(tab, "the next page", |it| {
-        it.from == from && it.cursor.starts_with(&format!("Entry {next}: "))
+        it.from == from && numbers(&it.cursor).first() == Some(&next)
     })
     .await?;
     tab.press_key(Key::End).await?;
@@ -117,19 +114,20 @@ async fn by_keys(tab: &Tab, last: u64) -> Result<()> {
 
 async fn by_index(tab: &Tab, last: u64) -> Result<()> {
     go_to(tab, "1500").await?;
-    tab.shows("logs-told", "the entry's description", |it| {
-        it.starts_with("Entry 1,500: term ") && it.ends_with("committed")
-    })
-    .await?;
+    tab.shows_numbers("logs-told", &[1_500]).await?;
+    tab.succeeds("logs-told").await?;
     stays_at(tab, 1_500 - seen(tab).await?.room() / 2).await?;
-    for (typed, words) in [
-        ("999999", "No log had entry 999,999 yet"),
-        ("somewhere", "Type the index of an entry"),
-        ("0", "Type the index of an entry"),
+    for (typed, named) in [
+        ("somewhere", vec![2, last]),
+        ("999999", vec![999_999, 2, last]),
+        ("0", vec![2, last]),
     ] {
         go_to(tab, typed).await?;
-        let there = format!("had entries 2 to {}", grouped(last));
-        tab.says_all("logs-told", &[words, &there]).await?;
+        tab.shows("logs-told", "the range", |it| {
+            has_numbers(it, &named) && numbers(it).len() == named.len()
+        })
+        .await?;
+        tab.fails("logs-told", "BAD_ARGUMENT").await?;
     }
     stays_at(tab, 1_500 - seen(tab).await?.room() / 2).await
 }
@@ -266,13 +264,10 @@ async fn marks(tab: &Tab) -> Result<()> {
             let due = if id == leader { [0, 0] } else { [1, 1] };
             ensure!(*marks == due, "node {id} of leader {leader}: {found:?}");
         }
-        let words =
-            "return document.querySelector(`[data-testid=log-${args}] > .unseen`).textContent";
-        let words: String = tab.eval(words, json!(leader % 3 + 1)).await?;
-        ensure!(
-            words.contains("The leader has confirmed it up to"),
-            "{words}"
-        );
+        // Screen readers get both values.
+        let known = format!("log-{}/known", leader % 3 + 1);
+        let words: String = tab.property(&known, "textContent").await?;
+        ensure!(numbers(&words).len() == 2, "{words}");
         Ok(())
     })
     .await

@@ -116,11 +116,10 @@ pub async fn lost_majority(case: &Case) -> Result<()> {
     let put = tab.call("put", json!(["b", "1", { "timeoutMs": 500 }]));
     let told = error_of(put.await)?.message;
     ensure!(told.contains("tabraft.continueWithRest()"), "{told}");
-    tab.says("problem-1", "What is left of its data").await?;
+    tab.claims("problem-1", "DAMAGED").await?;
     // The messages leave room for all rows.
     tab.until("the('node-3').getBoundingClientRect().bottom <= the('node-3').closest('.rows').getBoundingClientRect().bottom + 1").await?;
-    tab.says("sentence", "New nodes can continue with that of node 3.")
-        .await?;
+    tab.claims("help", "Continue(Some(3))").await?;
     let client = case.open("main", "&host=none").await?;
     tab.press("help").await?;
     // Both tabs have been reloaded.
@@ -150,7 +149,7 @@ pub async fn lost_majority(case: &Case) -> Result<()> {
         )
         .await?;
     let tab = case.open("main", "").await?;
-    tab.says("sentence", "No node has its data").await?;
+    tab.claims("help", "Continue(None)").await?;
     tab.press("help").await?;
     tab.until("(await tabraft.status()).leader > 6").await?;
     tab.put("a", "2").await?;
@@ -170,7 +169,7 @@ pub async fn lost_databases(case: &Case) -> Result<()> {
     other.run(&delete, json!(name)).await?;
 
     let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.says_all("notices", &[&name, "is gone"]).await?;
+    tab.says("notices", &name).await?;
     tab.healthy(3).await?;
     ensure!(storage::registry(&other, &name).await? != before);
     tab.ensure_absent("a").await?;
@@ -181,6 +180,6 @@ pub async fn lost_databases(case: &Case) -> Result<()> {
     tab.ensure_value("a", "2").await?;
     let look = "return document.querySelector('[data-testid=notices]')?.innerText ?? ''";
     let notices: String = tab.query(look).await?;
-    ensure!(!notices.contains("is gone"), "{notices}");
+    ensure!(!notices.contains(&name), "{notices}");
     Ok(())
 }

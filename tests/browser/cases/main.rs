@@ -3,6 +3,9 @@
 //!
 //! The tests open the newest build, so run `make build` or `make serve` first.
 
+// A case that no list names is dead code.
+#![deny(dead_code)]
+
 mod accessible;
 mod app;
 mod astray;
@@ -113,50 +116,63 @@ const MAIN: &[Entry] = &[
 /// All other tests. Long ones come first, because two run at a time.
 const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, experiments::experiments_run),
-    entry!(CHROMIUM of BOTH, experiments::experiments_run_on),
-    entry!(CHROMIUM, monkey::monkey).seeded(monkey::seeds),
+    entry!(CHROMIUM of BOTH, experiments::experiments_run_on).slow(),
+    entry!(CHROMIUM, monkey::monkey)
+        .seeded(monkey::seeds)
+        .slow(),
     entry!(CHROMIUM, accessible::axe_finds_nothing),
     entry!(CHROMIUM of ALL, room::room_lesson),
-    entry!(CHROMIUM, room::room_mishaps),
-    entry!(CHROMIUM, room_devices::room_with_frozen_device).waiting(),
-    entry!(CHROMIUM, room_devices::room_after_dropped_connections).waiting(),
-    entry!(CHROMIUM, room_devices::room_in_slow_network).waiting(),
-    entry!(CHROMIUM, room::room_experiments),
-    entry!(CHROMIUM, room::room_of_thirty),
+    entry!(CHROMIUM, room::room_mishaps).slow(),
+    entry!(CHROMIUM, room_devices::room_with_frozen_device)
+        .waiting()
+        .slow(),
+    entry!(CHROMIUM, room_devices::room_after_dropped_connections)
+        .waiting()
+        .slow(),
+    entry!(CHROMIUM, room_devices::room_in_slow_network)
+        .waiting()
+        .slow(),
+    entry!(CHROMIUM, room::room_experiments).slow(),
+    entry!(CHROMIUM, room::room_of_thirty).slow(),
     entry!(CHROMIUM, room::room_is_closed),
     entry!(CHROMIUM, keyboard::keys_alone),
-    entry!(CHROMIUM of BOTH, app::new_version),
+    entry!(CHROMIUM of BOTH, app::new_version).slow(),
     entry!(BOTH, app::without_server),
-    entry!(CHROMIUM, snapshots::wal_bounded),
+    entry!(CHROMIUM, snapshots::wal_bounded).slow(),
     entry!(CHROMIUM of ALL, timeline::look_back),
-    entry!(CHROMIUM of BOTH, deaths::kill_two_at_once),
+    entry!(CHROMIUM of BOTH, deaths::kill_two_at_once).slow(),
     entry!(CHROMIUM of ALL, salvage::e4_e5_salvaged),
-    entry!(CHROMIUM, deaths::kill_whole_browser_plain),
-    entry!(CHROMIUM, deaths::kill_leader_renderer_plain),
-    entry!(CHROMIUM, deaths::kill_two_at_once_plain),
-    entry!(CHROMIUM, deaths::crash_leader_worker_plain),
-    entry!(CHROMIUM, deaths::crash_leader_worker_without_succession),
+    entry!(CHROMIUM, deaths::kill_whole_browser_plain).slow(),
+    entry!(CHROMIUM, deaths::kill_leader_renderer_plain).slow(),
+    entry!(CHROMIUM, deaths::kill_two_at_once_plain).slow(),
+    entry!(CHROMIUM, deaths::crash_leader_worker_plain).slow(),
+    entry!(CHROMIUM, deaths::crash_leader_worker_without_succession).slow(),
     entry!(CHROMIUM of BOTH, tabs::two_hosts),
     entry!(CHROMIUM, tabs::tab_asleep).waiting(),
     entry!(CHROMIUM, tabs::next_tab_goes_on),
-    entry!(CHROMIUM of BOTH, pressure::many_at_once),
-    entry!(CHROMIUM, pressure::full_cluster),
-    entry!(CHROMIUM, two_nodes::two_both_die),
+    entry!(CHROMIUM, tabs::events_list_pauses_and_stops),
+    entry!(
+        CHROMIUM,
+        tabs::a_tab_for_one_node_says_that_a_reload_healed_the_links
+    ),
+    entry!(CHROMIUM of BOTH, pressure::many_at_once).slow(),
+    entry!(CHROMIUM, pressure::full_cluster).slow(),
+    entry!(CHROMIUM, two_nodes::two_both_die).slow(),
     entry!(CHROMIUM, two_nodes::newcomer_without_storage),
-    entry!(CHROMIUM, two_nodes::two_of_three_die),
+    entry!(CHROMIUM, two_nodes::two_of_three_die).slow(),
     entry!(CHROMIUM, two_nodes::stopped_is_not_revived).waiting(),
     entry!(CHROMIUM, salvage::e4_e5_lost),
-    entry!(CHROMIUM, salvage::commit_lag),
+    entry!(CHROMIUM, salvage::commit_lag).slow(),
     entry!(CHROMIUM, fencing::same_id_twice),
     entry!(CHROMIUM, members::members_without_quorum),
-    entry!(CHROMIUM, members::sizes),
+    entry!(CHROMIUM, members::sizes).slow(),
     entry!(CHROMIUM, members::forgotten_never_votes),
     entry!(CHROMIUM, members::removed_id_again),
     entry!(CHROMIUM, members::damaged_replaced),
-    entry!(CHROMIUM, snapshots::far_behind),
+    entry!(CHROMIUM, snapshots::far_behind).slow(),
     entry!(CHROMIUM, snapshots::configure_live),
-    entry!(CHROMIUM, guided::experiments_by_hand),
-    entry!(CHROMIUM, astray::experiments_gone_astray),
+    entry!(CHROMIUM, guided::experiments_by_hand).slow(),
+    entry!(CHROMIUM, astray::experiments_gone_astray).slow(),
     entry!(CHROMIUM, astray::wrong_tab_closed),
     entry!(CHROMIUM, close_tab::close_the_tab_of_a_crashed_node),
     entry!(CHROMIUM, close_tab::nodes_end_together_with_their_tab),
@@ -169,7 +185,7 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, astray::simulated_tools_are_honest),
     entry!(CHROMIUM of BOTH, astray::experiment_cut_short),
     entry!(CHROMIUM, experiments::experiments_of_ones_own),
-    entry!(CHROMIUM, losses::torn_browser_log),
+    entry!(CHROMIUM, losses::torn_browser_log).slow(),
     entry!(CHROMIUM of BOTH, losses::lost_databases),
     entry!(CHROMIUM of BOTH, losses::lost_record),
     entry!(CHROMIUM of BOTH, losses::lost_majority),
@@ -177,7 +193,7 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, disks::steps_of_a_write),
     entry!(CHROMIUM of ALL, entry::entry_of_the_log),
     entry!(CHROMIUM of ALL, differences::replicas_differ),
-    entry!(CHROMIUM of BOTH, logs::logs_scroll),
+    entry!(CHROMIUM of BOTH, logs::logs_scroll).slow(),
     entry!(CHROMIUM, by_hand::from_the_page),
     entry!(CHROMIUM, map::messages_on_the_map),
     entry!(CHROMIUM, one_time::panels_agree_on_a_split_vote),
@@ -194,11 +210,11 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, links::many_links),
     entry!(CHROMIUM, first_visit::first_visit),
     entry!(CHROMIUM of BOTH, first_visit::settings_kept),
-    entry!(CHROMIUM, jumps::nothing_jumps),
-    entry!(CHROMIUM, accessible::axe_finds_nothing_elsewhere),
-    entry!(CHROMIUM, screens::experiment_on_all_screens),
-    entry!(CHROMIUM, layout::fit_for_fingers),
-    entry!(CHROMIUM, layout::zoomed_and_printed),
+    entry!(CHROMIUM, jumps::nothing_jumps).slow(),
+    entry!(CHROMIUM, accessible::axe_finds_nothing_elsewhere).slow(),
+    entry!(CHROMIUM, screens::experiment_on_all_screens).slow(),
+    entry!(CHROMIUM, layout::fit_for_fingers).slow(),
+    entry!(CHROMIUM, layout::zoomed_and_printed).slow(),
     entry!(CHROMIUM, layout::labels_of_many_nodes),
     entry!(CHROMIUM, keyboard::experiment_by_keys),
     entry!(CHROMIUM, tabs::tab_opens_at_once),
@@ -211,6 +227,7 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM of ALL, paper::logs_and_questions),
     entry!(CHROMIUM, paper::differences_are_told),
     entry!(CHROMIUM, paper::retry_is_told),
+    entry!(CHROMIUM, paper::logs_are_read_from_entry_1),
     entry!(CHROMIUM, paper::copy_keeps_faults),
     entry!(CHROMIUM, paper::copy_keeps_commit_index),
     entry!(CHROMIUM, paper::timeout_after_new_members),
@@ -218,7 +235,7 @@ const CASES: &[Entry] = &[
     entry!(NONE of CHROMIUM, close_tab::pictures_of_the_tour),
     entry!(CHROMIUM, experiments::experiments_for_real_nodes),
     entry!(CHROMIUM, partitions::applied_once),
-    entry!(CHROMIUM, partitions::paused_leader),
+    entry!(CHROMIUM, partitions::paused_leader).slow(),
     entry!(CHROMIUM, idle::idle_heartbeats),
     entry!(CHROMIUM of BOTH, timeline::look_back_at_keys),
     entry!(CHROMIUM of ALL, simulated::back_in_time),
@@ -227,7 +244,7 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, simulated::scenarios_cut_links),
     entry!(CHROMIUM, simulated::simulated_in_a_frame),
     entry!(CHROMIUM of ALL, simulated::single_events),
-    entry!(CHROMIUM of ALL, simulated::simulated_experiments),
+    entry!(CHROMIUM of ALL, simulated::simulated_experiments).slow(),
     entry!(CHROMIUM, simulated::disk_fails_at_once),
     // `experiments_run` includes these in Chromium.
     entry!(NONE of ALL, simulated::slow_experiments),
@@ -250,44 +267,51 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, foreign_messages::foreign_messages),
     entry!(CHROMIUM, judge::keys_of_others),
     entry!(BOTH, etcd::etcd_client),
-    entry!(CHROMIUM of BOTH, etcd::etcd_member_killed),
+    entry!(CHROMIUM of BOTH, etcd::etcd_member_killed).slow(),
     entry!(CHROMIUM, etcd::etcd_sign_in),
     entry!(CHROMIUM of BOTH, etcd_moving::etcd_there_and_back),
-    entry!(CHROMIUM, etcd_moving::etcd_beside_tabs),
-    entry!(CHROMIUM, etcd_moving::etcd_export_killed),
+    entry!(CHROMIUM, etcd_moving::etcd_beside_tabs).slow(),
+    entry!(CHROMIUM, etcd_moving::etcd_export_killed).slow(),
     entry!(CHROMIUM, etcd_moving::etcd_nothing_half_done),
-    entry!(CHROMIUM, etcd_moving::etcd_large_values),
-    entry!(CHROMIUM of BOTH, etcd_load::etcd_load),
+    entry!(CHROMIUM, etcd_moving::etcd_large_values).slow(),
+    entry!(CHROMIUM of BOTH, etcd_load::etcd_load).slow(),
     entry!(CHROMIUM of BOTH, etcd_silence::etcd_answers_lost),
     entry!(CHROMIUM of BOTH, etcd_wrong::etcd_wrong_endpoints),
     entry!(CHROMIUM, etcd_wrong::etcd_same_id),
-    entry!(CHROMIUM of ALL, speed::bench),
-    entry!(CHROMIUM of BOTH, load::load_of_a_mix),
-    entry!(CHROMIUM, load::load_piles_nothing_up),
+    entry!(CHROMIUM of ALL, speed::bench).slow(),
+    entry!(CHROMIUM of BOTH, load::load_of_a_mix).slow(),
+    entry!(CHROMIUM, load::load_piles_nothing_up).slow(),
     entry!(CHROMIUM, load::load_from_the_page),
     entry!(CHROMIUM of BOTH, away::saved_run),
     entry!(CHROMIUM, away::link_for_others),
     entry!(CHROMIUM of BOTH, reset::reset_everything),
-    entry!(CHROMIUM, reset::reset_half_done).waiting(),
+    entry!(CHROMIUM, reset::reset_half_done).waiting().slow(),
     entry!(CHROMIUM, speed::measured_from_the_page),
-    entry!(CHROMIUM, etcd_pages::etcd_pages),
+    entry!(CHROMIUM, etcd_pages::etcd_pages).slow(),
     entry!(CHROMIUM, types::types_of_scripts),
     entry!(CHROMIUM, page_states::page_states),
-    entry!(CHROMIUM, page_states::every_view),
+    entry!(CHROMIUM, page_states::advice_ends_with_its_cause),
+    entry!(CHROMIUM, page_states::every_view).slow(),
     // Its six tabs answer too few operations on one core.
-    entry!(CHROMIUM, nemesis::nemesis).alone(),
+    entry!(CHROMIUM, nemesis::nemesis).alone().slow(),
     // It has three browsers, and fills the processor with writes.
-    entry!(CHROMIUM, room_devices::room_with_bad_devices).alone(),
+    entry!(CHROMIUM, room_devices::room_with_bad_devices)
+        .alone()
+        .slow(),
     // It has five browsers of its own.
-    entry!(CHROMIUM, room_nemesis::room_faults).alone(),
+    entry!(CHROMIUM, room_nemesis::room_faults).alone().slow(),
     // A busy machine makes the page call functions that a first visit doesn't need.
     entry!(CHROMIUM, parts::first_write_without_the_rest).alone(),
     // Beside another load, an election may be right.
-    entry!(CHROMIUM, pressure::large_values_and_heartbeats).alone(),
+    entry!(CHROMIUM, pressure::large_values_and_heartbeats)
+        .alone()
+        .slow(),
     // It measures how long no write was acknowledged.
-    entry!(CHROMIUM of BOTH, long_run::two_long_run).alone(),
+    entry!(CHROMIUM of BOTH, long_run::two_long_run)
+        .alone()
+        .slow(),
     // It measures memory under a load that needs the whole processor.
-    entry!(CHROMIUM, sustained::sustained).alone(),
+    entry!(CHROMIUM, sustained::sustained).alone().slow(),
 ];
 
 /// The longest groups come first. A module that has its own list of tests registers it here.

@@ -53,7 +53,7 @@ pub async fn messages_on_the_map(case: &Case) -> Result<()> {
 pub async fn replay_of_an_election(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "&revive=manual").await?;
     let first = tab.healthy(3).await?;
-    tab.says("sentence", " leads").await?;
+    tab.shows_leader(first).await?;
     tab.allow_replays().await?;
     tab.call("crash", json!([first])).await?;
     let (second, _) = tab.leader_other_than(&[first]).await?;
@@ -65,7 +65,7 @@ pub async fn replay_of_an_election(case: &Case) -> Result<()> {
         let vote: String = tab
             .property(&format!("map-vote-{second}"), "textContent")
             .await?;
-        ensure!(vote == format!("voted for {second}"), "{vote:?}");
+        ensure!(numbers(&vote) == [second], "{vote:?}");
         Ok(())
     })
     .await?;
@@ -142,17 +142,12 @@ async fn name(tab: &Tab) -> Result<String> {
 
 /// Checks that the tab called `own` shows a node in the tab called `host`.
 async fn is_hosted(tab: &Tab, id: u64, host: &str, own: &str) -> Result<()> {
-    let words = if host == own {
-        format!("this tab ({own})")
-    } else {
-        format!("tab {host}")
-    };
-    let frame = format!("Tab {host}{}×", if host == own { " (this)" } else { "" });
+    tab.until(&format!("[...document.querySelectorAll('.frame .tab > span')].some((it) => /\\b{host}\\b/.test(it.textContent) \
+         && !!it.querySelector('.state').textContent === {})", host == own)).await?;
     tab.until(&format!(
-        "[...document.querySelectorAll('.frame')].some((it) => it.textContent === '{frame}')"
+        "/\\b{host}\\b/.test(the('node-{id}').querySelector('.where').textContent)"
     ))
     .await?;
-    shows(tab, &format!("node-{id}/where"), &words).await?;
     let told = tab.status().await?.node(id)?.tab.clone();
     ensure!(
         told == host,
@@ -214,7 +209,7 @@ pub async fn picture_of_the_screen(case: &Case) -> Result<()> {
             "the value is first in {view}"
         );
     }
-    tab.says("diagram-list", "put <a>").await?;
+    tab.says("diagram-list", "<a>").await?;
     let texts = saved_picture(&tab).await?.concat();
     for wanted in [
         "Tab A",
@@ -228,11 +223,11 @@ pub async fn picture_of_the_screen(case: &Case) -> Result<()> {
     }
     tab.isolate(follower, 3).await?;
     tab.until("document.querySelector('.ring .split')").await?;
+    let wall: String = tab
+        .query("return document.querySelector('.ring .split').textContent")
+        .await?;
     let frames = saved_picture(&tab).await?;
-    ensure!(
-        frames.len() == 1 && frames[0].contains("links are cut"),
-        "{frames:?}"
-    );
+    ensure!(frames.len() == 1 && frames[0].contains(&wall), "{frames:?}");
 
     tab.allow_replays().await?;
     tab.press_put().await?;
@@ -251,7 +246,7 @@ pub async fn picture_of_the_screen(case: &Case) -> Result<()> {
     let frames = saved_picture(&tab).await?;
     ensure!(frames.len() > 2 && frames[0] != frames[1], "{frames:?}");
     ensure!(
-        frames.iter().all(|frame| frame.contains("links are cut")),
+        frames.iter().all(|frame| frame.contains(&wall)),
         "{frames:?}"
     );
     Ok(())

@@ -35,8 +35,7 @@ pub async fn members_change(case: &Case) -> Result<()> {
     let leaving = status.followers().into_iter().find(|id| *id != new);
     let leaving = leaving.context("there is no follower")?;
     remove(&client, leaving).await?;
-    let words = "was removed from the cluster";
-    tab.says(&format!("problem-{leaving}"), words).await?;
+    tab.claims(&format!("problem-{leaving}"), "REMOVED").await?;
     client.refuses("start", json!([leaving]), "REMOVED").await?;
     client.call("wipe", json!([leaving])).await?;
     for one in [&tab, &client] {
@@ -86,7 +85,7 @@ async fn remove(tab: &Tab, id: u64) -> Result<()> {
         .await?;
     tab.sees("the node to be removed", |status| {
         let node = status.node(id)?;
-        let says = node.problem.contains("was removed from the cluster");
+        let says = !node.problem.is_empty();
         let out = !status.voters()?.contains(&id);
         Ok(!node.member && says && out && node.state != "running")
     })
@@ -170,7 +169,7 @@ pub async fn forgotten_never_votes(case: &Case) -> Result<()> {
         tab.refuses("start", json!([lost]), "FORGOTTEN").await?;
     }
     let node = format!("problem-{lost}");
-    tab.says(&node, "forgotten").await?;
+    tab.claims(&node, "FORGOTTEN").await?;
     tab.put("without it", "1").await?;
     let code = code_of(tab.add_node(Some(lost), false).await)?;
     // Both codes are right: it is still a member, and its id has been used.
@@ -243,8 +242,7 @@ pub async fn damaged_replaced(case: &Case) -> Result<()> {
     let newest = json!([victim, { "what": "snapshot", "where": "last" }]);
     tab.call("corrupt", newest).await?;
     tab.call("start", json!([victim])).await?;
-    tab.hears_of("was damaged; an older one and the log stand in for it")
-        .await?;
+    tab.has_event("problem", Some(victim)).await?;
     tab.put("after the snapshot", "1").await?;
     tab.agreement(3).await?;
 
@@ -291,15 +289,15 @@ pub async fn damaged_replaced(case: &Case) -> Result<()> {
 
 /// The link to a cluster of another size names no size that this cluster doesn't have.
 pub async fn link_to_another_size(case: &Case) -> Result<()> {
-    for (name, nodes, label) in [("same", 3, "Three nodes"), ("grown", 4, "Other cluster")] {
+    for (name, nodes, size) in [("same", 3, "Some(3)"), ("grown", 4, "None")] {
         let tab = case
             .open(name, &format!("&nodes={nodes}&host=none"))
             .await?;
-        tab.says("other-size", "Five nodes").await?;
+        tab.claims("other-size", "Some(5)").await?;
         let link: String = tab.property("other-size", "href").await?;
         tab.go_to(&link).await?;
         tab.healthy(5).await?;
-        tab.says("other-size", label).await?;
+        tab.claims("other-size", size).await?;
     }
     Ok(())
 }

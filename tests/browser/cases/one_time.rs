@@ -61,11 +61,13 @@ pub async fn panels_agree(case: &Case) -> Result<()> {
 
     // The moment of an event shows what the event says, however soon the next one follows.
     tab.call("start", json!([leader])).await?;
-    let follows = format!("Node {leader} follows node");
-    tab.says("events", &follows).await?;
+    tab.agreement(3).await?;
+    let roles = tab.has_event("role", Some(leader)).await?;
+    let follows = roles.lines().last().unwrap_or_default();
+    tab.says("events", follows).await?;
     let click = "[...document.querySelectorAll('[data-testid=events] li')].find((it) => it.textContent.includes(args)).firstChild.click()";
     tab.run(click, json!(follows)).await?;
-    tab.says("sentence", "as of ").await?;
+    tab.shows_past(true).await?;
     tab.says_exactly(&format!("map-role-{leader}"), "follower")
         .await?;
     agree(&tab, "at an event").await?;
@@ -105,7 +107,7 @@ pub async fn panels_agree_on_a_split_vote(case: &Case) -> Result<()> {
             for (const from of followers) for (const to of followers) if (from !== to) await tabraft.link(from, to, { delayMs: 50 });
             await tabraft.time({ plays: true });
             await lab.until('no leader', (status) => followers.includes(status.leader));
-            return 'The answer.';
+            return 'my-answer';
         };
         tabraftExperiments.add({ id: 'mine', title: 'Mine', about: '', nodes: 3, steps: [{ look: split }], outcome: () => [] })";
     tab.run(add, json!([leader, others(leader, 3)])).await?;
@@ -115,15 +117,14 @@ pub async fn panels_agree_on_a_split_vote(case: &Case) -> Result<()> {
         scenes.iter().any(|it| it.starts_with("A split vote: ")),
         "{scenes:?}"
     );
-    tab.says("guide-now", "The answer.").await.map(drop)
+    tab.says("guide-now", "my-answer").await.map(drop)
 }
 
 /// A write isn't replayed by itself to a person who has gone on, or who has switched that off.
 pub async fn replay_only_if_wanted(case: &Case) -> Result<()> {
     // The button offers the replay at the moment at which it would begin.
     let only_offered = async |tab: &Tab| {
-        let verb = "the('replay-play').textContent.trim()";
-        tab.until(&format!("/Replay the write|Pause/.test({verb})"))
+        tab.until("the('replay-play').dataset.claims === 'Some(Write)'")
             .await?;
         ensure!(tab.text("replay").await?.is_empty(), "it is replayed");
         Ok(())
@@ -133,7 +134,7 @@ pub async fn replay_only_if_wanted(case: &Case) -> Result<()> {
     tab.allow_replays().await?;
     let put_and_get = "const the = (id) => document.querySelector(`[data-testid=${id}]`);
         the('put').click();
-        while (!the('result').textContent.includes('Written')) await new Promise((done) => setTimeout(done));
+        while (!the('result').dataset.claims.startsWith('Done')) await new Promise((done) => setTimeout(done));
         the('get').click()";
     tab.execute(put_and_get).await?;
     only_offered(&tab).await?;
@@ -182,16 +183,18 @@ const LOOK: &str = r"
     const last = (selector) => [...of('diagram').querySelectorAll(selector)].at(-1);
     const nodes = [1, 2, 3].filter((id) => of(`node-${id}`)).map((id) => {
         const cell = (name) => text(of(`node-${id}`).querySelector(`td.${name}`)).replaceAll(',', '');
-        const log = text(of(`log-${id}`).querySelector(':scope > .unseen')).replaceAll(',', '');
-        const without = /^Nothing is known/.test(log) ? '–' : /An empty log/.test(log) ? 'empty' : log;
+        const log = of(`log-${id}`).dataset.claims ?? '';
+        const [first, end, commit] = ['first', 'last', 'commit'].map((name) => log.match(`${name}=(\\d+)`)?.[1]);
         const band = last(`.band[data-lane='${id}']`);
-        const term = text(of(`map-term-${id}`)).replace('term ', '').replace('disk is kept', cell('term'));
+        const role = text(of(`map-role-${id}`));
+        // The card of a node that is down has no term.
+        const term = of(`map-node-${id}`)?.matches('.stopped') ? cell('term') : text(of(`map-term-${id}`)).match(/\d+/)?.[0];
         return {
             id,
-            map: [text(of(`map-role-${id}`)).replace('pre-vote', 'precandidate'), term || '–'],
+            map: [role.replace('pre-vote', 'precandidate'), term ?? '–'],
             table: [cell('role'), cell('term')],
-            commits: [cell('commit'), /(?:committed up to|after the snapshot at) (\d+)/.exec(log)?.[1] ?? without],
-            ends: [cell('log').replace(/^\d+–/, ''), /Entr\w+ \d+ to (\d+)/.exec(log)?.[1] ?? without],
+            commits: [cell('commit'), commit ?? '–'],
+            ends: [cell('log').match(/\d+$/)?.[0] ?? '', Number(end) >= Math.max(first, 1) ? end : ''],
             band: band && [band.classList[1], band.dataset.term],
             drawn: ['entry', 'commit'].map((it) => last(`[data-lane='${id}'] > .${it}`)?.dataset.index),
         };

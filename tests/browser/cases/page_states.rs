@@ -27,11 +27,11 @@ pub async fn page_states(case: &Case) -> Result<()> {
 
     // Leave only one of three nodes running.
     tab.press(&format!("crash-{next}")).await?;
-    let counts = |it: &str| it.contains("1 of 3");
+    let counts = |it: &str| has_numbers(it, &[1, 3]);
     let stuck = tab
         .shows("sentence", "no quorum, with counts", counts)
         .await?;
-    tab.shows_badge("no majority").await?;
+    tab.shows_badge("NoQuorum").await?;
     pictures(&tab, "no-quorum").await?;
 
     tab.press(&format!("start-{leader}")).await?;
@@ -79,10 +79,10 @@ pub async fn every_view(case: &Case) -> Result<()> {
             .await?;
     }
     tab.press("do-it").await?;
-    tab.says("experiment-told", "as Raft promises").await?;
+    tab.succeeds("experiment-told").await?;
     tab.press_put().await?;
     tab.press_at("log-cursor", 0.9).await?;
-    tab.says_first("entry", "Entry ").await?;
+    tab.until("the('entry').checkVisibility()").await?;
     every_tab(&tab).await?;
     let nine = case.open("nine", "&nodes=9&host=auto").await?;
     nine.healthy(9).await?;
@@ -128,8 +128,8 @@ pub async fn whole(tab: &Tab, name: &str) -> Result<()> {
 /// Waits until the page shows `badge` and says that `leader` leads. Returns the sentence.
 async fn leads(tab: &Tab, leader: u64, badge: &str) -> Result<String> {
     tab.shows_badge(badge).await?;
-    let words = format!("Node {leader} leads");
-    tab.says("sentence", &words).await
+    tab.shows_leader(leader).await?;
+    tab.text("sentence").await
 }
 
 /// The page must fit on a wide screen and on a phone.
@@ -144,4 +144,17 @@ async fn pictures(tab: &Tab, name: &str) -> Result<()> {
         tab.picture(&format!("{name}-{screen}")).await?;
     }
     tab.on_own_screen().await
+}
+
+/// An error counts the running nodes only until that changes. The request's outcome stays.
+pub async fn advice_ends_with_its_cause(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "&revive=manual").await?;
+    tab.call_each("crash", 1..=3).await?;
+    tab.press("put").await?;
+    let error = tab.fails("result", "NO_LEADER").await?;
+    ensure!(has_numbers(&error, &[2, 3]), "{error}");
+    tab.call_each("start", 1..=3).await?;
+    tab.shows("result", "no counts", |it| !has_numbers(it, &[2, 3]))
+        .await?;
+    tab.fails("result", "NO_LEADER").await.map(drop)
 }

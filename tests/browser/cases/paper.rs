@@ -30,7 +30,7 @@ pub async fn rules_in_tabs(case: &Case) -> Result<()> {
     let tab = case
         .open("main", "&host=none&rules=paper&tick_ms=50")
         .await?;
-    host.says("rules", "the paper").await?;
+    host.claims("rules", "Paper").await?;
     let old = tab.healthy(3).await?;
     tab.put("k", "1").await?;
     tab.refuses(
@@ -53,14 +53,14 @@ pub async fn rules_in_tabs(case: &Case) -> Result<()> {
         Ok(())
     })
     .await?;
-    tab.says("diagram-note", "repeated elections").await?;
+    tab.claims("diagram-note", "fold=true").await?;
 
     host.press("rules").await?;
     host.press("rules-production").await?;
     host.says(&format!("map-role-{old}"), "pre-vote").await?;
-    tab.says("rules", "production").await?;
+    tab.claims("rules", "Production").await?;
     tab.reload().await?;
-    tab.says("rules", "production").await?;
+    tab.claims("rules", "Production").await?;
     tab.call("heal", json!([])).await?;
     tab.ensure_value("k", "1").await
 }
@@ -78,27 +78,25 @@ pub async fn write_is_sent_once(case: &Case) -> Result<()> {
     order(&tab, 1, "start-1").await?;
     tab.call("time", json!([{ "plays": true, "speed": 10 }]))
         .await?;
-    tab.says("result", "TIMEOUT").await?;
+    tab.fails("result", "TIMEOUT").await?;
     tab.agreement(3).await?;
     tab.ensure_absent("greeting").await?;
     tab.press("send-again").await?;
-    tab.says("result", "Written at index 4 in term 3")
-        .await
-        .map(drop)
+    tab.claims("result", "Done entry=4").await.map(drop)
 }
 
 /// Logs are typed, a refusal is explained before and after it happens, and the scene becomes a link with a question.
 pub async fn logs_and_questions(case: &Case) -> Result<()> {
     let tab = case.open("main", "&logs=132").await?;
-    tab.until("document.querySelector('.notices').textContent.includes('Terms never fall')")
-        .await?;
+    tab.says("notices", "logs").await?;
     tab.press("edit-logs").await?;
     tab.fill("logs-text", "1 1 3\n1 2 3").await?;
-    tab.says("logs-verdict", "Log Matching").await?;
+    tab.until("the('logs-verdict').matches('.bad') && the('logs-begin').ariaDisabled === 'true'")
+        .await?;
     tab.fill("logs-text", "S1: 1, 2, 2\nS2: 1, 3\nS3: 1")
         .await?;
     tab.press("logs-begin").await?;
-    tab.says("log-2", "term 3 from 2").await?;
+    tab.claims("log-2", "term=3 from=2").await?;
 
     order(&tab, 1, "expire-1").await?;
     open_message(&tab, 1, 2).await?;
@@ -125,8 +123,8 @@ pub async fn logs_and_questions(case: &Case) -> Result<()> {
         .await?;
     let partner = case.open_at(&link).await?;
     partner.says_exactly("question", question).await?;
-    partner.says("sentence", "Node 1 leads in term 4").await?;
-    partner.says("rules", "the paper").await?;
+    partner.shows_leader_in(1, 4).await?;
+    partner.claims("rules", "Paper").await?;
     partner
         .until("!the('answer').closest('details').open")
         .await?;
@@ -136,10 +134,7 @@ pub async fn logs_and_questions(case: &Case) -> Result<()> {
     partner.call("crash", json!([1])).await?;
     partner.says("map-role-1", "crashed").await?;
     partner.press("start-over").await?;
-    partner
-        .says("sentence", "Node 1 leads in term 4")
-        .await
-        .map(drop)
+    partner.shows_leader_in(1, 4).await
 }
 
 /// With production rules, the page says when the paper's answer is another one.
@@ -205,7 +200,7 @@ pub async fn copy_keeps_commit_index(case: &Case) -> Result<()> {
     let index = tab.put("answered", "1").await?["index"].clone();
     let leader = tab.healthy(3).await?;
     for id in 1..=3 {
-        tab.says(&format!("log-{id}"), &format!("committed up to {index},"))
+        tab.claims(&format!("log-{id}"), &format!("commit={index}"))
             .await?;
     }
     for follower in (1..=3).filter(|id| *id != leader) {
@@ -213,11 +208,11 @@ pub async fn copy_keeps_commit_index(case: &Case) -> Result<()> {
             .await?;
     }
     tab.press("put").await?;
-    let committed = format!("committed up to {index},");
+    let committed = format!("commit={index}");
     let logs_are_right = async || {
         for id in 1..=3 {
-            tab.says_all(&format!("log-{id}"), &["greeting", &committed])
-                .await?;
+            tab.says(&format!("log-{id}"), "greeting").await?;
+            tab.claims(&format!("log-{id}"), &committed).await?;
         }
         Result::<()>::Ok(())
     };
@@ -237,7 +232,7 @@ pub async fn retry_is_told(case: &Case) -> Result<()> {
     tab.press("put").await?;
     order(&tab, old, &format!("crash-{old}")).await?;
     tab.call("time", json!([{ "plays": true }])).await?;
-    tab.says("result", "Written").await?;
+    tab.shows_write().await?;
     tab.put("next", "1").await?;
     tab.call("start", json!([old])).await?;
     tab.says(&format!("log-{old}"), "next = 1").await?;
@@ -265,6 +260,22 @@ pub async fn pictures_for_teachers(case: &Case) -> Result<()> {
     order(&tab, 1, "put-here").await?;
     order(&tab, 3, "expire-3").await?;
     deliver(&tab, 6).await?;
-    tab.says("log-3", "committed up to 3").await?;
+    tab.claims("log-3", "commit=3").await?;
     tab.screenshot(&path("two-leaders")).await
+}
+
+/// Screen readers get the logs as they are drawn: from entry 1.
+pub async fn logs_are_read_from_entry_1(case: &Case) -> Result<()> {
+    let tab = case.open("main", "&logs=112-11-1").await?;
+    for (id, last) in [(1, 3), (2, 2), (3, 1)] {
+        tab.claims(&format!("log-{id}"), &format!("first=1 last={last}"))
+            .await?;
+        let look =
+            "return document.querySelector(`[data-testid=log-${args}] > .unseen`).textContent";
+        let words: String = tab.eval(look, json!(id)).await?;
+        ensure!(numbers(&words).starts_with(&[1, last]), "{words}");
+    }
+    tab.focus("log-cursor").await?;
+    tab.press_key(Key::Home).await?;
+    tab.until("the('log-cursor').ariaValueNow === '1'").await
 }

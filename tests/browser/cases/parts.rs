@@ -76,10 +76,7 @@ pub async fn program_in_parts(case: &Case) -> Result<()> {
         let look = "return document.querySelector('.halted')?.textContent";
         let said: Option<String> = tab.query(look).await?;
         let said = said.context("it says nothing")?;
-        ensure!(
-            said.contains("a part of it is missing, and the server answers 404"),
-            "{said}"
-        );
+        ensure!(said.contains("404"), "{said}");
         Ok(())
     })
     .await?;

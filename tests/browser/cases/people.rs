@@ -13,11 +13,6 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, people::typed_and_seen),
     entry!(CHROMIUM, people::lines_and_newest_keys),
     entry!(CHROMIUM, people::newest_keys_in_all_tabs),
-    entry!(CHROMIUM, people::events_list_pauses_and_stops),
-    entry!(
-        CHROMIUM,
-        people::a_tab_for_one_node_says_that_a_reload_healed_the_links
-    ),
 ];
 
 /// The texts that are the same in all tabs of a cluster, in lower case and without spaces.
@@ -47,7 +42,9 @@ pub async fn translated(case: &Case) -> Result<()> {
         // An election, a node that ends and starts again, and links that fail and are healed.
         tab.press(&format!("crash-{leader}")).await?;
         let (next, _) = tab.leader_other_than(&[leader]).await?;
-        tab.says("sentence", &format!("NODE {next} LEADS")).await?;
+        tab.shows_leader(next).await?;
+        tab.shows("sentence", "a translation", |it| it == it.to_uppercase())
+            .await?;
         same(&tab, &plain).await?;
         tab.press(&format!("start-{leader}")).await?;
         cut_off(&tab, leader).await?;
@@ -77,10 +74,10 @@ pub async fn lines_and_newest_keys(case: &Case) -> Result<()> {
         "document.execCommand('selectAll'); document.execCommand('insertText', false, 'one\\ntwo')";
     tab.execute(paste).await?;
     tab.press_key(Key::Enter).await?;
-    tab.says("result", "Written at index").await?;
+    tab.shows_write().await?;
     tab.ensure_value("k30", "one\ntwo").await?;
     tab.says_first("recent-keys", "k30").await?;
-    tab.says("recent-keys", "and more").await?;
+    tab.until("the('more-keys')").await?;
     Ok(())
 }
 
@@ -117,7 +114,7 @@ pub async fn translated_once(case: &Case) -> Result<()> {
     tab.execute(once).await?;
     tab.call("crash", json!([leader])).await?;
     let (next, _) = tab.leader_other_than(&[leader]).await?;
-    tab.says("sentence", &format!("Node {next} leads")).await?;
+    tab.shows_leader(next).await?;
     same(&tab, &plain).await?;
 
     // Run an experiment, whose steps appear and disappear.
@@ -207,7 +204,7 @@ async fn any_number(tab: &Tab) -> Result<()> {
     tab.choose("link-state", "slow").await?;
     tab.fill("link-delay", "1,500").await?;
     tab.press("link-set").await?;
-    tab.says("link-told", "1.5 or 1500").await?;
+    tab.says_all("link-told", &["1.5", "1500"]).await?;
     tab.call("heal", json!([])).await?;
     Ok(())
 }
@@ -256,27 +253,5 @@ async fn forced_colours(tab: &Tab) -> Result<()> {
     tab.until("document.querySelector('.time .leads')").await?;
     let same: Vec<Vec<String>> = tab.query(look).await?;
     ensure!(same.is_empty(), "these look the same: {same:?}");
-    Ok(())
-}
-
-pub async fn events_list_pauses_and_stops(case: &Case) -> Result<()> {
-    let codes = "(await tabraft.events({})).map((it) => it.code).filter((it) => /^(paused|resumed|stopped)$/.test(it)).join()";
-    for engine in ["", "&engine=sim"] {
-        let tab = case.open("main", engine).await?;
-        tab.healthy(3).await?;
-        for call in ["resume", "pause", "pause", "resume", "stop"] {
-            tab.call(call, json!([2])).await?;
-        }
-        tab.until(&format!("{codes} === 'paused,resumed,stopped'"))
-            .await?;
-    }
-    Ok(())
-}
-
-pub async fn a_tab_for_one_node_says_that_a_reload_healed_the_links(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&host=1").await?;
-    tab.call("partition", json!([[[1], [2, 3]]])).await?;
-    tab.reload().await?;
-    tab.says("notices", "began with working links").await?;
     Ok(())
 }

@@ -102,9 +102,8 @@ pub async fn large_values_and_heartbeats(case: &Case) -> Result<()> {
         Ok(status.node(status.leader)?.first_index > last + 1)
     })
     .await?;
-    let installed = format!("Node {follower} installed the leader's snapshot");
     tab.call("start", json!([follower])).await?;
-    tab.hears_of(&installed).await?;
+    tab.has_event("snapshot-installed", Some(follower)).await?;
     all_along("there is no election", Duration::from_secs(3), async || {
         let seen = tab.status().await?.term;
         ensure!(seen == term, "term {seen} after {term}");

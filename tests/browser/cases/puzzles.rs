@@ -8,7 +8,7 @@ pub async fn puzzle_by_keyboard(case: &Case) -> Result<()> {
     let tab = case
         .open("main", "&puzzle=stored-vote&solution=T1X12R")
         .await?;
-    tab.says("puzzle", "move 3 is damaged or cut off").await?;
+    tab.shows_numbers("puzzle-error", &[3]).await?;
     tab.refuses("crash", json!([1]), "UNSUPPORTED").await?;
     for (button, count) in [
         ("move-T1", 1),
@@ -21,16 +21,16 @@ pub async fn puzzle_by_keyboard(case: &Case) -> Result<()> {
     ] {
         tab.focus(button).await?;
         tab.press_key(Key::Enter).await?;
-        tab.says("puzzle-count", &format!("Moves: {count}."))
-            .await?;
+        tab.claims("puzzle", &format!("moves={count}")).await?;
     }
-    tab.says("puzzle-goal", "Nodes 1 and 3 both lead term 2")
-        .await?;
+    tab.claims("puzzle", "won=true").await?;
+    tab.shows_numbers("puzzle-goal", &[1, 3, 2]).await?;
     tab.says("map-role-3", "leader").await?;
     tab.until_focused("puzzle-replay").await?;
     tab.press_key(Key::Enter).await?;
-    tab.says("puzzle-goal", "steps in, at move 5").await?;
-    tab.says("puzzle-last", "it has voted for node 1").await?;
+    tab.claims("puzzle", "moves=5 won=false over=true").await?;
+    // Node 2 refuses, because of its vote for node 1.
+    tab.shows_numbers("puzzle-last", &[2, 1]).await?;
     tab.says("map-role-3", "candidate").await?;
     tab.press("puzzle-share").await?;
     tab.says("puzzle-told", "?puzzle=stored-vote&solution=T1X12R2T3X32")
@@ -39,8 +39,11 @@ pub async fn puzzle_by_keyboard(case: &Case) -> Result<()> {
     let other = case
         .open("main", "&puzzle=one-vote&solution=T1X12T3X32")
         .await?;
-    other.says("puzzle-goal", "Solved.").await?;
-    let list = other.says("puzzle-choice", "A short memory ✓").await?;
+    other.claims("puzzle", "won=true").await?;
+    other
+        .until("the('puzzle-choice').querySelector('[value=stored-vote]').text.includes('✓')")
+        .await?;
+    let list = other.text("puzzle-choice").await?;
     ensure!(
         list.matches('✓').count() == 1,
         "a link counts as solved: {list}"
@@ -56,10 +59,9 @@ pub async fn puzzle_by_finger(case: &Case) -> Result<()> {
     tab.until("document.querySelector('.ring svg')?.viewBox.baseVal.width === document.querySelector('.stage').clientWidth").await?;
     for (count, next) in (1..).zip("P1 T3 X32 X12 T1 X12 X12 X12 X32 T3 X32 X32 X32".split(' ')) {
         tab.touch(&[(&format!("move-{next}"), 0.5)]).await?;
-        tab.says("puzzle-count", &format!("Moves: {count}."))
-            .await?;
+        tab.claims("puzzle", &format!("moves={count}")).await?;
     }
-    tab.says("puzzle-goal", "x = 1 is lost").await?;
+    tab.claims("puzzle", "won=true").await?;
     tab.until("document.documentElement.scrollHeight <= innerHeight && document.documentElement.scrollWidth <= innerWidth").await
 }
 
@@ -68,7 +70,7 @@ pub async fn pictures_of_a_puzzle(case: &Case) -> Result<()> {
     let tab = case.open("main", "&puzzle=restriction&moves=P1X12").await?;
     tab.on_screen(Screen::new(1280, 720, false)).await?;
     tab.press("move-T3").await?;
-    tab.says("diagram-list", "candidate in term 3").await?;
+    tab.claims("diagram-list", "Candidate term=3").await?;
     tab.screenshot(&workspace().join("docs/pictures/puzzle.png"))
         .await
 }

@@ -24,10 +24,6 @@ async fn kept(tab: &Tab) -> Result<(Vec<String>, Vec<String>)> {
     tab.query(look).await
 }
 
-async fn said(tab: &Tab, words: &str) -> Result<String> {
-    tab.says("reset-said", words).await
-}
-
 /// There are two clusters in four tabs, and a client. The page lists everything and asks first. Then nothing
 /// of tabraft is left. No tab continues or creates anything again, and each says so. Other data stays. A tab
 /// that starts anew has an empty cluster.
@@ -64,16 +60,14 @@ pub async fn reset_everything(case: &Case) -> Result<()> {
     client.ensure_value("k", "v").await?;
 
     client.press("reset").await?;
-    let asked = client
-        .says("reset-list", "all that nodes 1, 2, 3 stored")
-        .await?;
+    let asked = client.shows_numbers("reset-list", &[1, 2, 3, 4]).await?;
     // The question is no higher than what it contains.
     client.until("[...document.querySelectorAll('.reset .question')].some((it) => \
         it.offsetHeight < [...it.children].reduce((sum, part) => sum + part.offsetHeight + 12, 24))").await?;
     ensure!(
-        asked.contains(&format!(
-            "Cluster {more}: its record, and all that node 1 stored."
-        )) && asked.contains("4 other tabs of this site will be ended"),
+        asked
+            .lines()
+            .any(|it| it.contains(&more) && numbers(it) == [1]),
         "{asked}"
     );
     client.press("reset-keep").await?;
@@ -81,7 +75,7 @@ pub async fn reset_everything(case: &Case) -> Result<()> {
     client.press("reset").await?;
     client.press("reset-confirm").await?;
     for tab in [&client, &one, &two, &three, &other] {
-        said(tab, "Everything was reset.").await?;
+        tab.claims("reset-said", "Over left=0").await?;
         let code = code_of(tab.put("k", "again").await)?;
         ensure!(code == "RESET", "{code}");
     }
@@ -130,7 +124,7 @@ pub async fn reset_half_done(case: &Case) -> Result<()> {
         "something was deleted"
     );
     for it in [&tab, &frozen] {
-        said(it, "Nothing was deleted.").await?;
+        it.claims("reset-said", "GivenUp").await?;
     }
     tab.press("start-anew").await?;
     tab.ready().await?;
@@ -150,18 +144,15 @@ pub async fn reset_half_done(case: &Case) -> Result<()> {
     let reset = tab
         .begin("return tabraft.reset({ confirm: true })", Value::Null)
         .await?;
-    tab.says_exactly("reset-said", "Everything is being deleted.")
-        .await?;
+    tab.claims("reset-said", "Begun").await?;
     let error = error_of(reset.outcome(BLOCKED).await)?;
     ensure!(
-        error.code == "RESET_INCOMPLETE"
-            && error.message.contains(&format!("{name}: "))
-            && error.message.contains("another tab"),
+        error.code == "RESET_INCOMPLETE" && error.message.contains(&name),
         "{error}"
     );
-    said(&tab, "Not everything was deleted.").await?;
+    tab.claims("reset-said", "Over left=1").await?;
     let more = tab.text("reset-more").await?;
-    ensure!(more.contains("Deleted: ") && more.contains(&name), "{more}");
+    ensure!(more.contains(&name), "{more}");
     let left = storage::databases(&tab).await?;
     ensure!(left.iter().all(|it| *it == name), "{left:?}: {more}");
     tab.execute("window.kept.close()").await?;

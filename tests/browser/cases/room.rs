@@ -30,10 +30,8 @@ async fn two_devices(case: &Case, room: &mut Room<'_>) -> Result<(Tab, Tab)> {
         .await?;
     teacher.until("the('device-B')").await?;
     teacher.press("room-spread").await?;
-    teacher.says("room-told", "vote: A, B").await?;
-    phone
-        .says_all("room-me", &["node 4", "Keep your screen on"])
-        .await?;
+    teacher.says("room-told", "A, B").await?;
+    phone.shows_numbers("room-me", &[4]).await?;
     phone.agreement(3).await?;
     ensure!(phone.get_stale("before", 4).await?.as_deref() == Some("1"));
     Ok((teacher, phone))
@@ -66,9 +64,7 @@ pub async fn room_lesson(case: &Case) -> Result<()> {
             .await?;
         teacher.leader_other_than(&[4]).await?;
         teacher
-            .sees("why", |it| {
-                Ok(it.node(4)?.problem.contains("Device B is away"))
-            })
+            .sees("why", |it| Ok(it.node(4)?.problem_code == "UNREACHABLE"))
             .await?;
         teacher.refuses("start", json!([4]), "UNREACHABLE").await?;
         teacher
@@ -92,7 +88,7 @@ pub async fn room_lesson(case: &Case) -> Result<()> {
         let old = teacher.status().await?.cluster;
         phone.press("room-reset-sure").await?;
         phone.press("room-reset").await?;
-        phone.says("room-reset-told", "DENIED").await?;
+        phone.fails("room-reset-told", "DENIED").await?;
         teacher.press("room-reset-sure").await?;
         teacher.press("room-reset").await?;
         phone
@@ -123,7 +119,7 @@ pub async fn room_mishaps(case: &Case) -> Result<()> {
         phone.execute(fail_once).await?;
         lock(&phone, true).await?;
         lock(&phone, false).await?;
-        teacher.hears_of("could not be loaded").await?;
+        teacher.has_event("failed", Some(4)).await?;
         teacher.agreement(3).await?;
 
         // A browser that is killed may lose this.
@@ -199,7 +195,7 @@ pub async fn room_of_thirty(case: &Case) -> Result<()> {
         class.execute(join).await?;
         teacher.until("the('room-devices').tBodies[0].rows.length === 31").await?;
         teacher.press("device-B/make-learner").await?;
-        class.says("room-me", "node 4 (learner)").await?;
+        class.says_all("room-me", &["4", "learner"]).await?;
         teacher.put("k", "v").await?;
         teacher.agreement(4).await.map(drop)
     })
@@ -246,8 +242,8 @@ pub async fn room_is_closed(case: &Case) -> Result<()> {
         }
         // curl prints only the body.
         for (request, status, words) in [
-            ("GET /keys/", 400, "The key is missing"),
-            ("PUT /keys", 400, "The key is missing"),
+            ("GET /keys/", 400, "key"),
+            ("PUT /keys", 400, "key"),
             ("PUT /my-key", 404, "/keys/my-key"),
             ("GET /my-key", 404, "/keys/my-key"),
             ("POST /keys/k", 405, "curl -X PUT"),
@@ -274,7 +270,7 @@ pub async fn room_is_closed(case: &Case) -> Result<()> {
             })
             .await
         };
-        says(room.url().replace(&code, "?room=wrong"), "has a wrong one").await?;
+        says(room.url().replace(&code, "?room=wrong"), "?room=<code>").await?;
 
         room.restart_with(&[]).await?;
         for (request, host, status) in [

@@ -30,7 +30,7 @@ async fn join(room: &mut Room<'_>, kind: Kind) -> Result<(Tab, Wifi)> {
 
 async fn spread(teacher: &Tab, voters: &str) -> Result<String> {
     teacher.press("room-spread").await?;
-    let voters = format!("vote: {voters}.");
+    let voters = format!(" {voters}.");
     teacher.says("room-told", &voters).await?;
     teacher.text("room-told").await
 }
@@ -54,7 +54,7 @@ pub async fn room_with_bad_devices(case: &Case) -> Result<()> {
         stalling.faults().stalls = Some(("worker_loader.js", usize::MAX));
         teacher.until("the('device-C')").await?;
         let told = spread(&teacher, "A, B").await?;
-        ensure!(told.contains("Device C: ") && told.contains("did not arrive"), "{told}");
+        ensure!(has_claim(&told, "C"), "the skipped device isn't named: {told}");
         let leader = teacher.healthy(3).await?;
         ensure!(webkit.hosts(leader).await? && slow.faults().sockets == 1);
         let status = teacher.status().await?;
@@ -142,7 +142,7 @@ pub async fn room_with_frozen_device(case: &Case) -> Result<()> {
         teacher.press("room-spread").await?;
         frozen.until("window.hangs").await?;
         processes::freeze(&frozen.browser.pids().await?, true);
-        let is_told = |it: &str| it.contains("vote: A, C. Device B did not answer.");
+        let is_told = |it: &str| it.contains("A, C.") && has_claim(it, "B");
         teacher
             .shows("room-told", "who was skipped", is_told)
             .await?;
@@ -167,7 +167,7 @@ pub async fn room_after_dropped_connections(case: &Case) -> Result<()> {
 
         wifi.faults().stalls = Some(("worker_loader.js", 1));
         wifi.faults().drops += 1;
-        teacher.hears_of("did not arrive").await?;
+        teacher.has_event("failed", Some(node.id)).await?;
         teacher
             .sees("its next start", |it| {
                 Ok(it.node(node.id)?.epoch > node.epoch)

@@ -21,7 +21,9 @@ struct Cut {
 /// and they are committed.
 pub async fn e4_e5_salvaged(case: &Case) -> Result<()> {
     let tab = cut_off_and_crash(case, "salvage=on").await?;
-    tab.hears_of("salvaged 2 entries").await?;
+    let salvaged = tab.has_event("salvaged", None).await?;
+    let node = tab.status().await?.leader;
+    ensure!(has_numbers(&salvaged, &[node, 2]), "{salvaged}");
     tab.says("differences", "(salvage)").await?;
     for key in ["e4", "e5"] {
         let value = tab.get(key).await?;

@@ -7,16 +7,15 @@ pub async fn walls(case: &Case) -> Result<()> {
     let tab = case.open_healthy(5, "&engine=sim").await?;
     tab.touch(&[("map-open-1", 0.5), ("map-open-2", 0.9)])
         .await?;
-    tab.says("side-1", "1 of 5: no majority").await?;
+    tab.shows_numbers("side-1", &[1, 5]).await?;
     ensure!(!tab.has("map-menu").await?, "a drag has opened the menu");
     tab.touch(&[("map-open-4", 0.5), ("map-open-1", 0.5)])
         .await?;
-    tab.says("side-2", "3 of 5: a majority").await?;
+    tab.shows_numbers("side-2", &[3, 5]).await?;
     // Both nodes stay where they were dropped.
     tab.until("the('map-open-1').offsetLeft > the('map-open-2').offsetLeft")
         .await?;
-    tab.says_exactly("links-count", "12 of 20 directions impaired")
-        .await?;
+    tab.shows_numbers("links-count", &[12, 20]).await?;
     tab.until("document.querySelectorAll('.ring .link').length === 4")
         .await?;
 
@@ -24,11 +23,11 @@ pub async fn walls(case: &Case) -> Result<()> {
     tab.press("cut-off-5").await?;
     tab.until("document.querySelectorAll('.wall').length === 2")
         .await?;
-    tab.shows_badge("no majority").await?;
+    tab.shows_badge("NoQuorum").await?;
     tab.until_focused("map-open-5").await?;
     tab.press_key(Key::Enter).await?;
     tab.press("join-1").await?;
-    tab.says("side-1", "3 of 5: a majority").await?;
+    tab.shows_numbers("side-1", &[3, 5]).await?;
     tab.leader_other_than(&[2, 3]).await?;
 
     tab.press("heal").await?;

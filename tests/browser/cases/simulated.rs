@@ -25,8 +25,8 @@ async fn time(tab: &Tab, options: Value) -> Result<Time> {
     tab.eval("return tabraft.time(args)", options).await
 }
 
-/// Waits until the last step is said to have done this.
-async fn stepped(tab: &Tab, wanted: fn(&str) -> bool) -> Result<()> {
+/// Waits until the last step's description meets the condition.
+async fn stepped(tab: &Tab, wanted: impl Fn(&str) -> bool) -> Result<()> {
     eventually("the step to be described", SOON, async || {
         let now = time(tab, json!({})).await?;
         ensure!(wanted(&now.step), "{now:?}");
@@ -55,10 +55,7 @@ pub async fn simulated_cluster(case: &Case) -> Result<()> {
     let still = time(&tab, json!({})).await?.ms;
     ensure!(still == stopped, "time went from {stopped} to {still}");
     tab.press("step").await?;
-    stepped(&tab, |it| {
-        it.starts_with("Client → ") || it.starts_with("Node ")
-    })
-    .await?;
+    stepped(&tab, |it| !numbers(it).is_empty()).await?;
     tab.press("play").await?;
     write.outcome(SOON).await?;
     tab.ensure_value("k", "2").await?;
@@ -97,7 +94,8 @@ pub async fn simulated_cluster(case: &Case) -> Result<()> {
     // Without running nodes there is no next event, and the page still answers.
     tab.call_each("crash", 1..=new).await?;
     tab.press("step").await?;
-    stepped(&tab, |it| it == "Nothing happens any more.").await?;
+    stepped(&tab, |it| !it.is_empty() && numbers(it).is_empty()).await?;
+    ensure!(time(&tab, json!({})).await?.coming.is_empty());
     Ok(())
 }
 
@@ -169,7 +167,7 @@ pub async fn back_in_time(case: &Case) -> Result<()> {
     let cut = &link[..link.len() - 20];
     let damaged = case.open_at(cut).await?;
     damaged.healthy(3).await?;
-    damaged.says("notices", "can't be opened").await?;
+    damaged.shows_notices(1).await?;
     damaged.ensure_absent("k").await?;
     Ok(())
 }
@@ -200,10 +198,10 @@ pub async fn simulated_in_a_frame(case: &Case) -> Result<()> {
         document.querySelector('iframe').src = args";
     tab.run(frame, json!(case.url("framed", query))).await?;
     let look = "const shown = frames[0].document.querySelector('[data-testid=sentence]');
-        return [shown?.innerText ?? '', document.activeElement.tagName]";
+        return [shown?.dataset.claims ?? '', document.activeElement.tagName]";
     eventually("a leader in the frame", SOON, async || {
         let (shown, focused): (String, String) = tab.query(look).await?;
-        ensure!(shown.contains("leads"), "it shows {shown:?}");
+        ensure!(has_claim(&shown, "Leads"), "it shows {shown:?}");
         ensure!(focused == "INPUT", "{focused} has the focus");
         Ok(())
     })
@@ -290,7 +288,8 @@ pub async fn stop_time(case: &Case) -> Result<()> {
     ensure!((there.leader, there.term) == (before.leader, before.term));
     ensure!(there.node(added)?.digest == before.node(added)?.digest);
     copy.ensure_value("k", "19").await?;
-    copy.until("the('share').closest('.item').textContent.includes('even deleted values')")
+    // It warns that the link has deleted values, too.
+    copy.until("the('share').closest('.item').textContent.includes('deleted')")
         .await?;
     copy.put("k", "elsewhere").await?;
     copy.call("crash", json!([before.leader])).await?;
@@ -374,14 +373,15 @@ pub async fn single_events(case: &Case) -> Result<()> {
     }
     tab.press(&format!("map-open-{one}")).await?;
     tab.press(&format!("expire-{one}")).await?;
-    let expired = format!("At once: Node {one}: its election timer expires");
-    tab.says("stepped", &expired).await?;
+    tab.until(&format!("the('map-node-{one}').matches('.precandidate')"))
+        .await?;
+    tab.shows_numbers("stepped", &[one]).await?;
     let mut lost = 0;
     eventually("the other node to lead", SOON, async || {
         let now = time(&tab, json!({})).await?;
         let asks = now.coming.iter().find(|it| {
             it.exactly.starts_with(&format!("{one} > {other}"))
-                && it.exactly.contains("RequestPreVote term")
+                && it.exactly.contains("RequestPreVote ")
         });
         match asks {
             Some(message) => {
@@ -404,19 +404,14 @@ pub async fn single_events(case: &Case) -> Result<()> {
     let serious: Vec<_> = serious.iter().filter(|it| it.is_serious()).collect();
     ensure!(serious.is_empty(), "{serious:?}");
 
+    let before = time(&tab, json!({})).await?.step;
     tab.choose("break", "VoteNotPersisted").await?;
-    eventually("a run in which a check fails", SOON, async || {
-        let now = time(&tab, json!({})).await?;
-        ensure!(now.step.contains("fails soon"), "{now:?}");
-        Ok(())
-    })
-    .await?;
+    stepped(&tab, |it| !it.is_empty() && it != before).await?;
     tab.press("play").await?;
-    tab.says("broken", "A node votes at most once in each term")
-        .await?;
+    tab.shows_badge("broken").await?;
+    tab.says("broken", "vote").await?;
     let now = time(&tab, json!({})).await?;
     ensure!(!now.plays && !now.violation.is_empty(), "{now:?}");
-    tab.says("sentence", "A check has failed").await?;
     Ok(())
 }
 

@@ -11,17 +11,16 @@ pub async fn far_behind(case: &Case) -> Result<()> {
     let tab = case.open("main", query).await?;
     tab.healthy(3).await?;
     let follower = tab.status().await?.followers()[0];
-    let installed = format!("Node {follower} installed the leader's snapshot");
 
     miss_writes(&tab, "first", follower).await?;
     tab.call("start", json!([follower])).await?;
-    tab.hears_of(&installed).await?;
+    tab.has_event("snapshot-installed", Some(follower)).await?;
     tab.agreement(3).await?;
 
     // Do it again, but this time the follower crashes while it stores the snapshot on a slow disk. The link's
     // delay keeps the leader's messages away until the disk is slow.
     miss_writes(&tab, "second", follower).await?;
-    let before = times(&tab, &installed).await?;
+    let before = installs(&tab, follower).await?;
     let leader = tab.status().await?.leader;
     let late = json!([leader, follower, { "delayMs": 300 }]);
     tab.call("link", late).await?;
@@ -36,7 +35,7 @@ pub async fn far_behind(case: &Case) -> Result<()> {
         "it is still behind",
         Duration::from_millis(1500),
         async || {
-            let kept = times(&tab, &installed).await?;
+            let kept = installs(&tab, follower).await?;
             ensure!(kept == before, "it has already installed the snapshot");
             Ok(())
         },
@@ -46,7 +45,7 @@ pub async fn far_behind(case: &Case) -> Result<()> {
     tab.put("meanwhile", "1").await?;
     tab.call("start", json!([follower])).await?;
     eventually("the follower to install the snapshot", SOON, async || {
-        ensure!(times(&tab, &installed).await? > before);
+        ensure!(installs(&tab, follower).await? > before);
         Ok(())
     })
     .await?;
@@ -77,9 +76,8 @@ async fn miss_writes(tab: &Tab, load: &str, follower: u64) -> Result<()> {
     Ok(())
 }
 
-async fn times(tab: &Tab, words: &str) -> Result<usize> {
-    let events = tab.events().await?;
-    Ok(events.iter().filter(|it| it.contains(words)).count())
+async fn installs(tab: &Tab, node: u64) -> Result<usize> {
+    Ok(tab.events_of("snapshot-installed", Some(node)).await?.len())
 }
 
 /// The value of both `snapshot_entries` and `catchup_entries` in [`wal_bounded`].

@@ -40,11 +40,11 @@ pub async fn measured_from_the_page(case: &Case) -> Result<()> {
                   it.dispatchEvent(new Event('change', { bubbles: true }))";
     tab.execute(choose).await?;
     tab.press("measure").await?;
-    let said = tab.says("speed-told", "a second, 1 at once.").await?;
-    ensure!(said.contains("times IndexedDB alone"), "{said}");
+    let said = tab.succeeds("speed-told").await?;
+    ensure!(said.contains("IndexedDB"), "{said}");
     let rows = tab.text("speed-bars").await?;
     ensure!(
-        rows.contains("tabraft, writes") && rows.contains("IndexedDB alone, writes"),
+        rows.contains("tabraft") && rows.contains("IndexedDB"),
         "{rows}"
     );
     let writes = tab.agreement(3).await?.applied - before;
@@ -80,15 +80,8 @@ pub async fn bench(case: &Case) -> Result<()> {
         after - before
     );
     // The page also draws what was measured from the console.
-    let look =
-        "return document.querySelector('[data-testid=speed-bars]')?.textContent ?? 'nothing'";
-    eventually("the bars", SOON, async || {
-        let drawn: String = tab.query(look).await?;
-        let both = drawn.contains("tabraft, writes") && drawn.contains("minimum for one write");
-        ensure!(both, "{drawn}");
-        Ok(())
-    })
-    .await?;
+    tab.until("the('speed-bars')?.tBodies[0].rows.length === 3")
+        .await?;
     let value = tab.get("bench/299").await?;
     ensure!(
         value.as_ref().is_some_and(|it| it.len() == 100),

@@ -13,7 +13,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, storage::closed_databases),
     entry!(CHROMIUM, storage::cleared_site),
     entry!(CHROMIUM of BOTH, storage::newer_database),
-    entry!(CHROMIUM, storage::sqlite_has_no_log),
+    entry!(CHROMIUM, storage::sqlite_has_no_log).slow(),
     entry!(CHROMIUM, storage::data_is_kept),
     entry!(CHROMIUM, storage::dead_connection),
 ];
@@ -31,8 +31,9 @@ pub async fn full_disks(case: &Case) -> Result<()> {
     tab.sees("all nodes to fail", |it| all_failed(it, "STORAGE_FULL"))
         .await?;
     for page in [&tab, &client] {
-        page.says_all("sentence", &["0 of 3", "no harm to their data"])
-            .await?;
+        page.shows_badge("NoQuorum").await?;
+        page.shows_numbers("sentence", &[0, 3]).await?;
+        page.claims("help", "StartAll").await?;
         let shown = "return document.querySelector('.nodes').innerText";
         let hint: String = page.query(shown).await?;
         ensure!(
@@ -112,7 +113,7 @@ async fn closed_databases(case: &Case) -> Result<()> {
           request.onerror = done;
         })))";
     one.execute(close).await?;
-    one.hears_of("had failed, and was started again").await?;
+    one.has_event("restarted", None).await?;
     let status = one
         .sees("all nodes to be restarted", |it| {
             let now = epochs(it);
@@ -141,15 +142,7 @@ async fn cleared_site(case: &Case) -> Result<()> {
             all_failed(it, "FORGOTTEN")
         })
         .await?;
-    tab.shows("sentence", "that the data is gone", |it| {
-        it.contains("lost their data") && !it.contains("no harm")
-    })
-    .await?;
-    let offer = tab.text("help").await?;
-    ensure!(
-        offer == "Begin anew",
-        "the page offers {offer:?}, although there is nothing to continue with"
-    );
+    tab.claims("help", "Continue(None)").await?;
     // The page doesn't try to start the old nodes.
     let later = tab.status().await?;
     ensure!(epochs(&later) == epochs(&status));
@@ -179,10 +172,10 @@ async fn newer_database(case: &Case) -> Result<()> {
     case.keep(&later);
     let url = case.url("main-later", "&nodes=1&host=auto");
     later.navigate(&url).await?;
-    let notice = later.says("notices", "newer version").await?;
-    ensure!(!notice.contains("private"), "{notice}");
+    later.until("the('notices')?.textContent").await?;
     let refused = error_of(later.execute("await tabraft.ready").await)?;
     ensure!(refused.code == "UNREADABLE_CLUSTER", "{refused}");
+    later.says("notices", &refused.message).await?;
     Ok(())
 }
 
@@ -244,7 +237,7 @@ async fn written_at_first(case: &Case) -> Result<bool> {
 /// The page asks the browser to keep the data after the user's first write, but not before.
 async fn data_is_kept(case: &Case) -> Result<()> {
     let tab = case.open_healthy(1, "").await?;
-    tab.says("kept", "may delete").await?;
+    tab.claims("kept", "MayGo").await?;
     let listen = "harness.asked = 0;
         navigator.storage.persist = async () => { harness.asked++; return true; };
         navigator.storage.persisted = async () => harness.asked > 0;
@@ -255,7 +248,7 @@ async fn data_is_kept(case: &Case) -> Result<()> {
     ensure!(tab.execute("return harness.asked").await? == json!(0));
     tab.put("mine", "1").await?;
     tab.put("mine", "2").await?;
-    tab.says("kept", "until you delete it").await?;
+    tab.claims("kept", "Kept").await?;
     ensure!(tab.execute("return harness.asked").await? == json!(1));
     Ok(())
 }
@@ -274,7 +267,6 @@ pub async fn dead_connection(case: &Case) -> Result<()> {
         Some(file(path, [before, &found?].concat()))
     });
     let tab = case.open("main", "&nodes=1").await?;
-    tab.says("notices", "Reload the page to start node 1")
-        .await?;
+    tab.says_all("notices", &["1", "Reload"]).await?;
     case.forget_errors().await
 }

@@ -34,8 +34,9 @@ pub async fn reload(case: &Case) -> Result<()> {
         "the replicas were opened {epochs:?} times instead of 4"
     );
     tab.call("partition", json!([[[1], [2, 3]]])).await?;
+    tab.shows_notices(0).await?;
     tab.reload().await?;
-    tab.says("notices", "began with working links").await?;
+    tab.shows_notices(1).await?;
     tab.healthy(3).await.map(drop)
 }
 
@@ -53,9 +54,11 @@ pub async fn tab_asleep(case: &Case) -> Result<()> {
     let first = newcomer
         .call("put", json!(["first", "1", { "timeoutMs": 3_000 }]))
         .await;
-    let words = "Nodes 1, 2 and 3 are in tab A, which does not answer.";
+    let names_tab = |it: &str| has_claim(it, "A");
     let told = client
-        .shows("sentence", words, |it| it.contains(words))
+        .shows("sentence", "the tab and its nodes", |it| {
+            names_tab(it) && has_numbers(it, &[1, 2, 3])
+        })
         .await;
     let refused = client
         .call("put", json!(["after", "1", { "timeoutMs": 2_000 }]))
@@ -64,10 +67,7 @@ pub async fn tab_asleep(case: &Case) -> Result<()> {
     told?;
     for refused in [first, refused] {
         let message = error_of(refused)?.message;
-        ensure!(
-            message.contains("Show that tab") && !message.contains("slow"),
-            "{message}"
-        );
+        ensure!(names_tab(&message), "{message}");
     }
     client.healthy(3).await?;
     client.put("after", "2").await.map(drop)
@@ -87,7 +87,7 @@ pub async fn next_tab_goes_on(case: &Case) -> Result<()> {
     host.put("k", "1").await?;
     let next = case.open("main", "").await?;
     host.close().await?;
-    next.says_exactly("help", "Start all nodes").await?;
+    next.claims("help", "StartAll").await?;
     next.press("help").await?;
     next.healthy(3).await?;
     next.ensure_value("k", "1").await?;
@@ -293,4 +293,27 @@ pub async fn tab_opens_at_once(case: &Case) -> Result<()> {
     tab.execute(never).await?;
     tab.press("open-tab-1").await?;
     tab.until("window.opened?.includes('host=1')").await
+}
+
+pub async fn events_list_pauses_and_stops(case: &Case) -> Result<()> {
+    let codes = "(await tabraft.events({})).map((it) => it.code).filter((it) => /^(paused|resumed|stopped)$/.test(it)).join()";
+    for engine in ["", "&engine=sim"] {
+        let tab = case.open("main", engine).await?;
+        tab.healthy(3).await?;
+        for call in ["resume", "pause", "pause", "resume", "stop"] {
+            tab.call(call, json!([2])).await?;
+        }
+        tab.until(&format!("{codes} === 'paused,resumed,stopped'"))
+            .await?;
+    }
+    Ok(())
+}
+
+pub async fn a_tab_for_one_node_says_that_a_reload_healed_the_links(case: &Case) -> Result<()> {
+    let tab = case.open("main", "&host=1").await?;
+    tab.call("partition", json!([[[1], [2, 3]]])).await?;
+    tab.shows_notices(0).await?;
+    tab.reload().await?;
+    tab.shows_notices(1).await?;
+    Ok(())
 }

@@ -28,7 +28,7 @@ async fn views(tab: &Tab, node: u64) -> Result<[String; 3]> {
     let look = "const text = (what) => document.querySelector(what)?.textContent ?? 'nothing';\
                 const role = document.querySelector(`[data-testid=map-role-${args}]`);\
                 return [role?.parentElement.textContent ?? 'nothing',\
-                        text(`[data-testid=log-${args}] > .unseen`),\
+                        document.querySelector(`[data-testid=log-${args}]`).dataset.claims ?? '',\
                         text(`[data-testid=node-${args}] [data-testid=role]`)]";
     tab.eval(look, json!(node.to_string())).await
 }
@@ -61,8 +61,7 @@ pub async fn look_back(case: &Case) -> Result<()> {
     })
     .await?;
     ensure!(value(&tab).await? == "Live");
-    tab.says("sentence", &format!("Node {old} leads in term {term}"))
-        .await?;
+    tab.shows_leader_in(old, term).await?;
 
     tab.reveal("logs").await?;
     tab.allow_replays().await?;
@@ -101,41 +100,36 @@ pub async fn look_back(case: &Case) -> Result<()> {
         .await?;
     key(&tab, Key::Left).await?;
     key(&tab, Key::Left).await?;
-    let then = format!("Node {old} leads in term {term}");
-    let sentence = tab.says("sentence", &then).await?;
-    ensure!(sentence.contains("as of "), "{sentence}");
+    tab.shows_leader_in(old, term).await?;
+    tab.shows_past(true).await?;
     let said = value(&tab).await?;
-    ensure!(said.contains(" ago. ") && said.contains(&then), "{said}");
+    ensure!(has_numbers(&said, &[old, term]), "{said}");
     let [map, log, role] = views(&tab, old).await?;
     ensure!(
-        map.contains("leader") && map.contains(&format!("term {term}")),
+        map.contains("leader") && has_numbers(&map, &[term]),
         "{map}"
     );
-    ensure!(log.contains(&format!("term {term} from")), "{log}");
+    ensure!(has_claim(&log, &format!("term={term}")), "{log}");
     ensure!(role == "leader", "{role}");
     let [map, log, role] = views(&tab, new).await?;
     ensure!(
         map.contains("follower") && role == "follower",
         "{map}, {role}"
     );
-    ensure!(!log.contains(&format!("term {next} ")), "{log}");
-    tab.shows("past-moment", "which moment it is", |it| {
-        it.starts_with("Showing ") && (it.ends_with(" ago") || it.ends_with("just now"))
+    ensure!(!has_claim(&log, &format!("term={next}")), "{log}");
+    tab.shows("past-moment", "the time of day", |it| {
+        numbers(it).len() >= 3
     })
     .await?;
 
     // An action affects the present, so the page returns there.
     tab.press(&format!("start-{old}")).await?;
     let now = tab.healthy(3).await?;
-    let words = format!("Node {now} leads in term");
-    let sentence = tab.says("sentence", &words).await?;
-    ensure!(
-        !sentence.contains("as of ") && !sentence.contains(&then),
-        "{sentence}"
-    );
+    tab.shows_past(false).await?;
+    tab.shows_leader_in(now, next).await?;
     let [map, log, _] = views(&tab, now).await?;
     ensure!(map.contains("leader"), "{map}");
-    ensure!(log.contains(&format!("term {next} ")), "{log}");
+    ensure!(has_claim(&log, &format!("term={next}")), "{log}");
     ensure!(value(&tab).await? == "Live" && !tab.is_enabled("live").await?);
 
     // Use the pointer to go to the time when the first leader led.
@@ -147,13 +141,13 @@ pub async fn look_back(case: &Case) -> Result<()> {
                  slider.dispatchEvent(new PointerEvent('pointerup', at))";
     tab.press("zoom-2min").await?;
     tab.run(click, json!(term)).await?;
-    tab.says("sentence", &then).await?;
+    tab.shows_leader_in(old, term).await?;
     key(&tab, Key::Escape).await?;
-    tab.says("sentence", &words).await?;
+    tab.shows_leader_in(now, next).await?;
 
     if tab.browser.kind == Kind::Chromium {
         tab.touch(&[("timeline-slider", 0.9)]).await?;
-        tab.says_first("past-moment", "Showing ").await?;
+        tab.shows_past(true).await?;
         tab.press("live").await?;
     }
 
@@ -181,7 +175,7 @@ async fn keys(tab: &Tab) -> Result<(BTreeMap<String, String>, String)> {
     let look = "const rows = [...document.querySelectorAll('[data-testid=keys] tbody tr')];\
                 const pair = (row) => [row.dataset.key, row.querySelector('td').textContent];\
                 return [Object.fromEntries(rows.map(pair)),\
-                        document.querySelector('[data-testid=keys-told]').textContent]";
+                        document.querySelector('[data-testid=keys-told]').dataset.claims ?? '']";
     tab.query(look).await
 }
 
@@ -235,8 +229,7 @@ pub async fn look_back_at_keys(case: &Case) -> Result<()> {
 
     tab.press("zoom-30s").await?;
     key(&tab, Key::Home).await?;
-    tab.says_exactly("keys-told", "No keys had been read by then.")
-        .await?;
+    tab.claims("keys-told", "Unread").await?;
     let file = tab.query::<String>(SAVE).await?;
     tab.put("d", "later").await?;
     let seen = scrub_through(&tab).await?;
@@ -246,13 +239,12 @@ pub async fn look_back_at_keys(case: &Case) -> Result<()> {
         // A stage consists of several writes, so the table may also have shown the contents between them.
         found.next_if(|it| *it == rows);
         ensure!(!rows.contains_key("d") || rows.len() == 3, "{seen:?}");
-        let says = told.starts_with("Read at ") || told == "No keys had been read by then.";
+        let says = ["Was", "HadBeen", "Unread"].contains(&told.as_str());
         ensure!(says, "{told}");
     }
     ensure!(found.next().is_none(), "{seen:?}");
-    let held = |(rows, told): &&(BTreeMap<String, String>, String)| {
-        *rows == wanted[0] && told.ends_with("; nothing had changed since.")
-    };
+    let held =
+        |(rows, told): &&(BTreeMap<String, String>, String)| *rows == wanted[0] && told == "Was";
     ensure!(seen.iter().any(|it| held(&it)), "{seen:?}");
     let idle = "return document.querySelector('[data-testid=keys-from]').disabled";
     ensure!(

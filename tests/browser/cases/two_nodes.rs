@@ -148,9 +148,7 @@ pub async fn newcomer_without_storage(case: &Case) -> Result<()> {
     "#;
     other.execute(listen).await?;
     let new = other.add_node(None, false).await?;
-    other
-        .hears_of(&format!("Node {new} installed the leader's snapshot"))
-        .await?;
+    other.has_event("snapshot-installed", Some(new)).await?;
     let status = other
         .sees("a third voter", |it| Ok(it.voters()?.len() == 3))
         .await?;

@@ -10,6 +10,7 @@
 //! - [`processes`]: finds and kills a browser's processes
 //! - [`tab`]: one tab and its `window.tabraft`
 //! - [`page`]: clicks, types and reads text like a user
+//! - [`facts`]: reads the facts behind that text
 //! - [`screen`]: emulates screen sizes and dark mode
 //! - [`etcd`]: a local etcd cluster
 //! - [`room`]: `tabraft --share`, and browsers that join it; [`wifi`]: a bad network between them
@@ -32,6 +33,7 @@ pub mod build;
 pub mod case;
 mod cores;
 pub mod etcd;
+pub mod facts;
 pub mod http;
 pub mod kind;
 pub mod load;

@@ -15,7 +15,7 @@ use crate::kind::Kind;
 use crate::tab::Tab;
 use crate::wait::{SOON, eventually};
 
-fn selector(name: &str) -> String {
+pub(crate) fn selector(name: &str) -> String {
     let parts = name.split('/').map(|id| format!("[data-testid=\"{id}\"]"));
     parts.collect::<Vec<_>>().join(" ")
 }
@@ -266,7 +266,7 @@ impl Tab {
     /// Presses Put, and waits until the page shows a successful write.
     pub async fn press_put(&self) -> Result<()> {
         self.press("put").await?;
-        self.says("result", "Written at index").await.map(drop)
+        self.shows_write().await
     }
 
     /// Lets the page replay the first write and election by itself, as it does for visitors.
@@ -292,7 +292,8 @@ impl Tab {
         self.until(&is_focused).await
     }
 
-    /// Waits until an element's text contains `words`, and returns the text.
+    /// Waits until an element's text contains `words`, and returns the text. This is for data and names. For what
+    /// a sentence says, use [`Self::claims`].
     pub async fn says(&self, name: &str, words: &str) -> Result<String> {
         self.shows(name, words, |text| text.contains(words)).await
     }
@@ -312,12 +313,6 @@ impl Tab {
     /// Waits until `words` are an element's whole text.
     pub async fn says_exactly(&self, name: &str, words: &str) -> Result<String> {
         self.shows(name, words, |text| text == words).await
-    }
-
-    /// Waits until the badge names this state of the cluster.
-    pub async fn shows_badge(&self, state: &str) -> Result<String> {
-        let is_state = |text: &str| text.eq_ignore_ascii_case(state);
-        self.shows("badge", state, is_state).await
     }
 
     /// Waits until an element's text meets the condition.

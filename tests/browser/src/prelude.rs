@@ -9,6 +9,7 @@ pub use thirtyfour::Key;
 
 pub use crate::case::Case;
 pub use crate::ensure_kept;
+pub use crate::facts::{has_claim, has_numbers, numbers};
 pub use crate::kind::Kind;
 pub use crate::load::{self, Load, Shape};
 pub use crate::screen::Screen;
