@@ -49,7 +49,7 @@ declare namespace Tabraft {
     /** ° Makes all links work. */
     heal(): Promise<void>;
     /** ° Makes a running node's disk slow or full, or fails its next `failNext` writes. Without `fault` it works again. */
-    disk(id: number, fault?: { delayMs?: number; full?: boolean; failNext?: number }): Promise<void>;
+    disk(id: number, fault?: Partial<DiskFault>): Promise<void>;
     /** ° Flips one bit in a node's database (`wal` and `last` by default). The node notices when it next reads its disk. */
     corrupt(id: number, options?: { what?: "wal" | "snapshot"; where?: "last" | "middle" }): Promise<void>;
     /** ° Deletes the data of a node that isn't running. */
@@ -134,6 +134,7 @@ declare namespace Tabraft {
   type Read = Call & { consistency?: "linearizable" | "stale"; bytes?: boolean };
   type Written = { index: number; term: number };
   type LinkFault = { delayMs: number; jitterMs: number; lossPct: number; duplicatePct: number };
+  type DiskFault = { delayMs: number; full: boolean; failNext: number };
   type Restored = { cluster: string; url: string; index: number; keys: number };
   type Stored = { databases: string[]; stored: string[]; caches: string[] };
 
@@ -158,15 +159,18 @@ declare namespace Tabraft {
     progress: { id: number; match: number; next: number }[];
     name?: string; endpoint?: string; version?: string; revision?: number; dbBytes?: number;
   };
-  /** Only an event with the code `recovered` has `readMs` and `replayMs`. */
+  /** Only an event with the code `recovered` has `readMs` and `replayMs`. Only `disk` and `disk-full` have `fault`. */
   type Event = {
     seq: number; atMs: number; node: number; code: string; text: string; term: number; readMs?: number; replayMs?: number;
-    kind: "role" | "host" | "recovered" | "disk" | "link" | "snapshot" | "conf" | "problem" | "page";
+    kind: "role" | "host" | "recovered" | "disk" | "link" | "snapshot" | "conf" | "problem" | "page"; fault?: DiskFault;
   };
   type WriteStep = { node: number; step: string; atMs: number };
-  /** `key` is missing if the entry writes no key. */
+  /** Only writes have a `key`. Puts and swaps have a `value`: after 120 characters, `…` stands for the rest. */
   type Entry = {
     node: number; kind: string; term: number; bytes: number; text: string; key?: string; steps: WriteStep[]; earlier: string[];
+    value?: string;
+    /** Whether earlier entries show that this write has no effect: it is a retry, or its client had given up. */
+    ignored: boolean;
   };
   /** `returnedMs` is missing if it wasn't answered. */
   type Operation = {
@@ -232,14 +236,14 @@ declare namespace Tabraft {
   type Experiment = {
     id: string; title: string; about: string; nodes: number; orMore?: boolean; query?: string;
     settings?: Partial<LiveSettings>; destroys?: boolean; real?: boolean; salvages?: boolean; speed?: number;
-    portable?: boolean; scripted?: boolean; steps: Step[]; outcome(lab: Lab): Awaitable<Finding[]>; after?(lab: Lab): unknown;
+    portable?: boolean; scripted?: boolean; labels?: string[]; steps: Step[]; outcome(lab: Lab): Awaitable<Finding[]>; after?(lab: Lab): unknown;
   };
   type Step = {
     ask?: string; act?(lab: Lab, how: How): unknown; page?: string; look?(lab: Lab, notify?: Notify): Awaitable<string>; before?(lab: Lab): unknown;
     seen?(lab: Lab, status: Status): Awaitable<string | Nothing>; wait?(lab: Lab, status: Status): string | Nothing;
     broken?(lab: Lab, status: Status): Awaitable<string | Nothing>; title?: string; predict?: string; terms?: string[];
     why?: string | ((lab: Lab) => string); at?: string | ((lab: Lab, status: Status) => string);
-    button?: string; goesOn?: boolean; needs?: Need[]; notice?(lab: Lab): Awaitable<string>;
+    entry?(lab: Lab): number; button?: string; goesOn?: boolean; needs?: Need[]; notice?(lab: Lab): Awaitable<string>;
   };
   type Notify = (warning: string) => void;
   type Need = (lab: Lab, status: Status) => Awaitable<Lack | Nothing>;
@@ -248,11 +252,12 @@ declare namespace Tabraft {
   type How = { byItself: boolean; canMove: boolean };
   type Finding = { theory: string; seen: string; holds: boolean };
   type Tell = (step: number, state: "now" | "done", sentence: string, more?: string, details?: Details) => void;
-  /** Why the run went back; whether the sentence is about a need; when a step was done, if that was in another tab. */
-  type Details = { notice?: string; isDetour?: boolean; atMs?: number };
+  /** Why the run went back; whether the sentence is about a need; when a step was done, if that was in another tab; its `entry`. */
+  type Details = { notice?: string; isDetour?: boolean; atMs?: number; entry?: number };
   type Obstacle = { words: string; help: string; node?: number; isFinal?: boolean };
   type Listed = {
     id: string; title: string; about: string; link: string; basic: boolean; elsewhere: boolean; portable: boolean; scripted: boolean;
+    labels: string[];
     steps: { taker: "person" | "page" | "nobody"; words: string; title: string; predict: string; terms: string[]; button: string }[];
   };
   type Awaitable<T> = T | Promise<T>;

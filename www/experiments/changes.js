@@ -11,7 +11,7 @@
 /**
  * @typedef {object} Progress How far a portable experiment is.
  * @property {string} id
- * @property {[seen: string, why: string, atMs?: number][]} done The finished steps.
+ * @property {[seen: string, why: string, atMs?: number, entry?: number][]} done The finished steps.
  * @property {string} [notice] Why the run has gone back, or what has failed.
  * @property {boolean} isPaused Whether the person has yet to go on from the last of them.
  * @property {boolean} hasBegun Whether `before` of the next step has run.
@@ -197,9 +197,9 @@ export const alone = async (run, { takes, stop, restore }) => {
       throw new Moved();
     }
     if (error !== wait.reason) throw error;
-    if (holders > 0) throw new Error("The last run in this tab has not ended yet. Try again in a moment.", { cause: error });
+    if (holders > 0) throw new Error("The last run is still ending. Try again.", { cause: error });
     const title = read()?.title;
-    throw new Error(`Another tab runs ${title ? `“${title}”` : "an experiment"} in this cluster. End it there first.`, { cause: error });
+    throw new Error(`Another tab runs ${title ? `“${title}”` : "an experiment"}. End it there first.`, { cause: error });
   } finally {
     if (isHeld) holders -= 1;
     isOver = true;

@@ -1,9 +1,9 @@
 // Disks: full, damaged, and shared by two nodes.
 
-import { NO_PUT, addVoter, crashLeader, ending, hasHad, lastEvent, logEnd, put, putAfter, settings, start, stopFollower } from "./hands.js";
+import { addVoter, crashLeader, ending, hasHad, lastEvent, list, logEnd, put, putAfter, settings, start, stopFollower } from "./hands.js";
 import { nothingLost, readKey } from "./keys.js";
 import { followersOf, leaderOf, membersOf, ms, nodeOf, restore, restoreWithDisks } from "./lab.js";
-import { aLeader, diskEvent, notRestarted, settingsAre, working } from "./needs.js";
+import { PRODUCTION, aLeader, diskEvent, notRestarted, settingsAre, working } from "./needs.js";
 
 const isOutOfRoom = ({ state, problemCode }) => state === "failed" && problemCode === "STORAGE_FULL";
 
@@ -16,7 +16,7 @@ const staysFull = async ({ victim: { id, epoch } }, status) => {
 export const fullDisk = {
   id: "full-disk",
   title: "A disk is full",
-  about: "A node may confirm an entry only after storing it. With a full disk it can't, so it gives up.",
+  about: "A node must store an entry before it acknowledges it. What if it can't?",
   nodes: 3,
   orMore: true,
   steps: [
@@ -39,17 +39,16 @@ export const fullDisk = {
           if (await hasHad(lab, id, ["disk-full"])) return `The disk of node ${id} was filled.`;
         }
       },
-      why: "A node only needs its disk when there is something to store.",
-      wait: () => "All disks have room.",
+      why: "It notices when it has something to store.",
     },
     {
       title: "Write a key",
       needs: [...working({ down: ({ victim }, node) => node.id === victim.id && isOutOfRoom(node) }), staysFull],
-      predict: "One node can't store anything. Can the cluster still commit a write?",
+      predict: "Can the cluster still commit a write?",
       ask: "Press Put.",
       at: "put",
-      why: ({ victim }) =>
-        `Node ${victim.id} couldn't store the entry. The others did, and were a majority.`,
+      entry: ({ wrote }) => wrote.index,
+      why: "The other nodes were a majority.",
       terms: ["majority"],
       before: async (lab) => {
         lab.from = await logEnd(lab);
@@ -60,14 +59,13 @@ export const fullDisk = {
         lab.wrote ??= await putAfter(status, lab.from);
         const { state, problem, problemCode } = nodeOf(status, lab.victim.id);
         Object.assign(lab, { problem, problemCode });
-        return lab.wrote && state === "failed" && `Yes. The others committed the write as entry ${lab.wrote.index}. Node ${lab.victim.id} failed.`;
+        return lab.wrote && state === "failed" && `Yes. Entry ${lab.wrote.index} was committed, and node ${lab.victim.id} failed.`;
       },
-      wait: (lab) => (lab.wrote ? `Node ${lab.victim.id} still runs.` : NO_PUT),
     },
     start(
       "victim",
       {
-        ask: "Click the failed node, then press Start. Or wait until it restarts.",
+        ask: "Click the failed node, then press Start.",
         why: "Its disk had room again. The leader sent what it had missed.",
       },
       (lab) => `Node ${lab.victim.id} started and caught up.`,
@@ -81,7 +79,7 @@ export const fullDisk = {
     },
     {
       theory: "The others continue.",
-      seen: `They committed the write as entry ${lab.wrote.index}.`,
+      seen: `They committed entry ${lab.wrote.index}.`,
       holds: lab.wrote.index > lab.from,
     },
     {
@@ -98,21 +96,19 @@ const isDamaged = ({ victim }, { id, problemCode }) => id === victim.id && probl
 export const damagedLog = {
   id: "damaged-log",
   title: "A log is damaged",
-  about:
-    "One bit changes in the newest record of a node's log. The node refuses to start, because that record may be a vote " +
-    "or an acknowledged entry.",
+  about: "One bit flips in the newest record of a node's log.",
   nodes: 3,
   orMore: true,
   real: true,
   steps: [
-    stopFollower("victim", { why: "A node reads its log when it starts. While it runs, it wouldn't notice the damage." }),
+    stopFollower("victim", { why: "It will read its log from disk when it starts." }),
     {
       title: "Damage its log",
       needs: working({ down: (lab, node) => isDamaged(lab, node) || (node.id === lab.victim.id && node.state === "stopped") }),
       predict: "Could the node just delete the damaged record?",
       ask: "Click it, press More and “Damage log, last”, and confirm. Then press Start.",
       at: ({ victim: { id } }) => `more-${id} damage-wal-${id} confirm-damage-wal-${id} start-${id}`,
-      why: "The record could hold a vote, or an entry that the node has confirmed. Forgetting either could lose a write.",
+      why: "The record could hold a vote or an acknowledged entry. Forgetting either could lose a write.",
       terms: ["log"],
       act: async (lab) => {
         const { id, state } = nodeOf(await lab.status(), lab.victim.id);
@@ -129,7 +125,7 @@ export const damagedLog = {
       },
       wait: (lab, status) => {
         const { id, state } = nodeOf(status, lab.victim.id);
-        return state === "running" ? `Node ${id} runs. Stop it, damage its log, and start it.` : `Node ${id} is stopped.`;
+        return state === "running" && `Stop node ${id} first.`;
       },
     },
     {
@@ -137,15 +133,15 @@ export const damagedLog = {
       needs: [...working({ joins: true, down: ({ victim }, { id }) => id === victim.id }), aLeader],
       ask: "Click it, press More and Replace, and confirm. The page then writes a key.",
       at: ({ victim: { id } }) => `replace-${id} confirm-replace-${id}`,
-      why: "The new node has a new id, so it can't contradict votes of the old one. It copies the data from the others.",
+      why: "With a new id, the new node can't contradict the old one's votes.",
       act: async (lab) => ((await lab.leader()).voters.includes(lab.victim.id) ? tabraft.replace(lab.victim.id) : addVoter(lab)),
       seen: async (lab, status) => {
         lab.voters = leaderOf(status).voters;
         if (lab.voters.includes(lab.victim.id) || lab.voters.length < lab.victim.voters.length) return;
         lab.written = await tabraft.put("experiment/damaged", "1");
-        return `The voters became nodes ${lab.voters.join(", ")}.`;
+        return `The voters became ${list(lab.voters)}.`;
       },
-      wait: ({ voters, victim: { id } }) => `Node ${id} ${voters.includes(id) ? "is still a member" : "has left. A new voter must take its place"}.`,
+      wait: ({ voters, victim: { id } }) => !voters.includes(id) && `Node ${id} has left. A new voter must take its place.`,
     },
   ],
   outcome: (lab) => {
@@ -153,17 +149,17 @@ export const damagedLog = {
     return [
       {
         theory: "The node notices the damage before it takes part again.",
-        seen: `It said: “${lab.problem}”`,
+        seen: `“${lab.problem}”`,
         holds: lab.problemCode === "DAMAGED",
       },
       {
         theory: "A new node with a new id takes its place.",
-        seen: `The voters became nodes ${lab.voters.join(", ")}.`,
+        seen: `The voters became ${list(lab.voters)}.`,
         holds: !lab.voters.includes(lab.victim.id) && lab.voters.some((id) => !lab.victim.voters.includes(id)),
       },
       {
         theory: "The cluster still accepts writes.",
-        seen: `A write was committed as entry ${index}.`,
+        seen: `Entry ${index} was committed.`,
         holds: index > lab.victim.commit,
       },
     ];
@@ -176,10 +172,9 @@ const CRASH_LEADER = "Click the leader, then press Crash.";
 export const twoNodes = {
   id: "two-nodes",
   title: "Two nodes, one store",
-  about:
-    "A majority of two nodes is both of them, so one crash stops all writes. But both store their data in this browser, " +
-    "so a tab can restart the crashed node.",
+  about: "Two ordinary servers stop when one fails. These two share the browser's storage, which helps. This uses production rules.",
   nodes: 2,
+  settings: PRODUCTION,
   real: true,
   steps: [
     settings(
@@ -187,7 +182,7 @@ export const twoNodes = {
       {
         title: "Turn revival off",
         ask: "In Tools, under Settings, set Revive to manual. Press Apply in all tabs.",
-        why: "Revival restarts a crashed node at once. In plain Raft, it stays down.",
+        why: "A crashed node now stays down.",
       },
     ),
     crashLeader(
@@ -196,7 +191,7 @@ export const twoNodes = {
         needs: [settingsAre({ revive: "manual" }), notRestarted("old", true)],
         predict: "One of two nodes is left. Can it accept a write?",
         ask: `${CRASH_LEADER} The page then tries to write.`,
-        why: "A majority of two nodes is both of them. One node alone can't win an election or commit a write.",
+        why: "A majority of two nodes is both of them.",
         terms: ["majority"],
       },
       async (lab) => {
@@ -204,14 +199,14 @@ export const twoNodes = {
         return `${lab.alone === "acknowledged" ? "Yes" : "No"}. Node ${lab.old.id} crashed, and a write ${ending(lab.alone)}.`;
       },
     ),
-    start("old", { why: "Two of two nodes are a majority, so they could elect a leader." }, (_, __, status) =>
+    start("old", { why: "Together, they are a majority." }, (_, __, status) =>
       `Both nodes ran, and node ${status.leader} led.`),
     settings(
       { revive: "auto" },
       {
         title: "Turn revival on",
         ask: "In Tools, under Settings, set Revive to auto. Press Apply in all tabs.",
-        why: "Both nodes store their data in this browser. So a tab can restart a crashed one from its database.",
+        why: "A tab now restarts a crashed node from its disk.",
       },
     ),
     put("two"),
@@ -222,7 +217,7 @@ export const twoNodes = {
         needs: [settingsAre({ revive: "auto" })],
         predict: "Will writes stop again?",
         ask: `${CRASH_LEADER} The page then writes a key.`,
-        why: "A tab restarted the node, with the log, term and vote from its disk. To Raft, that is an ordinary restart.",
+        why: "A tab restarted the node at once. Revival isn't part of Raft: it needs storage that the nodes share.",
       },
       async (lab) => {
         lab.took = await lab.writes("experiment/after");
@@ -236,7 +231,7 @@ export const twoNodes = {
   outcome: ({ alone, next, revived, took, kept }) => [
     { theory: "One of two nodes is not a majority.", seen: `With one node, a write ${ending(alone)}.`, holds: alone !== "acknowledged" },
     {
-      theory: "With revival, the crashed node comes back, and writes go on.",
+      theory: "With shared storage and revival, writes go on.",
       seen: `The write after the crash took ${ms(took)}.`,
       holds: revived.epoch > next.epoch,
     },

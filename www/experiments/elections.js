@@ -23,7 +23,7 @@ const ANY_STOPPED = working({ down: (_, { state }) => state === "stopped" });
 export const firstElection = {
   id: "first-election",
   title: "An election",
-  about: "A leader needs the votes of a majority: more than half of all nodes. Stop all nodes, then start them one by one.",
+  about: "A leader needs the votes of a majority: more than half of all nodes.",
   nodes: 3,
   orMore: true,
   settings: TIMEOUTS_ONLY,
@@ -33,17 +33,16 @@ export const firstElection = {
       needs: ANY_STOPPED,
       ask: "Click each node, then press Stop.",
       at: (_, status) => buttons("stop", runningOf(status)),
-      why: "Only running nodes can elect a leader. Stopped ones keep their data on disk.",
-      terms: ["majority", "precandidate"],
+      why: "They keep their data on disk.",
       act: async (lab) => {
         for (const { id } of runningOf(await lab.status())) await tabraft.stop(id);
       },
       seen: (lab, status) => {
         // A leader that stops hands over first, so there may have been several.
         lab.before = Math.max(...lab.leaders.keys());
-        return membersOf(status).every(({ state }) => state === "stopped") && "All nodes were stopped, so none led.";
+        return membersOf(status).every(({ state }) => state === "stopped") && "All nodes stopped.";
       },
-      wait: (_, status) => `${runningOf(status).length} of ${membersOf(status).length} nodes still run.`,
+      wait: (_, status) => `${runs(runningOf(status).length, membersOf(status).length)}.`,
     },
     {
       title: "Start one node",
@@ -51,24 +50,26 @@ export const firstElection = {
       predict: "Can a single node become the leader?",
       ask: "Click one node, then press Start.",
       at: (_, status) => buttons(...(runningOf(status).length ? ["map-node", runningOf(status)] : ["start", idleOf(status)])),
-      why: ({ needed }) =>
-        `A leader needs ${needed} votes. As a precandidate, this node asked whether it could win, and got too few answers.`,
-      terms: ["term", "precandidate"],
+      why: ({ needed }) => `A leader needs a majority: ${needed} votes.`,
+      terms: ["majority", "candidate", "precandidate"],
       act: async (lab) => {
-        const status = await lab.status();
-        if (!runningOf(status).length) await startAll(idleOf(status).slice(0, 1));
-        for (const { id } of runningOf(status).slice(1)) await tabraft.stop(id);
+        const running = runningOf(await lab.status());
+        // Without check quorum, a leader leads on when it is left alone.
+        const kept = running.find(({ role }) => role !== "leader");
+        for (const node of running) if (node !== kept) await tabraft.stop(node.id);
+        if (!kept) await startAll(idleOf(await lab.status()).slice(0, 1));
       },
       seen: (lab, status) => {
         const running = runningOf(status);
         lab.needed = majorityOf(status);
-        lab.alone = running.length === 1 && running.find(({ role }) => role === "precandidate");
-        return lab.alone && `No. Node ${lab.alone.id} was alone, and only a precandidate. It kept term ${lab.alone.term}.`;
+        lab.alone = running.length === 1 && running.find(({ role }) => role === "precandidate" || role === "candidate");
+        return lab.alone && `No. Node ${lab.alone.id} asked for ${lab.alone.role === "candidate" ? "votes" : "pre-votes"}, but was alone.`;
       },
       wait: (_, status) => {
         const running = runningOf(status);
         if (running.length > 1) return `${running.length} nodes run. Stop all but one.`;
-        return running.length ? `Node ${running[0].id} waits for a leader.` : `${runs(0, membersOf(status).length)}.`;
+        const [one] = running;
+        return one && `Node ${one.id} ${one.role === "leader" ? "was elected before. Stop it and start it again" : "waits for its election timeout"}.`;
       },
     },
     {
@@ -76,10 +77,8 @@ export const firstElection = {
       needs: ANY_STOPPED,
       ask: "Start more nodes, until a majority runs.",
       at: (_, status) => buttons(...(runningOf(status).length < status.quorum ? ["start", idleOf(status)] : ["map-node", runningOf(status)])),
-      why: ({ leader: { id, term } }) =>
-        `As a candidate, node ${id} started term ${term} and asked for votes. A node votes once per term, and never for a log ` +
-        "older than its own.",
-      terms: ["candidate"],
+      why: "A candidate starts a new term and asks for votes. Each node votes once per term.",
+      terms: ["candidate", "term"],
       act: async (lab) => {
         const status = await lab.status();
         await startAll(idleOf(status).slice(0, Math.max(0, status.quorum - runningOf(status).length)));
@@ -87,12 +86,12 @@ export const firstElection = {
       seen: (lab, status) => {
         const leader = leaderOf(status);
         if (!leader || runningOf(status).length < status.quorum) return;
-        Object.assign(lab, { leader, voters: votersOf(status, leader), size: membersOf(status).length });
+        Object.assign(lab, { leader, voters: votersOf(status, leader), size: membersOf(status).length, quorum: status.quorum });
         return `Node ${leader.id} won term ${leader.term}, with the votes of ${list(lab.voters)}.`;
       },
       wait: (_, status) => {
         const running = runningOf(status).length;
-        const missing = running < status.quorum ? `A majority is ${majorityOf(status)}.` : "Not all follow a leader yet.";
+        const missing = running < status.quorum ? `A majority is ${majorityOf(status)}.` : "Waiting for a leader.";
         return `${runs(running, membersOf(status).length)}. ${missing}`;
       },
     },
@@ -102,23 +101,20 @@ export const firstElection = {
       predict: "Will there be another election?",
       ask: "Click each stopped node, then press Start.",
       at: (_, status) => buttons("start", idleOf(status)),
-      why: ({ leader, next }) =>
-        next.term === leader.term
-          ? `Node ${leader.id} sent heartbeats all the time. A node that gets them follows the leader and starts no election.`
-          : `Node ${leader.id} stopped leading in term ${leader.term}. A node that gets a leader's heartbeats starts no election by itself.`,
-      terms: ["heartbeat", "election timeout"],
+      why: ({ leader, next }) => (next.term === leader.term ? "A node that gets a leader's heartbeats starts no election." : ""),
+      terms: ["heartbeat"],
       act: async (lab) => startAll(idleOf(await lab.status())),
       seen: (lab, status) => {
         lab.next = leaderOf(status);
         if (!lab.next || idleOf(status).length) return;
         const [answer, still] = lab.next.term === lab.leader.term ? ["No", "still led"] : ["Yes", "led"];
-        return `${answer}. All nodes ran, and node ${lab.next.id} ${still} in term ${lab.next.term}.`;
+        return `${answer}. Node ${lab.next.id} ${still} in term ${lab.next.term}.`;
       },
       wait: (_, status) => `${runs(runningOf(status).length, membersOf(status).length)}.`,
     },
   ],
   outcome: (lab) => {
-    const { alone, leader, voters, size } = lab;
+    const { alone, leader, voters, size, quorum } = lab;
     const rivals = [...lab.leaders.values()].filter((ids) => ids.size > 1);
     return [
       {
@@ -128,17 +124,17 @@ export const firstElection = {
       },
       {
         theory: "An election starts a new term.",
-        seen: `There was a leader in term ${lab.before}. The new one won term ${leader.term}.`,
+        seen: `The term rose from ${lab.before} to ${leader.term}.`,
         holds: leader.term > lab.before,
       },
       {
         theory: "The leader has the votes of a majority.",
         seen: `${voters.length} of ${size} nodes voted for node ${leader.id}.`,
-        holds: 2 * voters.length > size,
+        holds: voters.length >= quorum,
       },
       {
         theory: "No term has more than one leader.",
-        seen: `${lab.leaders.size} terms had leaders during the experiment. ${rivals.length} of them had more than one.`,
+        seen: `${rivals.length} of ${lab.leaders.size} terms had more than one.`,
         holds: rivals.length === 0,
       },
     ];
@@ -149,15 +145,12 @@ export const firstElection = {
 export const leaderCrash = {
   id: "leader-crash",
   title: "The leader crashes",
-  about: "All writes go through the leader. Crash it, and see what happens to the others and to your data.",
+  about: "All writes go through the leader. What happens when it crashes?",
   nodes: 3,
   orMore: true,
   settings: TIMEOUTS_ONLY,
   steps: [
-    put("before", {
-      why: "The leader sent the write to the others. Once a majority had stored it, it was committed, and each node applied it to its data.",
-      terms: ["commit", "applied"],
-    }),
+    put("before", { terms: ["majority", "commit"] }),
     crashLeader(
       "old",
       {
@@ -177,8 +170,7 @@ export const leaderCrash = {
       title: "See who leads now",
       needs: working({ down: ended("old") }),
       at: (_, { leader }) => `map-node-${leader}`,
-      why: ({ next }) =>
-        `Node ${next.id} started term ${next.term} and got a majority of the votes. Each node votes once per term, so only one can win.`,
+      why: "Each node votes once per term, so only one can get a majority.",
       terms: ["term", "majority"],
       look: async (lab) => {
         lab.next = await lab.until("no leader", (status) => {
@@ -193,12 +185,12 @@ export const leaderCrash = {
       "old",
       {
         predict: "Will the crashed node lead again?",
-        why: "A node starts as a follower, and leads only if it wins an election. Its log was still on disk, and the leader sent what it had missed.",
+        why: "A node restarts as a follower, with the log from its disk. The leader sends what it has missed.",
         terms: ["log"],
       },
       async (lab, { id }, status) => {
         lab.kept = await readKey(status, lab.before, 0);
-        return `${status.leader === id ? "Yes" : "No"}. Node ${status.leader} led. Node ${id} had the leader's data again.`;
+        return `${status.leader === id ? "Yes" : "No"}. Node ${status.leader} led. Node ${id} caught up.`;
       },
     ),
   ],
@@ -232,8 +224,7 @@ const OLD_CUT_OFF = [...working({ cut: ({ old }, { id }) => id === old?.id }), n
 export const staleLeader = {
   id: "stale-leader",
   title: "A leader without a majority",
-  about:
-    "The network cuts the leader off from the other nodes. The leader can't know whether they have elected a new one.",
+  about: "A leader that is cut off can't know whether the others have elected a new one.",
   nodes: 3,
   orMore: true,
   steps: [
@@ -244,10 +235,9 @@ export const staleLeader = {
       predict: "Can a leader that is cut off still commit a write?",
       ask: "Click the leader, then press Cut off. The page then writes a key to it.",
       at: ({ old: { id } }) => `map-node-${id} cut-off-${id}`,
-      why: ({ old, isLeft }) =>
-        (isLeft ? `Node ${old.id} stored the write, but couldn't commit it. A retry may have added it again. ` : "") +
-        "A leader that hears from no majority steps down.",
-      terms: ["majority", "precandidate"],
+      why: ({ checksQuorum }) =>
+        `A commit needs a majority. ${checksQuorum ? "With check quorum, a leader without one steps down." : "The old leader leads on until it hears of a later term."}`,
+      terms: ["majority"],
       before: async (lab) => {
         await lab.settled();
         lab.old = await lab.leader();
@@ -260,7 +250,7 @@ export const staleLeader = {
         const { id, term } = lab.old;
         lab.isCutOff = await isCutOff(id, status);
         if (!lab.isCutOff) return;
-        // At once, because it steps down soon.
+        // At once, before check quorum makes it step down.
         lab.asked ??= lab.refusal(tabraft.put(lab.first.key, "alone", { node: id, timeoutMs: CUT_OFF_MS }));
         lab.next = status.nodes.find((it) => it.role === "leader" && it.id !== id && it.term > term);
         if (!lab.next) return;
@@ -268,14 +258,15 @@ export const staleLeader = {
         const old = nodeOf(await lab.status(), id);
         lab.end = (await putsOf(id, old.commit, old.lastIndex)).find(({ value }) => value === "alone")?.index;
         lab.isLeft = Boolean(lab.end);
+        const { rules, checkQuorum } = await tabraft.settings();
+        lab.checksQuorum = checkQuorum === "auto" ? rules === "production" : checkQuorum === "on";
         // The next step needs another value than this node has.
         const value = await tabraft.get(lab.first.key, { node: id, consistency: "stale" });
         if (value !== null) lab.first = { ...lab.first, value: shortened(value) };
         const answer = lab.write === "acknowledged" ? "Yes" : "No";
         return `${answer}. The write ${ending(lab.write)}. Node ${lab.next.id} then led the others, in term ${lab.next.term}.`;
       },
-      wait: (lab) =>
-        lab.isCutOff ? "The others have no leader yet." : `Node ${lab.old.id} led when this step began, and is not cut off yet.`,
+      wait: (lab) => (lab.isCutOff ? "The others have no leader yet." : `Node ${lab.old.id} leads.`),
     },
     put(
       "later",
@@ -290,10 +281,9 @@ export const staleLeader = {
       title: "Read from the lone node",
       needs: OLD_CUT_OFF,
       predict: "Will the node that is cut off return the new value?",
-      page: "The page sends it two reads: a linearizable one and a stale one.",
+      page: "The page sends it a linearizable read and a stale one.",
       at: ({ old }) => `map-node-${old.id} log-${old.id}`,
-      why: ({ old }) =>
-        `A linearizable read must be up to date, so it needs a majority. A stale read asks only node ${old.id}, and may be old.`,
+      why: "A linearizable read needs a majority. A stale read asks only one node.",
       terms: ["linearizable", "stale"],
       look: async (lab) => {
         const alone = { node: lab.old.id, timeoutMs: CUT_OFF_MS };
@@ -316,13 +306,13 @@ export const staleLeader = {
         if (!leader || old.term !== leader.term || !caughtUp(status, old.id)) return;
         lab.kept = await readKey(status, lab.later, 1);
         const isKept = lab.isLeft && termAt(old, lab.end) === lab.old.term;
-        return `${isKept ? "Yes" : "No"}. Node ${old.id} became a ${old.role} in term ${leader.term}, and was up to date.`;
+        return `${isKept ? "Yes" : "No"}. Node ${old.id} became a ${old.role} in term ${leader.term}.`;
       },
     ),
   ],
   outcome: ({ write, read, kept }) => [
     { theory: "Without a majority, no write is committed.", seen: `The write ${ending(write)}.`, holds: write !== "acknowledged" },
-    { theory: "Without a majority, no linearizable read is answered.", seen: `While the leader was cut off, the linearizable read ${ending(read)}.`, holds: read !== "acknowledged" },
+    { theory: "Without a majority, no linearizable read is answered.", seen: `The read ${ending(read)}.`, holds: read !== "acknowledged" },
     { ...nothingLost(kept), theory: "What the majority committed is kept." },
   ],
   after: restore,
@@ -338,9 +328,7 @@ const staysPaused = ({ old }, status) => {
 export const pausedLeader = {
   id: "paused-leader",
   title: "A leader that sleeps",
-  about:
-    "Browsers freeze tabs, and laptops sleep. A leader that wakes up still believes that it leads. It must not answer " +
-    "with old data.",
+  about: "Tabs freeze, and laptops sleep. A leader that wakes up must not answer with old data.",
   nodes: 3,
   orMore: true,
   steps: [
@@ -351,7 +339,7 @@ export const pausedLeader = {
       predict: "Will the other nodes wait for it?",
       ask: "Click the leader, then press Pause.",
       at: ({ old: { id } }) => `pause-${id}`,
-      why: "A leader that sleeps sends no heartbeats. The others can't know whether it will wake up. After their election timeout, they elect a new leader.",
+      why: "It sent no heartbeats. To the others, that looks like a crash.",
       terms: ["heartbeat"],
       before: async (lab) => {
         await lab.settled();
@@ -366,12 +354,12 @@ export const pausedLeader = {
       },
       wait: (lab, status) => {
         const { id, state } = nodeOf(status, lab.old.id);
-        return state === "paused" ? `Node ${id} sleeps. The others have no leader yet.` : `Node ${id} is not paused.`;
+        return state === "paused" ? "The others have no leader yet." : `Node ${id} leads.`;
       },
     },
     put(
       "woken",
-      { needs: [...OLD_PAUSED, staysPaused], why: "The other nodes were a majority, so the new leader could commit the write." },
+      { needs: [...OLD_PAUSED, staysPaused], why: "The other nodes were a majority, so the write was committed." },
       { again: "sleep" },
     ),
     {
@@ -380,7 +368,7 @@ export const pausedLeader = {
       predict: "Will the old leader return the old value?",
       ask: "Click the sleeping node, then press Resume. The page then asks it for the key.",
       at: ({ old: { id } }) => `resume-${id}`,
-      why: "Before a linearizable read, a majority must confirm that the leader still leads. The others, in a later term, never would.",
+      why: "Before a linearizable read, a majority must confirm who leads.",
       terms: ["linearizable"],
       // Asked at the same moment, before it can have heard from the others.
       act: async (lab) => {
@@ -395,9 +383,8 @@ export const pausedLeader = {
         if (leader.id === old.id) throw new Astray(`Node ${old.id} was elected again.`, 1);
         lab.role = old.role;
         const { isRight, value } = lab.answer;
-        return `${isRight ? "No" : "Yes"}. Node ${old.id} answered with ${quoted(value)}${isRight ? " from the latest write" : ""}, and followed node ${leader.id}.`;
+        return `${isRight ? "No" : "Yes"}. Node ${old.id} answered with ${quoted(value)}, and followed node ${leader.id}.`;
       },
-      wait: (lab) => `Node ${lab.old.id} still sleeps, or doesn't follow the new leader yet.`,
     },
   ],
   outcome: (lab) => [
@@ -412,7 +399,7 @@ export const pausedLeader = {
       holds: lab.answer.isRight,
     },
     {
-      theory: "It steps down, at the latest when it hears of the later term.",
+      theory: "It steps down.",
       seen: `It became a ${lab.role}.`,
       holds: lab.role === "follower",
     },

@@ -3,7 +3,7 @@
 import { buttons, capitalized, ending, list, settings } from "./hands.js";
 import { quoted } from "./keys.js";
 import { Astray, followersOf, isSimulated, leaderOf, membersOf, nodeOf, orBack, restore, termAt } from "./lab.js";
-import { arrange, arranged, settingsAre, slowTime, working } from "./needs.js";
+import { PRODUCTION, arrange, arranged, settingsAre, slowTime, working } from "./needs.js";
 
 const KEY = "experiment/x";
 /** An entry so large that it fills a message: the leader's next entry is sent separately. */
@@ -22,7 +22,7 @@ const TOO_LATE = "The page acted too late, or another write came between:";
 const PAPER = { salvage: false, succession: false, revive: "manual" };
 
 /** Each of (a) to (d) builds on all that came before, so any failure leads back to (a). */
-const part = (step) => ({ ...step, needs: [settingsAre(PAPER), ...arranged(1), slowTime], look: (lab) => orBack(step.look(lab), 1) });
+const part = (step) => ({ ...step, entry: ({ index }) => index, needs: [settingsAre(PAPER), ...arranged(1), slowTime], look: (lab) => orBack(step.look(lab), 1) });
 
 /** Connects these nodes, and delays each message between them. */
 const slowly = async (lab, ids) => {
@@ -38,11 +38,10 @@ const newLeader = ({ nodes }, ids, term) =>
 export const figure8 = {
   id: "figure-8",
   title: "Figure 8: on a majority, but not committed",
-  about:
-    "An entry that a majority has stored isn't always committed. If it is from an earlier term, a new leader can still " +
-    "replace it: Figure 8 of the Raft paper.",
+  about: "An entry of an earlier term can be replaced even if a majority has it.",
   nodes: 5,
   speed: 0.2,
+  settings: PRODUCTION,
   // A person may pause for a long time between two steps. So after (a), (b) and (c), too few nodes are connected for
   // an election.
   steps: [
@@ -51,7 +50,7 @@ export const figure8 = {
       {
         title: "Rely on timeouts",
         ask: "In Tools, under Settings, turn Salvage and Succession off and set Revive to manual. Press Apply in all tabs.",
-        why: "The paper has no such shortcuts. Salvage reads a crashed leader's disk, succession elects the next one at once, and revival restarts it.",
+        why: "The paper has no such shortcuts.",
         terms: ["salvage", "succession", "election timeout"],
       },
       async ({ now: { tickMs } }) => {
@@ -64,7 +63,7 @@ export const figure8 = {
       title: "(a) Write to a minority",
       page: "The page cuts off the leader with one follower, and writes a key there.",
       at: "logs",
-      why: "Two of five nodes are no majority, so the entry wasn't committed. A log may have it twice, if the page sent it again.",
+      why: "Two of five nodes are no majority, so the entry wasn't committed.",
       terms: ["majority"],
       look: async (lab) => {
         const { tickMs } = lab.now;
@@ -115,9 +114,7 @@ export const figure8 = {
       predict: "Three of five nodes will have the entry from (a). Is it committed then?",
       page: "The page connects the first two nodes with a third. Their leader sends it the entry from (a), but nothing newer.",
       at: ({ voters, index }) => `log-${voters[0]} entry-${index}`,
-      why: ({ term, backTerm }) =>
-        `The entry was from term ${term}, but the leader in term ${backTerm}. A leader counts copies only of entries from ` +
-        "its own term. Step (d) shows why.",
+      why: "A leader counts replicas only for entries of its own term. Step (d) shows why.",
       terms: ["commit"],
       look: async (lab) => {
         lab.third = lab.voters[0];
@@ -134,7 +131,7 @@ export const figure8 = {
           if (node.role !== "leader") throw new Astray(`Node ${node.id} stepped down.`);
           const has = node.progress.filter(({ match }) => match >= lab.index).map(({ id }) => id);
           const { match } = node.progress.find(({ id }) => id === lab.third) ?? {};
-          return has.length >= 3 && { has, match, commit: node.commit, term: node.term };
+          return has.length >= status.quorum && { has, quorum: status.quorum, match, commit: node.commit, term: node.term };
         };
         const separate = () => tabraft.partition([...lab.pair, ...lab.others].map((id) => [id]));
         lab.counted = await lab.atOnce("the leader does not hear of it", confirmed, () => arrange(lab, separate));
@@ -148,9 +145,7 @@ export const figure8 = {
       title: "(d) Replace the entry",
       page: "The page crashes this leader and cuts off its first follower. Then it restarts the leader from (b).",
       at: ({ rival, third, index }) => `log-${rival} log-${third} entry-${index}`,
-      why: ({ last, third }) =>
-        `Node ${last.id} could win because its log ended in a later term. If the leader in (c) had committed the entry, a ` +
-        `committed entry would now be gone from node ${third}.`,
+      why: ({ last }) => `Node ${last.id} could win because its log ended in a later term.`,
       terms: ["term"],
       look: async (lab) => {
         await arrange(lab, () => tabraft.crash(lab.back));
@@ -169,8 +164,7 @@ export const figure8 = {
       needs: working({ cut: () => true, down: (_, { state }) => state === "stopped" }),
       ask: "Press Heal on the map. Click the crashed node, then press Start.",
       at: ({ index }, { nodes }) => `heal entry-${index} ${buttons("start", nodes.filter(({ state }) => state !== "running"))}`,
-      why: ({ index }) =>
-        `The leader committed an entry of its own term, and with it all entries before. So entry ${index} can't be replaced any more.`,
+      why: "The leader committed an entry of its own term, and with it all entries before.",
       act: (lab) => restore(lab),
       seen: async (lab, status) => {
         const nodes = membersOf(status);
@@ -192,7 +186,7 @@ export const figure8 = {
     {
       theory: "A majority alone doesn't commit an entry from an earlier term.",
       seen: `${lab.counted.has.length} of 5 nodes had entry ${lab.index}. The leader had committed entries up to ${lab.counted.commit}.`,
-      holds: lab.counted.has.length >= 3 && lab.counted.commit < lab.index && lab.counted.term > lab.term,
+      holds: lab.counted.has.length >= lab.counted.quorum && lab.counted.commit < lab.index && lab.counted.term > lab.term,
     },
     {
       theory: "A node that never had the entry can still replace it.",
@@ -200,7 +194,7 @@ export const figure8 = {
       holds: lab.alone && lab.last.id === lab.rival && lab.terms.size === 1 && lab.terms.has(lab.rivalTerm),
     },
     {
-      theory: "An entry of the leader's own term commits all earlier ones.",
+      theory: "On a majority, an entry of the leader's own term commits all earlier ones.",
       seen: `The leader of term ${lab.last.term} committed entry ${lab.last.commit}, and with it entry ${lab.index} of term ${lab.rivalTerm}.`,
       holds: lab.last.commit > lab.index && lab.last.term > lab.rivalTerm,
     },

@@ -30,7 +30,7 @@ export const votersOf = ({ nodes, quorum }, { id, term }) => {
 
 /** How a request ended, given what `lab.refusal` returned: "The write " + this. */
 export const ending = (code) =>
-  ({ acknowledged: "succeeded", TIMEOUT: "got no result in time", NO_LEADER: "found no leader" })[code] ?? `failed with ${code}`;
+  ({ acknowledged: "succeeded", TIMEOUT: "got no answer", NO_LEADER: "found no leader", REDIRECTED: "was turned away" })[code] ?? `failed with ${code}`;
 
 /** The test ids of a button of each of these nodes. */
 export const buttons = (name, nodes) => nodes.map(({ id }) => `${name}-${id}`).join(" ");
@@ -38,13 +38,11 @@ export const buttons = (name, nodes) => nodes.map(({ id }) => `${name}-${id}`).j
 /** The newest put that the leader has applied after entry `from`, of any key or of this one; nothing if there is none. */
 export const putAfter = async (status, from, key) => {
   const leader = nodeOf(status, status.leader);
-  return leader && (await putsOf(leader.id, from, leader.applied)).find((found) => key === undefined || found.key === key);
+  return leader && (await putsOf(leader.id, from, leader.applied)).find((found) => !found.ignored && (key === undefined || found.key === key));
 };
 
 /** The leader's newest entry. Later ones are new writes. */
 export const logEnd = async (lab) => (await lab.leading()).lastIndex;
-
-export const NO_PUT = "The guide waits for a new write.";
 
 /** A step that puts a key, and stores the entry in `lab[name]`. `again` names an earlier put whose key must get another value. */
 export const put = (name, texts, { again } = {}) => ({
@@ -52,7 +50,8 @@ export const put = (name, texts, { again } = {}) => ({
   title: again ? "Change the value" : "Write a key",
   ask: again ? "Change the value, then press Put." : "Press Put.",
   at: again ? "value put" : "put",
-  why: "A majority has stored the entry. So it is committed: it can't be lost any more.",
+  entry: (lab) => lab[name].index,
+  why: "The leader stored it on a majority, so it is committed.",
   ...texts,
   before: async (lab) => {
     lab.from = await logEnd(lab);
@@ -65,9 +64,9 @@ export const put = (name, texts, { again } = {}) => ({
     const found = await putAfter(status, lab.from, lab[again]?.key);
     if (!found || (again && found.value === lab[again].value)) return;
     lab[name] = found;
-    return `Entry ${found.index} of the log sets ${quoted(found.key)} to “${found.value}”.`;
+    return `Entry ${found.index} sets ${quoted(found.key)} to “${found.value}”.`;
   },
-  wait: (lab) => (again ? `The key is ${lab[again].key}. It needs another value than “${lab[again].value}”.` : NO_PUT),
+  wait: (lab) => again && `${quoted(lab[again].key)} needs another value than “${lab[again].value}”.`,
 });
 
 /** The test ids of these settings, and of what leads to them. */
@@ -93,7 +92,6 @@ export const settings = (wanted, texts, before) => ({
     lab.now = await tabraft.settings();
     return !wrongSettings(wanted, lab.now) && "All nodes got the settings.";
   },
-  wait: (lab) => `${wrongSettings(wanted, lab.now)}.`,
 });
 
 /** In the experiments on the log, nodes take a snapshot after this many entries. */
@@ -106,7 +104,7 @@ export const shortLog = settings(
   {
     title: "Shorten the log",
     ask: `In Tools, under Settings, set Snapshot entries to ${ENTRIES} and Catch-up entries to 50. Press Apply in all tabs.`,
-    why: "Usually, a node saves a snapshot of its data every 10,000 entries. That takes too long here.",
+    why: "Nodes now take snapshots more often.",
   },
 );
 
@@ -144,7 +142,7 @@ export const writeMany = (prefix, missing, texts, follows) => ({
     return !(await tabraft.loadFigures())?.running && came;
   },
   wait: ({ enough, written = 0 }) => {
-    if (enough) return "That is enough. Under Load, press Stop.";
+    if (enough) return "Enough. Under Load, press Stop.";
     const soFar = `${written.toLocaleString("en")} of ${MANY.toLocaleString("en")} entries`;
     return written < MANY ? `${soFar}.` : `${soFar}, but ${missing}.`;
   },
@@ -158,6 +156,7 @@ export const stopFollower = (name, texts) => ({
   needs: [...working({ down: (lab, node, status) => node === stoppedFollower(lab, status) }), aLeader],
   ask: "Click a follower, then press Stop.",
   at: (_, status) => buttons("stop", followersOf(status)),
+  entry: (lab) => lab[name].lastIndex,
   ...texts,
   before: async (lab) => {
     lab.followers = followersOf(await lab.settled()).map(({ id }) => id);
@@ -168,7 +167,6 @@ export const stopFollower = (name, texts) => ({
     if (!lab[name]) lab.followers = followersOf(status).map(({ id }) => id);
     return lab[name] && `Node ${lab[name].id} stopped. Its log ended at entry ${lab[name].lastIndex}.`;
   },
-  wait: () => "All nodes run.",
 });
 
 /** A step that starts node `lab[name]`. `told` returns a sentence once the node has the leader's state. */
@@ -192,7 +190,7 @@ export const start = (name, texts, told) => ({
   },
   wait: (lab, status) => {
     const { id, state } = nodeOf(status, lab[name].id);
-    return state === "running" ? `Node ${id} runs and is catching up.` : `Node ${id} does not run yet.`;
+    return state === "running" && `Node ${id} is catching up.`;
   },
 });
 
@@ -236,7 +234,7 @@ export const crashLeader = (name, texts, seen) => ({
   },
   wait: (lab, status) => {
     const { id } = lab[name];
-    return hasEnded(status, lab[name]) ? `Node ${id} has crashed.` : `Node ${id} leads, and runs normally.`;
+    return hasEnded(status, lab[name]) ? `Node ${id} has crashed.` : `Node ${id} leads.`;
   },
 });
 
@@ -255,5 +253,4 @@ export const heal = (texts, seen) => ({
   ...texts,
   act: () => tabraft.heal(),
   seen,
-  wait: () => "Nodes are still apart, or don't agree yet.",
 });

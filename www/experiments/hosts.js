@@ -50,8 +50,8 @@ const goOn = async () => {
 
 const failed = (lab, id, code) =>
   lab.until("its host does not end", (status) => {
-    const { state, problem, problemCode } = nodeOf(status, id);
-    return state === "failed" && problemCode === code && problem;
+    const { state, problemCode } = nodeOf(status, id);
+    return state === "failed" && problemCode === code;
   }, FAILING_MS);
 
 /** Only the page may end the host or touch its database. It sets `lab.failing` to the host before it does. */
@@ -72,9 +72,7 @@ const startAgain = (id) => tabraft.start(id).then(() => tabraft.start(id));
 export const sameId = {
   id: "same-id",
   title: "The same id twice",
-  about:
-    "Each node runs in one worker, its host. Two hosts of the same node could vote twice in a term. A lock prevents that, " +
-    "and so does a counter, the epoch.",
+  about: "A node that runs twice could vote twice in a term. So only one worker, its host, may run it.",
   nodes: 3,
   orMore: true,
   real: true,
@@ -85,25 +83,24 @@ export const sameId = {
       predict: "Can a node run twice at the same time?",
       page: "The page tries to start a follower that already runs.",
       at: (_, status) => buttons("map-node", followersOf(status).slice(0, 1)),
-      why: "The node's host holds a lock. A second host can't get it, so it doesn't start.",
+      why: "Its host holds a lock, which a second host can't get.",
       look: async (lab) => {
         const { cluster } = await lab.settled();
         const { id, epoch } = followersOf(await lab.status())[0];
         Object.assign(lab, { cluster, id, epoch, host: { id } });
-        const error = await startAgain(id).then(() => ({ message: "It started." }), (it) => it);
-        lab.code = error.code ?? "acknowledged";
+        lab.code = await lab.refusal(startAgain(id));
         const node = nodeOf(await lab.status(), id);
         lab.first = node.state === "running" && node.epoch === epoch;
-        return `${error.code ? "No" : "Yes"}. The page was told: “${error.message}”`;
+        return lab.code === "acknowledged" ? "Yes. It started." : "No. The second start was refused.";
       },
     },
     {
       title: "Steal its lock",
       needs: UNDISTURBED,
       predict: "Can the node go on without its lock?",
-      page: `The page takes the lock away, as a browser might. Then it tries to start the node again, and makes ${WRITES} writes.`,
+      page: `The page takes the lock away, and makes ${WRITES} writes.`,
       at: ({ id }) => `map-node-${id}`,
-      why: "Without its lock, a host can't know whether another one runs the node. So it gives up, and writes nothing more.",
+      why: "Without its lock, a host can't know whether another one runs the node. So it stops.",
       look: async (lab) => {
         await beginFailing(lab);
         let release;
@@ -118,7 +115,7 @@ export const sameId = {
         });
         await taken;
         try {
-          lab.lockLost = await failed(lab, lab.id, "LOCK_LOST");
+          await failed(lab, lab.id, "LOCK_LOST");
           lab.left = await stored(lab.cluster, lab.id);
           lab.second = await lab.refusal(tabraft.start(lab.id));
           await goOn();
@@ -130,7 +127,7 @@ export const sameId = {
           const { held } = await navigator.locks.query();
           return held.every((it) => it.name !== name);
         });
-        return `No. Node ${lab.id} failed: “${lab.lockLost}”`;
+        return `No. Node ${lab.id} stopped itself.`;
       },
     },
     start("host", { ask: FAILED, why: "Each new host first raises the epoch, a counter in the node's database.", terms: ["epoch"] }, (lab, node) => {
@@ -142,22 +139,22 @@ export const sameId = {
       title: "Raise the epoch",
       needs: UNDISTURBED,
       predict: "The node still has its lock. Will it notice the new epoch?",
-      page: `The page raises the epoch in the node's database, as a second host would. Then it makes ${2 * WRITES} writes.`,
+      page: `The page raises the epoch, as a second host would, and makes ${2 * WRITES} writes.`,
       at: ({ id }) => `map-node-${id}`,
-      why: "Every write to the database checks the epoch. The node's epoch was out of date, so its next write failed.",
+      why: "Every write to the database checks the epoch, and fails if it has changed.",
       look: async (lab) => {
         await beginFailing(lab);
         lab.before = await stored(lab.cluster, lab.id, true);
         await goOn();
-        lab.fenced = await failed(lab, lab.id, "LOST_EPOCH");
+        await failed(lab, lab.id, "LOST_EPOCH");
         await goOn();
         lab.after = await stored(lab.cluster, lab.id);
-        return `Yes. Node ${lab.id} failed: “${lab.fenced}”`;
+        return `Yes. Node ${lab.id} stopped itself.`;
       },
     },
     start("host", { title: "Start it again", ask: FAILED, why: "The newest host has the highest epoch, so it may write." }, (lab, node) => {
       lab.last = node.epoch;
-      return `Node ${lab.id} ran again. Its epoch was ${node.epoch}.`;
+      return `Node ${lab.id} ran again, in epoch ${node.epoch}.`;
     }),
   ],
   outcome: (lab) => [
@@ -167,13 +164,13 @@ export const sameId = {
       holds: lab.code === "ALREADY_RUNNING" && lab.first && lab.second === "ALREADY_RUNNING",
     },
     {
-      theory: "A host that loses its lock stops and writes nothing more.",
+      theory: "A host that loses its lock writes nothing more.",
       seen: `Its log had ${lab.left.records} records then, and ${lab.later.records} after ${WRITES} more writes.`,
       holds: lab.left.print === lab.later.print && lab.left.records === lab.later.records,
     },
     {
       theory: "An old host can't write, even if it still has the lock.",
-      seen: `After the epoch was raised, its log ${lab.before.print === lab.after.print ? "stayed the same" : "changed"}.`,
+      seen: `Its log ${lab.before.print === lab.after.print ? "stayed the same" : "changed"}.`,
       holds: lab.before.print === lab.after.print && lab.before.records === lab.after.records,
     },
     {

@@ -56,8 +56,8 @@ const taker = ({ act, page }) => (act ? "person" : page ? "page" : "nobody");
 
 /** The fields of an experiment and of its steps. A misspelt one of the first list would change what happens. */
 const FIELDS = {
-  experiment: [["id", "title", "about", "nodes", "orMore", "query", "destroys", "real", "speed", "steps", "outcome", "after", "settings"], ["salvages", "portable", "scripted"]],
-  step: [["ask", "act", "seen", "page", "look", "broken"], ["wait", "before", "title", "predict", "why", "terms", "at", "button", "goesOn", "needs", "notice"]],
+  experiment: [["id", "title", "about", "nodes", "orMore", "query", "destroys", "real", "speed", "steps", "outcome", "after", "settings"], ["salvages", "portable", "scripted", "labels"]],
+  step: [["ask", "act", "seen", "page", "look", "broken"], ["wait", "before", "title", "predict", "why", "terms", "at", "button", "goesOn", "needs", "notice", "entry"]],
 };
 
 /** How many letters must be added, removed or changed to turn one word into the other. */
@@ -97,7 +97,7 @@ const letTimePass = () => isBusy() && !isScripted && play().catch((error) => con
 globalThis.tabraftExperiments = {
   /** All experiments, as the page lists them. */
   list: () =>
-    library.map(({ id, title, about, nodes, query = "", destroys = false, real = false, portable = false, scripted = false, speed, steps }) => ({
+    library.map(({ id, title, about, nodes, query = "", destroys = false, real = false, portable = false, scripted = false, labels = [], speed, steps }) => ({
       id,
       title,
       about,
@@ -109,6 +109,7 @@ globalThis.tabraftExperiments = {
         isMisplaced({ real, speed }) || (destroys && !(new URLSearchParams(location.search).get("cluster") ?? "").startsWith(OWN)),
       portable,
       scripted,
+      labels,
       steps: steps.map((step) => ({
         taker: taker(step),
         words: step.ask ?? step.page ?? "",
@@ -164,7 +165,7 @@ globalThis.tabraftExperiments = {
     const experiment = tabraftExperiments.of(id);
     // It would run here, too, but too fast to follow.
     if (experiment.speed !== undefined && !isSimulated()) {
-      return { words: "Its steps take milliseconds. Open it in a simulated cluster, where time passes slowly.", help: "move" };
+      return { words: "This experiment needs a simulated cluster.", help: "move" };
     }
     return obstacle(experiment, patienceMs);
   },

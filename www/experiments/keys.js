@@ -3,7 +3,7 @@
 
 import { Astray } from "./lab.js";
 
-/** @typedef {{ index: number, key: string, value: string, text: string }} Put An entry. Its value is shortened. */
+/** @typedef {{ index: number, key: string, value: string, ignored: boolean }} Put An entry. Its value is shortened. */
 /** @typedef {Tabraft.Entry & { index: number }} Entry */
 /**
  * @typedef {object} Reading
@@ -16,12 +16,10 @@ import { Astray } from "./lab.js";
 /** How many of the newest entries are searched for a put, and for later writes of its key. */
 const NEWEST = 8;
 const LATER_MAX = 128;
-/** The text of an entry has this many characters of a key or a value. */
+/** `tabraft.entry` returns this many characters of a value. */
 const CHARACTERS = 120;
-/** How the text of a write ends if it came too late. Neither it nor its retries are applied. */
-const IGNORED = /\. It has no effect: [^”]*$/;
 
-/** A key or a value, as the text of an entry has it. @param {Tabraft.Value} value */
+/** A value, as `tabraft.entry` returns it. @param {Tabraft.Value} value */
 export const shortened = (value) => {
   const text = typeof value === "string" ? value : new TextDecoder().decode(value);
   const head = [...text.slice(0, 2 * CHARACTERS)].slice(0, CHARACTERS).join("");
@@ -46,24 +44,20 @@ const entriesOf = (id, from, to) =>
 export const putsOf = async (id, from, to) => {
   const entries = await entriesOf(id, Math.max(from, to - NEWEST), to);
   const puts = entries.filter(({ kind, key }) => kind === "put" && !key?.startsWith("load/"));
-  return puts.reverse().map(({ index, key = "", text }) => {
-    const value = text.slice(`put ${quoted(key)} = “`.length, text.lastIndexOf("”"));
-    return { index, key, value, text };
-  });
+  return puts.reverse().map(({ index, key = "", value = "", ignored }) => ({ index, key, value, ignored }));
 };
 
 /**
  * The write that explains a read's result, if there is one.
  * @param {string | null} value
- * @param {Pick<Entry, "index" | "kind" | "key" | "text">[]} writes Those of one key, oldest first.
+ * @param {Pick<Entry, "index" | "kind" | "value">[]} writes Those of one key, oldest first.
  * @param {number} committed The read began when this entry was committed.
  */
 export const sourceOf = (value, writes, committed) => {
   for (const write of [...writes].reverse()) {
-    const { index, kind, key = "", text } = write;
-    if (value === null ? kind === "delete" : text.startsWith(`put ${quoted(key)} = “${value}”`)) return write;
+    if ((write.value ?? null) === value) return write;
     // A swap may have changed nothing.
-    if (index <= committed && kind !== "cas") return;
+    if (write.index <= committed && write.kind !== "cas") return;
   }
 };
 
@@ -83,19 +77,16 @@ export const readKey = async (before, put, back, options = {}) => {
   const [newest] = nodes.sort((a, b) => b.commit - a.commit || Number(b.state === "running") - Number(a.state === "running"));
   const from = Math.max(put.index, newest.firstIndex - 1, newest.commit - LATER_MAX);
   const entries = await entriesOf(newest.id, from, newest.commit);
-  const all = [{ ...put, kind: "put" }, ...entries.filter(({ key }) => key === put.key)];
-  // A write that was sent twice is applied once. Its text names its session and number.
-  const attempts = all.map(({ text }) => text.replace(IGNORED, ""));
-  const writes = all.filter(({ text }, n) => attempts.indexOf(text) === n);
+  const writes = [{ ...put, kind: "put" }, ...entries.filter(({ key, ignored }) => key === put.key && !ignored)];
   const source = sourceOf(value, writes, Math.max(...asked.map(({ applied }) => applied)));
   const key = quoted(put.key);
   if (!source && (from > put.index || entries.some(({ kind }) => kind === "compacted"))) {
-    throw new Astray(`${key} has changed, and too much was written to tell by which entry.`, back);
+    throw new Astray(`${key} has changed.`, back);
   }
   const words = () => {
     if (!source) return `${key} had ${quoted(value)}, which its last write did not set`;
     if (source.index === put.index) return `${key} was still ${quoted(value)}`;
-    return value === null ? `${key} was deleted, as entry ${source.index} asked` : `${key} was ${quoted(value)}, as entry ${source.index} set it`;
+    return value === null ? `${key} was deleted by entry ${source.index}` : `${key} was ${quoted(value)}, from entry ${source.index}`;
   };
   return { value, isRight: Boolean(source), isRewritten: writes.length > 1, words: words() };
 };

@@ -7,7 +7,8 @@
 //   about        a few sentences: what happens, and why it matters
 //   nodes        how many members it needs; `query` adds parameters to the address of its own cluster
 //   orMore       true if the cluster may also have more members than that
-//   settings     settings that apply while it runs, as for `tabraft.configure`
+//   settings     settings that apply while it runs, as for `tabraft.configure`. Without `rules`, it must work with any
+//   labels       other names of the nodes, from node 1 on, to show beside their logs: ["", "(a)", "(b)"]
 //   destroys     true if the cluster can't be used afterwards: it then runs only in a cluster of its own
 //   real         true if it needs real tabs or their storage, which simulated clusters and rooms don't have
 //   salvages     true if nodes must read each other's disks, which they can't in a room
@@ -41,6 +42,7 @@
 //                  predict   a question to think about before the step. What the step returns should begin with the
 //                            answer: "Yes." or "No."
 //                  why       explains what happened: a sentence or two, or a function of `lab` that returns them
+//                  entry     a function of `lab` that returns the index to mark in the logs when the step is done
 //                  button    a label, if the person takes the step with the guide's main button: "Open a tab". Each
 //                            press calls `act` at once, as browsers demand for opening a tab
 //                  goesOn    true if the next step follows without a pause
@@ -76,6 +78,12 @@ export const sleep = (ms) => new Promise((done) => setTimeout(done, ms));
 export class Stopped extends Error {
   name = "Stopped";
   code = "STOPPED";
+}
+
+/** Nothing can make the cluster work again. */
+export class BeyondRepair extends Error {
+  name = "BeyondRepair";
+  message = "A majority has lost its data, so the experiment can't go on.";
 }
 
 /** A step can't go on as it has begun. `back` is as in a need. */
@@ -258,7 +266,9 @@ export class Lab {
   /** Makes a write, and returns how many milliseconds it took. */
   async writes(key, value = "1") {
     const began = await clock();
-    await tabraft.put(key, value, { timeoutMs: PATIENCE_MS });
+    // With the paper's rules, a write is sent only once.
+    const leader = (await tabraft.settings()).rules === "paper" ? await this.leading() : undefined;
+    await tabraft.put(key, value, { timeoutMs: PATIENCE_MS, node: leader?.id });
     return (await clock()) - began;
   }
 
@@ -332,9 +342,7 @@ export const hasEnded = (status, { id, epoch }) => {
 
 /** Ends the experiment if nothing can repair its cluster. */
 export const checkMajorityHasData = (status) => {
-  if (membersOf(status).filter((node) => !isLost(node) && node.role !== "learner").length < status.quorum) {
-    throw new Error("Too few nodes have their data for a majority, so the experiment can't go on.");
-  }
+  if (membersOf(status).filter((node) => !isLost(node) && node.role !== "learner").length < status.quorum) throw new BeyondRepair();
 };
 
 /** Repeats a call while it times out, because another tab is busy. @param {Lab} lab @param {() => Promise<unknown>} call */
@@ -381,20 +389,19 @@ export const restoreWithDisks = async (lab) => {
 
 /** As `obstacle`, without waiting. `isFinal` means that waiting won't help. */
 const inTheWay = async ({ nodes: wanted, orMore = false, destroys = false, real = false, salvages = false, scripted = false }, status) => {
-  if (scripted) return isSimulated() ? undefined : { words: "This experiment needs a simulated cluster. Open it in a new one.", help: "move", isFinal: true };
+  if (scripted) return isSimulated() ? undefined : { words: "This experiment needs a simulated cluster.", help: "move", isFinal: true };
   if (salvages && !hasTabs() && !isSimulated()) {
-    return { words: "Devices can't read each other's disks. Open it in a new cluster.", help: "move", isFinal: true };
+    return { words: "Devices can't read each other's disks.", help: "move", isFinal: true };
   }
   if (real && !hasTabs()) {
-    return { words: "This experiment needs real tabs. Open it in a new cluster.", help: "move", isFinal: true };
+    return { words: "This experiment needs real tabs.", help: "move", isFinal: true };
   }
   if (destroys && !status.cluster.startsWith(OWN)) {
-    return { words: "This experiment ruins its cluster. Open it in a new one.", help: "move", isFinal: true };
+    return { words: "This experiment ruins its cluster.", help: "move", isFinal: true };
   }
   const members = membersOf(status);
   if (orMore ? members.length < wanted : members.length !== wanted) {
-    const needs = `It needs ${orMore ? "at least " : ""}${wanted} nodes, but this cluster has ${members.length}.`;
-    return { words: `${needs} Open it in a new one.`, help: "move", isFinal: true };
+    return { words: `This experiment needs ${orMore ? "at least " : ""}${wanted} nodes, not ${members.length}.`, help: "move", isFinal: true };
   }
   const idle = members.find(({ state }) => state !== "running");
   if (idle) {
@@ -403,16 +410,16 @@ const inTheWay = async ({ nodes: wanted, orMore = false, destroys = false, real 
     if (isLost(idle)) {
       return { words: `Node ${id} has lost its data. Click it, then press More and Replace.`, help: "move", isFinal: true };
     }
-    if (state === "paused") return { words: `Node ${id} is paused. Resume it first.`, help: "resume", node: id };
-    return { words: `Node ${id} ${state === "failed" ? "has failed" : "isn't running"}. Start it first.`, help: "start", node: id };
+    if (state === "paused") return { words: `Node ${id} is paused.`, help: "resume", node: id };
+    return { words: `Node ${id} ${state === "failed" ? "has failed" : "isn't running"}.`, help: "start", node: id };
   }
   const isUsed = ({ from, to }) => [from, to].every((id) => nodeOf(status, id)?.member);
-  if ((await tabraft.links()).some(isUsed)) return { words: "Some links are faulty. Heal them first.", help: "heal" };
+  if ((await tabraft.links()).some(isUsed)) return { words: "Some links are faulty.", help: "heal" };
   const learner = members.find(({ role }) => role === "learner");
   if (learner) {
     return { words: `Node ${learner.id} has no vote. Click it, then press More and Promote.`, help: "move" };
   }
-  if ((await tabraft.loadFigures())?.running) return { words: "The load is running. Stop it first.", help: "unload" };
+  if ((await tabraft.loadFigures())?.running) return { words: "The load is running.", help: "unload" };
 };
 
 /**

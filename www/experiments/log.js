@@ -1,23 +1,17 @@
 // The log: how a write goes through it, how it is shortened, and what a crashed leader had in it.
 
-import { ENTRIES, NO_PUT, buttons, checkCrashed, ending, hasHad, lastEvent, logEnd, put, putAfter, shortLog, start, stopFollower, writeMany } from "./hands.js";
+import { ENTRIES, buttons, checkCrashed, ending, hasHad, lastEvent, list, logEnd, put, putAfter, shortLog, start, stopFollower, writeMany } from "./hands.js";
 import { putsOf, quoted, readKey } from "./keys.js";
 import { Astray, caughtUp, clock, followersOf, hasEnded, leaderOf, membersOf, nodeOf, orBack, restore, termAt } from "./lab.js";
-import { HEALTHY, aLeader, arrange, arranged, ended, notRestarted, working } from "./needs.js";
+import { HEALTHY, PRODUCTION, aLeader, arrange, arranged, ended, notRestarted, working } from "./needs.js";
 
-/** The times since the write was proposed: "0.9 ms", "0.9, 1.4 and 2.0 ms". */
-const since = (lab, ...atMs) => {
-  const times = atMs.map((it) => (it - lab.proposed).toFixed(1));
-  return `${[times.slice(0, -1).join(", "), times.at(-1)].filter(Boolean).join(" and ")} ms`;
-};
-
-/** How long all nodes may take to apply a committed write. */
+/** How long all nodes may take to store a committed write. */
 const STEPS_MS = 3_000;
 
 export const aWrite = {
   id: "a-write",
   title: "A write is replicated",
-  about: "Write a key, and see how many nodes must store it before it counts.",
+  about: "How many nodes must store a write before it counts?",
   nodes: 3,
   orMore: true,
   steps: [
@@ -26,8 +20,9 @@ export const aWrite = {
       needs: HEALTHY,
       ask: "Press Put.",
       at: "put",
-      why: "The leader adds each write to its log, and sends it to the others. Earlier entries begin a term, or a session: a tab's series of writes.",
-      terms: ["log", "session"],
+      entry: ({ index }) => index,
+      why: "The leader adds each write to its log, and sends it to the others.",
+      terms: ["log"],
       before: async (lab) => {
         lab.from = await logEnd(lab);
       },
@@ -36,55 +31,55 @@ export const aWrite = {
         lab.index = (await putAfter(status, lab.from))?.index;
         return lab.index && `Your write is entry ${lab.index} of the log.`;
       },
-      wait: () => NO_PUT,
     },
     {
       title: "See it committed",
       needs: HEALTHY,
       predict: "Must all nodes store the write before it counts?",
-      page: "The page counts the nodes that had stored your write when it was committed.",
+      page: "The page looks at the moment of the commit.",
       at: ({ index }) => `diagram entry-${index}`,
-      why: "No node without the entry can become the leader now, so it can't be lost. Each node then applies it: its key changes.",
-      terms: ["majority", "applied"],
+      entry: ({ index }) => index,
+      why: "Every later leader needs a vote from this majority, and gets it only if it has the entry.",
+      terms: ["majority", "commit"],
       look: async (lab) => {
         const complete = lab.until("steps are missing", async (status) => {
           const steps = await tabraft.events({ index: lab.index });
           const of = (id, name) => steps.find(({ node, step }) => node === id && step === name)?.atMs;
           const leader = steps.find(({ step }) => step === "proposed")?.node;
-          const times = ["proposed", "committed", "applied", "replied"].map((name) => of(leader, name));
-          [lab.proposed, lab.committed, lab.applied, lab.replied] = times;
-          lab.size = membersOf(status).length;
-          return ![...times, ...membersOf(status).map(({ id }) => of(id, "persisted"))].includes(undefined) && steps;
+          Object.assign(lab, { committed: of(leader, "committed"), size: membersOf(status).length, quorum: status.quorum });
+          lab.copies = (await tabraft.entry(lab.index)).filter(({ node, term }) => term > 0 && nodeOf(status, node)?.member);
+          const times = [lab.committed, ...membersOf(status).map(({ id }) => of(id, "persisted"))];
+          return lab.copies.length === lab.size && !times.includes(undefined) && steps;
         }, STEPS_MS);
         lab.steps = await orBack(complete, 0, "Not all nodes can tell when they stored that write.");
         // All clocks are on one machine, and are accurate to about a millisecond.
         lab.stored = lab.steps.filter(({ step, atMs }) => step === "persisted" && atMs <= lab.committed).length;
-        const stored = `${lab.stored} of ${lab.size} nodes had stored it`;
-        return `No. A majority is enough: when the leader committed it, after ${since(lab, lab.committed)}, ${stored}.`;
+        return `No. The leader waited only for a majority: ${lab.quorum} of ${lab.size} nodes.`;
       },
     },
   ],
-  outcome: (lab) => [
-    {
-      theory: "A write is committed only after a majority has stored it.",
-      seen: `${lab.stored} of ${lab.size} nodes had stored it by then.`,
-      holds: 2 * lab.stored > lab.size,
-    },
-    {
-      theory: "It is committed, then applied to the data, then acknowledged.",
-      seen: `This happened after ${since(lab, lab.committed, lab.applied, lab.replied)}.`,
-      holds: lab.committed <= lab.applied && lab.applied <= lab.replied,
-    },
-  ],
+  outcome: ({ stored, size, quorum, index, copies }) => {
+    const equal = copies.filter((copy) => ["term", "key", "value"].every((name) => copy[name] === copies[0][name]));
+    return [
+      {
+        theory: "A write is committed only after a majority has stored it.",
+        seen: `${stored} of ${size} nodes had stored it by then.`,
+        holds: stored >= quorum,
+      },
+      {
+        theory: "All logs get the same entry.",
+        seen: `Entry ${index} was the same on ${list(equal.map(({ node }) => node))}.`,
+        holds: equal.length === size,
+      },
+    ];
+  },
   after: restore,
 };
 
 export const compaction = {
   id: "compaction",
   title: "A snapshot shortens the log",
-  about:
-    "A log that only grows would fill the disk. So each node regularly saves a snapshot of its data, and deletes old " +
-    "entries from its log.",
+  about: "A log that only grows would fill the disk. So a snapshot of the data replaces old entries.",
   nodes: 3,
   orMore: true,
   steps: [
@@ -95,15 +90,17 @@ export const compaction = {
       "the key's entry is still in a log",
       {
         needs: working({ load: true }),
-        why: "Each node saved a snapshot of its keys, and deleted older entries. It keeps a few for slow followers.",
+        entry: ({ first }) => first,
+        why: "Each node saved a snapshot of its keys, and deleted older entries.",
         terms: ["snapshot"],
       },
       (lab, status, leader) => {
         const nodes = membersOf(status);
         if (nodes.some(({ firstIndex }) => firstIndex <= lab.old.index)) return;
         lab.folded = nodes;
+        lab.first = leader.firstIndex;
         lab.length = leader.lastIndex - leader.firstIndex + 1;
-        return `The leader's log then began at entry ${leader.firstIndex}. Entry ${lab.old.index} is gone.`;
+        return `The leader's log began at entry ${leader.firstIndex}. Entry ${lab.old.index} is gone.`;
       },
     ),
     {
@@ -111,7 +108,7 @@ export const compaction = {
       needs: working({ down: ({ hosts }, { state }) => hosts && state === "stopped" }),
       ask: "Click any node, then press Crash.",
       at: (_, status) => buttons("crash", membersOf(status)),
-      why: "A crash loses whatever was only in memory. The node must rebuild its data from its disk.",
+      why: "Its memory is gone. Only its disk is left.",
       before: async (lab) => {
         lab.since = await lastEvent();
         lab.hosts = membersOf(await lab.settled());
@@ -122,20 +119,19 @@ export const compaction = {
         if (lab.crashed) await checkCrashed(lab, lab.crashed.id, true);
         return lab.crashed && `Node ${lab.crashed.id} crashed.`;
       },
-      wait: () => "All nodes run.",
     },
     start(
       "crashed",
       {
         predict: "The entry with your key is gone. Will the node still know the key?",
-        why: "It loaded the snapshot, which has your key, and then applied the entries after it.",
+        why: "It loaded the snapshot, which has your key.",
       },
       async (lab, node, status) => {
         lab.back = node;
         lab.kept = await readKey(status, lab.old, 1, { node: node.id, consistency: "stale" });
         const { isRight, isRewritten, value } = lab.kept;
-        if (isRight && isRewritten) throw new Astray("Your key was written again, so the log has an entry with it.", 1);
-        return `${isRight ? "Yes" : "No"}. Node ${node.id} had ${quoted(value)}, and its log began at entry ${node.firstIndex}.`;
+        if (isRight && isRewritten) throw new Astray("Your key was written again.", 1);
+        return `${isRight ? "Yes" : "No"}. Node ${node.id} had ${quoted(value)}.`;
       },
     ),
   ],
@@ -162,39 +158,39 @@ export const compaction = {
 export const farBehind = {
   id: "far-behind",
   title: "A follower too far behind",
-  about:
-    "A follower is away for so long that the leader has deleted the log entries it needs. The leader sends it a snapshot " +
-    "of its data instead.",
+  about: "A follower is away for so long that the leader deletes the entries it needs.",
   nodes: 3,
   orMore: true,
   steps: [
     shortLog,
-    stopFollower("away", { why: "A stopped node gets no more entries. The others were still a majority." }),
+    stopFollower("away", { why: "The others are still a majority." }),
     writeMany(
       "experiment/behind",
       "a log still has what the follower needs",
       {
         needs: [...working({ down: ended("away"), load: true }), notRestarted("away", 1)],
         predict: "Will the leader keep everything that the follower misses?",
-        why: ({ away }) => `The leader has deleted entry ${away.lastIndex + 1}, the follower's next one.`,
+        entry: ({ first }) => first,
+        why: ({ away }) => `A snapshot has replaced entry ${away.lastIndex + 1}, the follower's next one.`,
       },
       (lab, status, leader) => {
         lab.first = leader.firstIndex;
         // Any of them may lead when the follower returns.
         const isGone = [leader, ...followersOf(status)].every(({ firstIndex }) => firstIndex > lab.away.lastIndex + 1);
-        return isGone && `No. The leader's log then began at entry ${lab.first}.`;
+        return isGone && `No. The leader's log began at entry ${lab.first}.`;
       },
     ),
     start(
       "away",
       {
         ask: "Click the stopped node, then press Start.",
-        why: "The leader sent it a snapshot, which replaced its old data, and then the entries after that.",
+        entry: ({ back }) => back.snapshotIndex,
+        why: "The leader sent a snapshot in place of the deleted entries.",
         terms: ["snapshot"],
       },
       (lab, node) => {
         lab.back = node;
-        return `Node ${node.id} had a snapshot up to entry ${node.snapshotIndex}, and all later entries.`;
+        return `Node ${node.id} caught up, with a snapshot up to entry ${node.snapshotIndex}.`;
       },
     ),
   ],
@@ -224,48 +220,39 @@ const READ_MS = 5_000;
 export const salvage = {
   id: "e4-and-e5",
   title: "What only the crashed leader had",
-  about:
-    "The leader crashes with two entries that no other node has. Plain Raft may lose them, because they were never " +
-    "acknowledged. Here, the others can read its disk.",
+  about: "The leader crashes with two entries that no other node has. Are they lost? This uses production rules.",
   nodes: 3,
   query: "&tick_ms=200",
   salvages: true,
-  settings: { revive: "manual" },
+  settings: { ...PRODUCTION, revive: "manual" },
   steps: [
     {
       title: "Write e1, e2 and e3",
       needs: HEALTHY,
       ask: "Under Data, put the keys e1, e2 and e3 with any values.",
       at: "key put",
-      why: "The leader committed these entries, because a majority has stored them.",
+      why: "The leader stored them on a majority, so they are committed.",
       terms: ["majority"],
       before: async (lab) => {
-        lab.from = (await lab.leader()).applied;
+        lab.from = await logEnd(lab);
+        lab.missing = ["e1", "e2", "e3"];
       },
       act: async () => {
         for (const key of ["e1", "e2", "e3"]) await tabraft.put(key, "1");
       },
       seen: async (lab, status) => {
-        const leader = leaderOf(status);
-        if (!leader) return;
-        const here = { node: leader.id, consistency: "stale" };
-        const found = await Promise.all(["e1", "e2", "e3"].map((key) => tabraft.get(key, here)));
-        lab.missing = ["e1", "e2", "e3"].filter((_, n) => (found[n] ?? null) === null);
-        const equal = status.nodes.every(({ id, member }) => !member || caughtUp(status, id));
-        lab.unequal = !equal;
-        return !lab.missing.length && equal && leader.applied >= lab.from + 3 && `All nodes had e1, e2 and e3. Node ${leader.id} led.`;
+        const found = await Promise.all(lab.missing.map((key) => putAfter(status, lab.from, key)));
+        lab.missing = lab.missing.filter((_, n) => !found[n]);
+        return !lab.missing.length && membersOf(status).every(({ id }) => caughtUp(status, id)) && "All nodes had the three entries.";
       },
-      wait: (lab) => {
-        if (lab.missing?.length) return `Missing: ${lab.missing.join(", ")}.`;
-        return lab.unequal ? "Not all nodes have them yet." : "These keys existed before. Put each of them again.";
-      },
+      wait: ({ missing }) => missing.length && `Missing: ${missing.join(", ")}.`,
     },
     {
       title: "Write e4 and e5",
       needs: arranged(1),
       page: "The page cuts all links, and at once writes e4 and e5 to the leader.",
       at: (_, { leader }) => `log-${leader}`,
-      why: "The leader reached no majority, so it could neither commit these entries nor acknowledge the writes.",
+      why: "The leader reached no majority, so it couldn't commit them.",
       terms: ["commit"],
       look: async (lab) => {
         lab.salvages = (await tabraft.settings()).salvage !== false;
@@ -294,7 +281,7 @@ export const salvage = {
       at: ({ old, crashed }) => (crashed ? `map-node-${old.id}` : `crash-${old.id}`),
       why: ({ salvages, isRead }) =>
         isRead
-          ? "Another node first read the crashed leader's log from its disk. This is called salvage. To Raft, it is a late message."
+          ? "A follower first read the crashed leader's disk. This salvage isn't part of Raft: it needs storage that the nodes share."
           : `Salvage, which reads a crashed leader's disk, ${salvages ? "did not succeed" : "was off"}. The new leader lacked e4 and e5.`,
       terms: ["salvage"],
       act: (lab) => lab.crashed || tabraft.crash(lab.old.id),
@@ -315,7 +302,7 @@ export const salvage = {
         lab.isRead = termAt(lab.next, lab.end) === lab.old.term;
         return `Node ${lab.next.id} won term ${lab.next.term}.`;
       },
-      wait: (lab) => (lab.crashed ? "No new leader has committed an entry yet." : `Node ${lab.old.id} has them, and still runs.`),
+      wait: (lab) => (lab.crashed ? "Waiting for a leader." : `Node ${lab.old.id} has them.`),
     },
     {
       title: "Look for e4 and e5",
@@ -325,16 +312,16 @@ export const salvage = {
       at: "recent-keys",
       why: ({ found, value }) =>
         found.every((it) => it === value)
-          ? "The new leader had both in its log. It committed them together with the first entry of its own term."
-          : "No majority had stored them, so a new leader may not have them. Their writes were never acknowledged.",
+          ? "The new leader committed them together with the first entry of its own term."
+          : "They were never committed, so Raft may lose them.",
       terms: ["log"],
       look: async (lab) => {
         const status = await lab.status();
         const readings = await Promise.all(lab.puts.map((entry) => readKey(status, entry, 1)));
         if (readings.some(({ isRewritten }) => isRewritten)) throw new Astray("e4 or e5 was written again.", 1);
         lab.found = readings.map(({ value }) => value);
-        const [e4, e5] = lab.found.map((value) => (value === lab.value ? "there" : "lost"));
-        return `${e4 === "there" && e5 === "there" ? "No" : "Yes"}. e4 was ${e4}, e5 was ${e5}.`;
+        const lost = ["e4", "e5"].filter((_, n) => lab.found[n] !== lab.value);
+        return lost.length ? `Yes. The new leader lacked ${lost.join(" and ")}.` : "No. Both were there.";
       },
     },
   ],
@@ -348,7 +335,7 @@ export const salvage = {
       },
       {
         theory: lab.salvages
-          ? "The new leader commits what the crashed leader had stored."
+          ? "With shared storage, salvage keeps both writes. Raft doesn't promise that."
           : "Entries that no majority has may be lost.",
         seen: both ? "Both keys survived." : "At least one was lost.",
         holds: !lab.salvages || both,

@@ -1,7 +1,7 @@
 // Members: how nodes join and leave, and what happens when a majority is lost.
 
 import { addVoter, buttons, ending, list, put } from "./hands.js";
-import { Astray, hasEnded, leaderOf, membersOf, nodeOf, restore } from "./lab.js";
+import { Astray, BeyondRepair, hasEnded, leaderOf, membersOf, nodeOf, restore } from "./lab.js";
 import { HEALTHY, aLeader, memberIds, working } from "./needs.js";
 
 const keys = (count) => (count === 1 ? "1 key" : `${count.toLocaleString("en")} keys`);
@@ -24,7 +24,7 @@ const onlyLeaderLeaves = ({ old, led }, status) => {
 export const members = {
   id: "members",
   title: "A node joins, a node leaves",
-  about: "A new node joins, and then the leader leaves. Writes still work.",
+  about: "A new node joins, and then the leader leaves.",
   nodes: 3,
   orMore: true,
   steps: [
@@ -33,7 +33,7 @@ export const members = {
       needs: [...CHANGING, nobodyLeaves],
       ask: "On the map, press “+ Add a node”.",
       at: "add-node",
-      why: "It first copied the data as a learner, which has no vote and can't delay writes. Then it became a voter.",
+      why: "It first copied the data as a learner, which has no vote. Then it became a voter.",
       terms: ["learner"],
       before: async (lab) => {
         lab.voters = (await lab.leader()).voters;
@@ -49,9 +49,9 @@ export const members = {
         lab.needed = status.quorum;
         return lab.joined && `Node ${lab.joined} joined. A majority was then ${lab.needed} of ${lab.most} nodes.`;
       },
-      wait: (lab, status) => {
+      wait: (_, status) => {
         const [learner] = leaderOf(status)?.learners ?? [];
-        return learner ? `Node ${learner} is a learner, and has no vote yet.` : `The voters are ${lab.voters.join(", ")}.`;
+        return learner && `Node ${learner} has no vote yet.`;
       },
     },
     put("first", {
@@ -62,7 +62,7 @@ export const members = {
       title: "Compare the data",
       needs: HEALTHY,
       at: ({ joined, first }) => `log-${joined} entry-${first.index}`,
-      why: "It first got a snapshot with all older data, and then the entries after that.",
+      why: "It got the older data as a snapshot.",
       terms: ["snapshot"],
       look: async (lab) => {
         const status = await lab.settled();
@@ -78,7 +78,7 @@ export const members = {
       predict: "Can the cluster go on without its leader?",
       ask: "Click the leader, press More and Remove, and confirm.",
       at: (_, { leader: id }) => `more-${id} remove-${id} confirm-remove-${id}`,
-      why: "The leader handed over first. A change of members is an entry in the log, committed like a write.",
+      why: "A change of members is an entry in the log, committed like a write.",
       terms: ["log"],
       before: async (lab) => {
         lab.old = await lab.leader();
@@ -91,17 +91,18 @@ export const members = {
       },
       seen: (lab, status) => {
         lab.next = leaderOf(status);
+        lab.quorum = status.quorum;
         // The leader may change before it is removed.
         lab.led.add(lab.next.id);
         lab.gone = lab.old.voters.find((id) => !lab.next.voters.includes(id));
         lab.memberIds = memberIds(status);
         return lab.gone && lab.gone !== lab.next.id && `Yes. Node ${lab.gone} has left, and node ${lab.next.id} led.`;
       },
-      wait: (_, { leader }) => `Node ${leader} leads and is still a member.`,
+      wait: (_, { leader }) => `Node ${leader} leads.`,
     },
     put("left", {
       title: "Write again",
-      why: "The leader stored the entry on a majority of the remaining nodes. The removed one no longer counts.",
+      why: "A majority of the remaining nodes has stored it.",
     }),
   ],
   outcome: (lab) => [
@@ -112,7 +113,7 @@ export const members = {
     },
     {
       theory: "Only current members count towards a majority.",
-      seen: `There were ${lab.most} voters, and then ${lab.next.voters.length}.`,
+      seen: `A majority was ${lab.needed} of ${lab.most}, and then ${lab.quorum} of ${lab.next.voters.length}.`,
       holds: lab.next.voters.length === lab.most - 1,
     },
     {
@@ -141,9 +142,7 @@ const toWipe = ({ lost = [] }, status) => {
 export const lostQuorum = {
   id: "lost-quorum",
   title: "A majority lost for good",
-  about:
-    "Two of three nodes lose their data. The third must not continue alone, because it may lack acknowledged writes. But a " +
-    "saved snapshot can start a new cluster.",
+  about: "Two of three nodes lose their data. The third must not continue alone, because it may lack acknowledged writes.",
   nodes: 3,
   destroys: true,
   real: true,
@@ -152,9 +151,9 @@ export const lostQuorum = {
     {
       title: "Save a snapshot",
       needs: HEALTHY,
-      page: "The page saves all data of the cluster as a file, like the button Save snapshot.",
+      page: "The page saves the data as a file, like the button Save snapshot.",
       at: "recent-keys",
-      why: "The file is a snapshot: it has all keys as of one log entry, and doesn't change any more.",
+      why: "A snapshot has all keys as of one log entry.",
       terms: ["snapshot"],
       look: async (lab) => {
         const status = await lab.settled();
@@ -170,7 +169,7 @@ export const lostQuorum = {
       needs: HEALTHY,
       ask: "Under Data, enter a new key, then press Put.",
       at: "key put",
-      why: "The cluster acknowledged this write, but the file is older and lacks it.",
+      why: "The file is older than this write.",
       act: () => tabraft.put(`experiment/later-${Date.now()}`, "1"),
       seen: (lab, status) => {
         lab.ended = leaderOf(status);
@@ -187,7 +186,7 @@ export const lostQuorum = {
         toWipe(lab, status)
           .map(({ id, state }) => (state === "running" ? `stop-${id}` : `more-${id} wipe-${id} confirm-wipe-${id}`))
           .join(" "),
-      why: "The wiped nodes have lost their logs, and have also forgotten whom they voted for.",
+      why: "The wiped nodes have lost their logs and their votes.",
       terms: ["vote"],
       act: async (lab) => {
         for (const { id, state } of toWipe(lab, await lab.status())) {
@@ -198,7 +197,7 @@ export const lostQuorum = {
       seen: async (lab, status) => {
         lab.lost = await wiped(membersOf(status).map(({ id }) => id));
         lab.left = membersOf(status).find(({ id }) => !lab.lost.includes(id));
-        if (!lab.left) throw new Error("Too few nodes have their data: all were wiped. The experiment can't go on.");
+        if (!lab.left) throw new BeyondRepair();
         return lab.lost.length === 2 && `Only node ${lab.left.id} still had its data.`;
       },
       wait: (lab, status) => `Not wiped yet: ${list(toWipe(lab, status).map(({ id }) => id))}.`,
@@ -222,7 +221,7 @@ export const lostQuorum = {
         lab.commit = nodeOf(now, lab.left.id).commit;
         const answer = lab.write === "acknowledged" ? "Yes" : "No";
         return lab.back.every(refused)
-          ? `${answer}. Both wiped nodes refuse to run, and a write ${ending(lab.write)}.`
+          ? `${answer}. Both wiped nodes refused to run, and a write ${ending(lab.write)}.`
           : `${answer}. A wiped node ran again, and a write ${ending(lab.write)}.`;
       },
       wait: (lab) => {
@@ -235,7 +234,7 @@ export const lostQuorum = {
       needs: [],
       page: "The page makes a new cluster from its file, like the button Restore from file.",
       at: "recent-keys",
-      why: "These keys were in the file. Only a person can decide to start over from it, because all later writes are lost.",
+      why: "All later writes are lost, so only a person can decide this.",
       look: async (lab) => {
         const name = `restored-${Date.now().toString(36)}`;
         lab.made = await tabraft.restore(lab.file, { cluster: name });
@@ -244,7 +243,7 @@ export const lostQuorum = {
     },
   ],
   outcome: (lab) => {
-    const { left: { id }, commit } = lab;
+    const { commit } = lab;
     return [
       {
         theory: "A node that has forgotten its votes doesn't run again.",
@@ -253,12 +252,12 @@ export const lostQuorum = {
       },
       {
         theory: "One node of three commits nothing.",
-        seen: `A write ${ending(lab.write)}. Node ${id} had committed ${lab.left.commit} entries, and afterwards ${commit}.`,
+        seen: `A write ${ending(lab.write)}.`,
         holds: lab.write !== "acknowledged" && commit === lab.left.commit,
       },
       {
-        theory: "The file restores what existed when it was saved, and nothing later.",
-        seen: `The lost cluster had ${keys(lab.ended.keys)}, the file ${keys(lab.saved.keys)}, and the new cluster got ${keys(lab.made.keys)}.`,
+        theory: "Writes after the snapshot are lost.",
+        seen: `The lost cluster had ${keys(lab.ended.keys)}, and the new one ${keys(lab.made.keys)}.`,
         holds: lab.made.keys === lab.saved.keys && lab.made.index >= lab.kept.index && lab.made.index < lab.ended.applied,
       },
     ];

@@ -20,7 +20,7 @@ const linksWork = (cut) => async (lab, status) => {
   const ids = members(status).filter((node) => !cut?.(lab, node, status)).map(({ id }) => id);
   const faulty = (await tabraft.links()).filter(({ from, to }) => ids.includes(from) && ids.includes(to));
   if (!faulty.length) return;
-  const words = `The experiment waits for a working link between nodes ${faulty[0].from} and ${faulty[0].to}.`;
+  const words = `This step needs the link ${faulty[0].from}–${faulty[0].to}.`;
   if (ids.length === members(status).length) return { words: `${words} Press Heal.`, at: "heal", repair: () => tabraft.heal() };
   return { words, repair: () => Promise.all(faulty.map(({ from, to }) => tabraft.link(from, to))) };
 };
@@ -43,7 +43,7 @@ const nodesRun = (down) => (lab, status) => {
   if (node === lost) {
     return { words: `Click node ${id}, then press More and Replace.`, at: `more-${id} replace-${id}`, repair: () => tabraft.replace(id) };
   }
-  const words = `The experiment waits for node ${id}. Click it, then press`;
+  const words = `This step needs node ${id}. Click it, then press`;
   return state === "paused"
     ? { words: `${words} Resume.`, at: `resume-${id}`, repair: () => tabraft.resume(id) }
     : { words: `${words} Start.`, at: `start-${id}`, repair: () => tabraft.start(id) };
@@ -58,7 +58,7 @@ const noLoad = async () =>
   };
 
 /** @type {Need} */
-export const aLeader = (_, status) => !leaderOf(status) && { words: "The nodes don't agree on a leader yet.", passes: true };
+export const aLeader = (_, status) => !leaderOf(status) && { words: "Waiting for a leader.", passes: true };
 
 /**
  * A cluster in which everything works, except for what the step is about.
@@ -98,30 +98,33 @@ const LABELS = {
   salvage: "Salvage",
   succession: "Succession",
   revive: "Revive",
-  rules: "The setting Rules",
+  rules: "Rules",
   preVote: "Pre-vote",
   checkQuorum: "Check quorum",
 };
 
-/** "Salvage is on, not off"; empty if all are as wanted. @param {object} wanted @param {Record<string, unknown>} now */
+/** The settings of an experiment that is about something which the paper's rules lack. */
+export const PRODUCTION = { rules: "production", preVote: "auto", checkQuorum: "auto" };
+
+/** "Salvage to off and Revive to manual"; empty if all are as wanted. @param {object} wanted @param {Record<string, unknown>} now */
 export const wrongSettings = (wanted, now) => {
   /** @param {unknown} value */
   const switched = (value) => (value === true ? "on" : value === false ? "off" : value);
   const wrong = Object.entries(wanted).filter(([name, value]) => now[name] !== value);
-  return wrong.map(([name, value]) => `${LABELS[name] ?? name} is ${switched(now[name])}, not ${switched(value)}`).join("; ");
+  return wrong.map(([name, value]) => `${LABELS[name] ?? name} to ${switched(value)}`).join(" and ");
 };
 
 /** @param {Partial<Tabraft.LiveSettings>} wanted @returns {Need} */
 export const settingsAre = (wanted) => async () => {
   const wrong = wrongSettings(wanted, await tabraft.settings());
-  if (wrong) return { words: `${wrong}. Change that in Tools, under Settings.`, at: "open-tool-settings", repair: () => tabraft.configure(wanted) };
+  if (wrong) return { words: `In Tools, under Settings, set ${wrong}.`, at: "open-tool-settings", repair: () => tabraft.configure(wanted) };
 };
 
 /** What was seen in a simulated cluster is void once that has gone back in time. @type {Need} */
 export const sameRun = async (lab) => {
   if (!isSimulated()) return;
   const { run, ms, violation } = await tabraft.time();
-  if (violation) throw new Error("A safety check has stopped the simulation, so the experiment can't go on.");
+  if (violation) throw new Error("A safety check has stopped the simulation.");
   if (lab.moment && (run !== lab.moment.run || ms < lab.moment.ms)) return { words: "The simulation went to another moment.", back: 0 };
   lab.moment = { run, ms };
 };
@@ -145,8 +148,8 @@ export const diskEvent = async (id) =>
 const disksWork = async (_, status) => {
   for (const { id } of members(status)) {
     const event = await diskEvent(id);
-    if (event?.kind === "disk" && !event.text.includes("works")) {
-      return { words: `The experiment waits for a working disk on node ${id}.`, at: `more-${id} mend-disk-${id}`, repair: () => tabraft.disk(id, {}) };
+    if (Object.values(event?.fault ?? {}).some(Boolean)) {
+      return { words: `This step needs a working disk on node ${id}.`, at: `more-${id} mend-disk-${id}`, repair: () => tabraft.disk(id, {}) };
     }
   }
 };

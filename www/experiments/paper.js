@@ -28,11 +28,12 @@ const campaign = async (script, ids) => {
 export const figure7 = scripted("1114455666-111445566-1114-11144556666-111445566677-1114444-11122233333", {
   id: "figure-7",
   title: "Figure 7: who can win, and how logs are repaired",
-  about: "A new simulated run begins with the logs of the paper's figure 7. Node 1 is its leader for term 8, and nodes 2 to 7 are (a) to (f).",
+  about: "A new simulated run begins with the paper's figure 7. Nodes 2 to 7 are (a) to (f).",
+  labels: ["", "(a)", "(b)", "(c)", "(d)", "(e)", "(f)"],
   steps: [
     {
       title: "A long log",
-      predict: "Node 7, which is (f), has 11 entries. Can it win?",
+      predict: "Node 7 (f) has 11 entries. Can it win?",
       page: "The page times node 7 out.",
       move: (script) => campaign(script, [7, 1, 2, 3, 4, 5, 6]),
       result: election(7),
@@ -40,7 +41,7 @@ export const figure7 = scripted("1114455666-111445566-1114-11144556666-111445566
     },
     {
       title: "Elect the figure's leader",
-      predict: "(c) and (d) have more up-to-date logs than node 1. Can it still win?",
+      predict: "Nodes 4 (c) and 5 (d) have more up-to-date logs than node 1. Can it still win?",
       page: "The page begins again, and times node 1 out.",
       after: 0,
       move: (script) => campaign(script, [1, 2, 3, 4, 5, 6, 7]),
@@ -49,11 +50,12 @@ export const figure7 = scripted("1114455666-111445566-1114-11144556666-111445566
     },
     {
       title: "Repair the logs",
-      predict: "Will (d) keep its entries of term 7?",
+      predict: "Will node 5 (d) keep its entries of term 7?",
       page: "The page delivers all AppendEntries, and their replies.",
       move: (script) => script.exchange([1, 2, 3, 4, 5, 6, 7]),
       result: (status) => `${answer(logOf(status, 5).includes("7"))} The leader's log was on ${holdersOf(status, logOf(status, 1)).length} nodes.`,
-      why: "After a failure, the leader lowers nextIndex until prevLogIndex and prevLogTerm match. The follower then replaces what conflicts.",
+      entry: () => 11,
+      why: "(d) matched at index 10, and deleted what conflicted with entry 11. For (a), (b), (e) and (f), the leader first had to lower nextIndex.",
     },
   ],
   outcome: ({ after: [long, won, repaired] }) => [
@@ -76,7 +78,7 @@ const returnOfS5 = async (script) => {
 export const figure8 = scripted("1-1-1-1-1", {
   id: "figure-8",
   title: "Figure 8: on a majority, but not committed",
-  about: "A new simulated run follows the paper's figure 8 to both of its endings. Nodes 1 to 5 are S1 to S5, and each leader's no-op is the figure's entry.",
+  about: "A new simulated run follows the paper's figure 8. Nodes 1 to 5 are S1 to S5, and each leader's no-op is the figure's entry.",
   steps: [
     {
       title: "(a) S1 leads term 2",
@@ -86,6 +88,7 @@ export const figure8 = scripted("1-1-1-1-1", {
         await script.exchange([1, 2]);
       },
       result: (status) => secondEntry(status, 2),
+      entry: () => 2,
       why: "Two of five are no majority, so it isn't committed.",
     },
     {
@@ -97,6 +100,7 @@ export const figure8 = scripted("1-1-1-1-1", {
         await campaign(script, [5, 2, 3, 4]);
       },
       result: election(5),
+      entry: () => 2,
       why: "S3 and S4 lack it too. S5 has added a different entry at index 2.",
     },
     {
@@ -112,6 +116,7 @@ export const figure8 = scripted("1-1-1-1-1", {
         await script.exchange([1, 3], 4);
       },
       result: (status) => `${answer(nodeOf(status, 1).commit > 1)} ${secondEntry(status, 2)} S1's commitIndex was ${nodeOf(status, 1).commit}.`,
+      entry: () => 2,
       why: "A leader counts replicas only for entries of its own term. The next step shows why.",
     },
     {
@@ -124,6 +129,7 @@ export const figure8 = scripted("1-1-1-1-1", {
         await script.exchange([1, 2, 3, 4, 5]);
       },
       result: (status) => `${holdersOf(status, "12").length ? "No." : "Yes. Entry 2 of term 2 was gone."} ${secondEntry(status, 3)}`,
+      entry: () => 2,
       why: "S5's last entry was of term 3, so S2, S3 and S4 voted for it. Entry 3 is its new no-op, which the figure leaves out.",
     },
     {
@@ -137,13 +143,18 @@ export const figure8 = scripted("1-1-1-1-1", {
         await returnOfS5(script);
       },
       result: election(5),
+      entry: () => 3,
       why: "Entry 3 was of S1's own term, and on a majority. That committed it, and with it entry 2.",
     },
   ],
   outcome: ({ after: [, , c, d, e] }) => [
-    { theory: "(c) A majority doesn't commit an older term's entry.", seen: secondEntry(c, 2), holds: holdersOf(c, "12").length === 3 && nodeOf(c, 1).commit === 1 },
+    { theory: "(c) A majority doesn't commit an older term's entry.", seen: secondEntry(c, 2), holds: holdersOf(c, "12").length >= c.quorum && nodeOf(c, 1).commit === 1 },
     { theory: "(d) That entry can still be overwritten.", seen: secondEntry(d, 3), holds: holdersOf(d, "13").length === 5 },
-    { theory: "(e) An entry of the leader's term makes it safe.", seen: votes(e, 5), holds: !leads(e, 5) && holdersOf(e, "124").length === 3 },
+    {
+      theory: "(e) It is safe once an entry of the leader's term is on a majority.",
+      seen: `Entry 3 of term 4 was on ${list(holdersOf(e, "124"))}. S5 ${leads(e, 5) ? "won" : "lost"}.`,
+      holds: !leads(e, 5) && holdersOf(e, "124").length >= e.quorum,
+    },
   ],
 });
 
@@ -179,7 +190,7 @@ export const splitVote = scripted("1-1-1-1-1", {
       page: "The page lets time pass.",
       move: (script) => script.wait(2_000),
       result: (status) => election(status.leader || 2)(status),
-      why: "Election timeouts are random, so one node usually asks before the others do.",
+      why: "Election timeouts are random, so one node usually asks first.",
     },
   ],
   outcome: ({ after: [, split, later] }) => [
@@ -188,65 +199,99 @@ export const splitVote = scripted("1-1-1-1-1", {
   ],
 });
 
-/** Node 1 leads term 2, and then loses some links. @param {"paper" | "production"} rules @param {number[]} lost @param {number} ms */
-const afterCut = (rules, lost, ms) => ({
-  after: 0,
-  move: async (/** @type {import("./script.js").Script} */ script) => {
-    script.isWatched = false;
-    await script.timeOut(1);
-    await script.exchange([1, 2, 3]);
-    if (rules !== "paper") await script.act(tabraft.configure({ rules }));
-    for (const id of lost) await script.cut(1, id);
-    await script.wait(ms);
-  },
-});
+/**
+ * Node 1 leads term 2, and then loses some links for long enough that a node times out.
+ * @param {import("./script.js").Script} script @param {number[]} lost @param {Partial<Tabraft.LiveSettings>} [added] To figure 2.
+ */
+const cutLeader = async (script, lost, added) => {
+  script.isWatched = false;
+  await script.timeOut(1);
+  await script.exchange([1, 2, 3]);
+  if (added) await script.act(tabraft.configure(added));
+  for (const id of lost) await script.cut(1, id);
+  await script.wait(2_000);
+};
+/** @param {import("./script.js").Script} script */
+const heal = async (script) => {
+  await script.act(tabraft.heal());
+  await script.wait(1_000);
+};
 /** @param {Tabraft.Status} status */
-const terms = ({ term }) => (term > 2 ? `The term rose from 2 to ${term}.` : `The term stayed ${term}.`);
+const stays = (status) => leads(status, 1) && nodeOf(status, 1).term === 2;
 /** @param {Tabraft.Status} status */
-const oldLeader = (status) => `Node 1 was a ${nodeOf(status, 1).role} in term ${nodeOf(status, 1).term}.`;
+const fate = (status) => {
+  if (stays(status)) return "Node 1 still led term 2.";
+  return leads(status, 1) ? "Node 1 stepped down, and had to win a new election." : "Node 1 stepped down.";
+};
+/** @param {Tabraft.Status} status */
+const fateAndTerm = (status) => `${answer(stays(status))} ${fate(status)} Node 3 was in term ${nodeOf(status, 3).term}.`;
+const STAYS = "Will node 1 stay the leader?";
 
+// Each rule is judged by two runs that differ only in that rule.
 export const preVote = scripted("1-1-1", {
   id: "pre-vote",
   title: "Why production adds two rules",
-  about: "The same links break with the paper's rules, and then with pre-vote and the check of the quorum. Each step begins a new simulated run.",
+  about: "In new simulated runs, links break with the rules of figure 2, with check quorum, and with pre-vote.",
   steps: [
     {
-      title: "One broken link, in the paper",
-      predict: "Node 1 still reaches a majority. Will it stay in its term?",
-      page: "Node 1 wins term 2. The page cuts the link 1–3, and lets time pass.",
-      ...afterCut("paper", [3], 4_000),
-      result: (status) => `${answer(status.term === 2)} ${terms(status)}`,
-      why: "A node that doesn't hear the leader starts a new term. Node 2 adopts it, and its next reply deposes the leader.",
+      title: "One broken link",
+      predict: "Node 1 still reaches a majority. Will it stay the leader?",
+      page: "Node 1 wins term 2. The page cuts the link 1–3.",
+      move: (script) => cutLeader(script, [3]),
+      result: fateAndTerm,
+      why: "Node 3 timed out and started a new term. Node 2 adopted it, and its next reply deposed the leader.",
     },
     {
-      title: "The same, in production",
-      predict: "Will node 1 stay in its term now?",
-      page: "The page does the same with production rules.",
-      ...afterCut("production", [3], 4_000),
-      result: (status) => `${answer(status.term === 2)} ${terms(status)}`,
-      why: "With pre-vote, node 3 first asks whether it could win. Node 2 hears the leader, and ignores that.",
+      title: "Add check quorum",
+      predict: STAYS,
+      page: "The page does the same with check quorum.",
+      after: 0,
+      move: (script) => cutLeader(script, [3], { checkQuorum: "on" }),
+      result: fateAndTerm,
+      why: "Node 2 ignores candidates while it hears a leader, as in section 6 of the paper. Check quorum includes this rule.",
     },
     {
-      title: "A leader alone, in the paper",
-      predict: "Will node 1 step down?",
-      page: "The page begins again, and cuts both links of node 1.",
-      ...afterCut("paper", [2, 3], 2_000),
-      result: (status) => `${answer(!leads(status, 1))} ${oldLeader(status)}`,
-      why: "Only a later term deposes it. That is safe, because it can't commit. But its clients wait in vain.",
+      title: "Heal the link",
+      predict: STAYS,
+      page: "The page heals the link 1–3.",
+      move: heal,
+      result: fateAndTerm,
+      why: "Node 3 raised its term at each timeout. That term deposed the leader.",
     },
     {
-      title: "The same, in production",
-      predict: "Will node 1 step down now?",
-      page: "The page does the same with production rules.",
-      ...afterCut("production", [2, 3], 2_000),
-      result: (status) => `${answer(!leads(status, 1))} ${oldLeader(status)}`,
-      why: "A leader checks its quorum once per election timeout. Without one it steps down, and its clients look elsewhere.",
+      title: "Add pre-vote",
+      predict: STAYS,
+      page: "The page begins again with both rules. It cuts and heals the link.",
+      after: 0,
+      move: async (script) => {
+        await cutLeader(script, [3], { checkQuorum: "on", preVote: "on" });
+        await heal(script);
+      },
+      result: fateAndTerm,
+      why: "With pre-vote, a node starts a term only if a majority would vote for it.",
+    },
+    {
+      title: "A leader alone",
+      predict: STAYS,
+      page: "The page begins again with neither rule, and cuts node 1 off.",
+      after: 0,
+      move: (script) => cutLeader(script, [2, 3]),
+      result: fateAndTerm,
+      why: "It hears of no later term. That is safe, because it can't commit. But its clients wait in vain.",
+    },
+    {
+      title: "Alone, with check quorum",
+      predict: STAYS,
+      page: "The page does the same with check quorum.",
+      after: 0,
+      move: (script) => cutLeader(script, [2, 3], { checkQuorum: "on" }),
+      result: fateAndTerm,
+      why: "No majority answered it within an election timeout. Its clients now look elsewhere.",
     },
   ],
-  outcome: ({ after: [paper, production, alone, checked] }) => [
-    { theory: "In the paper, one broken link deposes the leader.", seen: terms(paper), holds: paper.term > 2 },
-    { theory: "With both rules, it doesn't.", seen: terms(production), holds: production.term === 2 && leads(production, 1) },
-    { theory: "In the paper, a leader that is alone leads on.", seen: oldLeader(alone), holds: leads(alone, 1) },
-    { theory: "If it checks its quorum, it steps down.", seen: oldLeader(checked), holds: !leads(checked, 1) },
+  outcome: ({ after: [cut, ignored, healed, asked, alone, checked] }) => [
+    { theory: "With check quorum, a leader survives one broken link.", seen: fate(ignored), holds: !stays(cut) && stays(ignored) },
+    { theory: "With pre-vote too, it survives the link's return.", seen: fate(asked), holds: !stays(healed) && stays(asked) },
+    { theory: "With check quorum, a leader that is alone steps down.", seen: fate(checked), holds: stays(alone) && !leads(checked, 1) },
   ],
 });

@@ -9,13 +9,18 @@ import { Attempt } from "./step.js";
 /** How often a run without a person goes back before it gives up. */
 const SETBACKS_MAX = 3;
 
+/** The settings that `tabraft.configure` can't change. */
+const FIXED = ["engine", "host", "cluster", "nodes", "durability"];
+
 /** Waits until an experiment can start, and notes the settings that it will change. @param {Tabraft.Experiment} experiment @param {Lab} lab */
 const prepare = async (experiment, lab) => {
   const found = await obstacle(experiment, undefined, lab);
   if (found) throw new Error(found.words);
   if (!experiment.scripted && !experiment.steps[0]?.needs) await lab.settled();
-  const { settings } = experiment;
-  if (settings) lab.settings = Object.fromEntries(Object.entries(await tabraft.settings()).filter(([name]) => name in settings));
+  const { settings = {}, scripted } = experiment;
+  // A new simulated run resets all settings.
+  const changed = Object.entries(await tabraft.settings()).filter(([name]) => (scripted ? !FIXED.includes(name) : name in settings));
+  if (changed.length) lab.settings = Object.fromEntries(changed);
   await lab.keep();
 };
 
@@ -94,27 +99,28 @@ export const run = async (experiment, how, report, guidance, turn) => {
     // Asking for help again, after the step was taken, doesn't count for the next one.
     guidance.wantsHelp = false;
     const why = valueOf(step.why, lab);
-    done.push([seen, why, Date.now()]);
+    const entry = valueOf(step.entry, lab) || undefined;
+    done.push([seen, why, Date.now(), entry]);
     saved[n + 1] = dataOf(lab);
     await advance({ hasBegun: false, isPaused: how.paced && !step.goesOn, notice: "" });
     // In slow motion, the picture stays while a person reads about it.
     const holdsTime = how.paced && step.page && !experiment.scripted && experiment.speed !== undefined && isSimulated();
     try {
-      tell(n, "done", seen, why);
+      tell(n, "done", seen, why, { entry });
       await Promise.all([pauseIfDue(), holdsTime && tabraft.time({ plays: false })]);
     } finally {
       if (holdsTime) await tabraft.time({ plays: true });
     }
   };
   if (!turn.taken) {
-    tell(0, "now", "Waiting until all nodes run and have the same data.");
+    tell(0, "now", "Starting…");
     await prepare(experiment, lab);
   }
   try {
     const { settings } = experiment;
     if (settings && !turn.taken) await retryOnTimeout(lab, () => tabraft.configure(settings));
     isOffered = how.canMove;
-    done.forEach(([seen, why, atMs = 0], n) => tell(n, "done", seen, why, { atMs }));
+    done.forEach(([seen, why, atMs = 0, entry], n) => tell(n, "done", seen, why, { atMs, entry }));
     await pauseIfDue();
     for (let setbacks = 0; done.length < experiment.steps.length; ) {
       const n = done.length;

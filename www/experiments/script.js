@@ -6,7 +6,7 @@ import { Astray, EVERY_MS, isSetback, nodeOf, sleep, termAt } from "./lab.js";
 /** How long people see each round of messages. */
 const ROUND_MS = 350;
 const TRIES_MAX = 5;
-const MOVED = "You have moved the cluster on. This step is about its state before that, so the page first goes back.";
+const MOVED = "This step first undoes your moves.";
 
 /** Changes with everything that happens. @param {Tabraft.Moment} moment */
 const placeOf = ({ run, events, acts, plays }) => [run, events, acts, plays].join();
@@ -129,7 +129,7 @@ export const scripted = (logs, { steps, ...rest }) => {
   const retry = (lab, n, notify, tries = TRIES_MAX) =>
     take(lab, n).catch(async (error) => {
       if (!isSetback(error) || tries === 1) throw error;
-      notify("The step was interrupted. The page begins again from the first logs.");
+      notify("The step was interrupted, and begins again.");
       lab.place = undefined;
       await sleep(ROUND_MS);
       return retry(lab, n, notify, error instanceof Astray ? tries : tries - 1);
@@ -140,11 +140,12 @@ export const scripted = (logs, { steps, ...rest }) => {
     nodes: logs.split("-").length,
     query: `&logs=${logs}`,
     speed: 0.1,
-    steps: steps.map(({ title, predict, page, why }, n) => ({
+    steps: steps.map(({ title, predict, page, why, entry }, n) => ({
       title,
       predict,
       page,
       why,
+      entry,
       notice,
       before: n === 0 ? showLogs : undefined,
       look: (lab, notify = () => {}) => retry(lab, n, notify),

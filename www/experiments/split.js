@@ -2,7 +2,7 @@
 
 import { buttons, capitalized, heal, lastEvent, list } from "./hands.js";
 import { Astray, areApart, clock, followersOf, leaderOf, membersOf, ms, nodeOf, restore } from "./lab.js";
-import { arrange, arranged, slowTime, working } from "./needs.js";
+import { PRODUCTION, arrange, arranged, slowTime, working } from "./needs.js";
 
 /** Delay of messages between the candidates, in ticks: both vote for themselves before the other asks them. */
 const SLOW_TICKS = 5;
@@ -27,11 +27,10 @@ const stayApart = async (lab, status) => {
 export const splitVote = {
   id: "split-vote",
   title: "A split vote",
-  about:
-    "Two nodes ask for votes at once, and neither gets a majority. The term has no leader, and another election follows. " +
-    "The page forces this rare case.",
+  about: "Two nodes ask for votes at once, and neither gets a majority.",
   nodes: 3,
   speed: 0.2,
+  settings: PRODUCTION,
   steps: [
     {
       title: "Force a split vote",
@@ -39,7 +38,7 @@ export const splitVote = {
       predict: "Each of two candidates votes for itself. Will one of them win?",
       page: "The page makes both followers start an election at once, and blocks their messages to the leader.",
       at: (_, status) => buttons("map-node", followersOf(status)),
-      why: "Each node has one vote per term, and the third heard nothing. So this term had no leader: a split vote.",
+      why: "Each node has one vote per term, and the third heard nothing: a split vote.",
       terms: ["split vote", "vote", "candidate"],
       look: async (lab) => {
         const { tickMs } = await tabraft.settings();
@@ -62,21 +61,21 @@ export const splitVote = {
         // Until then, their requests to the leader may still be under way, and would arrive.
         await over;
         await arrange(lab, () => tabraft.heal());
-        return `No. In term ${lab.split.term}, ${list([a, b])} got one vote each. A majority is two.`;
+        return `No. In term ${lab.split.term}, ${list([a, b])} got one vote each. A majority is ${status.quorum}.`;
       },
     },
     {
       title: "See the next election",
       needs: working(),
       at: (_, { leader }) => `map-node-${leader}`,
-      why: "Election timeouts are random. So one node usually asks for votes before the others do, and gets a majority.",
+      why: "Election timeouts are random, so one node usually asks first.",
       terms: ["election timeout"],
       look: (lab) =>
         lab.until("no leader was elected", (status) => {
           const leader = leaderOf(status);
           if (leadersIn(lab, lab.split.term).length) throw new Astray("A late vote has decided the election.", 0);
           if (!leader || leader.term <= lab.split.term) return;
-          lab.resolved = { ...leader, votes: votesIn(status, leader.term).filter(({ vote }) => vote === leader.id) };
+          lab.resolved = { ...leader, quorum: status.quorum, votes: votesIn(status, leader.term).filter(({ vote }) => vote === leader.id) };
           return `Node ${leader.id} won term ${leader.term}, with the votes of ${list(idsOf(lab.resolved.votes))}.`;
         }),
     },
@@ -85,7 +84,7 @@ export const splitVote = {
       needs: ANY_CUT,
       ask: "Click a node, then press Cut off. Do the same with a second one.",
       at: (_, status) => `${buttons("map-node", membersOf(status))} ${buttons("cut-off", membersOf(status))}`,
-      why: "A leader that can't reach a majority steps down. No other node can win an election either.",
+      why: "With check quorum, a leader without a majority steps down.",
       terms: ["majority", "precandidate"],
       act: async (lab) => {
         await tabraft.partition(idsOf(membersOf(await lab.status())).map((id) => [id]));
@@ -104,7 +103,7 @@ export const splitVote = {
       title: "Watch them wait",
       needs: [...ANY_CUT, stayApart],
       at: (_, status) => buttons("map-node", membersOf(status)),
-      why: "A node first asks whether it could win. Alone it gets no answer, so it starts no new term.",
+      why: "With pre-vote, a node first asks whether it could win. Alone it gets no answer, so it starts no new term.",
       terms: ["precandidate"],
       look: async (lab) => {
         const end = (await clock()) + APART_MS;
@@ -118,7 +117,7 @@ export const splitVote = {
       ...heal(
         {
           predict: "Will the next leader lead in a new term?",
-          why: "A majority was connected again, so one node won an election. Each election starts a new term.",
+          why: "Each election starts a new term.",
         },
         async (lab, status) => {
           const leader = leaderOf(status);
@@ -147,10 +146,10 @@ export const splitVote = {
       {
         theory: "A later term has a leader with a majority.",
         seen: `${capitalized(list(leadersIn(lab, lab.resolved.term)))} led in term ${lab.resolved.term}, with ${lab.resolved.votes.length} of 3 votes.`,
-        holds: lab.resolved.term > term && lab.resolved.votes.length >= 2,
+        holds: lab.resolved.term > term && lab.resolved.votes.length >= lab.resolved.quorum,
       },
       {
-        theory: "A node that can't win doesn't start a new term.",
+        theory: "With pre-vote, a node that is alone starts no new term.",
         seen: `The term was ${lab.before} when all were alone, and ${lab.during} later.`,
         holds: lab.during === lab.before,
       },
@@ -161,7 +160,7 @@ export const splitVote = {
       },
       {
         theory: "No term has more than one leader.",
-        seen: `${lab.leaders.size} terms had leaders during the experiment. ${rivals.length} of them had more than one.`,
+        seen: `${rivals.length} of ${lab.leaders.size} terms had more than one.`,
         holds: rivals.length === 0,
       },
     ];

@@ -3,12 +3,11 @@
 import { Astray, EVERY_MS, PATIENCE_MS, clock, guards, isSetback, noticeOf, sleep, valueOf } from "./lab.js";
 import { HEALTHY, firstLack, fits, memberIds, sameRun, settingsAre } from "./needs.js";
 
-/** What steps expect, unless the experiment has other `settings`. @type {Partial<Tabraft.LiveSettings>} */
-const RULES = { rules: "production", preVote: "auto", checkQuorum: "auto" };
 /** How often a repair may fail before the page gives up. */
 const REPAIRS_MAX = 4;
 /** Reports of one change arrive one by one. So the guide looks again after this time before it speaks of a lack. */
 const SECOND_LOOK_MS = 150;
+const BUSY = "Working…";
 
 /**
  * @typedef {object} Run What all steps of a run share.
@@ -40,7 +39,7 @@ export class Attempt {
     const step = this.#step;
     guidance.wantsNext = false;
     // Without words, the guide offers Show me. It must not do that before the needs are met.
-    this.#say(how.paced && step.page && step.needs ? "The page looks at the cluster." : "");
+    this.#say(how.paced && step.page && step.needs ? BUSY : "");
     guards.set(lab, async (/** @type {Tabraft.Status} */ status) => {
       const lack = await this.#lack(status);
       if (lack && !lack.passes) throw new Astray(lack.back === undefined ? "The step was interrupted." : lack.words, lack.back);
@@ -71,7 +70,7 @@ export class Attempt {
     const { experiment, lab } = this.#run;
     if (!this.#step.needs) return;
     const atFirst = this.#number === 0 && !lab.memberIds ? [...HEALTHY, fits(experiment)] : [];
-    return firstLack([sameRun, settingsAre({ ...RULES, ...experiment.settings }), ...atFirst, ...this.#step.needs], lab, status);
+    return firstLack([sameRun, settingsAre(experiment.settings ?? {}), ...atFirst, ...this.#step.needs], lab, status);
   }
 
   /** Waits until nothing is lacking, and returns the status. Repairs the cluster if the person has asked for help. */
@@ -92,7 +91,7 @@ export class Attempt {
         this.#say(lack.words, lack.at, !lack.passes);
         continue;
       }
-      this.#say("The page restores what this step needs.");
+      this.#say(BUSY);
       before = undefined;
       try {
         await lack.repair();
@@ -118,7 +117,7 @@ export class Attempt {
     /** @type {Tabraft.Notify} */
     const notify = (words) => {
       progress.notice = words;
-      this.#say("The page is doing it.");
+      this.#say(BUSY);
     };
     if (how.paced && page) notify(progress.notice);
     return this.#confirmed(await this.#step.look?.(lab, notify));
@@ -147,7 +146,7 @@ export class Attempt {
       try {
         if (!how.byItself && guidance.wantsHelp) {
           progress.notice = "";
-          if (!step.button) this.#say("The page takes this step.");
+          if (!step.button) this.#say(BUSY);
           await act().finally(() => {
             acting = undefined;
             // Asking again while the page acts doesn't count.
@@ -160,11 +159,11 @@ export class Attempt {
         const seen = await step.seen?.(lab, status);
         if (seen) return await this.#confirmed(seen);
         if (how.canMove) await lab.keep();
-        this.#say(step.wait?.(lab, status) || "Not done yet.", valueOf(step.at, lab, status));
+        this.#say(step.wait?.(lab, status) || "", valueOf(step.at, lab, status));
       } catch (error) {
         if (!step.needs || !isSetback(error) || (error instanceof Astray && error.back !== undefined)) throw error;
         progress.notice = noticeOf(error);
-        this.#say("Not done yet.");
+        this.#say("");
       }
     }
   }

@@ -87,7 +87,7 @@ const spread = {
   wait: ({ moving }, status) => {
     if (opening && opening.id === moving) return opening.words;
     if (sharing(status).length) return `${capitalized(list(idsOf(sharing(status))))} share a tab.`;
-    return moving ? `Node ${moving} runs in no tab.` : "Not all nodes follow a leader yet.";
+    return moving ? `Node ${moving} runs in no tab.` : "Waiting for a leader.";
   },
 };
 
@@ -101,7 +101,7 @@ const hasMajority = (status) => members(status).filter(({ state }) => state === 
 const ownTabs = (lab, status) => {
   if (closed(lab, status) && hasMajority(status)) return;
   const other = homeless(status).find(({ id }) => id !== lab.led?.id);
-  if (other) return { words: `Node ${other.id} went down while the experiment needed it.`, back: 1 };
+  if (other) return { words: `Node ${other.id} is down.`, back: 1 };
   // The tab of a node that hasn't reported yet isn't known.
   return Boolean(sharing(status)[0]?.tab) && { words: "The nodes no longer have a tab each.", back: 1 };
 };
@@ -144,8 +144,8 @@ const close = {
   },
   wait: (lab, status) => {
     const [leader, old] = [nodeOf(status, status.leader), closed(lab, status)];
-    if (old) return `Node ${old.id} is gone. Waiting until the others follow a new leader.`;
-    return leader ? `Node ${leader.id} leads, and runs in ${leader.here ? "this" : "another"} tab.` : "There is no leader yet.";
+    if (old) return `Node ${old.id} is gone. Waiting for a leader.`;
+    return leader ? `Node ${leader.id} leads, in ${leader.here ? "this" : "another"} tab.` : "Waiting for a leader.";
   },
 };
 
@@ -153,7 +153,7 @@ const close = {
 const again = put("second", {
   title: "Writes go on",
   ask: "Press Put again.",
-  why: (/** @type {Tabraft.Lab} */ { running, size }) => `${running} of ${size} nodes ran. That is a majority, so the write is committed.`,
+  why: (/** @type {Tabraft.Lab} */ { running, size }) => `${running} of ${size} nodes are a majority, so the write is committed.`,
   terms: ["majority", "commit"],
 });
 
@@ -177,11 +177,12 @@ export const closeTab = {
       needs: working({ down: ended("old") }),
       seen: (lab, status) => {
         lab.running = members(status).length - homeless(status).length;
+        lab.quorum = status.quorum;
         return again.seen?.(lab, status);
       },
     },
   ],
-  outcome: ({ old, next, first, second, kept, running, size }) => [
+  outcome: ({ old, next, first, second, kept, running, size, quorum }) => [
     {
       theory: "The others elect a new leader.",
       seen: `Node ${old.id} led in term ${old.term}, then node ${next.id} in term ${next.term}.`,
@@ -191,7 +192,7 @@ export const closeTab = {
     {
       theory: "A majority is enough to write.",
       seen: `Entry ${second.index} was committed, and ${running} of ${size} nodes ran.`,
-      holds: second.index > first.index && 2 * running > size,
+      holds: second.index > first.index && running >= quorum,
     },
   ],
   after: restore,

@@ -5,7 +5,7 @@ use tabraft_browser_tests::prelude::*;
 
 use crate::close_tab::open_tab;
 use crate::experiments::choose;
-use crate::guided::{begin, cut_off, done, holds};
+use crate::guided::{announces, begin, cut_off, done, explains, holds, points_at, waits, warns};
 
 pub async fn experiments_gone_astray(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "").await?;
@@ -13,6 +13,7 @@ pub async fn experiments_gone_astray(case: &Case) -> Result<()> {
     woken_too_early(&tab).await?;
     crashed_and_healed(&tab).await?;
     lost_write_is_noticed(&tab).await?;
+    retry_is_ignored(&tab).await?;
     ended_while_a_node_stops(&tab).await
 }
 
@@ -21,8 +22,7 @@ async fn not_begun(tab: &Tab) -> Result<()> {
     let stopped = tab.status().await?.followers()[0];
     tab.press(&format!("stop-{stopped}")).await?;
     choose(tab, "a-write").await?;
-    let words = format!("Node {stopped} isn't running");
-    tab.says("obstacle", &words).await?;
+    tab.shows_numbers("obstacle", &[stopped]).await?;
     tab.press("remove-obstacle").await?;
     tab.agreement(3).await?;
     tab.says_exactly("obstacle", "").await.map(drop)
@@ -31,16 +31,15 @@ async fn not_begun(tab: &Tab) -> Result<()> {
 /// If the leader is resumed before the others have a new value, its old value isn't stale yet.
 async fn woken_too_early(tab: &Tab) -> Result<()> {
     begin(tab, "paused-leader").await?;
-    tab.says("guide-now", "waits for a new write").await?;
+    waits(tab, 0).await?;
     tab.press("put").await?;
     done(tab, 0).await?;
     let old = tab.status().await?.leader;
-    tab.says("guide-now", "is not paused").await?;
+    waits(tab, 1).await?;
     tab.press(&format!("pause-{old}")).await?;
     done(tab, 1).await?;
     tab.press(&format!("resume-{old}")).await?;
-    tab.says_all("guide-now", &["was woken before", "Back to step 2"])
-        .await?;
+    warns(tab, 1).await?;
     help_with(tab, 1..3).await?;
     // The old value is the right answer now.
     tab.put("greeting", "hello").await?;
@@ -51,27 +50,28 @@ async fn woken_too_early(tab: &Tab) -> Result<()> {
 /// The leader is crashed in place of being cut off, the next one is connected too early, and the key is deleted.
 async fn crashed_and_healed(tab: &Tab) -> Result<()> {
     begin(tab, "stale-leader").await?;
-    tab.says("guide-now", "waits for a new write").await?;
+    waits(tab, 0).await?;
     tab.press("put").await?;
     done(tab, 0).await?;
     let old = tab.status().await?.leader;
-    tab.says("guide-now", "is not cut off").await?;
+    waits(tab, 1).await?;
     tab.press(&format!("crash-{old}")).await?;
-    tab.says("guide-now", &format!("The experiment waits for node {old}"))
-        .await?;
+    points_at(tab, 1, &format!("start-{old}")).await?;
     help_with(tab, 1..2).await?;
     tab.press("heal").await?;
-    tab.says_all("guide-now", &["was connected again", "is not cut off"])
-        .await?;
+    warns(tab, 1).await?;
+    waits(tab, 1).await?;
     cut_off(tab, tab.status().await?.leader).await?;
     done(tab, 1).await?;
     help_with(tab, 2..3).await?;
-    tab.call("delete", json!(["greeting"])).await?;
+    let deleted: u64 = tab
+        .query("return (await tabraft.delete('greeting')).index")
+        .await?;
     tab.press("next-it").await?;
     done(tab, 3).await?;
     help_with(tab, 4..5).await?;
     let rows = holds(tab).await?;
-    ensure!(rows[2].1.contains("was deleted"), "{rows:?}");
+    ensure!(has_numbers(&rows[2].1, &[deleted]), "{rows:?}");
     Ok(())
 }
 
@@ -106,14 +106,31 @@ async fn lost_write_is_noticed(tab: &Tab) -> Result<()> {
     Ok(())
 }
 
+/// A write that reaches the log twice counts once.
+async fn retry_is_ignored(tab: &Tab) -> Result<()> {
+    let judge = "
+        const { putsOf, readKey } = await import(new URL('experiments/keys.js', document.baseURI));
+        const { leader, nodes } = await tabraft.status();
+        const follower = nodes.find(({ id }) => id !== leader).id;
+        await tabraft.link(follower, leader, { duplicatePct: 100 });
+        const { index } = await tabraft.put('twice', '1', { node: follower });
+        await tabraft.heal();
+        await tabraft.put('other', '1');
+        const [retry, put] = await putsOf(leader, index - 1, index + 1);
+        return [put.ignored, retry.ignored, (await readKey(await tabraft.status(), put, 0)).isRewritten]";
+    let found: Vec<bool> = tab.query(judge).await?;
+    ensure!(found == [false, true, false], "{found:?}");
+    Ok(())
+}
+
 /// In the first experiment, a pop-up is blocked, the key is written again, and the wrong tab is closed.
 pub async fn wrong_tab_closed(case: &Case) -> Result<()> {
     let first = case.open_healthy(3, "").await?;
     first.press("guide-me").await?;
-    first.says("guide-now", "waits for a new write").await?;
+    waits(&first, 0).await?;
     first.press("put").await?;
     done(&first, 0).await?;
-    first.says("guide-now", "share a tab").await?;
+    waits(&first, 1).await?;
     first.execute("window.open = () => null").await?;
     first.press("next-it").await?;
     let link = "document.querySelector('.missing a')?.href";
@@ -121,12 +138,12 @@ pub async fn wrong_tab_closed(case: &Case) -> Result<()> {
     let url: String = first.query(&format!("return {link}")).await?;
     let second = case.open_at(&url).await?;
     let third = open_tab(case, &second).await?;
-    third.says("guide-now", "leads, and runs in").await?;
+    waits(&third, 2).await?;
     first.put("greeting", "again").await?;
     second.close().await?;
-    third.says("guide-now", "Back to step 2").await?;
+    warns(&third, 1).await?;
     let last = open_tab(case, &third).await?;
-    last.says("guide-now", "leads, and runs in").await?;
+    waits(&last, 2).await?;
     // The first tab is the only one that is no longer needed.
     let status = last.status().await?;
     let own = status.nodes.iter().find(|node| node.tab == "A");
@@ -136,11 +153,10 @@ pub async fn wrong_tab_closed(case: &Case) -> Result<()> {
     }
     help_with(&last, 2..4).await?;
     let rows = holds(&last).await?;
-    ensure!(rows[1].1.contains("was “again”, as entry"), "{rows:?}");
+    ensure!(rows[1].1.contains("“again”"), "{rows:?}");
     third
-        .says("experiment-told", "has ended in another tab")
+        .until("the('lesson').hasAttribute('data-ended-elsewhere')")
         .await
-        .map(drop)
 }
 
 /// On a touch screen, the first button needs no other tab, and the guide's main button keeps its place.
@@ -154,13 +170,14 @@ pub async fn first_button_on_a_phone(case: &Case) -> Result<()> {
     .await?;
     tab.go_to(&case.url("main", "")).await?;
     tab.healthy(3).await?;
-    tab.says("guide-me", "Crash the leader").await?;
     tab.press("guide-me").await?;
     let top = "return document.querySelector('.guide .main').getBoundingClientRect().top";
-    tab.says("guide-now", "waits for a new write").await?;
+    tab.until("the('lesson')?.dataset.experiment === 'leader-crash'")
+        .await?;
+    waits(&tab, 0).await?;
     let asking: f64 = tab.query(top).await?;
     tab.press("put").await?;
-    tab.says("guide-now", "Why? ").await?;
+    explains(&tab, 0).await?;
     let explaining: f64 = tab.query(top).await?;
     ensure!(
         (asking - explaining).abs() < 1.0,
@@ -193,13 +210,11 @@ async fn ended_while_a_node_stops(tab: &Tab) -> Result<()> {
 pub async fn another_experiment(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "").await?;
     begin(&tab, "first-election").await?;
-    tab.says_all("guide", &["An election", "Step 1 of 4", "3 of 3 nodes"])
-        .await?;
+    points_at(&tab, 0, "stop-1").await?;
     choose(&tab, "leader-crash").await?;
     tab.press("do-it").await?;
     begin(&tab, "a-write").await?;
-    tab.says_all("guide", &["A write is replicated", "waits for a new write"])
-        .await?;
+    points_at(&tab, 0, "put").await?;
     tab.press("help-it").await?;
     // A busy tab makes the cleanup time out once. That must not replace the outcome.
     let time_out = "const { heal } = tabraft; \
@@ -210,7 +225,7 @@ pub async fn another_experiment(case: &Case) -> Result<()> {
     tab.press("next-it").await?;
     done(&tab, 1).await?;
     tab.until("globalThis.timedOut").await?;
-    tab.says("experiment-told", "as Raft promises").await?;
+    holds(&tab).await?;
     tab.agreement(3).await?;
     Ok(())
 }
@@ -228,14 +243,14 @@ pub async fn experiment_cut_short(case: &Case) -> Result<()> {
     let client = case.open("main", "&host=none").await?;
     begin(&client, "full-disk").await?;
     client.press("help-it").await?;
-    tab.hears_of("is full").await?;
+    tab.has_event("disk-full", None).await?;
     client.close().await?;
     tab.until("!Object.keys(localStorage).some((it) => it.startsWith('tabraft.experiment/'))")
         .await?;
     tab.put("room", "1").await?;
     tab.agreement(3).await?;
-    let events = tab.events().await?;
-    ensure!(!events.concat().contains("no room left"), "{events:#?}");
+    let events = tab.events_of("failed", None).await?;
+    ensure!(events.is_empty(), "{events:#?}");
 
     let other = case.open("main", "").await?;
     take_two_steps(&tab).await?;
@@ -245,10 +260,10 @@ pub async fn experiment_cut_short(case: &Case) -> Result<()> {
     );
     let refused = "return tabraftExperiments.run('a-write').catch((error) => error.message)";
     let refused: String = other.query(refused).await?;
-    ensure!(
-        refused.contains("Another tab runs “A follower too far behind”"),
-        "{refused}"
-    );
+    let title: String = other
+        .query("return tabraftExperiments.of('far-behind').title")
+        .await?;
+    ensure!(refused.contains(&title), "{refused}");
     ensure!(
         other.settings().await? != before,
         "another tab has undone it"
@@ -293,9 +308,11 @@ pub async fn step_is_not_offered_early(case: &Case) -> Result<()> {
         await tabraft.crash(args);
         await tabraft.start(args);
         tabraftExperiments.add((await import(new URL('experiments/split.js', document.baseURI))).splitVote);
+        const { aLeader } = await import(new URL('experiments/needs.js', document.baseURI));
+        const lack = aLeader({}, await tabraft.status());
         const told = [];
         return new Promise((done, failed) => {
-            const tell = (_step, _state, words) => told.push(words) && words.includes('on a leader') && done(told);
+            const tell = (_step, _state, words) => told.push(words) && words === lack.words && done(told);
             tabraftExperiments.run('split-vote', false, tell, true).catch(failed);
         })";
     let told: Vec<String> = tab.eval(run, json!(leader)).await?;
@@ -307,17 +324,18 @@ pub async fn step_is_not_offered_early(case: &Case) -> Result<()> {
 pub async fn script_is_overtaken(case: &Case) -> Result<()> {
     let tab = case.open("main", "&engine=sim&nodes=5").await?;
     begin(&tab, "figure-8").await?;
-    tab.says_exactly("next-it", "Show me").await?;
+    announces(&tab, 0).await?;
     tab.press("next-it").await?;
     done(&tab, 0).await?;
-    tab.says_exactly("next-it", "Show me").await?;
-    let before = tab.says("guide-now", "S5 lacks that entry").await?;
-    ensure!(!before.contains("You have moved"), "{before}");
+    announces(&tab, 1).await?;
+    ensure!(tab.property::<bool>("guide-notice", "hidden").await?);
     tab.run("await tabraft.crash(args)", json!(5)).await?;
-    tab.says("guide-now", "You have moved the cluster on")
-        .await?;
+    warns(&tab, 1).await?;
     tab.press("next-it").await?;
-    tab.says("guide-now", "Yes. In term 3").await.map(drop)
+    explains(&tab, 1).await?;
+    let status = tab.status().await?;
+    ensure!((status.leader, status.term) == (5, 3), "{status:?}");
+    Ok(())
 }
 
 /// A script that has to begin again takes only the steps that lead to the next one. Earlier calls don't go on in the new run.
@@ -353,7 +371,7 @@ pub async fn simulated_tools_are_honest(case: &Case) -> Result<()> {
         await tabraft.crash(leader);
         return [nodes.findIndex(({ id }) => id === leader), stored]";
     let (line, stored): (usize, usize) = tab.query(crash).await?;
-    tab.says("sentence", "Writes need a new leader").await?;
+    tab.shows_badge("Electing").await?;
     tab.press("edit-logs").await?;
     let logs = "return document.querySelector('[data-testid=logs-text]').value.split('\\n')";
     tab.until("the('logs-text')").await?;

@@ -2,22 +2,11 @@
 
 use tabraft_browser_tests::prelude::*;
 
+use crate::guided::{announces, begin, done, holds, waits};
 use crate::steady;
 
 /// The time limit for one experiment on a busy machine.
 pub const WHOLE: Duration = Duration::from_secs(45);
-
-/// Words of the guide, and what the page must show with them.
-const SHOWN: [(&str, &str); 2] = [
-    (
-        "log then began at entry",
-        "!!document.querySelector('.outline .named, .track .committed')",
-    ),
-    (
-        "alone, and nobody led",
-        "!document.querySelector('.map').textContent.includes('voted')",
-    ),
-];
 
 #[derive(Debug, Deserialize)]
 struct Listed {
@@ -27,7 +16,7 @@ struct Listed {
     portable: bool,
 }
 
-/// A row of the table on the page: the theory, what was observed, and whether they agree.
+/// A row of the table on the page: the theory, what was observed, and its class, `holds` or `fails`.
 pub type Row = (String, String, String);
 
 /// Takes one half of the experiments step by step, each in its own cluster.
@@ -57,6 +46,75 @@ pub async fn experiments_for_real_nodes(case: &Case) -> Result<()> {
         );
         tab.close().await?;
     }
+    Ok(())
+}
+
+/// Runs an experiment. Returns the claims that don't hold, and the rules during its steps and afterwards.
+const RUN: &str = "
+    const rules = async () => (await tabraft.settings()).rules;
+    const during = [];
+    const rows = await tabraftExperiments.run(args, true, (_, state) => state === 'done' && during.push(rules()));
+    return [rows.filter((it) => !it.holds), await during[0], await rules()]";
+
+async fn run_with_paper_rules(tab: &Tab, id: &str) -> Result<()> {
+    let needs_production = ["e4-and-e5", "two-nodes"].contains(&id);
+    let during = if needs_production {
+        "production"
+    } else {
+        "paper"
+    };
+    let found = tab
+        .begin(RUN, json!(id))
+        .await?
+        .outcome(2 * WHOLE)
+        .await
+        .with_context(|| id.to_owned())?;
+    ensure!(found == json!([[], during, "paper"]), "{id}: {found}");
+    Ok(())
+}
+
+/// All experiments work on a page that has the paper's rules.
+pub async fn experiments_with_paper_rules(case: &Case) -> Result<()> {
+    let list = case.open("list", "&nodes=1&host=none").await?;
+    for it in library(&list).await? {
+        let tab = case
+            .open_at(&case.server.page(&format!("{}&rules=paper", it.link)))
+            .await?;
+        run_with_paper_rules(&tab, &it.id).await?;
+        tab.close().await?;
+    }
+    Ok(())
+}
+
+/// An experiment changes the rules only if it is about them, and *End* brings them back.
+pub async fn experiments_keep_the_rules(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "&rules=paper&tick_ms=50").await?;
+    for id in ["leader-crash", "first-election", "stale-leader"] {
+        run_with_paper_rules(&tab, id).await?;
+    }
+    let before = tab.settings().await?;
+    begin(&tab, "e4-and-e5").await?;
+    waits(&tab, 0).await?;
+    end_restores(&tab, &before).await?;
+    tab.until("the('lesson').querySelector('a').search.includes('rules=paper')")
+        .await?;
+
+    let tab = case.open("other", "&engine=sim&tick_ms=70").await?;
+    let before = tab.settings().await?;
+    begin(&tab, "figure-7").await?;
+    announces(&tab, 0).await?;
+    tab.says("log-5", "(d)").await?;
+    tab.press("next-it").await?;
+    done(&tab, 0).await?;
+    end_restores(&tab, &before).await
+}
+
+async fn end_restores(tab: &Tab, before: &Value) -> Result<()> {
+    ensure!(tab.settings().await?["rules"] != before["rules"]);
+    tab.press("stop-it").await?;
+    tab.succeeds("experiment-told").await?;
+    let after = tab.settings().await?;
+    ensure!(after == *before, "{before} before, {after} after");
     Ok(())
 }
 
@@ -94,9 +152,7 @@ async fn step_by_step(tab: &Tab, it: &Listed, problems: &mut Vec<String>) -> Res
             let look = "const button = (id) => document.querySelector(`[data-testid=${id}]`);
                 const free = (id) => button(id) && button(id).ariaDisabled !== 'true';
                 const text = document.querySelector('.lesson .page').innerText;
-                if (text.includes('The page is doing it.')) return ['', text];
-                // The page may stop simulated time for a moment, and then offers to start it.
-                if (text.includes('Time has stopped.') && !free('next-it')) return ['', text];
+                if (button('lesson').dataset.phase === 'Works') return ['', text];
                 return [['let-me', 'next-experiment', 'next-it', 'help-it'].find(free) ?? '', text]";
             let (waits, text): (String, String) = tab.query(look).await?;
             let is_same = text == before || waits == "help-it" && waits == pressed;
@@ -111,9 +167,6 @@ async fn step_by_step(tab: &Tab, it: &Listed, problems: &mut Vec<String>) -> Res
             bail!("it ended early: {}", tab.text("experiment-told").await?);
         }
         problems.append(&mut steady::problems(tab, &format!("{}-{pause}", it.id)).await?);
-        for (_, condition) in SHOWN.iter().filter(|(words, _)| text.contains(words)) {
-            tab.until(condition).await?;
-        }
         if waits == "next-experiment" {
             ensure!(pause > it.steps.len(), "it ended after {pause} pauses");
             break;
@@ -121,14 +174,8 @@ async fn step_by_step(tab: &Tab, it: &Listed, problems: &mut Vec<String>) -> Res
         tab.press(&waits).await?;
         (before, pressed) = (text, waits);
     }
-    let rows = outcome(tab).await?;
+    let rows = holds(tab).await?;
     ensure!(rows.len() >= 2, "it found only {rows:?}");
-    let wrong: Vec<&Row> = rows
-        .iter()
-        .filter(|(_, _, word)| !word.contains("✓"))
-        .collect();
-    ensure!(wrong.is_empty(), "these claims don't hold: {wrong:?}");
-    tab.says("experiment-told", "as Raft promises").await?;
     Ok(rows)
 }
 
@@ -144,7 +191,7 @@ pub async fn choose(tab: &Tab, id: &str) -> Result<()> {
 pub async fn outcome(tab: &Tab) -> Result<Vec<Row>> {
     let look = "const table = document.querySelector('[data-testid=findings]');
         const told = document.querySelector('[data-testid=experiment-told]')?.innerText ?? '';
-        const cells = (row) => [...row.cells].map((it) => it.innerText);
+        const cells = (row) => [row.cells[0].innerText, row.cells[1].innerText, row.className];
         return { rows: [...(table?.tBodies[0].rows ?? [])].map(cells), told }";
     #[derive(Deserialize)]
     struct Look {
@@ -178,7 +225,7 @@ pub async fn experiments_of_ones_own(case: &Case) -> Result<()> {
     tab.execute(add).await?;
     let refused = error_of(tab.call("put", json!(["", "1"])).await)?.message;
     choose(&tab, "five").await?;
-    tab.says("obstacle", "needs 5 nodes").await?;
+    tab.shows_numbers("obstacle", &[5, 3]).await?;
     for (id, words) in [("bad", refused.as_str()), ("odd", "7")] {
         choose(&tab, id).await?;
         tab.press("do-it").await?;
@@ -192,18 +239,13 @@ pub async fn experiments_of_ones_own(case: &Case) -> Result<()> {
     choose(&tab, "wrong").await?;
     tab.press("do-it").await?;
     let rows = outcome(&tab).await?;
-    ensure!(
-        rows.len() == 1 && rows[0].2.contains("does not hold"),
-        "{rows:?}"
-    );
-    tab.says("experiment-told", "not happen as expected")
-        .await?;
+    ensure!(rows.len() == 1 && rows[0].2 == "fails", "{rows:?}");
 
     choose(&tab, "slow").await?;
     tab.press("do-it").await?;
-    tab.says_first("step-0", "Now").await?;
+    tab.until("(await tabraft.links()).length").await?;
     tab.press("stop-it").await?;
-    tab.says("experiment-told", "were undone").await?;
+    tab.succeeds("experiment-told").await?;
     // This would fail if the experiment's partition were still there.
     tab.put("after all", "1").await?;
     tab.agreement(3).await?;
@@ -214,7 +256,8 @@ pub async fn experiments_of_ones_own(case: &Case) -> Result<()> {
     let unknown = case
         .open("main", "&nodes=3&host=none&experiment=none-such")
         .await?;
-    let says =
-        "document.querySelector('#experiments').innerText.includes('no experiment “none-such”')";
-    unknown.until(says).await
+    unknown
+        .says("unknown-experiment", "none-such")
+        .await
+        .map(drop)
 }

@@ -11,24 +11,29 @@ pub async fn experiment_by_hand(case: &Case) -> Result<()> {
         .open_healthy(3, "&experiment=leader-crash&tick_ms=200")
         .await?;
     tab.press("let-me").await?;
-    waits(&tab, 0, "waits for a new write").await?;
+    waits(&tab, 0).await?;
     tab.press("put").await?;
+    explains(&tab, 0).await?;
+    let index = "(await tabraft.history()).operations.findLast((it) => it.op === 'put').index";
+    tab.until(&format!(
+        "Number(the('named-entry')?.dataset.index) === {index}"
+    ))
+    .await?;
     done(&tab, 0).await?;
     let old = tab.status().await?;
-    let now = format!("Node {} leads, and runs", old.leader);
-    waits(&tab, 1, &now).await?;
+    let crash = format!("crash-{}", old.leader);
+    points_at(&tab, 1, &crash).await?;
     // Look at the first step again, and at the cluster as it was.
     tab.press("step-before").await?;
-    tab.says("guide-now", "Why? ").await?;
-    tab.says("sentence", "as of ").await?;
+    explains(&tab, 0).await?;
+    tab.shows_past(true).await?;
     tab.press("next-it").await?;
-    waits(&tab, 1, &now).await?;
-    tab.shows("sentence", "the present", |it| !it.contains("as of "))
-        .await?;
-    tab.press(&format!("crash-{}", old.leader)).await?;
+    points_at(&tab, 1, &crash).await?;
+    tab.shows_past(false).await?;
+    tab.press(&crash).await?;
     done(&tab, 1).await?;
     done(&tab, 2).await?;
-    waits(&tab, 3, "does not run").await?;
+    waits(&tab, 3).await?;
     tab.press(&format!("start-{}", old.leader)).await?;
     done(&tab, 3).await?;
     let rows = holds(&tab).await?;
@@ -36,10 +41,7 @@ pub async fn experiment_by_hand(case: &Case) -> Result<()> {
     // The results must match what happened.
     let now = tab.healthy(3).await?;
     let term = tab.status().await?.term;
-    ensure!(
-        rows[0].1.contains(&format!("term {}", old.term)),
-        "{rows:?}"
-    );
+    ensure!(has_numbers(&rows[0].1, &[old.leader, old.term]), "{rows:?}");
     ensure!(
         now != old.leader || term > old.term,
         "{now} leads in term {term}"
@@ -58,7 +60,7 @@ pub async fn experiments_by_hand(case: &Case) -> Result<()> {
     compaction(&tab).await?;
 
     begin(&tab, "first-election").await?;
-    waits(&tab, 0, "3 of 3 nodes still run").await?;
+    waits(&tab, 0).await?;
     for n in 0..4 {
         tab.press("help-it").await?;
         done(&tab, n).await?;
@@ -70,7 +72,7 @@ pub async fn experiments_by_hand(case: &Case) -> Result<()> {
 
 async fn full_disk(tab: &Tab) -> Result<()> {
     begin(tab, "full-disk").await?;
-    waits(tab, 0, "All disks have room").await?;
+    waits(tab, 0).await?;
     let victim = tab.status().await?.followers()[0];
     tab.press(&format!("more-{victim}")).await?;
     tab.press(&format!("full-disk-{victim}")).await?;
@@ -85,24 +87,25 @@ async fn full_disk(tab: &Tab) -> Result<()> {
 
 async fn stale_leader(tab: &Tab) -> Result<()> {
     begin(tab, "stale-leader").await?;
-    waits(tab, 0, "waits for a new write").await?;
+    waits(tab, 0).await?;
     tab.press("put").await?;
     done(tab, 0).await?;
-    waits(tab, 1, "and is not cut off").await?;
+    waits(tab, 1).await?;
     let old = tab.status().await?.leader;
     cut_off(tab, old).await?;
     done(tab, 1).await?;
-    waits(tab, 2, "The key is greeting").await?;
-    tab.fill("value", "from the majority").await?;
+    waits(tab, 2).await?;
+    tab.says("guide-now", "greeting").await?;
+    tab.fill("value", "newer").await?;
     tab.press("put").await?;
     done(tab, 2).await?;
     tab.press("next-it").await?;
     done(tab, 3).await?;
-    waits(tab, 4, "Nodes are still apart").await?;
+    waits(tab, 4).await?;
     tab.press("heal").await?;
     done(tab, 4).await?;
     let rows = holds(tab).await?;
-    ensure!(rows[2].1.contains("from the majority"), "{rows:?}");
+    ensure!(rows[2].1.contains("newer"), "{rows:?}");
     Ok(())
 }
 
@@ -114,7 +117,7 @@ pub async fn cut_off(tab: &Tab, id: u64) -> Result<()> {
 
 async fn compaction(tab: &Tab) -> Result<()> {
     begin(tab, "compaction").await?;
-    waits(tab, 0, "Snapshot entries is").await?;
+    waits(tab, 0).await?;
     let before = tab.settings().await?;
     tab.fill("settings-snapshot-entries", "200").await?;
     tab.fill("settings-catchup-entries", "50").await?;
@@ -123,19 +126,22 @@ async fn compaction(tab: &Tab) -> Result<()> {
     done(tab, 0).await?;
     tab.press("put").await?;
     done(tab, 1).await?;
-    waits(tab, 2, "of 1,000 entries").await?;
+    waits(tab, 2).await?;
     tab.press("load-start").await?;
-    waits(tab, 2, "press Stop").await?;
+    points_at(tab, 2, "load-stop").await?;
     tab.press("load-stop").await?;
+    explains(tab, 2).await?;
+    // The logs show where they begin now.
+    tab.until("the('named-entry')").await?;
     done(tab, 2).await?;
-    waits(tab, 3, "All nodes run").await?;
+    waits(tab, 3).await?;
     let victim = tab.status().await?.followers()[0];
     tab.press(&format!("crash-{victim}")).await?;
     done(tab, 3).await?;
     tab.press(&format!("start-{victim}")).await?;
     done(tab, 4).await?;
     let rows = holds(tab).await?;
-    ensure!(rows[0].1.contains("from the majority"), "{rows:?}");
+    ensure!(rows[0].1.contains("newer"), "{rows:?}");
     let after = tab.settings().await?;
     ensure!(before == after, "{before} before, {after} after");
     Ok(())
@@ -146,26 +152,48 @@ pub async fn begin(tab: &Tab, id: &str) -> Result<()> {
     tab.press("let-me").await
 }
 
-/// Waits until it is this step's turn, and the guide says `words`.
-async fn waits(tab: &Tab, n: usize, words: &str) -> Result<()> {
-    reads(tab, n, "Now", words).await
+/// Waits until a step, counted from 0, is ready for the user.
+pub async fn waits(tab: &Tab, n: usize) -> Result<()> {
+    shows(
+        tab,
+        n,
+        "[data-phase=Asks] :not(.detour, [data-done], [data-at=''])",
+    )
+    .await
+}
+
+/// Waits until a step refers to the element with this test id.
+pub async fn points_at(tab: &Tab, n: usize, id: &str) -> Result<()> {
+    shows(tab, n, &format!(":not([data-done])[data-at~={id}]")).await
+}
+
+/// Waits until the page offers to take a step.
+pub async fn announces(tab: &Tab, n: usize) -> Result<()> {
+    shows(tab, n, "[data-phase=Announces] ").await
+}
+
+/// Waits until a step warns, for example because the run has come back to it.
+pub async fn warns(tab: &Tab, n: usize) -> Result<()> {
+    shows(tab, n, ":has([data-testid=guide-notice]:not([hidden]))").await
+}
+
+/// Waits until the guide says what happened in a step.
+pub async fn explains(tab: &Tab, n: usize) -> Result<()> {
+    shows(tab, n, "[data-done]").await
 }
 
 /// Waits until a step is done, and goes on.
 pub async fn done(tab: &Tab, n: usize) -> Result<()> {
-    reads(tab, n, "Done", "").await?;
+    explains(tab, n).await?;
     tab.press("next-it").await
 }
 
-async fn reads(tab: &Tab, n: usize, state: &str, words: &str) -> Result<()> {
-    eventually(&format!("step {n}: {state} {words}"), WHOLE, async || {
-        let step = tab.text(&format!("step-{n}")).await?;
-        let guide = tab.text("guide-now").await.unwrap_or_default();
-        let told = tab.text("experiment-told").await.unwrap_or_default();
-        ensure!(
-            step.starts_with(state) && guide.contains(words),
-            "step {n} is {step:?}, the guide says {guide:?}; {told:?}"
-        );
+async fn shows(tab: &Tab, n: usize, selector: &str) -> Result<()> {
+    let selector = format!("{selector}[data-testid=guide-now][data-step='{n}']");
+    let look = "return [!!document.querySelector(args)?.offsetHeight, document.querySelector('.guide').innerText]";
+    eventually(&selector, WHOLE, async || {
+        let (is_shown, text): (bool, String) = tab.eval(look, json!(selector)).await?;
+        ensure!(is_shown, "the guide says {text:?}");
         Ok(())
     })
     .await
@@ -174,8 +202,10 @@ async fn reads(tab: &Tab, n: usize, state: &str, words: &str) -> Result<()> {
 /// Returns the results, all of which must hold.
 pub async fn holds(tab: &Tab) -> Result<Vec<Row>> {
     let rows = outcome(tab).await?;
-    let so = |(_, _, word): &Row| word.contains("✓");
-    ensure!(rows.iter().all(so), "{rows:?}");
+    ensure!(
+        rows.iter().all(|(_, _, class)| class == "holds"),
+        "{rows:?}"
+    );
     Ok(rows)
 }
 
@@ -190,14 +220,12 @@ async fn every_step_has_words(tab: &Tab) -> Result<()> {
         const wrong = [];
         for (const { id, steps } of tabraftExperiments.list()) {
             for (const [n, { taker, words }] of steps.entries()) {
-                const { ask, act, seen, wait, look, page, before } = tabraftExperiments.of(id).steps[n];
+                const { ask, act, seen, look, page, before } = tabraftExperiments.of(id).steps[n];
                 const complain = (what) => wrong.push(`${id}, step ${n}: ${what}`);
-                if (!look && !(ask && act && seen && wait)) complain("lacks what a person needs");
+                if (!look && !(ask && act && seen)) complain("lacks what a person needs");
                 if (acts(look) && !page) complain("acts and does not say so");
                 if (acts(before)) complain("acts before it asks");
-                if (acts(seen) && !/the page/i.test(ask)) complain("acts afterwards and does not say so");
-                if (taker !== "nobody" && !words.endsWith(".")) complain(`its words are “${words}”`);
-                if (taker === "page" && !/the page/i.test(words)) complain("does not say who acts");
+                if (taker !== "nobody" && !words) complain("has no words");
             }
         }
         return wrong"#;

@@ -185,6 +185,8 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, astray::simulated_tools_are_honest),
     entry!(CHROMIUM of BOTH, astray::experiment_cut_short),
     entry!(CHROMIUM, experiments::experiments_of_ones_own),
+    entry!(CHROMIUM, experiments::experiments_keep_the_rules),
+    entry!(CHROMIUM, experiments::experiments_with_paper_rules).slow(),
     entry!(CHROMIUM, losses::torn_browser_log).slow(),
     entry!(CHROMIUM of BOTH, losses::lost_databases),
     entry!(CHROMIUM of BOTH, losses::lost_record),

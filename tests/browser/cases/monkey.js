@@ -10,6 +10,13 @@
   const the = (id) => all(byIds(id)).at(0);
   /** @param {string} id */
   const text = (id) => the(id)?.textContent?.trim() ?? "";
+  /** The facts behind an element's words. Without them, checks would pass for no reason. @param {string} id */
+  const claims = (id) => {
+    const found = the(id)?.dataset.claims;
+    if (!found) throw new Error(`${id} has no data-claims.`);
+    return found;
+  };
+  const BADGES = ["Starting", "Healthy", "Degraded", "Electing", "NoQuorum", "Broken"];
 
   const CONTROLS = "button, a[href], input, select, textarea, summary, [role=slider], [data-testid^=link-]";
   const DIALOGS = "dialog[open], [role=dialog], .question";
@@ -109,18 +116,18 @@
 
   /** @param {Tabraft.Status} status */
   function* statusLineFaults({ nodes, quorum }) {
-    const [badge, sentence] = [text("badge"), text("sentence")];
+    const [badge, sentence] = [claims("badge"), text("sentence")];
     const members = nodes.filter((node) => node.member);
     const running = nodes.filter((node) => node.state === "running");
     const [, id, term] = (/Node (\d+) leads in term (\d+)/.exec(sentence) ?? []).map(Number);
     const leader = running.find((node) => node.id === id && node.term === term && node.role === "leader");
     const says = `The status line says “${badge}: ${sentence}”`;
-    if (!badge || !sentence) yield says;
+    if (!BADGES.includes(badge) || !sentence) yield says;
     if (id && !leader) yield `${says}, but it doesn't lead that term`;
     if (badge === "Healthy" && !members.every((node) => running.includes(node) && node.leader === id && node.term === term)) {
       yield `${says}, but not all members follow`;
     }
-    if (running.length < quorum && !["No majority", "Starting"].includes(badge)) yield `${says}, but only ${running.length} nodes run`;
+    if (running.length < quorum && !["NoQuorum", "Starting"].includes(badge)) yield `${says}, but only ${running.length} nodes run`;
     const isLed = running.some((node) => node.role === "leader" && running.filter((other) => other.leader === node.id).length >= quorum + node.learners.length);
     if (isLed && !["Healthy", "Degraded"].includes(badge)) yield `${says}, but a majority follows a leader`;
   }
@@ -132,8 +139,8 @@
     return all(`.diagram .band[data-lane="${id}"]`).filter((band) => right(band) > end - 0.2).at(-1);
   };
 
-  /** @param {Tabraft.NodeStatus} node */
-  function* nodeFaults({ id, state, role, term, firstIndex, lastIndex, commit }) {
+  /** @param {Tabraft.NodeStatus} node @param {boolean} isPaper */
+  function* nodeFaults({ id, state, role, term, firstIndex, lastIndex, commit }, isPaper) {
     const [runs, isDown] = [state === "running", state === "stopped" || state === "failed"];
     const is = `Node ${id} is ${runs ? role : state} in term ${term}`;
     const looks = the(`map-node-${id}`)?.classList;
@@ -141,10 +148,11 @@
     const label = text(`map-term-${id}`);
     if (runs && term > 0 && Number(/\d+/.exec(label)) !== term) yield `${is}, but the map says “${label}”`;
 
-    const log = text(`log-${id}`);
+    const log = the(`log-${id}`)?.dataset.claims;
     if (the(`log-${id}`)?.classList.contains("gone") !== isDown) yield `${is}, but its log isn't drawn so`;
-    const hasLog = log.includes(`Entries ${firstIndex} to ${lastIndex},`) && log.includes(`committed up to ${commit},`);
-    if (runs && lastIndex >= firstIndex && !hasLog) yield `Node ${id} has ${firstIndex} to ${lastIndex} and commits ${commit}, but the logs say “${log}”`;
+    // With the paper's rules, the first snapshot is drawn as entry 1.
+    const has = `first=${isPaper && firstIndex === 2 ? 1 : firstIndex} last=${lastIndex} commit=${commit} `;
+    if (runs && lastIndex >= firstIndex && !log?.startsWith(has)) yield `Node ${id} has ${has}but the logs show ${log}`;
 
     const band = currentBand(id);
     const kind = !runs ? "paused" : role === "leader" ? "leads" : role === "candidate" ? "asks" : "follows";
@@ -157,12 +165,13 @@
     const { held = [] } = await navigator.locks.query();
     if (new Set(held.filter((lock) => lock.name === VISIBLE).map((lock) => lock.clientId)).size > 1) return ["Several tabs are visible."];
     const status = await tabraft.status();
-    return [...statusLineFaults(status), ...status.nodes.filter((node) => node.member).flatMap((node) => [...nodeFaults(node)])];
+    const isPaper = (await tabraft.settings()).rules === "paper";
+    return [...statusLineFaults(status), ...status.nodes.filter((node) => node.member).flatMap((node) => [...nodeFaults(node, isPaper)])];
   };
 
   const brokenPromises = () => {
     const verdicts = all(".findings .fails, [data-testid=verdict].bad").map((verdict) => verdict.textContent);
-    return text("badge") === "Broken" ? [...verdicts, text("broken")] : verdicts;
+    return claims("badge") === "Broken" ? [...verdicts, text("broken")] : verdicts;
   };
 
   /** What the guide says, and the button that leads on. */
@@ -172,7 +181,7 @@
     showPresent();
     const button = ["next-it", "help-it"].flatMap((id) => all(byIds(id))).find(isUsable);
     const target = button && reach(button);
-    const error = the("experiment-told")?.matches(".bad") ? text("experiment-told") : "";
+    const error = the("experiment-told")?.matches(".bad") ? claims("experiment-told") : "";
     return { runs: !!the("stop-it"), error, says: the("lesson")?.innerText ?? "", button: target && { ...target, kind: "button" } };
   };
 

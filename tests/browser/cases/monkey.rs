@@ -22,7 +22,7 @@ const TABS_MAX: usize = 3;
 /// How many seeds without an experiment come between two passes through all experiments.
 const FREE_SEEDS: usize = 6;
 /// The only good reason for the guide to give up.
-const BEYOND_REPAIR: &str = "Too few nodes have their data";
+const BEYOND_REPAIR: &str = "Failed NO_QUORUM";
 const TEXTS: [&str; 8] = ["greeting", "other", "0", "2", "100", "-1", "גיל", "<b>&"];
 
 /// `MONKEY_SEEDS` seeds, from `MONKEY_SEED` on.
@@ -125,6 +125,7 @@ enum TargetKind {
 struct Guide {
     runs: bool,
     says: String,
+    /// The claims of its message, if that is an error.
     error: String,
     button: Option<Target>,
 }
@@ -236,9 +237,11 @@ impl Monkey<'_> {
             let Some(button) = guide.button.filter(|_| guide.runs) else {
                 // If it didn't run before, its message is about an earlier press.
                 ensure!(
-                    pressed == 0 || guide.error.is_empty() || guide.error.contains(BEYOND_REPAIR),
+                    pressed == 0
+                        || guide.error.is_empty()
+                        || guide.error.starts_with(BEYOND_REPAIR),
                     "the guide has given up: {}",
-                    guide.error
+                    guide.says
                 );
                 break;
             };

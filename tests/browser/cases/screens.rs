@@ -4,6 +4,8 @@ use std::sync::atomic::Ordering;
 
 use tabraft_browser_tests::prelude::*;
 
+use crate::guided::{begin, done, holds, waits};
+
 /// A phone in both directions, a tablet, a laptop, and that laptop's page at 200 %.
 const SCREENS: [(u32, u32); 5] = [(390, 664), (844, 390), (1024, 768), (1280, 800), (640, 400)];
 /// In pixels.
@@ -32,27 +34,19 @@ async fn first_experiment(tab: &Tab, screen: Screen) -> Result<()> {
     tab.healthy(3).await?;
     let width = tab.on_screen(screen).await?;
     ensure!(width <= screen.width, "at {screen}: {width} wide");
-    crate::guided::begin(tab, "leader-crash").await?;
-    tab.says("guide-now", "waits for a new write").await?;
+    begin(tab, "leader-crash").await?;
+    waits(tab, 0).await?;
     tab.press("put").await?;
-    explained(tab).await?;
-    tab.says("guide-now", "leads, and runs").await?;
+    done(tab, 0).await?;
+    waits(tab, 1).await?;
     let leader = tab.status().await?.leader;
     tab.press(&format!("crash-{leader}")).await?;
-    explained(tab).await?;
-    explained(tab).await?;
-    tab.says("guide-now", "does not run").await?;
+    done(tab, 1).await?;
+    done(tab, 2).await?;
+    waits(tab, 3).await?;
     tab.press(&format!("start-{leader}")).await?;
-    explained(tab).await?;
-    let said = "Everything happened as Raft promises.";
-    tab.says_exactly("experiment-told", said).await?;
+    done(tab, 3).await?;
+    holds(tab).await?;
     tab.picture(&format!("experiment-{screen}")).await?;
     tab.press("guide-back").await
-}
-
-/// Waits until the guide explains what happened, and goes on.
-async fn explained(tab: &Tab) -> Result<()> {
-    tab.says("guide-now", "Why? ").await?;
-    tab.press("next-it").await?;
-    Ok(())
 }

@@ -23,6 +23,7 @@ async function useTabs(endpoints) {
   await tabraft.link(1, 2, { delayMs: 1 });
   await tabraft.links();
   await tabraft.heal();
+  await tabraft.disk(2, {});
 
   tabraftExperiments.list().forEach(({ id }) => tabraftExperiments.of(id));
   tabraftExperiments.add({

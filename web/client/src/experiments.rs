@@ -62,6 +62,8 @@ pub struct Experiment {
     pub portable: bool,
     /// Whether the page moves simulated time itself.
     pub scripted: bool,
+    /// What a figure of the paper calls the nodes, from node 1 on.
+    pub labels: Vec<String>,
     pub steps: Vec<Step>,
 }
 
@@ -97,6 +99,7 @@ pub enum News {
     Done {
         seen: String,
         why: String,
+        entry: Option<u64>,
         at_ms: Option<f64>,
     },
 }
@@ -136,7 +139,8 @@ pub fn list() -> Vec<Experiment> {
 /// runs by itself, the user decides when to go on.
 ///
 /// # Errors
-/// `EXPERIMENT`: why it didn't finish.
+/// `STOPPED`: it was ended, or has moved to another tab. `NO_QUORUM`: a majority has lost its data.
+/// `EXPERIMENT`: any other reason why it didn't finish.
 pub async fn run(
     id: &str,
     by_itself: bool,
@@ -151,6 +155,7 @@ pub async fn run(
                 "done" => News::Done {
                     seen: words,
                     why: more,
+                    entry: detail("entry").as_f64().map(|index| index as u64),
                     at_ms: detail("atMs").as_f64(),
                 },
                 _ => News::Now {
@@ -222,10 +227,8 @@ fn failed(error: &JsValue) -> ApiError {
     };
     let name = error.dyn_ref::<js_sys::Error>().map(js_sys::Error::name);
     match name.and_then(|name| name.as_string()).as_deref() {
-        Some("Stopped") => ApiError::new(
-            Code::Stopped,
-            "Ended. The experiment's faults and settings were undone. Keys and members stay as they are.",
-        ),
+        Some("Stopped") => ApiError::new(Code::Stopped, "Ended."),
+        Some("BeyondRepair") => ApiError::new(Code::NoQuorum, message),
         Some("Moved") => ApiError::new(Code::Stopped, message),
         _ => ApiError::new(Code::Experiment, message),
     }

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 /// What a node's log has at an index, and when that entry went through which step.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct EntryAt {
     pub node: u64,
@@ -20,6 +20,12 @@ pub struct EntryAt {
     /// The whole key, if the entry writes one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key: Option<String>,
+    /// The value of a put or a swap. After 120 characters, `…` stands for the rest.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub value: Option<String>,
+    /// Whether earlier entries show that this write has no effect: it is a retry, or its client had given up.
+    #[serde(default)]
+    pub ignored: bool,
     pub steps: Vec<Step>,
     /// Steps that the entry had completed before the node's oldest record of them.
     pub earlier: Vec<String>,

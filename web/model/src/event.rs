@@ -131,6 +131,9 @@ pub struct Event {
     /// Only for `recovered`; missing in saved runs.
     #[serde(skip)]
     pub recovery: Option<Recovery>,
+    /// Only for `disk` and `disk-full`; missing in saved runs.
+    #[serde(skip)]
+    pub fault: Option<DiskFault>,
 }
 
 /// How long a node took to continue from its disk, in milliseconds.
@@ -153,6 +156,10 @@ impl Event {
             term,
             code: what.code(),
             recovery: what.recovery(),
+            fault: match what {
+                Occurrence::Disk(fault) => Some(*fault),
+                _ => None,
+            },
         }
     }
 }

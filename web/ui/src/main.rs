@@ -189,7 +189,7 @@ fn App(client: Client) -> impl IntoView {
             }>
             <Map shown controls replay selected details marked />
             {capabilities.logs.then(|| view! {
-                <Logs shown selection named=guide.entry details marked>
+                <Logs shown selection named=guide.entry labels=guide.labels details marked>
                     <button class="quiet swap-view" type="button" data-testid="show-diagram" aria-controls="diagram"
                         aria-expanded=move || has_diagram.get().to_string() on:click=move |_| has_diagram.update(|it| *it = !*it)>
                         "Messages"

@@ -14,6 +14,8 @@ pub struct Done {
     /// What was observed, and why it happened.
     pub seen: String,
     pub why: String,
+    /// The index of the entry that it was about.
+    pub entry: Option<u64>,
     /// When it was completed, in milliseconds since the Unix epoch.
     pub at_ms: f64,
 }
@@ -29,6 +31,15 @@ pub struct Now {
     pub notice: String,
     /// Whether `missing` is something that must be put right before the step can be taken.
     pub is_detour: bool,
+}
+
+impl Now {
+    /// The index of the entry that it refers to.
+    pub fn entry(&self) -> Option<u64> {
+        self.at
+            .split_whitespace()
+            .find_map(|id| id.strip_prefix("entry-")?.parse().ok())
+    }
 }
 
 impl Progress {
@@ -52,9 +63,39 @@ impl Progress {
     }
 }
 
+/// Sums up whether each result of an experiment holds.
+pub fn verdict(holds: impl IntoIterator<Item = bool>) -> &'static str {
+    match holds.into_iter().reduce(|all, next| all && next) {
+        None => "Finished without a result.",
+        Some(true) => "Everything happened as expected.",
+        Some(false) => "Something did not happen as expected.",
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn one_wrong_result_spoils_the_verdict() {
+        assert_eq!(verdict([true, true]), "Everything happened as expected.");
+        assert_eq!(
+            verdict([true, false]),
+            "Something did not happen as expected."
+        );
+    }
+
+    #[test]
+    fn a_step_refers_to_an_entry_by_its_id() {
+        let entry = |at: &str| {
+            Now {
+                at: at.to_owned(),
+                ..Now::default()
+            }
+            .entry()
+        };
+        assert_eq!(["log-2 entry-5", "entry-close"].map(entry), [Some(5), None]);
+    }
 
     #[test]
     fn a_step_stays_until_the_next_begins() {
@@ -69,6 +110,7 @@ mod tests {
         assert_eq!(progress.step(), 0);
         let done = Done {
             at_ms: 0.0,
+            entry: None,
             seen: "It is there.".to_owned(),
             why: "Because.".to_owned(),
         };
@@ -79,31 +121,4 @@ mod tests {
         progress.wait(now(0, ""));
         assert_eq!((progress.step(), progress.done.len()), (0, 0));
     }
-}
-
-/// The index of the first entry that a text names: "entry 5", "Entry 1,200" or "entry-5".
-pub fn named_entry(text: &str) -> Option<u64> {
-    let index = |(at, word): (usize, &str)| {
-        let rest = text[at + word.len()..].strip_prefix([' ', '-'])?;
-        let digits = rest
-            .chars()
-            .take_while(|it| it.is_ascii_digit() || *it == ',');
-        digits
-            .filter(char::is_ascii_digit)
-            .collect::<String>()
-            .parse()
-            .ok()
-    };
-    text.match_indices("ntry").find_map(index)
-}
-
-#[test]
-fn the_first_named_entry_is_found() {
-    let found = [
-        "An entry is new. Entry 1,200, not entry 7.",
-        "log-2 entry-5",
-        "entries 5",
-    ]
-    .map(named_entry);
-    assert_eq!(found, [Some(1_200), Some(5), None]);
 }

@@ -36,6 +36,8 @@ struct WholeEvent<'a> {
     code: &'a str,
     #[serde(flatten)]
     recovery: Option<Recovery>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    fault: Option<model::DiskFault>,
 }
 
 pub fn install(api: &Api) {
@@ -116,6 +118,7 @@ pub fn install(api: &Api) {
             event,
             code: event.code,
             recovery: event.recovery,
+            fault: event.fault,
         });
         plain(&whole.collect::<Vec<_>>())
     });

@@ -19,10 +19,10 @@ const COMMANDS_MAX: usize = 32;
 
 pub fn told(node: &Node, steps: &Steps, index: u64) -> EntryAt {
     let slot = node.slot(index);
-    let key = key_of(&slot);
-    // `www/experiments/keys.js` reads these texts.
+    let (key, value) = written(&slot);
+    let skipped = key.as_ref().and_then(|_| skipped(node, index));
     let (kind, term, bytes, mut text) = words(slot);
-    if key.is_some() && skipped(node, index) == Some(Skipped::Late) {
+    if skipped == Some(Skipped::Late) {
         text += ". It has no effect: its client had stopped waiting and sent a later write";
     }
     EntryAt {
@@ -32,6 +32,8 @@ pub fn told(node: &Node, steps: &Steps, index: u64) -> EntryAt {
         bytes,
         text,
         key,
+        value,
+        ignored: skipped.is_some(),
         steps: steps.of(node.id(), index),
         earlier: steps.earlier(index),
     }
@@ -103,15 +105,20 @@ fn brief(content: &Content, term: u64) -> String {
     }
 }
 
-/// The key that an entry writes, if it writes one.
-fn key_of(slot: &Slot) -> Option<String> {
-    match slot {
-        Slot::Entry {
-            content: Content::Write { op, .. },
-            ..
-        } => Some(op.key().to_owned()),
-        _ => None,
-    }
+/// The whole key and the shortened value that an entry writes.
+fn written(slot: &Slot) -> (Option<String>, Option<String>) {
+    let Slot::Entry {
+        content: Content::Write { op, .. },
+        ..
+    } = slot
+    else {
+        return (None, None);
+    };
+    let value = match op {
+        Op::Put { value, .. } | Op::Cas { value, .. } => Some(beginning(value).0),
+        Op::Delete { .. } => None,
+    };
+    (Some(op.key().to_owned()), value)
 }
 
 /// Returns kind, term, bytes and text.
@@ -192,14 +199,19 @@ fn change(change: &MemberChange) -> String {
 
 /// Puts a text in quotation marks, and shortens it if it is long.
 fn quoted(bytes: &[u8]) -> String {
+    match beginning(bytes) {
+        (text, true) => format!("“{text}” ({} bytes)", bytes.len()),
+        (text, false) => format!("“{text}”"),
+    }
+}
+
+/// A text of at most [`TOLD_MAX`] characters and an ellipsis, and whether it was cut.
+fn beginning(bytes: &[u8]) -> (String, bool) {
     // A character has at most four bytes.
-    let head = &bytes[..bytes.len().min(4 * TOLD_MAX + 4)];
-    let text = String::from_utf8_lossy(head);
-    let told: String = text.chars().take(TOLD_MAX).collect();
-    if told.len() < bytes.len() && text.chars().nth(TOLD_MAX).is_some() {
-        format!("“{told}…” ({} bytes)", bytes.len())
-    } else {
-        format!("“{told}”")
+    let text = String::from_utf8_lossy(&bytes[..bytes.len().min(4 * TOLD_MAX + 4)]);
+    match text.char_indices().nth(TOLD_MAX) {
+        Some((end, _)) => (format!("{}…", &text[..end]), true),
+        None => (text.into_owned(), false),
     }
 }
 
@@ -267,9 +279,9 @@ mod tests {
                 op: Op::Delete { key: long.clone() },
             },
         };
-        assert_eq!(key_of(&slot), Some(long.clone()));
+        assert_eq!(written(&slot), (Some(long.clone()), None));
         assert!(!words(slot).3.contains(&long));
-        assert_eq!(key_of(&Slot::Beyond { last: 4 }), None);
+        assert_eq!(written(&Slot::Beyond { last: 4 }), (None, None));
     }
 
     #[test]

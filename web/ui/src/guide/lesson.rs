@@ -17,7 +17,7 @@ use crate::parts::visible_text::sentence;
 use crate::shown::player::Player;
 use crate::signal::set_if_changed;
 use client::experiments::{Experiment, Finding, Step, Taker};
-use view_model::guide::{Progress, named_entry};
+use view_model::guide::Progress;
 use view_model::text::glossary::{meaning, split};
 
 /// Below this speed of simulated time, *Do it for me* speeds it up, as `play` in `lab.js` says.
@@ -86,6 +86,10 @@ pub fn Lesson(
         guide.asks.set(asks);
         guide.step.set(at());
         set_if_changed(guide.runs, runs.get());
+        let labels = runs
+            .get()
+            .then(|| trial.experiment.read_value().labels.clone());
+        set_if_changed(guide.labels, labels.unwrap_or_default());
     });
     Effect::new(move |_| {
         let now = trial.progress.get().now;
@@ -95,6 +99,7 @@ pub fn Lesson(
         guide.asks.set(false);
         guide.pointed.set(String::new());
         guide.entry.set(None);
+        guide.labels.set(Vec::new());
         guide.runs.set(false);
     });
     // What a step has shown is told only after its replay.
@@ -108,6 +113,14 @@ pub fn Lesson(
     let is_stalled = Memo::new(move |_| {
         !it.scripted && virtual_time.with(|moment| !moment.plays || moment.speed < SPEED_MIN)
     });
+    let link = move || {
+        let rules = if player.shown.is_paper.get() {
+            "&rules=paper"
+        } else {
+            ""
+        };
+        format!("{}{rules}", trial.experiment.read_value().link)
+    };
     let about = it.about.clone();
     let steps = it.steps.iter().cloned().enumerate();
     let steps = steps.map(|(n, step)| view! { <StepLine n step trial /> });
@@ -120,7 +133,8 @@ pub fn Lesson(
                     {move || if runs.get() { "End" } else { "Close" }}
                 </button>
             </div>
-            <div class="page" role="region" tabindex="0" aria-labelledby="guide-title" data-testid="lesson">
+            <div class="page" role="region" tabindex="0" aria-labelledby="guide-title" data-testid="lesson"
+                data-experiment=it.id.clone() data-phase=move || format!("{:?}", phase.get()) data-ended-elsewhere=trial.has_ended_elsewhere>
                 {move || match phase.get() {
                     Phase::Idle => view! { <p>{about.clone()}</p> <ObstacleMessage trial /> }.into_any(),
                     Phase::Over => view! { <Findings trial /> }.into_any(),
@@ -128,13 +142,13 @@ pub fn Lesson(
                     _ => view! { <Now guide is_stopped trial is_held virtual_time /> }.into_any(),
                 }}
                 <p class="obstacle" data-testid="unrecorded" hidden=move || !is_unrecorded.get()>
-                    "This tab has no record of that moment, so it shows the present."
+                    "This tab didn't record that moment. You see the present."
                 </p>
                 <ActionMessage action=trial.action hook="experiment-told" />
                 <ol class="taken">{steps.collect_view()}</ol>
                 <p class="links" hidden=runs>
                     // Opens a new tab, because leaving this one would end the nodes that it hosts.
-                    <a href=it.link.clone() target="_blank" rel="noopener" node_ref=own_cluster>
+                    <a href=link target="_blank" rel="noopener" node_ref=own_cluster>
                         "Open in a new cluster"
                     </a>
                     <CopyLink client experiment=guide.experiment action=trial.action hook="share-experiment" explains=true />
@@ -199,16 +213,20 @@ fn Now(
     let told_at = Memo::new(move |_| told.with(|_| place.get_untracked()));
     let earlier = move || {
         let has_moved = trial.experiment.read_value().scripted && place.get() != told_at.get();
-        (has_moved && trial.again.get().is_none()).then_some("When this step ended: ")
+        (has_moved && trial.again.get().is_none()).then_some("Earlier: ")
     };
     let terms = Terms::new();
     Effect::new(move |_| {
-        let text = if is_done() {
-            told.with(|it| format!("{} {}", it.seen, it.why))
+        let entry = if is_done() {
+            told.read().entry
         } else {
-            guide.pointed.get()
+            now().entry()
         };
-        set_if_changed(guide.entry, named_entry(&text));
+        set_if_changed(guide.entry, entry);
+    });
+    Effect::new(move |_| {
+        at.track();
+        trial.phase.track();
         terms.close();
     });
     let why = move || terms.mark(&told.read().why, &step.read().terms);
@@ -229,17 +247,18 @@ fn Now(
         })
     };
     view! {
-        <div data-testid="guide-now" role="status" class:detour=move || !is_done() && now().is_detour>
+        <div data-testid="guide-now" role="status" class:detour=move || !is_done() && now().is_detour
+            data-step=at data-at=move || now().at data-done=is_done>
             <h3>{move || step.get().title}</h3>
-            <p class="obstacle" hidden=move || is_done() || now().notice.is_empty()>{move || now().notice}</p>
+            <p class="obstacle" data-testid="guide-notice" hidden=move || is_done() || now().notice.is_empty()>{move || now().notice}</p>
             // The answer stands below it.
             <p class="predict" class:answered=is_done hidden=move || step.with(|it| it.predict.is_empty())>
                 {move || step.get().predict}
             </p>
             <p class="do" hidden=is_done>{move || step.get().words}</p>
             <p class="missing" hidden=is_done>{missing}</p>
-            <p class="seen" hidden=move || !is_done()>{earlier}{move || told.with(|it| sentence(&it.seen))}</p>
-            <p class="why" hidden=move || !is_done() || told.with(|it| it.why.is_empty())><b>{move || earlier().map_or("Why? ", |_| "Why, at that moment? ")}</b>{why}</p>
+            <p class="seen" data-testid="guide-seen" hidden=move || !is_done()>{earlier}{move || told.with(|it| sentence(&it.seen))}</p>
+            <p class="why" hidden=move || !is_done() || told.with(|it| it.why.is_empty())><b>"Why? "</b>{why}</p>
         </div>
         <p class="terms">{others}</p>
         {terms.definition()}
@@ -386,7 +405,7 @@ fn Buttons(
         <div class="acts">
             <button type="button" data-testid="step-before" hidden=move || !runs()
                 aria-disabled=move || (trial.shown() == 0).then_some("true")
-                title="Shows the step before, and the cluster as it was then" on:click=move |_| trial.back()>
+                title="Shows the step before" on:click=move |_| trial.back()>
                 "Back"
             </button>
             <button class="primary main" type="button" data-testid=hook on:click=act
@@ -445,9 +464,9 @@ fn Findings(trial: Trial) -> impl IntoView {
         <table class="findings" data-testid="findings">
             <thead class="unseen">
                 <tr>
-                    <th scope="col">"What Raft promises"</th>
-                    <th scope="col">"What happened"</th>
-                    <th scope="col">"Whether it holds"</th>
+                    <th scope="col">"Expected"</th>
+                    <th scope="col">"Seen"</th>
+                    <th scope="col">"Result"</th>
                 </tr>
             </thead>
             <tbody>{rows.collect_view()}</tbody>

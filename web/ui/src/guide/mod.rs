@@ -41,6 +41,8 @@ pub struct GuideState {
     /// The test ids of what the step refers to, and the entry that it names.
     pub pointed: RwSignal<String>,
     pub entry: RwSignal<Option<u64>>,
+    /// What the running experiment calls the nodes, from node 1 on.
+    pub labels: RwSignal<Vec<String>>,
     /// How many replays may be about to begin.
     pub replays_due: RwSignal<u32>,
     /// Whether the list of experiments is shown.
@@ -108,7 +110,7 @@ pub fn Guide(
             .clone()
             .filter(|id| library.with(|all| !all.is_empty() && all.iter().all(|it| it.id != *id)));
         unknown
-            .map(|id| view! { <p class="told bad">{format!("There is no experiment “{id}”.")}</p> })
+            .map(|id| view! { <p class="told bad" data-testid="unknown-experiment">{format!("There is no experiment “{id}”.")}</p> })
     };
     let is_silent = Memo::new(move |_| player.shown.scene().is_some());
     view! {
@@ -145,7 +147,7 @@ fn CutShort() -> impl IntoView {
     view! {
         <div class="cut-short" role="status" data-testid="cut-short">
             {move || title.get().map(|title| view! {
-                <p>{format!("The tab of “{title}” has ended. Its changes are being undone.")}</p>
+                <p>{format!("Undoing the changes of “{title}”…")}</p>
             })}
         </div>
     }

@@ -7,10 +7,11 @@ use leptos::task::spawn_local;
 use super::obstacle::{self, Obstacle};
 use crate::parts::action::ActionStatus;
 use crate::shown::Shown;
+use crate::signal::set_if_changed;
 use browser::clock;
 use client::experiments::{self, Experiment, Finding, News, Taker};
 use model::{ApiError, Code};
-use view_model::guide::{Done, Now, Progress};
+use view_model::guide::{Done, Now, Progress, verdict};
 
 /// How often to look whether the experiment can start.
 const LOOK_EVERY_MS: u32 = 500;
@@ -49,6 +50,7 @@ pub struct Trial {
     is_busy: RwSignal<bool>,
     /// Whether another tab has taken the last run over.
     has_moved: RwSignal<bool>,
+    pub has_ended_elsewhere: RwSignal<bool>,
     /// Whether a person takes the steps.
     by_hand: RwSignal<bool>,
     pub phase: Memo<Phase>,
@@ -100,6 +102,7 @@ impl Trial {
             is_checking: RwSignal::new(false),
             is_busy,
             has_moved: RwSignal::new(false),
+            has_ended_elsewhere: RwSignal::new(false),
             by_hand,
             phase,
             again: RwSignal::new(None),
@@ -111,14 +114,12 @@ impl Trial {
     pub fn watch_for_obstacles(self) {
         let id = self.experiment.with_value(|it| it.id.clone());
         spawn_local(async move {
-            let mut had_ended = false;
             while let Some(phase) = self.phase.try_get_untracked() {
                 let has_ended = self.has_moved.get_untracked() && experiments::ongoing().is_none();
-                if has_ended && !had_ended {
-                    self.action
-                        .say("The experiment has ended in another tab.".to_owned());
+                if has_ended && !self.has_ended_elsewhere.get_untracked() {
+                    self.action.say("Ended in another tab.".to_owned());
                 }
-                had_ended = has_ended;
+                set_if_changed(self.has_ended_elsewhere, has_ended);
                 if phase == Phase::Idle {
                     let found = obstacle::find(self.shown, &id, PATIENCE_MS).await;
                     self.show_obstacle(found);
@@ -191,9 +192,22 @@ impl Trial {
                             is_detour,
                         });
                     }
-                    News::Done { seen, why, at_ms } => {
+                    News::Done {
+                        seen,
+                        why,
+                        entry,
+                        at_ms,
+                    } => {
                         let at_ms = at_ms.unwrap_or_else(clock::cluster_ms);
-                        progress.complete(step, Done { seen, why, at_ms });
+                        progress.complete(
+                            step,
+                            Done {
+                                seen,
+                                why,
+                                entry,
+                                at_ms,
+                            },
+                        );
                     }
                 });
             };
@@ -208,13 +222,9 @@ impl Trial {
         let is_stopped = matches!(&outcome, Err(error) if error.code == Code::Stopped);
         let findings = match outcome {
             Ok(findings) => {
-                self.action.say(verdict(&findings).to_owned());
-                Some(findings)
-            }
-            Err(_) if is_stopped && self.experiment.read_value().scripted => {
                 self.action
-                    .say("Ended. The simulated cluster stays as it is.".to_owned());
-                None
+                    .say(verdict(findings.iter().map(|it| it.holds)).to_owned());
+                Some(findings)
             }
             Err(error) if is_stopped => {
                 self.action.say(error.message);
@@ -271,7 +281,7 @@ impl Trial {
         if let Some(now) = &mut self.progress.write().now {
             *now = Now {
                 step: now.step,
-                missing: "The experiment is ending.".to_owned(),
+                missing: "Ending…".to_owned(),
                 ..Now::default()
             };
         }
@@ -282,13 +292,5 @@ impl Trial {
         if let Err(error) = done {
             self.action.fail(error);
         }
-    }
-}
-
-fn verdict(findings: &[Finding]) -> &'static str {
-    match findings {
-        [] => "The experiment finished without a result.",
-        found if found.iter().all(|it| it.holds) => "Everything happened as Raft promises.",
-        _ => "Something did not happen as expected.",
     }
 }

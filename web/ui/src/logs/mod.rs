@@ -36,12 +36,14 @@ use crate::shown::marked::Marked;
 use view_model::logs::window::Window;
 use view_model::text::figures::grouped;
 
-/// `named` is the entry that the guide speaks of. `children` are at the end of the title's row.
+/// `named` is the entry that the guide speaks of, and `labels` are its names for the nodes.
+/// `children` are at the end of the title's row.
 #[component]
 pub fn Logs(
     shown: Shown,
     selection: EntrySelection,
     named: RwSignal<Option<u64>>,
+    labels: RwSignal<Vec<String>>,
     details: RwSignal<bool>,
     marked: Marked,
     children: Children,
@@ -80,7 +82,7 @@ pub fn Logs(
             .get()
             .and_then(|index| window.get().place(index, index))?;
         Some(
-            view! { <i class="named" data-testid="named-entry" style:left=format!("{left:.3}%") style:width=format!("{width:.3}%")></i> },
+            view! { <i class="named" data-testid="named-entry" data-index=named style:left=format!("{left:.3}%") style:width=format!("{width:.3}%")></i> },
         )
     };
     let action = ActionStatus::passing();
@@ -114,7 +116,7 @@ pub fn Logs(
                 <div class="rows">
                     <ol data-testid="logs">
                         <For each=move || shown.ids.get() key=|id| *id let:id>
-                            <Row shown id scroll follows marked />
+                            <Row shown id labels scroll follows marked />
                         </For>
                     </ol>
                     <div class="outline">{outline}</div>

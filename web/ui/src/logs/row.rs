@@ -24,6 +24,7 @@ const CELLS_MAX: u64 = 64;
 pub fn Row(
     shown: Shown,
     id: u64,
+    labels: RwSignal<Vec<String>>,
     scroll: Scroll,
     follows: Memo<bool>,
     marked: Marked,
@@ -107,9 +108,13 @@ pub fn Row(
             "not known while it is down"
         }
     };
+    let label = move || {
+        let place = usize::try_from(id.checked_sub(1)?).ok()?;
+        labels.read().get(place).map(|label| format!(" {label}"))
+    };
     view! {
         <li class:gone=gone data-node=id data-testid=format!("log-{id}") data-claims=move || node.with(claims)>
-            <span class="name"><span class="unseen">"node "</span>{short_id(id)}</span>
+            <span class="name"><span class="unseen">"node "</span>{short_id(id)}{label}</span>
             <div class="track" aria-hidden="true" translate="no">
                 {move || parts.get().into_iter().map(draw).collect_view()}
                 {move || is_unknown.get().then(|| view! { <span class="unread">{why_unknown}</span> })}

@@ -238,6 +238,7 @@ mod tests {
             term: 0,
             code: "",
             recovery: None,
+            fault: None,
         }
     }
 

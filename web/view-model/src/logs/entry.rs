@@ -25,16 +25,12 @@ pub fn known(
         };
         EntryAt {
             node: n.id,
-            kind: String::new(),
             term: begun.filter(|_| is_there).map_or(0, |(_, term)| *term),
-            bytes: 0,
             text: match command(n).filter(|_| is_there) {
                 Some(command) => format!("{command}, {text}"),
                 None => text.to_owned(),
             },
-            steps: Vec::new(),
-            earlier: Vec::new(),
-            key: None,
+            ..EntryAt::default()
         }
     };
     status.nodes.iter().filter(|n| n.member).map(of).collect()
@@ -72,9 +68,7 @@ mod tests {
             term,
             bytes: 96,
             text: text.into(),
-            steps: vec![],
-            earlier: vec![],
-            key: None,
+            ..EntryAt::default()
         }
     }
 

@@ -34,6 +34,7 @@ fn event(at_ms: f64, text: &str) -> Event {
         term: 3,
         code: "",
         recovery: None,
+        fault: None,
     }
 }
 

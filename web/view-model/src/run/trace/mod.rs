@@ -187,6 +187,7 @@ impl<'a> Reader<'a> {
             term: node.term,
             code: "",
             recovery: None,
+            fault: None,
         }));
     }
 
