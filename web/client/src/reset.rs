@@ -47,8 +47,8 @@ const OUTCOME_MS: u32 = 1_000;
 /// The version of the channel's protocol.
 const PROTOCOL: u32 = 1;
 
-const WAITING: &str = "Another tab is deleting everything that tabraft stores in this browser. \
-    This page continues when that is done.";
+const WAITING: &str =
+    "Another tab is deleting everything that tabraft stores. This page continues afterwards.";
 
 #[derive(Serialize, Deserialize)]
 struct Envelope {
@@ -159,7 +159,7 @@ impl Reset {
         idb::close_for_good();
         let closed = ApiError::new(
             Code::Reset,
-            "Everything is being deleted, or already was. Reload the page to start again.",
+            "This page was reset. Reload it to start again.",
         );
         self.page.set_ready(Err(closed));
         stored_data::forget_session();
@@ -205,7 +205,7 @@ impl Reset {
         let Some(resetter) = resetter.map_err(refused)? else {
             return Err(ApiError::new(
                 Code::Reset,
-                "Another tab is already deleting everything. Nothing was done here.",
+                "Another tab is already deleting everything.",
             ));
         };
         self.end_for_reset();
@@ -246,11 +246,9 @@ impl Reset {
             }
         }
         let others = match pages().await? {
-            0 | 1 => {
-                "A tab of this site does not answer and may be frozen. Close or show it".to_owned()
-            }
+            0 | 1 => "A tab of this site does not answer. Close or show it".to_owned(),
             n => {
-                format!("{n} tabs of this site do not answer and may be frozen. Close or show them")
+                format!("{n} tabs of this site do not answer. Close or show them")
             }
         };
         let why = format!("{others}, then try again. Nothing was deleted.");

@@ -254,8 +254,7 @@ impl Cluster {
             )
         } else if let Some(url) = find(|up| up.access == Access::BadToken) {
             let why = format!(
-                "{url} does not know that this page has signed in, and issues no new token: it \
-                 may be cut off from the others, or belong to another cluster."
+                "{url} does not know that this page has signed in, and issues no new token."
             );
             (Code::NoLeader, why)
         } else if let Some(url) = find(|up| up.is_spare) {

@@ -119,7 +119,7 @@ fn locate(member: &mut Member, endpoints: &mut [Endpoint]) {
     let Some(best) = best.cloned() else {
         member.answers = false;
         member.problem = if urls.is_empty() {
-            "It has not announced an address for clients: it may not have started yet.".into()
+            "It has not announced an address for clients.".into()
         } else {
             "Another member answers at the address that it advertises.".into()
         };
@@ -131,10 +131,7 @@ fn locate(member: &mut Member, endpoints: &mut [Endpoint]) {
         (Health::Down(why), _) => why.clone(),
         (Health::New, _) | (Health::Up, Access::Status) => String::new(),
         (Health::Up, Access::Data) => "It does not tell this user its status or who leads.".into(),
-        (Health::Up, Access::BadToken) => {
-            "It does not know that this page has signed in: it may be cut off from the others."
-                .into()
-        }
+        (Health::Up, Access::BadToken) => "It does not know that this page has signed in.".into(),
         (Health::Up, Access::Nothing) if best.listed => {
             "It shows its status only to signed-in users. Sign in.".into()
         }

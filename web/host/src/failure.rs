@@ -10,9 +10,8 @@ pub fn forgotten(node: u64) -> ApiError {
     ApiError::new(
         Code::Forgotten,
         format!(
-            "Node {node}'s database is empty, although the node was a member: it was wiped, or the \
-             browser deleted it. The node has forgotten its vote, so it must not return under the \
-             same id. Replace it."
+            "Node {node}'s disk is empty. It has forgotten its vote, so it must not return under \
+             the same id. Replace it."
         ),
     )
 }
@@ -20,10 +19,7 @@ pub fn forgotten(node: u64) -> ApiError {
 pub fn damaged(node: u64, damage: &Damage) -> ApiError {
     ApiError::new(
         Code::Damaged,
-        format!(
-            "Node {node}'s disk is damaged: {damage}. What is left of its data stays there until you \
-             wipe it. To go on, replace the node."
-        ),
+        format!("Node {node}'s disk is damaged: {damage}. Replace the node."),
     )
 }
 

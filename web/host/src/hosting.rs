@@ -64,7 +64,7 @@ pub async fn host(took: Took) -> Result<Replica, ApiError> {
     let term = recovered.hard_state.term;
     if let Some(index) = recovered.fell_back_from {
         let sentence = format!(
-            "The snapshot at index {index} was damaged; an older one and the log stand in for it."
+            "The snapshot at index {index} was damaged. The node used an older one and its log."
         );
         publisher.tell(Occurrence::Problem(sentence), term, clock::unix_ms());
     }

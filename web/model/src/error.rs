@@ -14,6 +14,8 @@ pub struct ApiError {
     pub message: String,
     /// The node with which a repeated call would continue, if this call had begun to add one.
     pub node: Option<u64>,
+    /// What to say instead of `message` once the cluster has changed. It gives no advice.
+    pub past: Option<String>,
 }
 
 impl ApiError {
@@ -22,6 +24,14 @@ impl ApiError {
             code,
             message: message.into(),
             node: None,
+            past: None,
+        }
+    }
+
+    pub(crate) fn with_past(self, past: impl Into<String>) -> Self {
+        Self {
+            past: Some(past.into()),
+            ..self
         }
     }
 
@@ -35,6 +45,7 @@ impl ApiError {
 
     pub fn not_running(id: u64) -> Self {
         Self::new(Code::NotRunning, format!("Node {id} is not running."))
+            .with_past(format!("Node {id} was not running."))
     }
 
     pub fn closed() -> Self {
@@ -53,7 +64,7 @@ impl ApiError {
     pub fn wrong_answer() -> Self {
         Self::new(
             Code::Protocol,
-            "A node sent an unexpected answer. Reload all tabs, so that they run the same version.",
+            "A node sent an unexpected answer. Reload all tabs.",
         )
     }
 
@@ -61,10 +72,7 @@ impl ApiError {
     pub fn late(id: u64) -> Self {
         Self::new(
             Code::Timeout,
-            format!(
-                "Node {id} did not answer in time: it is busy, or its disk is slow. It may still \
-                 carry out the request."
-            ),
+            format!("Node {id} did not answer in time. It may still carry out the request."),
         )
     }
 
@@ -73,6 +81,7 @@ impl ApiError {
             Code::AlreadyRunning,
             format!("Node {id} is already running."),
         )
+        .with_past(format!("Node {id} was already running."))
     }
 
     pub fn not_member(id: u64) -> Self {
@@ -85,15 +94,16 @@ impl ApiError {
     pub fn removed(id: u64) -> Self {
         Self::new(
             Code::Removed,
-            format!("Node {id} was removed from the cluster. Its data is no longer needed."),
+            format!("Node {id} was removed from the cluster."),
         )
     }
 
     pub fn paused(id: u64) -> Self {
         Self::new(
             Code::Paused,
-            format!("Node {id} is paused and does not respond. Resume it first."),
+            format!("Node {id} is paused. Resume it first."),
         )
+        .with_past(format!("Node {id} was paused."))
     }
 
     /// A call of the browser's API has failed. `what` is the beginning of the sentence.

@@ -108,6 +108,8 @@ pub enum Occurrence {
     Stopped,
     /// The same, because another tab wants to host it.
     HandedOver,
+    /// The tab with this name, which hosted the node, has returned after a reload.
+    TabReloaded(String),
 }
 
 /// An event. Events are in the order in which this tab received them.
@@ -216,6 +218,7 @@ impl Occurrence {
             Self::Endpoint { .. } => "endpoint",
             Self::Problem(_) => "problem",
             Self::TabClosed(_) => "tab-closed",
+            Self::TabReloaded(_) => "tab-reloaded",
             Self::Paused => "paused",
             Self::Resumed => "resumed",
             Self::Stopped => "stopped",
@@ -285,14 +288,9 @@ impl Occurrence {
                 count(*entries, "entry", "entries"),
                 count(*snapshots, "snapshot", "snapshots"),
             ),
-            Self::LeaderEnded { leader, succeeds } => match succeeds {
-                true => format!(
-                    "Node {leader}, the last leader that node {node} knew, stopped running. Node {node} may start an election without waiting."
-                ),
-                false => format!(
-                    "Node {leader}, the last leader that node {node} knew, stopped running."
-                ),
-            },
+            Self::LeaderEnded { leader, .. } => {
+                format!("Node {node} learned that its last leader, node {leader}, is down.")
+            }
             Self::Salvaged { leader, entries } => match entries {
                 0 => format!("Node {node} read node {leader}'s log and was missing nothing."),
                 _ => format!(
@@ -301,28 +299,25 @@ impl Occurrence {
                 ),
             },
             Self::NotSalvaged { leader, reason } => {
-                format!(
-                    "Node {node} could not salvage anything from node {leader}'s log: {reason}."
-                )
+                format!("Node {node} salvaged nothing from node {leader}'s log: {reason}.")
             }
             Self::TabClosed(tab) => {
-                format!("Tab {tab} is closed, or has left the page. Node {node} last ran there.")
+                format!("Tab {tab} of node {node} was closed.")
             }
-            Self::Crashed => format!("Node {node} was crashed."),
+            Self::TabReloaded(tab) => format!("Tab {tab} of node {node} was reloaded."),
+            Self::Crashed => format!("Node {node} crashed."),
             Self::Paused => format!("Node {node} was paused."),
             Self::Resumed => format!("Node {node} was resumed."),
             Self::Stopped => format!("Node {node} was told to stop."),
             Self::HandedOver => format!("Node {node} was told to move to another tab."),
             Self::Failed { problem } => format!("Node {node} failed. {problem}"),
-            Self::Restarted => format!("Node {node} had failed, and was started again."),
+            Self::Restarted => format!("Node {node} restarted after a failure."),
             Self::Overslept { ms } => format!(
                 "Node {node} slept for {} s, so it restarts from its disk.",
                 (ms / 100.0).round() / 10.0
             ),
             Self::Revived => {
-                format!(
-                    "Node {node}'s tab or worker died. Another worker brought node {node} back."
-                )
+                format!("Node {node} was restarted automatically.")
             }
             Self::NotRevived { reason } => {
                 format!("Node {node} could not be restarted. {reason}")
@@ -330,8 +325,7 @@ impl Occurrence {
             Self::NotStopped { reason } => format!("Node {node} could not be stopped. {reason}"),
             Self::Disk(fault) => disk_sentence(node, fault),
             Self::Wiped { is_member: true } => format!(
-                "Node {node}'s disk was wiped. The node has forgotten its vote, so it cannot \
-                 return under the same id. Remove or replace it."
+                "Node {node}'s disk was wiped, so it has forgotten its vote. Remove or replace it."
             ),
             Self::Wiped { is_member: false } => format!("Node {node}'s disk was wiped."),
             Self::Corrupted { what, at } => {
@@ -339,10 +333,7 @@ impl Occurrence {
                     Stored::Wal => "WAL record",
                     Stored::Snapshot => "snapshot at index",
                 };
-                format!(
-                    "One bit of node {node}'s {what} {at} was flipped. The node notices it when it \
-                     next reads its disk."
-                )
+                format!("One bit of node {node}'s {what} {at} was flipped.")
             }
             Self::Links { cut, impaired } => match (cut, impaired) {
                 (0, 0) => "All links work.".to_owned(),

@@ -389,14 +389,14 @@ fn bad_parameter(name: &str, value: &str, why: &BadParameter) -> String {
         BadParameter::Unknown => {
             let meant = links::meant(name).map(|it| format!(" Did you mean “{it}”?"));
             format!(
-                "The address has a parameter “{name}” that tabraft does not know. It was ignored.{}",
+                "The address has an unknown parameter “{name}”. It was ignored.{}",
                 meant.unwrap_or_default()
             )
         }
         BadParameter::Logs(why) => format!("The logs in the address were not used. {why}"),
         // Don't repeat the value, because it may contain a password.
         BadParameter::Value(wanted) if name == "endpoints" => {
-            format!("The address names endpoints that are none. They must be {wanted}.")
+            format!("The endpoints in the address must be {wanted}.")
         }
         BadParameter::Value(wanted) => {
             format!("The address says {name}={value}. It must be {wanted}. The default was used.")

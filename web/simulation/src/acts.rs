@@ -138,7 +138,7 @@ impl Stage {
                     }
                     let mut what = format!("At once: Node {id}: its election timer expires");
                     if self.follows(id) || candidacy.is_some() && candidacy == self.candidacy(id) {
-                        what += ", but it may not begin an election yet";
+                        what += ", but it can't start an election yet";
                     }
                     self.remember_change(What::Change(what));
                 }

@@ -175,12 +175,10 @@ fn words(it: &Happening, rules: Rules) -> (String, String) {
             }
             Err(_) => plain(format!("A damaged message arrives at {}", name(*to))),
         },
-        Happening::Written { id, .. } => plain(format!("Node {id}: its write to its disk ends")),
+        Happening::Written { id, .. } => plain(format!("Node {id}: its disk write finishes")),
         Happening::Tick(id) => plain(format!("Node {id}: its timer ticks")),
         Happening::Start(id) | Happening::Revival(id) => plain(format!("Node {id} starts")),
-        Happening::Death { of, .. } => plain(format!(
-            "Node {of} has ended: one more follower is told, if it still has one"
-        )),
+        Happening::Death { of, .. } => plain(format!("The browser reports that node {of} is down")),
         Happening::Fetched { to, from, .. } => {
             plain(format!("Node {to} has read node {from}'s snapshot"))
         }
@@ -305,7 +303,7 @@ mod tests {
         };
         assert_eq!(
             words(&written, Rules::PAPER).0,
-            "Node 2: its write to its disk ends"
+            "Node 2: its disk write finishes"
         );
         let garbage = Happening::Arrive {
             to: Address::Node(3),

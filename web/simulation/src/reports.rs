@@ -204,7 +204,7 @@ pub fn status(host: &Host, stamp: Stamp) -> Option<(NodeStatus, AsOf)> {
 }
 
 fn problem_of(host: &Host) -> Option<ApiError> {
-    let sentence = "Its disk is full, so it stopped. That does no harm to earlier data.";
+    let sentence = "Its disk is full, so it stopped.";
     let is_full = host.disk.full;
     is_full.then(|| ApiError::new(Code::StorageFull, sentence))
 }

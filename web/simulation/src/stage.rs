@@ -650,7 +650,7 @@ pub mod tests {
                     .moment
                     .coming
                     .iter()
-                    .find(|it| it.what.contains("its write"))?
+                    .find(|it| it.what.contains("disk write"))?
                     .node,
             )
         };

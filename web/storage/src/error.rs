@@ -5,63 +5,57 @@ use model::{ApiError, Code};
 use thiserror::Error as ThisError;
 use web_sys::DomException;
 
+/// Only this message distinguishes Safari's lost connection from other errors.
+const SAFARI_DISCONNECTED: &str = "Indexed Database server lost";
+
 /// Unless a variant says otherwise, a failed write has stored nothing.
 #[derive(Clone, Debug, PartialEq, Eq, ThisError)]
 pub enum DiskError {
     #[error(
-        "The browser does not let this site store data ({0}). Allow cookies and site data for this \
-         site in the browser's settings. If this is a private window, use a normal one."
+        "The browser does not let this site store data ({0}). Allow cookies and site data for \
+         this site, or leave the private window."
     )]
     Unavailable(String),
     #[error(
-        "A newer version of tabraft has changed this database, and this version cannot read it. The \
-         data is intact. Close all tabs of this site, then open it again to get the newer version."
+        "A newer version of tabraft has changed this database. The data is intact. Close all \
+         tabs of this site, then open it again."
     )]
     Newer,
     #[error(
-        "The browser could not open the database ({0}). Reload the page, or restart the browser. \
-         If that does not help, free some disk space. If the error remains, the browser's profile \
-         is damaged."
+        "The browser could not open the database ({0}). Reload the page, restart the browser, or \
+         free some disk space."
     )]
     Unopened(String),
     #[error(
-        "The browser did not open or delete the database within 10 seconds. The computer is busy, \
-         or another tab of this site is still using the database. Try again in a moment. If that \
-         does not help, close the other tabs of this site."
+        "The browser did not open or delete the database within 10 seconds. If another tab \
+         of this site is open, close it. Then try again."
     )]
     Blocked,
     #[error(
-        "The browser has no room left for this site's data. The last write failed, which does no \
-         harm to earlier data. Free some disk space, then try again."
+        "The browser has no room left for this site's data. Free some disk space, then try again."
     )]
     Full,
-    #[error(
-        "This node's disk was told that it has no room left. Its last write failed, which does no \
-         harm to earlier data. A restart gives it room again."
-    )]
+    #[error("This node's disk has no room left. A restart gives it room again.")]
     Filled,
-    #[error(
-        "Another tab or worker has taken over this node: it has epoch {found}, and this one has \
-         {ours}. The node continues there and writes nothing more here."
-    )]
+    #[error("Another tab or worker has taken over this node (epoch {found}, after {ours}).")]
     LostEpoch { ours: u64, found: u64 },
     /// A write in progress may have been stored.
-    #[error("The browser closed the database, or another tab asked it to.")]
+    #[error("The browser or another tab closed the database.")]
     Closed,
-    #[error(
-        "The record is already on disk, so this node is wrong about its own disk. Stop the node \
-         and start it again to read what is there."
-    )]
+    #[error("The node tried to write a record twice. Restart it.")]
     Exists,
     #[error("The node's disk does not have what was asked for.")]
     Nothing,
     /// A value is gone although its key exists. Browsers store large values as separate files.
-    #[error("The stored data is damaged: the browser can no longer read all of it ({0}).")]
+    #[error("The stored data is damaged ({0}).")]
     Unreadable(String),
     #[error("The browser aborted the write ({0}). Nothing was stored. Try again.")]
     Aborted(String),
-    #[error("The browser's storage failed ({0}). That does no harm to earlier data.")]
+    #[error("The browser's storage failed ({0}).")]
     Other(String),
+    /// Safari's process for storage has ended. All new workers of this page fail, too.
+    #[error("The browser has lost its connection to the stored data. Reload the page.")]
+    Disconnected,
 }
 
 impl DiskError {
@@ -78,6 +72,7 @@ impl DiskError {
             DiskError::Unreadable(_) => Code::Damaged,
             DiskError::Exists
             | DiskError::Unopened(_)
+            | DiskError::Disconnected
             | DiskError::Aborted(_)
             | DiskError::Other(_) => Code::StorageError,
         }
@@ -85,7 +80,10 @@ impl DiskError {
 
     /// Whether the same write may succeed a moment later.
     pub fn is_passing(&self) -> bool {
-        matches!(self, DiskError::Aborted(_) | DiskError::Other(_))
+        matches!(
+            self,
+            DiskError::Aborted(_) | DiskError::Disconnected | DiskError::Other(_)
+        )
     }
 
     /// Converts an exception from a transaction.
@@ -98,6 +96,7 @@ impl DiskError {
             // Only records are added; everything else is put.
             "ConstraintError" => DiskError::Exists,
             "NotReadableError" => DiskError::Unreadable(reason),
+            _ if reason.contains(SAFARI_DISCONNECTED) => DiskError::Disconnected,
             _ => DiskError::Other(reason),
         }
     }
@@ -115,6 +114,7 @@ impl DiskError {
             "UnknownError" if reason.contains("denied permission") => {
                 DiskError::Unavailable(reason)
             }
+            _ if reason.contains(SAFARI_DISCONNECTED) => DiskError::Disconnected,
             _ => DiskError::Unopened(reason),
         }
     }

@@ -150,7 +150,7 @@ mod tests {
         let said = parse_mix(&typed).map_err(|error| error.message);
         assert_eq!(
             said,
-            Err("The mix must add up to 100 percent. It makes 110.".to_owned())
+            Err("The mix must add up to 100 percent, not 110.".to_owned())
         );
     }
 }

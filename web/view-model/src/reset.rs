@@ -90,9 +90,9 @@ pub fn more(stage: &Stage) -> String {
             }
         }
         Stage::GivenUp(why) => format!("{why} The nodes in the other tabs were ended."),
-        Stage::CutShort => "The tab that started it closed too early. Some data may be left: \
-                            start again and repeat the reset."
-            .to_owned(),
+        Stage::CutShort => {
+            "The tab that started it closed too early. Start again and repeat the reset.".to_owned()
+        }
     }
 }
 

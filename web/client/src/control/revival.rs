@@ -103,7 +103,7 @@ impl Reviver {
                 self.handle(Input::RecordRead(id));
             }),
             Output::Report(id, what) => peers.report(id, what),
-            Output::Notice(sentence) => peers.page.notices.add(sentence),
+            Output::NotStarted(id, error) => self.local.show_start_error(id, &error),
             Output::WillRestart(_) => {}
         }
     }

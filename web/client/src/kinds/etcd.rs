@@ -35,8 +35,7 @@ const SIGN_IN_MS: f64 = 5_000.0;
 /// some reveal their identity only to signed-in users.
 pub const ETCD: &str = "etcd";
 
-const SIGN_IN: &str =
-    "This etcd has authentication on. Sign in with a name and a password under Machines.";
+const SIGN_IN: &str = "This etcd needs a name and a password. Sign in under Tools, etcd.";
 
 const NO_ENDPOINTS: &str = "Which etcd? Name its endpoints below, or in the address: \
     ?engine=etcd&endpoints=http://127.0.0.1:2379.";
@@ -51,13 +50,12 @@ pub const CAPABILITIES: Capabilities = Capabilities {
     reset: true,
     words: Words {
         place: "",
-        nodes: "These are etcd processes. This page is only their client: it cannot crash, pause, cut off, wipe \
-                or damage them. Experiments do that, so they need tabs.",
+        nodes: "These are etcd processes. This page is only their client, so it can't cause faults or \
+         run experiments.",
         position: "revision",
         measured: "etcd from this page",
         link: "Opens the same etcd in any browser that can reach it. The link contains no name or password.",
-        refusal: "works only with nodes in tabs. This page is only a client of etcd: it cannot crash, cut off or \
-                  change etcd's processes.",
+        refusal: "works only with nodes in tabs. This page is only a client of etcd.",
     },
 };
 

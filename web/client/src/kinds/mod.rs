@@ -66,7 +66,7 @@ pub trait ClusterKind {
 
     /// Signs in. The name and the password are kept only in memory.
     fn sign_in<'a>(&'a self, _name: &'a str, _password: &'a str) -> KindFuture<'a, ()> {
-        let sentence = "Nodes in tabs have no users, so there is nothing to sign in to.";
+        let sentence = "Nodes in tabs need no sign-in.";
         Box::pin(ready(Err(ApiError::new(Code::Unsupported, sentence))))
     }
 

@@ -100,6 +100,7 @@ impl Moving {
                 "{} Keys that begin with {prefix} may be left over.",
                 error.message
             ),
+            past: None,
             ..error
         };
         let measured = measured.map_err(left)?;

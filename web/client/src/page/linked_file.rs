@@ -17,7 +17,7 @@ const GOES_ON: u16 = 206;
 /// `BROWSER` if there is no such file; `BAD_FILE` if it is too large.
 pub async fn part(path: &str, from: usize) -> Result<(Vec<u8>, bool), ApiError> {
     let failed = |error: JsValue| {
-        let what = format!("“{path}”, which the page's address names, could not be read");
+        let what = format!("“{path}” could not be read");
         ApiError::browser(&what, browser::error::message(&error))
     };
     let window =

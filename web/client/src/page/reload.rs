@@ -29,13 +29,18 @@ pub fn hosted_before(cluster: &str) -> Before {
 
 /// Whether this page was opened by a link or by its address, and not by a reload or from the history.
 pub fn is_new_visit() -> bool {
-    let kind = || {
-        let entries = web_sys::window()?
-            .performance()?
-            .get_entries_by_type("navigation");
-        js_sys::Reflect::get(&entries.get(0), &"type".into()).ok()
-    };
-    kind().is_some_and(|kind| kind == "navigate")
+    navigation_type().is_some_and(|kind| kind == "navigate")
+}
+
+pub fn is_reload() -> bool {
+    navigation_type().is_some_and(|kind| kind == "reload")
+}
+
+fn navigation_type() -> Option<wasm_bindgen::JsValue> {
+    let entries = web_sys::window()?
+        .performance()?
+        .get_entries_by_type("navigation");
+    js_sys::Reflect::get(&entries.get(0), &"type".into()).ok()
 }
 
 pub fn remember_faulty_links(cluster: &str, are_faulty: bool) {

@@ -21,7 +21,8 @@ pub const TRACE_MAX: usize = 512 << 20;
 /// Why the files of such a run aren't opened.
 pub fn too_large(name: &str) -> String {
     format!(
-        "With {name}, the run has more than {} MiB, which is the most that the page opens. Run fewer tests at once, or use `tabraft check`.",
+        "With {name}, the run has more than {} MiB. Run fewer tests at once, or use `tabraft \
+         check`.",
         TRACE_MAX >> 20
     )
 }
@@ -106,8 +107,8 @@ pub fn bad_file(kind: Kind, error: &FrameError, size: f64) -> ApiError {
             kind_in_words(kind as u8)
         ),
         FrameError::Version { found, wanted } if found > wanted => format!(
-            "The file was made by a newer version of tabraft: it has format {found}, and this \
-             build reads format {wanted}. Reload the page to get the newest build."
+            "The file was made by a newer version of tabraft (format {found}, not {wanted}). \
+             Reload the page to update it."
         ),
         FrameError::Version { found, wanted } => {
             format!("The file has format {found}, and this build reads format {wanted} only.")
@@ -115,20 +116,14 @@ pub fn bad_file(kind: Kind, error: &FrameError, size: f64) -> ApiError {
         FrameError::Short { wanted, .. } => {
             format!("The file is cut short: it has {size} of {wanted} bytes.")
         }
-        FrameError::Long { wanted, .. } => format!(
-            "The file has {size} bytes instead of {wanted}: something was added to its end."
-        ),
+        FrameError::Long { wanted, .. } => {
+            format!("The file is too long: it has {size} bytes instead of {wanted}.")
+        }
         FrameError::TooLarge { found, max } => {
             format!("The file is too large: it says {found} bytes, and the limit is {max}.")
         }
-        FrameError::Checksum => {
-            "The file is damaged: its checksum does not match its contents.".to_owned()
-        }
-        FrameError::Contents => {
-            "The file's contents are invalid, although its checksum matches. It was not made by \
-             tabraft."
-                .to_owned()
-        }
+        FrameError::Checksum => "The file is damaged: its checksum does not match.".to_owned(),
+        FrameError::Contents => "The file's contents are invalid.".to_owned(),
     };
     ApiError::new(Code::BadFile, format!("{sentence} Nothing was changed."))
 }
@@ -146,9 +141,7 @@ fn kind_in_words(kind: u8) -> &'static str {
         ),
     ];
     let found = KINDS.iter().find(|(of, _)| *of as u8 == kind);
-    found.map_or("of a kind that this build does not know", |(_, words)| {
-        words
-    })
+    found.map_or("of an unknown kind", |(_, words)| words)
 }
 
 #[cfg(test)]
@@ -183,7 +176,7 @@ mod tests {
                 900.0,
                 "is a saved run, not a snapshot that was saved",
             ),
-            (with(4, 9), 900.0, "does not know"),
+            (with(4, 9), 900.0, "unknown kind"),
             (with(5, 200), 900.0, "newer version"),
             (with(11, 0xff), 900.0, "too large"),
             (backup[..16].to_vec(), 17.0, "cut short: it has 17 of"),

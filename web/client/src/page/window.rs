@@ -27,8 +27,7 @@ pub fn is_closed() -> bool {
 /// Closes this tab. Browsers allow that only if it has shown no other page. Otherwise, this leaves the page, which ends
 /// its workers just the same.
 pub fn close() {
-    const LEFT: &str =
-        "tabraft has ended in this tab. Your browser doesn't let a page close it, but you can.";
+    const LEFT: &str = "tabraft has ended in this tab. You can close it.";
     let Some(window) = web_sys::window() else {
         return;
     };

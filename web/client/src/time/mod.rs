@@ -187,7 +187,7 @@ impl Time {
             .map_err(JsValue::from);
         let sent =
             message.and_then(|message| worker.post_message(&Array::of2(&CHANNEL.into(), &message)));
-        sent.map_err(browser_error("The simulation could not be told"))
+        sent.map_err(browser_error("The simulation could not be reached"))
     }
 
     /// Waits until the simulation runs and has carried out all commands. Fails with `TIMEOUT`.

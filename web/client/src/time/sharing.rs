@@ -56,7 +56,7 @@ impl Time {
             length => Err(ApiError::new(
                 Code::TooLarge,
                 format!(
-                    "This run needs a link of {length} characters, and many programs cut links after {LINK_MAX}. \
+                    "This run needs a link of {length} characters, and the limit is {LINK_MAX}. \
                      Save it as a file instead: Tools, Save and share."
                 ),
             )),
@@ -128,7 +128,7 @@ async fn run_in(text: &str) -> Option<Vec<u8>> {
 fn damaged_link() -> ApiError {
     ApiError::new(
         Code::BadArgument,
-        "The simulated run in this link can't be opened: the link is damaged or was cut.",
+        "The simulated run can't be opened: the link is damaged or was cut.",
     )
 }
 

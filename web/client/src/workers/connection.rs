@@ -110,7 +110,7 @@ impl Connection {
         let sent = message
             .map_err(JsValue::from)
             .and_then(|message| self.worker.post_message(&message));
-        sent.map_err(browser_error("A worker could not be told"))
+        sent.map_err(browser_error("A worker could not be reached"))
     }
 }
 

@@ -25,7 +25,8 @@ impl ClusterState {
         match node.state {
             State::Running => Ok(()),
             State::Paused if self.asleep.contains(&id) => {
-                Err(ApiError::new(Code::TabAsleep, node.problem))
+                Err(ApiError::new(Code::TabAsleep, node.problem)
+                    .with_past(format!("Node {id} did not answer.")))
             }
             State::Paused => Err(ApiError::paused(id)),
             State::Stopped | State::Failed => Err(ApiError::not_running(id)),
@@ -67,7 +68,7 @@ impl ClusterState {
                 more => more.to_string(),
             };
             let links = if self.has_faulty_links() {
-                " They must also reach each other, and some links are cut or impaired."
+                " Some links are cut or impaired."
             } else {
                 ""
             };
@@ -77,7 +78,7 @@ impl ClusterState {
             "{needed} of {} voters are needed {purpose}{cause}",
             voters.len()
         );
-        Err(ApiError::new(Code::NoQuorum, sentence))
+        Err(ApiError::new(Code::NoQuorum, sentence).with_past("Too few voters were running."))
     }
 
     fn has_faulty_links(&self) -> bool {
@@ -104,7 +105,8 @@ impl ClusterState {
         node: Option<u64>,
         timeout_ms: f64,
     ) -> ApiError {
-        let mut explained = request_error(error);
+        let mut explained = request_error(error, timeout_ms);
+        explained.past = Some(explained.message.clone());
         if !matches!(
             error,
             Error::Timeout(_) | Error::NoLeader | Error::NoSession(_) | Error::SendWindowFull
@@ -113,43 +115,43 @@ impl ClusterState {
         }
         let asked = node.or(self.target().id());
         // Simulated nodes are silent while their time stands still.
-        let silent_for = |ms: f64| {
-            let is_real = |id: &u64| self.tab_of(*id).is_some_and(|tab| tab != PLACE);
-            asked.filter(|id| is_real(id) && self.is_silent_since(*id, now_ms - ms))
-        };
+        let is_real = |id: &u64| self.tab_of(*id).is_some_and(|tab| tab != PLACE);
+        let silent =
+            asked.filter(|id| is_real(id) && self.is_silent_since(*id, now_ms - SILENT_MS));
         let unreached = node.and_then(|id| self.check_responds(id).err());
-        let cause = if let Some(unreached) =
-            unreached.or_else(|| self.check_quorum("to answer").err())
-        {
-            unreached.message
-        } else if let Some(id) = silent_for(SILENT_MS) {
-            self.asleep_sentence(id)
-        } else if error != Error::SendWindowFull && self.has_faulty_links() {
-            "Some links are cut or impaired.".to_owned()
-        } else if matches!(error, Error::NoSession(_)) && silent_for(timeout_ms / 2.0).is_none() {
-            "A majority may have slow disks or links.".to_owned()
-        } else {
-            return explained;
-        };
+        let cause =
+            if let Some(unreached) = unreached.or_else(|| self.check_quorum("to answer").err()) {
+                unreached.message
+            } else if let Some(id) = silent {
+                self.asleep_sentence(id)
+            } else if error != Error::SendWindowFull && self.has_faulty_links() {
+                "Some links are cut or impaired.".to_owned()
+            } else {
+                return explained;
+            };
         explained.message = format!("{} {cause}", explained.message);
         explained
     }
 }
 
-fn request_error(error: Error) -> ApiError {
+fn request_error(error: Error, timeout_ms: f64) -> ApiError {
+    let timeout = |rest: &str| {
+        let seconds = timeout_ms.round() / 1_000.0;
+        ApiError::new(Code::Timeout, format!("No answer in {seconds} s.{rest}"))
+    };
     let (code, sentence) = match error {
         Error::Refused(refusal) => return refusal.into(),
         Error::NoSession(id) => {
             let sentence = format!(
-                "Node {id} leads, but did not open a session for this tab in time. The write was not sent."
+                "Node {id} did not open a session for this tab in time. The write was not sent."
             );
             return ApiError::new(Code::Busy, sentence);
         }
         Error::Redirected { node, leader } => {
             let why = match leader {
-                0 => "answered that it does not lead, and knows no leader".to_owned(),
-                _ if leader == node => "answered that it takes no writes now".to_owned(),
-                _ => format!("answered that it does not lead, and named node {leader}"),
+                0 => "did not lead, and knew no leader".to_owned(),
+                _ if leader == node => "accepted no writes".to_owned(),
+                _ => format!("did not lead, and named node {leader}"),
             };
             return ApiError::new(
                 Code::Redirected,
@@ -164,22 +166,17 @@ fn request_error(error: Error) -> ApiError {
             );
             return ApiError::new(Code::ClusterFull, sentence);
         }
-        Error::Timeout(RequestKind::Write) => (
-            Code::Timeout,
-            "No result in time. Whether the write took effect is unknown.",
-        ),
-        Error::Timeout(RequestKind::LinearizableRead) => (
-            Code::Timeout,
-            "No result in time. A linearizable read must reach a leader, and that leader a majority.",
-        ),
+        Error::Timeout(RequestKind::Write) => return timeout(" The write may still take effect."),
+        Error::Timeout(RequestKind::LinearizableRead) => {
+            return timeout(" A linearizable read needs a leader and a majority.");
+        }
         Error::SendWindowFull => (
             Code::Busy,
-            "Earlier requests of this tab were not answered in time to make room for this one. \
-             Nothing was sent.",
+            "Too many requests of this tab were waiting. Nothing was sent.",
         ),
         Error::NoLeader => (
             Code::NoLeader,
-            "No running leader was found in time. The request had no effect on the keys.",
+            "No leader was found in time. The request had no effect.",
         ),
         Error::SessionExpired => (
             Code::SessionExpired,
@@ -188,9 +185,9 @@ fn request_error(error: Error) -> ApiError {
         // Only a jump in simulated time cancels calls.
         Error::Cancelled => (
             Code::Jumped,
-            "The simulation went to another moment, so this call gets no answer. If it was sent before that moment, it may still take effect.",
+            "The simulation went to another moment, so this call's outcome is unknown.",
         ),
-        _ => (Code::Timeout, "No result in time."),
+        _ => return timeout(""),
     };
     ApiError::new(code, sentence)
 }

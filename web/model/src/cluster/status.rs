@@ -40,8 +40,8 @@ impl ClusterState {
             node.problem = ApiError::removed(id).message;
         } else if !node.member && self.record.unconfirmed.contains(&id) {
             node.problem = format!(
-                "Node {id} has not joined the cluster yet. If that does not change, adding it was \
-                 interrupted: add it again under the same id, or stop and wipe it."
+                "Node {id} has not joined the cluster yet. If it stays so, add it again, or stop \
+                 and wipe it."
             );
         } else if !node.member && !runs {
             // If it runs, it may be about to learn of its removal.
@@ -70,8 +70,6 @@ impl ClusterState {
             "" => "Its tab".to_owned(),
             name => format!("Tab {name}"),
         };
-        format!(
-            "{tab} does not answer: the browser has probably frozen it. Show that tab to wake it."
-        )
+        format!("{tab} does not answer. Show that tab to wake it.")
     }
 }

@@ -42,7 +42,7 @@ fn a_lost_quorum_is_told_in_numbers() {
     (1..=2).for_each(|id| report(&mut three, 0.0, id, State::Paused));
     assert!(sentence(&three).ends_with("Others are paused. Resume or start one more."));
     three.has_simulated_cuts = true;
-    assert!(sentence(&three).ends_with("some links are cut or impaired."));
+    assert!(sentence(&three).ends_with("Some links are cut or impaired."));
     (1..=2).for_each(|id| three.on_ended(id, Some(ApiError::new(Code::Damaged, ""))));
     assert!(sentence(&three).contains("fewer still have their data"));
     let mut five = cluster(5);
@@ -68,12 +68,15 @@ fn a_tab_that_froze_before_this_one_opened_is_asleep() {
 }
 
 #[test]
-fn disks_are_blamed_only_if_the_leader_keeps_reporting() {
+fn a_tab_is_blamed_only_while_it_is_silent() {
     let mut cluster = cluster(3);
     let why =
         |cluster: &ClusterState, ms| cluster.explain(ms, Error::NoSession(1), None, ms).message;
     assert!(why(&cluster, 1_000.0).ends_with("The write was not sent."));
-    assert!(why(&cluster, 5_000.0).ends_with("not sent. Tab A does not answer: the browser has probably frozen it. Show that tab to wake it."));
+    assert!(
+        why(&cluster, 5_000.0)
+            .ends_with("not sent. Tab A does not answer. Show that tab to wake it.")
+    );
     for second in 1..=7 {
         assert_eq!(
             cluster.check_silence(f64::from(second) * 1_000.0, &[]),
@@ -81,12 +84,22 @@ fn disks_are_blamed_only_if_the_leader_keeps_reporting() {
         );
     }
     let asleep = why(&cluster, 7_000.0);
-    assert!(
-        asleep.contains("to answer. Tab A does not") && !asleep.contains("slow"),
-        "{asleep}"
-    );
+    assert!(asleep.contains("to answer. Tab A does not"), "{asleep}");
     (1..=3).for_each(|id| report(&mut cluster, 8_000.0, id, State::Running));
-    assert!(why(&cluster, 9_000.0).ends_with("A majority may have slow disks or links."));
+    assert!(why(&cluster, 9_000.0).ends_with("The write was not sent."));
+}
+
+#[test]
+fn advice_is_no_part_of_a_past_error() {
+    let mut cluster = cluster(3);
+    (2..=3).for_each(|id| report(&mut cluster, 0.0, id, State::Paused));
+    let timeout = Error::Timeout(tabraft::client::RequestKind::Write);
+    let error = cluster.explain(0.0, timeout, None, 5_000.0);
+    assert!(error.message.ends_with("Resume or start one more."));
+    assert_eq!(
+        error.past.unwrap(),
+        "No answer in 5 s. The write may still take effect."
+    );
 }
 
 #[test]

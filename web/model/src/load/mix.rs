@@ -48,7 +48,7 @@ impl Mix {
             .fold(0_u64, |sum, it| sum.saturating_add(*it));
         if sum != 100 {
             return Err(ApiError::bad_argument(format!(
-                "The mix must add up to 100 percent. It makes {sum}."
+                "The mix must add up to 100 percent, not {sum}."
             )));
         }
         Ok(Self(percent))

@@ -27,8 +27,7 @@ pub fn check(logs: &[Vec<u64>]) -> Result<(), String> {
 fn falling_term((node, log): (usize, &[u64])) -> Option<String> {
     let at = log.windows(2).position(|terms| terms[0] > terms[1])?;
     Some(format!(
-        "Node {node} has term {} at index {}, after term {}. Terms never fall within a log: a \
-         leader appends entries of its own term, and has none of a later one.",
+        "Node {node} has term {} at index {}, after term {}. Terms never fall within a log.",
         log[at + 1],
         at + 2,
         log[at]

@@ -10,7 +10,7 @@ const TERM_MAX: u64 = 99;
 pub fn parse(text: &str) -> Result<Vec<Vec<u64>>, String> {
     if text.len() > TEXT_MAX {
         return Err(format!(
-            "The logs are too large: their text may have {TEXT_MAX} characters."
+            "The logs are too large: the limit is {TEXT_MAX} characters."
         ));
     }
     let text = text.trim();
@@ -80,7 +80,7 @@ fn log(node: u64, words: &[&str]) -> Result<Vec<u64>, String> {
     );
     if words.len() > ENTRIES_MAX {
         return Err(format!(
-            "Node {node}'s log is too long: it has {} entries, and may have {ENTRIES_MAX}.",
+            "Node {node}'s log is too long: it has {} entries, and the limit is {ENTRIES_MAX}.",
             words.len()
         ));
     }

@@ -66,6 +66,7 @@ impl Unfinished {
                 begun.call()
             ),
             node: Some(begun.node()),
+            past: error.past.map(|past| past + " To continue, try again."),
             ..error
         }
     }

@@ -30,8 +30,6 @@ use crate::{ApiError, Code, State};
 const DEAD_MS: f64 = 200.0;
 /// How long a starting node has the processor before a spare worker starts, in milliseconds.
 const SPARE_AFTER_MS: u32 = 50;
-/// What Safari says when its process for storage has ended. All new workers then fail, too.
-const DEAD_CONNECTION: &str = "Indexed Database server lost";
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum Input {
@@ -74,7 +72,7 @@ pub enum Output {
     /// Read the cluster's record again, once this node has had a moment with the disk.
     ReadRecord(u64),
     Report(u64, Occurrence),
-    Notice(String),
+    NotStarted(u64, ApiError),
 }
 
 /// What the tab knows at the time of an input.
@@ -228,16 +226,17 @@ impl Revival {
     #[inline(never)]
     fn on_started(&mut self, id: u64, result: Result<(), ApiError>, outputs: &mut Vec<Output>) {
         match (self.starting.remove(&id), result) {
-            (Some(event), Ok(())) => outputs.extend([Output::Report(id, event), Output::ReadRecord(id)]),
+            (Some(event), Ok(())) => {
+                outputs.extend([Output::Report(id, event), Output::ReadRecord(id)])
+            }
             // With `ALREADY_RUNNING`, another tab was first.
             (Some(Occurrence::Revived), Err(error)) if error.code != Code::AlreadyRunning => {
                 let reason = error.message;
                 outputs.push(Output::Report(id, Occurrence::NotRevived { reason }));
             }
-            (_, Err(error)) if error.message.contains(DEAD_CONNECTION) => outputs.push(Output::Notice(format!(
-                "Safari has lost its connection to the stored data, and this page can't get a new \
-                 one. Reload the page to start node {id} again."
-            ))),
+            (_, Err(error)) if error.code == Code::StorageError => {
+                outputs.push(Output::NotStarted(id, error))
+            }
             // A restart that fails is another `Input::Failed`.
             _ => {}
         }

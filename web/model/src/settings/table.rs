@@ -58,7 +58,7 @@ pub static ALL: [Setting; 16] = [
     Setting {
         name: "nodes",
         label: "Nodes",
-        description: "Number of nodes in a new cluster. Later, add and remove nodes with the buttons.",
+        description: "Number of nodes in a new cluster.",
         is_live: false,
         values: Values::Number(1..=NODES_MAX, (|s| &s.nodes, |s| &mut s.nodes)),
     },
@@ -108,8 +108,7 @@ pub static ALL: [Setting; 16] = [
     Setting {
         name: "catchup_entries",
         label: "Catch-up entries",
-        description: "How many entries before a snapshot stay in the log, so that a slow follower can catch up \
-             without the snapshot.",
+        description: "How many entries before a snapshot stay in the log, for slow followers.",
         is_live: true,
         values: Values::Number(
             0..=100_000_000,
@@ -122,16 +121,15 @@ pub static ALL: [Setting; 16] = [
     Setting {
         name: "salvage",
         label: "Salvage",
-        description: "When a leader's host dies, its successor reads the leader's log from the shared disk, so \
-             that nothing stored there is lost. Only with production rules.",
+        description: "When a leader dies, its successor reads the log from its disk. Only with production rules.",
         is_live: true,
         values: Values::Switch((|s| &s.salvage, |s| &mut s.salvage)),
     },
     Setting {
         name: "succession",
         label: "Succession",
-        description: "When a leader's host dies, the first node in the queue for its lock starts an election at \
-             once, without waiting for the timeout. Only with production rules.",
+        description: "When a leader dies, a follower starts an election without waiting for its timeout. Only \
+         with production rules.",
         is_live: true,
         values: Values::Switch((|s| &s.succession, |s| &mut s.succession)),
     },
@@ -146,7 +144,8 @@ pub static ALL: [Setting; 16] = [
     Setting {
         name: "sit_out_ticks",
         label: "Sit-out ticks",
-        description: "A follower that slept for this many ticks does not start an election in that round. Only with production rules.",
+        description: "A follower that slept for this many ticks starts no election on waking. Only with \
+         production rules.",
         is_live: true,
         values: Values::Number(
             PAUSE_TICKS,
@@ -156,7 +155,7 @@ pub static ALL: [Setting; 16] = [
     Setting {
         name: "step_down_ticks",
         label: "Step-down ticks",
-        description: "A leader that slept for this many ticks steps down before it does anything else. Only with production rules.",
+        description: "A leader that slept for this many ticks steps down. Only with production rules.",
         is_live: true,
         values: Values::Number(
             PAUSE_TICKS,

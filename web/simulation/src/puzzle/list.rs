@@ -67,7 +67,8 @@ pub static ALL: [Puzzle; 9] = [
             "Commit a write on only two nodes.",
             "Elect the third node, and deliver its AppendEntries until it commits its no-op.",
         ],
-        lesson: "A voter can't know which of its entries are committed, so it protects all. Every majority includes a node that has each committed entry, and protects it.",
+        lesson: "Every majority includes a node that has each committed entry. That node refuses a \
+         candidate that lacks it.",
     },
     Puzzle {
         id: "stored-vote",
@@ -103,7 +104,8 @@ pub static ALL: [Puzzle; 9] = [
         id: "stored-log",
         title: "Written in sand",
         rule: Some(Rule::StoredLog),
-        rule_text: "After a restart, a node has its whole log, also the entries after the last commit index that it has stored.",
+        rule_text: "A node keeps its whole log after a restart, including entries that it doesn't know to \
+         be committed.",
         goal: Goal::LostWrite,
         setup: LED,
         solution: "P1 X12 R2 T2 X23 X23 X23",

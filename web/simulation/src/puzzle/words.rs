@@ -122,7 +122,7 @@ fn reception(
             "Node {id} adds {}.",
             entries_label(kept as u64 + 2, is.log.len() as u64 + 1)
         ),
-        None => format!("Node {id} adds no entries this time."),
+        None => format!("Node {id} adds no entries."),
     }
 }
 

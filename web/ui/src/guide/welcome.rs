@@ -85,13 +85,9 @@ pub fn Welcome(
                 {copied.map(|name| view! {
                     <p class="hint">
                         <span hidden=move || !shown.simulation(|moment| moment.is_copy)>
-                            "This copy began with the disks as they were when it loaded, and with the faults at the press of Stop time. \
-                             A leader of that moment kept the lead if the disks allowed it. \
-                             The copy lacks open elections, messages, and slow links and disks. "
-                            {move || shown.is_paper.get().then_some("Its election timeout may be shorter: see Rules. ")}
+                            "This is a copy. Your real cluster keeps its data. "
                         </span>
                         <a data-testid="real-cluster" href=format!("?cluster={name}")>"Back to the real cluster"</a>
-                        " may restart nodes and heal links."
                     </p>
                 })}
             </div>

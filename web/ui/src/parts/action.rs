@@ -342,8 +342,9 @@ pub fn ActionMessage(action: ActionStatus, #[prop(optional)] hook: &'static str)
                     let then = untrack(now);
                     // It may change back, and look the same for another reason.
                     let has_changed = Memo::new(move |had| had == Some(&true) || now() != then);
-                    let earlier = move || (has_changed.get() || is_past()).then_some("When this call ended: ");
-                    view! { {earlier} {linked(&error.message)} " " <code translate="no">{error.code.name()}</code> }.into_any()
+                    let past = error.past.unwrap_or_else(|| format!("Earlier: {}", error.message));
+                    let message = move || linked(if has_changed.get() || is_past() { &past } else { &error.message });
+                    view! { {message} " " <code translate="no">{error.code.name()}</code> }.into_any()
                 }
             }}
         </p>

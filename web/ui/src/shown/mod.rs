@@ -234,6 +234,7 @@ impl Shown {
         Home {
             tab,
             end_ms,
+            is_reloaded: end_ms.is_some_and(|ms| self.history(|history| history.is_reload(ms))),
             is_here,
         }
     }

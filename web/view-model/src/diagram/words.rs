@@ -73,7 +73,7 @@ pub fn sentence(point: &Point) -> String {
 pub fn ending(ending: Ending) -> &'static str {
     match ending {
         Ending::Crashed => "crashed",
-        Ending::TabClosed => "page ended",
+        Ending::TabClosed => "tab closed",
         Ending::Stopped | Ending::Unknown => "down",
     }
 }

@@ -27,13 +27,14 @@ pub enum MarkKind {
     /// The live judge found answers that contradict each other.
     Contradiction,
     TabClosed,
+    TabReloaded,
 }
 
 impl MarkKind {
     /// For `data-kind` and the stylesheet.
     pub fn class(self) -> &'static str {
         match self {
-            Self::Started => "started",
+            Self::Started | Self::TabReloaded => "started",
             Self::Snapshot => "snapshot",
             Self::Conf => "conf",
             Self::Paused => "paused",
@@ -48,7 +49,7 @@ impl MarkKind {
     /// The shape, as an SVG path in a box from -6 to 6.
     pub fn path(self) -> &'static str {
         match self {
-            Self::Started => "M-2.5-4 4 0-2.5 4Z",
+            Self::Started | Self::TabReloaded => "M-2.5-4 4 0-2.5 4Z",
             Self::Snapshot => "M0-4.5 4.5 0 0 4.5-4.5 0Z",
             Self::Conf => "M-4.5 0H4.5M0-4.5V4.5",
             Self::Paused => "M-2.5-4V4M2.5-4V4",
@@ -90,7 +91,8 @@ impl History {
         let mut marks: Vec<Mark> = points.filter_map(Mark::from_point).collect();
         // The end of a tab may be noticed much later. The ends of its nodes have the right time.
         let is_listed = |mark: &&Mark| {
-            mark.kind != MarkKind::TabClosed && (from_ms..=to_ms).contains(&mark.at_ms)
+            !matches!(mark.kind, MarkKind::TabClosed | MarkKind::TabReloaded)
+                && (from_ms..=to_ms).contains(&mark.at_ms)
         };
         for mark in self.marks.iter().filter(is_listed) {
             marks.insert(
@@ -140,6 +142,14 @@ impl History {
         };
         (first.is_none() || !lanes.ids().any(still_runs)).then_some(end_ms)
     }
+
+    /// Whether the tab that ended at this [moment](Self::tab_end_ms) has returned after a reload.
+    pub fn is_reload(&self, end_ms: f64) -> bool {
+        self.marks.iter().any(|mark| {
+            mark.kind == MarkKind::TabReloaded
+                && self.tab_end_ms(mark.node, mark.at_ms) == Some(end_ms)
+        })
+    }
 }
 
 impl Mark {
@@ -167,6 +177,7 @@ impl Mark {
     fn from_event(event: &Event) -> Option<Self> {
         let kind = match (event.code, event.kind.as_str()) {
             ("tab-closed", _) => MarkKind::TabClosed,
+            ("tab-reloaded", _) => MarkKind::TabReloaded,
             ("failed", _) => MarkKind::Failed,
             (_, "snapshot") => MarkKind::Snapshot,
             (_, "conf") => MarkKind::Conf,
@@ -268,6 +279,13 @@ mod tests {
         assert_eq!(closed(3_100.0), [Some(3_000.0), Some(3_000.0), None]);
         let last = history.all_marks(0.0, f64::INFINITY).pop().unwrap();
         assert_eq!((last.at_ms, last.kind), (3_000.0, MarkKind::TabClosed));
+        for (node, is_same_tab) in [(3, false), (1, true)] {
+            history.on_event(&Event {
+                code: "tab-reloaded",
+                ..event(31_000.0, node, "host", "")
+            });
+            assert_eq!(history.is_reload(3_000.0), is_same_tab);
+        }
     }
 
     #[test]

@@ -10,8 +10,7 @@ pub fn words(then: Then<'_>, at_ms: f64, prefix: &str, time: FormatTime) -> Stri
     let (reading, next) = match then {
         Then::Unread => return "No keys had been read by then.".to_owned(),
         Then::Forgotten => {
-            return "The page no longer has what was read then, because its memory is limited."
-                .to_owned();
+            return "The page no longer has the keys of that moment.".to_owned();
         }
         Then::Was(reading) => (reading, None),
         Then::HadBeen(reading, next) => (reading, Some(next)),

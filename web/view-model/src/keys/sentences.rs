@@ -42,10 +42,7 @@ pub fn sentence(stands: &Stands, counted: Option<&Counted>) -> String {
     }
     let moving = of(|stand| stand == Stand::Moving);
     if !moving.is_empty() {
-        sentences.push(are(
-            &moving,
-            "not compared yet. That needs a read while no entries are on their way.",
-        ));
+        sentences.push(are(&moving, "not compared yet."));
     }
     if !away.is_empty() {
         sentences.push(are(away, "not running."));
@@ -69,12 +66,9 @@ fn all_same(count: usize, is_everyone: bool, keys: u64) -> String {
         _ => format!("All {count} nodes"),
     };
     match keys {
-        0 => format!("{who} have no keys, by their digests."),
-        1 => format!("{who} hold the same key, by their digests."),
-        _ => format!(
-            "{who} hold the same {} keys, by their digests.",
-            grouped(keys)
-        ),
+        0 => format!("{who} have no keys."),
+        1 => format!("{who} hold the same key."),
+        _ => format!("{who} hold the same {} keys.", grouped(keys)),
     }
 }
 

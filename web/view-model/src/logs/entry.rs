@@ -20,7 +20,7 @@ pub fn known(
             true if index <= n.commit => "in the log, committed",
             true => "in the log, not known to be committed",
             false if index < n.first_index => "compacted: in the snapshot",
-            false if n.as_of.may_have_more => "not reported, but it may be there",
+            false if n.as_of.may_have_more => "not reported",
             false => "not in the log",
         };
         EntryAt {

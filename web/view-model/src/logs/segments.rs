@@ -105,7 +105,7 @@ pub fn words(node: &NodeStatus) -> String {
 pub fn known_words(known: &Progress) -> String {
     match progress::answered(known) {
         Some(matched) => format!(
-            " The leader has confirmed it up to {matched} and sends {} next.",
+            " It matches the leader's up to {matched}. The leader sends {} next.",
             known.next
         ),
         None => format!(
@@ -224,7 +224,7 @@ mod tests {
             matched: 55,
             next: 58,
         };
-        let wanted = " The leader has confirmed it up to 55 and sends 58 next.";
+        let wanted = " It matches the leader's up to 55. The leader sends 58 next.";
         assert_eq!(known_words(&known), wanted);
     }
 

@@ -10,6 +10,8 @@ pub struct Home {
     pub tab: String,
     /// When it ended, if it has. A later tab may have the same name.
     pub end_ms: Option<f64>,
+    /// Whether that end was a reload.
+    pub is_reloaded: bool,
     /// Whether it is the tab that shows the map.
     pub is_here: bool,
 }
@@ -19,11 +21,11 @@ impl Home {
         self.end_ms.is_some()
     }
 
-    /// The words on a frame. No page can tell whether another tab was closed, reloaded or left. Such a tab isn't named,
-    /// because a new one may have its name by now.
+    /// The words on a frame. A closed tab isn't named, because a new one may have its name by now.
     pub fn title(&self) -> String {
         match self.end_ms {
-            Some(_) => "Page ended".to_owned(),
+            Some(_) if self.is_reloaded => "Tab reloaded".to_owned(),
+            Some(_) => "Tab closed".to_owned(),
             None => self.name(),
         }
     }
@@ -118,9 +120,10 @@ fn two_closed_tabs_with_one_name_have_two_frames() {
     let home = |id: u64| Home {
         tab: "B".to_owned(),
         end_ms: (id > 1).then_some(id as f64),
+        is_reloaded: id == 3,
         is_here: false,
     };
     let all = frames(&Ring::new(&[1, 2, 3], (900.0, 260.0)), home);
     let titles = Vec::from_iter(all.iter().map(|frame| frame.home.title()));
-    assert_eq!(titles, ["Tab B", "Page ended", "Page ended"]);
+    assert_eq!(titles, ["Tab B", "Tab closed", "Tab reloaded"]);
 }

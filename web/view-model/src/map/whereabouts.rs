@@ -64,8 +64,8 @@ mod tests {
     fn home(is_here: bool, tab: &str) -> Home {
         Home {
             tab: tab.to_owned(),
-            end_ms: None,
             is_here,
+            ..Home::default()
         }
     }
 

@@ -88,7 +88,7 @@ impl AllowedVerbs {
             Verb::TransferLeader if self.leader == self.id => Some("already leads"),
             Verb::TransferLeader if self.learner => Some("is a learner: promote it first"),
             Verb::TransferLeader if self.leader == 0 => {
-                Some("cannot take over: there is no leader to hand over")
+                Some("cannot take over: there is no leader")
             }
             Verb::TransferLeader => self.idle().or_else(|| self.paused()),
             Verb::Promote if !self.learner => Some("is already a voter"),

@@ -77,19 +77,14 @@ impl Verb {
             Self::Stop => (
                 "Stop",
                 "stop",
-                "Ends it cleanly: it finishes its writes, and may hand over the lead",
+                "Ends it after its current disk write",
                 "Stopped.",
             ),
-            Self::Start => (
-                "Start",
-                "start",
-                "Reads its disk, and joins the others if its data is intact",
-                "Started.",
-            ),
+            Self::Start => ("Start", "start", "Starts it from its disk", "Started."),
             Self::Pause => (
                 "Pause",
                 "pause",
-                "Freezes it. It keeps its memory, and does nothing until you resume it",
+                "Freezes it until you resume it. It keeps its memory",
                 "Paused.",
             ),
             Self::Resume => ("Resume", "resume", "Lets the node continue", "Resumed."),
@@ -102,7 +97,7 @@ impl Verb {
             Self::TransferLeader => (
                 "Transfer leadership here",
                 "transfer",
-                "The leader brings this node up to date, then has it start an election at once",
+                "The leader brings this node up to date and tells it to start an election",
                 "It became leader.",
             ),
             Self::Promote => (
@@ -114,19 +109,19 @@ impl Verb {
             Self::Remove => (
                 "Remove",
                 "remove",
-                "Removes the node from the cluster with a membership change",
+                "Removes the node from the cluster",
                 "Removed.",
             ),
             Self::Replace => (
                 "Replace",
                 "replace",
-                "Removes the node and adds a new one, which copies the data from its peers",
+                "Removes the node and adds a new one",
                 "Replaced.",
             ),
             Self::Snapshot => (
                 "Snapshot now",
                 "snapshot",
-                "The node writes a snapshot. Its log may keep recent entries",
+                "Writes a snapshot of the node's data",
                 "Snapshot taken.",
             ),
             Self::Save => (
@@ -144,14 +139,14 @@ impl Verb {
             Self::FullDisk => (
                 "Full disk",
                 "full-disk",
-                "Its next write finds the disk full, so the node fails. A restart gives it room again",
+                "Makes the node fail at its next write",
                 "Disk filled. The node fails at its next write.",
             ),
             Self::FailNextWrite => (
                 "Fail next write",
                 "fail-next",
-                "The browser aborts the next transaction, and the node repeats it",
-                "One write was set to fail. The node repeats a failed write.",
+                "The next disk write fails, and the node repeats it",
+                "The next disk write fails once.",
             ),
             Self::MendDisk => (
                 "Disk works again",

@@ -9,17 +9,14 @@ pub fn warning(verb: Verb, of: &AllowedVerbs) -> Option<String> {
     let text = match verb {
         Verb::Remove => format!("Remove node {id}? {}", losing(of)),
         Verb::Replace => format!(
-            "Replace node {id}? It is removed for good. A new node with a new id starts in this \
-             tab and copies the data from the others. Node {id} stays listed, with any data, until you wipe it."
+            "Replace node {id}? It is removed for good. A new node starts in this tab and copies \
+             the data from the others."
         ),
         Verb::Wipe if of.member => format!(
-            "Wipe node {id}? It then has no log, no snapshot and no vote. It will refuse \
-             to start, but you can replace it with a new node."
+            "Wipe node {id}? It loses its log, snapshots and vote. Then you can only remove or \
+             replace it."
         ),
-        Verb::Wipe => format!(
-            "Wipe node {id}? This takes it off the list and deletes any data. It was removed, so the \
-             cluster loses nothing."
-        ),
+        Verb::Wipe => format!("Wipe node {id}? It was removed, so the cluster loses nothing."),
         Verb::DamageWalLast | Verb::DamageWalMiddle => {
             let which = if verb == Verb::DamageWalLast {
                 "the last record"
@@ -27,14 +24,13 @@ pub fn warning(verb: Verb, of: &AllowedVerbs) -> Option<String> {
                 "a record in the middle"
             };
             format!(
-                "Damage {which} of node {id}'s write-ahead log? This flips one bit for good. If the \
-                 node still needs the record at its next start, it refuses to run. Then you can only replace it."
+                "Damage {which} of node {id}'s write-ahead log for good? If the node needs that \
+                 record to start, you must replace it."
             )
         }
         Verb::DamageSnapshot => format!(
-            "Damage node {id}'s newest snapshot? This flips one bit for good. At its next start, \
-             the node uses an older snapshot and the log if it has them. Otherwise, you can only \
-             replace it."
+            "Damage node {id}'s newest snapshot for good? Without an older snapshot and the log \
+             after it, you must replace the node."
         ),
         // Each of these can be undone.
         Verb::Crash
@@ -57,7 +53,7 @@ pub fn warning(verb: Verb, of: &AllowedVerbs) -> Option<String> {
 
 /// What remains after a removal.
 fn losing(of: &AllowedVerbs) -> String {
-    let stays = "It stays listed, with any data, until you wipe it.";
+    let stays = "It stays listed until you wipe it.";
     if of.learner {
         return format!("It is a learner and will no longer get the log. {stays}");
     }

@@ -7,8 +7,8 @@ pub const WORDS: [(&str, &str); 22] = [
     ),
     (
         "Vote",
-        "The node that this one voted for in its term. A node votes once per term, and stores its \
-         vote before it counts.",
+        "The candidate that this node chose in its term. A node votes once per term, and stores \
+         its vote on disk.",
     ),
     (
         "Log",
@@ -32,7 +32,7 @@ pub const WORDS: [(&str, &str); 22] = [
     ),
     (
         "Heartbeat",
-        "A short message that the leader sends all the time, so that the others know that it is there.",
+        "A short message that the leader repeats, so that followers start no election.",
     ),
     (
         "Election timeout",
@@ -45,11 +45,11 @@ pub const WORDS: [(&str, &str); 22] = [
     ),
     (
         "Match",
-        "The last entry of a follower's log that the leader knows to be the same as its own.",
+        "The last index up to which the leader knows that a follower's log matches its own.",
     ),
     (
         "Snapshot",
-        "All data as of one index. The node may then drop the log entries up to there, but keeps some for slow followers.",
+        "All data as of one index. It lets a node drop the log entries up to there.",
     ),
     (
         "WAL",
@@ -70,7 +70,7 @@ pub const WORDS: [(&str, &str); 22] = [
     ),
     (
         "Session",
-        "A client's number. With it, the nodes recognize the retry of a write, and apply the write once.",
+        "A client's number. With it, the nodes apply a repeated write only once.",
     ),
     (
         "Succession",

@@ -84,7 +84,7 @@ impl Members {
                 .await
                 .unwrap_or_else(Input::Failed);
         }
-        let sentence = "The simulation began another run, so this change of members has ended.";
+        let sentence = "The simulation began another run, which ended this membership change.";
         Err(ApiError::new(Code::Jumped, sentence))
     }
 
@@ -183,9 +183,7 @@ impl Members {
     ) -> Result<(), ApiError> {
         within(start, TIMEOUT_MS as u32).await.unwrap_or_else(|| {
             self.local.workers.terminate(id);
-            let sentence = format!(
-                "Node {id} did not start in time, because its disk or its files don't answer."
-            );
+            let sentence = format!("Node {id} did not start in time.");
             Err(ApiError::new(Code::Timeout, sentence))
         })
     }

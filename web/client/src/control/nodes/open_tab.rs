@@ -50,17 +50,15 @@ impl Nodes {
             return Err(ApiError::new(
                 Code::Timeout,
                 format!(
-                    "The new tab is open, but node {id} is still running elsewhere. It may be handing \
-                     over its leadership, be slow, or have a tab that was opened for it. The new tab starts \
-                     the node as soon as it has stopped there."
+                    "The new tab is open. It starts node {id} once that has stopped in its old tab."
                 ),
             ));
         }
         Err(ApiError::new(
             Code::PopupBlocked,
             format!(
-                "No new tab took over node {id} within {} seconds. It may be slow to load. If the browser \
-                 blocked it, allow pop-ups for this page, or open {url} yourself.",
+                "No new tab took over node {id} within {} seconds. Allow pop-ups for this page, \
+                 or open {url} yourself.",
                 OPEN_TAB_TIMEOUT_MS as u32 / 1_000
             ),
         ))

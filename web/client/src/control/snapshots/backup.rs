@@ -102,6 +102,6 @@ fn nothing(id: u64) -> ApiError {
 fn damaged(id: u64, damage: &impl std::fmt::Display) -> ApiError {
     ApiError::new(
         Code::Damaged,
-        format!("Node {id}'s disk is damaged: {damage}. What is left of its data stays there."),
+        format!("Node {id}'s disk is damaged: {damage}."),
     )
 }

@@ -21,7 +21,7 @@ impl Snapshots {
         page.check_offered(page.capabilities.disks, "Replacing all nodes")?;
         peers.refresh().await?;
         if !peers.state().has_lost_majority() {
-            let why = "Enough nodes still have their data to form a majority. Start them instead.";
+            let why = "A majority of the nodes still have their data. Start them instead.";
             return Err(ApiError::new(Code::NotLost, why));
         }
         let status = peers.state().status("", &[]);

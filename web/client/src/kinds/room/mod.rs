@@ -184,8 +184,7 @@ impl Backend for Keeper {
 
 /// The cluster begins on the teacher's device. The others wait for that.
 async fn record(page: &PageState) -> Result<ClusterRecord, ApiError> {
-    let damaged =
-        || ApiError::bad_argument("The room's address was damaged on its way. Scan the QR code.");
+    let damaged = || ApiError::bad_argument("The room's address is damaged. Scan the QR code.");
     if server::room().ok_or_else(damaged)?.is_teacher {
         return Ok(registry::open_or_create(&page.name, page.settings().nodes).await?);
     }

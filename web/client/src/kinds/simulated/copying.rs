@@ -107,7 +107,7 @@ async fn read(cluster: &str) -> Result<Vec<CopiedDisk>, ApiError> {
             return Err(ApiError::new(
                 Code::TooLarge,
                 format!(
-                    "Cluster “{cluster}” has more than {} MB of data. That is too much for a simulated copy.",
+                    "Cluster “{cluster}” is too large to copy: it has more than {} MB of data.",
                     BYTES_MAX >> 20
                 ),
             ));

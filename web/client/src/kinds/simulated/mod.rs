@@ -32,7 +32,7 @@ pub const CAPABILITIES: Capabilities = Capabilities {
         nodes: "Each node is a real database replica in simulated time, which you can stop.",
         link: "Opens this run at the same moment in any browser. It contains everything you did here. If you \
                copied a real cluster, it also contains its data, even deleted values.",
-        refusal: "needs real tabs. This cluster is simulated, and nothing of it is stored.",
+        refusal: "needs real tabs. This cluster is simulated.",
         ..tabs::CAPABILITIES.words
     },
     ..tabs::CAPABILITIES

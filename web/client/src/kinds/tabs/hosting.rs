@@ -37,7 +37,7 @@ pub async fn decide(control: &'static Control, record: &ClusterRecord) -> Result
             ));
         } else {
             peers.page.notices.add(format!(
-                "The address says host={id}, but the cluster has no node {id}. Without “host”, a tab starts the nodes if none runs."
+                "The address says host={id}, but the cluster has no node {id}."
             ));
         }
     }
@@ -49,8 +49,7 @@ pub async fn decide(control: &'static Control, record: &ClusterRecord) -> Result
 async fn host_automatically(control: &'static Control, members: Vec<u64>) -> Result<(), ApiError> {
     let (peers, local) = (control.peers, control.local);
     if members.is_empty() {
-        let sentence =
-            "You had stopped all nodes, so none was started. Start the ones that you need.";
+        let sentence = "You had stopped all nodes. Start the ones that you need.";
         peers.page.notices.add(sentence.into());
         return Ok(());
     }
@@ -107,7 +106,7 @@ async fn host_automatically(control: &'static Control, members: Vec<u64>) -> Res
 fn notify_of_healed_links(peers: &Peers) {
     if reload::had_faulty_links(&peers.page.name) && peers.state().links.newest() == 0 {
         reload::remember_faulty_links(&peers.page.name, false);
-        let sentence = "This page began with working links. Faults of links aren't stored, so they end with the last open page.";
+        let sentence = "All links were healed when this page loaded.";
         peers.page.notices.add(sentence.into());
     }
 }

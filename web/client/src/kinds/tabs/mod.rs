@@ -20,6 +20,7 @@ use crate::tabs::tab_name;
 use crate::time::Time;
 use crate::workers;
 use browser::frame;
+use model::event::Occurrence;
 use model::settings::{Hosting, NODES_MAX, Settings};
 use model::{ApiError, Code};
 use storage::{registry, rotation};
@@ -42,8 +43,8 @@ pub const CAPABILITIES: Capabilities = Capabilities {
         nodes: "Each node is a real database replica in a tab.",
         position: "index",
         measured: "tabraft",
-        link: "In another browser, it opens a new cluster with the same number of nodes, the same \
-               settings and the open experiment. Your data stays here.",
+        link: "In another browser, it opens a new cluster with the same size, settings and experiment. \
+         Your data stays here.",
         refusal: "",
     },
 };
@@ -92,21 +93,28 @@ impl TabCluster {
 
     async fn join_tabs(&self) -> Result<(), ApiError> {
         let (control, peers, page) = (self.control, self.control.peers, self.control.peers.page);
-        let former = reload::hosted_before(&page.name).tab;
+        let former = reload::hosted_before(&page.name);
         let record = registry::open_or_create(&page.name, page.settings().nodes);
-        let (record, tab_name) = join(record, tab_name::claim(&page.name, &former)).await;
+        let (record, tab_name) = join(record, tab_name::claim(&page.name, &former.tab)).await;
         let record = record?;
         if lost_cluster::remember(&page.name, record.identity) {
             page.notices.add(format!(
-                "This browser had a cluster “{}” before, but its data is gone: the browser deleted \
-                 damaged databases, or somebody deleted them. This is a new, empty cluster.",
+                "This browser had a cluster “{}” before, but its data is gone. This is a new, \
+                 empty cluster.",
                 page.name
             ));
         }
         lost_cluster::reload_when_replaced(&page.name, record.identity);
         control.settings.restore(record.identity);
         // If there are no locks, later steps report that. It matters more than the missing name.
-        control.join(self.data, record.clone(), &tab_name.unwrap_or_default())?;
+        let tab_name = tab_name.unwrap_or_default();
+        control.join(self.data, record.clone(), &tab_name)?;
+        // A duplicate of a tab gets another name.
+        if reload::is_reload() && tab_name == model::names::tab_name(&former.tab) {
+            for id in former.hosted {
+                peers.report(id, Occurrence::TabReloaded(tab_name.clone()));
+            }
+        }
         control.watch_locks();
         peers.follow_nodes();
         join(peers.hold_tab_lock(), peers.query_locks()).await;

@@ -54,17 +54,11 @@ const TWO: Pairs<'_> = &[("a", "1"), ("b", "1")];
 #[test]
 fn equal_digests_say_that_all_is_equal() {
     let all = compared(&[(2, 9, TWO), (1, 9, TWO), (3, 9, TWO)]);
-    assert_eq!(
-        all.sentence,
-        "All 3 nodes hold the same 2 keys, by their digests."
-    );
+    assert_eq!(all.sentence, "All 3 nodes hold the same 2 keys.");
     are(&all, &[("a", "same"), ("b", "same")]);
     assert!(!all.alarm);
     let one = compared(&[(2, 9, &[("a", "1")]), (1, 9, &[("a", "1")])]);
-    assert_eq!(
-        one.sentence,
-        "Both nodes hold the same key, by their digests."
-    );
+    assert_eq!(one.sentence, "Both nodes hold the same key.");
     assert_eq!(
         compared(&[(1, 9, TWO)]).sentence,
         "There is no other node to compare with."
@@ -160,10 +154,7 @@ fn who_is_on_its_way_is_not_said_to_be_behind() {
             .all(|other| other.stand == Stand::Moving)
     );
     let said = compare(&first, Some(&held(newer)), &BTreeMap::new(), true);
-    assert_eq!(
-        said.sentence,
-        "Nodes 1 and 3 are not compared yet. That needs a read while no entries are on their way."
-    );
+    assert_eq!(said.sentence, "Nodes 1 and 3 are not compared yet.");
     are(&said, &[("a", "")]);
     // Node 1 has caught up, node 3 hasn't moved.
     let before = first.versions(&now);
@@ -182,7 +173,7 @@ fn the_nodes_that_run_are_not_called_all() {
     now[3].state = State::Stopped;
     assert_eq!(
         past(&Stands::new(&now, 1, None).unwrap()),
-        "3 nodes hold the same 2 keys, by their digests. Node 4 is not running."
+        "3 nodes hold the same 2 keys. Node 4 is not running."
     );
 }
 
