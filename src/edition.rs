@@ -9,9 +9,10 @@
 use std::cell::Cell;
 
 /// The edition of this build.
-pub const CURRENT: u8 = 4;
+pub const CURRENT: u8 = 5;
 
-/// What an edition has changed.
+/// What an edition has changed in this crate. Edition 5 differs only in the page's simulation, where
+/// messages survive their sender.
 #[derive(Clone, Copy)]
 pub(crate) enum Change {
     /// What a successor decides leaves in the same turn.

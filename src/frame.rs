@@ -49,7 +49,7 @@ impl Kind {
             Kind::Envelope => 3,
             Kind::Backup => 1,
             Kind::Run => 6,
-            Kind::Simulation => 4,
+            Kind::Simulation => 5,
         }
     }
 

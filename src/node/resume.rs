@@ -1,4 +1,4 @@
-//! Gives the simulated copy of a node what the real one had only in memory: who leads, and what is committed.
+//! Gives the simulated copy of a node what the real one had only in memory: its role, and what is committed.
 //!
 //! A real node must never lead after a restart. It may have sent entries that it had not stored.
 
@@ -26,6 +26,25 @@ impl Node {
         }
         raft.maybe_commit();
         self.settle();
+    }
+
+    /// Campaigns on with its own vote, unless its disk contradicts that. It sends no requests until its next timeout.
+    pub(crate) fn resume_as_candidate(&mut self, is_pre_vote: bool) {
+        let has_campaigned =
+            self.leader() == 0 && self.raw.raft.vote == self.id() && !self.has_led_its_term();
+        let raft = &mut self.raw.raft;
+        if raft.promotable() && raft.state == StateRole::Follower && (is_pre_vote || has_campaigned)
+        {
+            raft.leader_id = 0;
+            raft.state = if is_pre_vote {
+                StateRole::PreCandidate
+            } else {
+                StateRole::Candidate
+            };
+            let id = raft.id;
+            raft.mut_prs().record_vote(id, true);
+            self.settle();
+        }
     }
 
     pub(crate) fn resume_as_follower(&mut self, leader: NodeId) {

@@ -71,6 +71,16 @@ impl World {
         }
     }
 
+    /// Lets copies campaign on, as far as their disks confirm it. Call this after [`World::resume_copies`].
+    pub fn resume_candidates(&mut self, candidates: &[NodeId], precandidates: &[NodeId]) {
+        for id in candidates.iter().chain(precandidates) {
+            if let Some((node, _)) = self.hosts.get_mut(id).and_then(Host::running) {
+                node.resume_as_candidate(precandidates.contains(id));
+                self.carry_out(*id);
+            }
+        }
+    }
+
     /// Lets all nodes apply what they know to be committed, without any time passing. A long log takes several turns.
     pub fn apply_committed(&mut self) {
         for id in Vec::from_iter(self.hosts.keys().copied()) {
@@ -230,7 +240,7 @@ mod tests {
     use crate::sim::client::{Client, Plan};
     use crate::sim::disk::Durability;
     use crate::sim::origin::Origin;
-    use crate::wire::{Address, Ask, Body, Envelope, Request};
+    use crate::wire::{Address, Ask, Body, Envelope, Request, Role};
 
     const WRITES: Plan = Plan {
         operations: 60,
@@ -449,5 +459,34 @@ mod tests {
         copy.resume_copies(&[1], &states);
         let progress = copy.hosts[&1].node().unwrap().report().progress;
         assert_eq!(progress.iter().map(|it| it.matched).min(), Some(3));
+    }
+
+    #[test]
+    fn a_candidate_stays_one_if_its_disk_confirms_it() {
+        use Role::{Candidate, Follower, Leader, PreCandidate};
+        let mut real = after_one_entry(&[]);
+        real.set_rules(crate::node::Rules::PAPER);
+        real.network.partition(&[1, 2], &[3]);
+        real.run(3_000);
+        let roles = |leaders: &[NodeId], candidates: &[NodeId], precandidates: &[NodeId]| {
+            let mut copy = world(8);
+            copy.add_copies(disks(&real));
+            copy.resume_copies(leaders, &[]);
+            copy.resume_candidates(candidates, precandidates);
+            let roles = [1, 2, 3].map(|id| copy.hosts[&id].node().unwrap().role());
+            copy.run(5_000);
+            assert_eq!(copy.replicas.violations(), [""; 0]);
+            assert!(leader(&copy).is_some());
+            roles
+        };
+        assert_eq!(roles(&[1], &[3], &[]), [Leader, Follower, Candidate]);
+        assert_eq!(
+            roles(&[], &[1, 2, 3, 9], &[]),
+            [Follower, Follower, Candidate]
+        );
+        assert_eq!(
+            roles(&[1], &[], &[1, 2, 3]),
+            [Leader, PreCandidate, PreCandidate]
+        );
     }
 }

@@ -43,8 +43,11 @@ export class Script {
 
   /** @param {number} id */
   timeOut = (id) => this.act(tabraft.time({ expire: id }));
-  /** @param {number} id */
-  crash = (id) => this.act(tabraft.crash(id));
+  /** Also loses the messages that it has sent. @param {number} id */
+  async crash(id) {
+    await this.act(tabraft.crash(id));
+    for (const sent of this.moment.coming.filter(({ from }) => from === id)) await this.act(tabraft.time({ event: sent.id, action: "drop" }));
+  }
   /** @param {number} id */
   start = (id) => this.act(tabraft.start(id));
 

@@ -83,6 +83,9 @@ pub struct Simulation {
     pub copy: String,
     /// The copied nodes that lead on.
     pub leaders: Vec<u64>,
+    /// The copied nodes that campaign on, with a new term or with a pre-vote.
+    pub candidates: Vec<u64>,
+    pub precandidates: Vec<u64>,
     /// What the copied nodes had only in memory.
     pub volatile: Vec<VolatileState>,
     /// The logs that it begins with instead.
@@ -107,6 +110,8 @@ impl Default for Simulation {
             speed: 1.0,
             copy: String::new(),
             leaders: Vec::new(),
+            candidates: Vec::new(),
+            precandidates: Vec::new(),
             volatile: Vec::new(),
             logs: None,
             puzzle: None,
@@ -281,6 +286,8 @@ impl Settings {
             "speed" => self.simulation.speed = speed(value)?,
             "copy" => self.simulation.copy = cluster_name(value)?,
             "leaders" => self.simulation.leaders = node_ids(value)?,
+            "candidates" => self.simulation.candidates = node_ids(value)?,
+            "precandidates" => self.simulation.precandidates = node_ids(value)?,
             "volatile" => self.simulation.volatile = volatile::parse(value)?,
             "logs" => self.simulation.logs = Some(value.parse().map_err(BadParameter::Logs)?),
             // The simulation checks these.
@@ -328,7 +335,7 @@ impl Engine {
 }
 
 /// The parameters that aren't settings of a cluster.
-const OF_THE_TAB: [&str; 24] = [
+const OF_THE_TAB: [&str; 26] = [
     "engine",
     "endpoints",
     "seed",
@@ -337,6 +344,8 @@ const OF_THE_TAB: [&str; 24] = [
     "speed",
     "copy",
     "leaders",
+    "candidates",
+    "precandidates",
     "volatile",
     "logs",
     "stopped",

@@ -43,6 +43,9 @@ pub struct Beginning {
 /// Everything that determines a run, except for what people do. New fields come first: see `sharing.rs` of the simulation.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Start {
+    /// The copied nodes that campaign on, with a new term or with a pre-vote.
+    pub candidates: Vec<u64>,
+    pub precandidates: Vec<u64>,
     /// What the copied nodes had only in memory.
     pub volatile: Vec<VolatileState>,
     pub rules: Rules,

@@ -103,7 +103,7 @@ impl Stage {
                 self.world.crash(id, false);
                 self.record(None);
                 self.event(id, 0, Occurrence::Crashed, self.stamp().next());
-                self.lose_delayed(id);
+                self.lose_messages_in_old_editions(id);
             }
             // Like a tab that is closed in the ordinary way: the current write is completed.
             Action::Stop | Action::HandOver => {
@@ -111,7 +111,7 @@ impl Stage {
                 self.stopped.insert(id);
                 self.record(None);
                 self.event(id, 0, Occurrence::Stopped, self.stamp().next());
-                self.lose_delayed(id);
+                self.lose_messages_in_old_editions(id);
             }
             Action::Pause { ms } => {
                 if !self.is_paused(id) {
@@ -146,9 +146,12 @@ impl Stage {
         self.world.resume(id);
     }
 
-    /// Loses what a node has sent over slow links. In tabs, such messages wait with their sender. With the paper's rules,
-    /// what it has sent at this very moment hasn't left either.
-    fn lose_delayed(&mut self, id: NodeId) {
+    /// Before edition 5, a node's end lost its messages on slow links and, with the paper's rules,
+    /// those of its last millisecond.
+    fn lose_messages_in_old_editions(&mut self, id: NodeId) {
+        if self.begin.start.edition >= 5 {
+            return;
+        }
         let faulty = &self.world.network.faulty;
         let is_slow = |to: NodeId| faulty.get(&(id, to)).is_some_and(|it| it.delay_ms > 0);
         let coming = self.world.agenda.coming();
@@ -236,6 +239,45 @@ impl Stage {
                 }
                 _ => self.postponed.snapshots.push((call, id, wanted)),
             }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::stage::tests::{run, stage};
+    use tabraft::sim::network::LinkFault;
+
+    #[test]
+    fn messages_survive_their_sender() {
+        for action in [Action::Crash, Action::Stop] {
+            let mut stage = stage();
+            stage.restart("1-1-1".to_owned());
+            let slow = LinkFault {
+                delay_ms: 50,
+                ..LinkFault::default()
+            };
+            stage.world.network.faulty.insert((1, 3), slow);
+            stage.act(Act::ExpireTimer(1));
+            stage.act(Act::Call(1, action));
+            run(&mut stage, 60);
+            assert_eq!(
+                [2, 3].map(|id| stage.world.hosts[&id].disk.durable.vote),
+                [1, 1]
+            );
+        }
+    }
+
+    #[test]
+    fn only_a_stop_finishes_the_current_disk_write() {
+        for (action, vote) in [(Action::Crash, 0), (Action::Stop, 1)] {
+            let mut stage = stage();
+            stage.restart("1-1-1".to_owned());
+            stage.finish_writes(1);
+            stage.world.expire_timer(1);
+            stage.act(Act::Call(1, action));
+            assert_eq!(stage.world.hosts[&1].disk.durable.vote, vote);
         }
     }
 }

@@ -31,6 +31,8 @@ mod points;
 mod port;
 mod puzzle;
 mod recording;
+#[cfg(test)]
+mod released_links;
 mod reports;
 mod sharing;
 mod stage;

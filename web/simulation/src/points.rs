@@ -413,10 +413,11 @@ mod tests {
     }
 
     #[test]
-    fn an_end_comes_before_the_messages_that_it_loses() {
+    fn an_end_comes_before_the_messages_that_it_loses_in_edition_4() {
         for action in [Action::Crash, Action::Stop] {
             let mut stage = stage();
             stage.restart("1-1-1".to_owned());
+            stage.begin.start.edition = 4;
             stage.act(Act::ExpireTimer(1));
             stage.take_points();
             stage.act(Act::Call(1, action));

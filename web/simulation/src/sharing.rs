@@ -83,11 +83,13 @@ impl Stage {
 fn decode(bytes: &[u8]) -> Result<Image, FrameError> {
     let payload = frame::open(Kind::Simulation, bytes)?;
     let (rules_logs_leaders, edition) = ((Rules::PRODUCTION, "", Vec::<u64>::new()), 1_u8);
-    let volatile = Vec::<VolatileState>::new();
+    let candidates = [Vec::<u64>::new(), Vec::new()];
+    let volatile = (&candidates, Vec::<VolatileState>::new());
     let added = match bytes[frame::VERSION_OFFSET] {
         1 => frame::encode(Kind::Simulation, &(volatile, rules_logs_leaders, edition)),
         2 => frame::encode(Kind::Simulation, &(volatile, rules_logs_leaders)),
         3 => frame::encode(Kind::Simulation, &volatile),
+        4 => frame::encode(Kind::Simulation, &candidates),
         _ => return frame::decode(Kind::Simulation, bytes),
     };
     let whole = frame::seal(Kind::Simulation, |header| {
@@ -106,7 +108,8 @@ fn is_sound(image: &Image) -> bool {
         && nodes.is_sorted_by(|a, b| a < b)
         && start.disks.iter().all(|disk| disk.node > 0)
         && is_tick(start.tick_ms)
-        && start.leaders.len() <= start.disks.len().max(NODES_MAX as usize)
+        && start.leaders.len() + start.candidates.len() + start.precandidates.len()
+            <= start.disks.len().max(NODES_MAX as usize)
         && start.volatile.len() <= start.disks.len().max(NODES_MAX as usize)
         && (start.logs.is_empty() || start.logs.parse::<model::logs::Logs>().is_ok())
         && is_live(&start.live)
@@ -158,7 +161,8 @@ mod tests {
     /// Loading repeats a run, and fails if a byte of it differs.
     #[test]
     fn later_released_runs_end_as_they_did() {
-        let files: [&[u8]; 2] = [
+        let files: [&[u8]; 3] = [
+            include_bytes!("../../../tests/released/a052a21/simulated.tbrf"),
             include_bytes!("../../../tests/released/b642cb9/simulated.tbrf"),
             include_bytes!("../../../tests/released/da49d11/simulated.tbrf"),
         ];

@@ -153,6 +153,8 @@ impl Stage {
             if start.edition >= 4 {
                 self.world.apply_committed();
             }
+            self.world
+                .resume_candidates(&start.candidates, &start.precandidates);
             return;
         }
         if let Ok(logs) = start.logs.parse::<Logs>() {
@@ -265,6 +267,8 @@ impl Stage {
             rules: Rules::PAPER,
             logs,
             leaders: Vec::new(),
+            candidates: Vec::new(),
+            precandidates: Vec::new(),
             volatile: Vec::new(),
             edition: edition::CURRENT,
             seed: usual.simulation.seed.into(),
@@ -548,6 +552,8 @@ pub mod tests {
                 rules: Rules::default(),
                 logs: String::new(),
                 leaders: Vec::new(),
+                candidates: Vec::new(),
+                precandidates: Vec::new(),
                 volatile: Vec::new(),
                 edition: tabraft::edition::CURRENT,
                 seed: 7,

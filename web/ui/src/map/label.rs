@@ -1,4 +1,4 @@
-//! A node's card on the map, with its role and its term. Votes are shown only during an election.
+//! A node's card on the map, with its role, its term and its vote.
 
 use leptos::prelude::*;
 use tabraft::node::{Reason, Refused};
@@ -11,6 +11,7 @@ use model::State;
 use view_model::map::frames::Frame;
 use view_model::map::ring::Ring;
 use view_model::nodes::look::Look;
+use view_model::nodes::vote::is_undecided;
 use view_model::text::figures::short_id;
 
 #[component]
@@ -46,17 +47,7 @@ pub fn NodeLabel(
         }
         _ => false,
     };
-    let is_election = Memo::new(move |_| match shown.scene() {
-        Some(scene) => !scene.votes.is_empty(),
-        None => shown.status(|status| {
-            // A term that has an entry had a leader, so its election is over.
-            let was_led = status
-                .nodes
-                .iter()
-                .any(|node| node.term_at(node.last_index) == Some(status.term));
-            status.leader == 0 && !was_led
-        }),
-    });
+
     let below = Memo::new(move |_| {
         node.with(|it| match (it.state, it.term) {
             (State::Stopped, 0) if shown.is_wiped(id) => "disk is wiped".to_owned(),
@@ -67,26 +58,21 @@ pub fn NodeLabel(
             (_, term) => format!("term {term}"),
         })
     });
-    // Smaller cards have one line for the term and the vote.
     let is_large = ring.read_value().card.class == "large";
     let vote = Memo::new(move |_| {
-        // The vote of an earlier term would look like one in the current election.
-        let term = if shown.is_puzzle || vote_decided() {
-            node.read().term
-        } else {
-            shown.status(|status| status.term)
-        };
-        let vote = node.with(|it| {
-            Some(it.vote).filter(|vote| *vote != 0 && it.state == State::Running && it.term == term)
-        });
-        vote.filter(|_| is_election.get() || vote_decided() || shown.is_puzzle)
-            .map(|vote| {
-                if is_large {
-                    format!("voted for {}", short_id(vote))
-                } else {
-                    format!("t{term}, voted {}", short_id(vote))
-                }
-            })
+        let node = node.read();
+        if node.vote == 0 || !node.is_hosted() {
+            return None;
+        }
+        let candidate = short_id(node.vote);
+        if is_large {
+            return Some(format!("voted for {candidate}"));
+        }
+        // Smaller cards have one line for the term and the vote. After the election, the term gets it.
+        let is_election = shown.scene().is_some_and(|scene| !scene.votes.is_empty())
+            || shown.status(|status| is_undecided(status, node.term));
+        (is_election || vote_decided() || shown.is_puzzle)
+            .then(|| format!("t{}, voted {candidate}", node.term))
     });
     view! {
         <div class=move || format!("{}{}", look.get().class(), if is_alone.get() { " alone" } else { "" }) data-node=id data-term=move || node.read().term style:left=rem(body.left) style:top=rem(body.top)

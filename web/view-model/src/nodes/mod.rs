@@ -5,4 +5,5 @@ pub mod log_range;
 pub mod look;
 pub mod progress;
 pub mod verb;
+pub mod vote;
 pub mod warning;

@@ -18,7 +18,7 @@ const BYTES_MAX: usize = 32 << 20;
 const READINGS_MAX: usize = 50;
 
 /// A URL that continues a copy of this cluster in a simulated one, whose time stands still. It has what
-/// the disks lack: who leads, what is committed, who is down or paused, and which links are cut.
+/// the disks lack: the roles, what is committed, who is down or paused, and which links are cut.
 ///
 /// # Errors
 /// As [`address::with`].
@@ -40,6 +40,7 @@ pub fn stopped_copy_link(
         )
         .join(",")
     };
+    let with_role = |role| ids(&|node| node.is_hosted() && node.role == role);
     let is_member = |id| status.nodes.iter().any(|node| node.id == id && node.member);
     let cut = links
         .iter()
@@ -49,10 +50,9 @@ pub fn stopped_copy_link(
         ("engine", "sim".to_owned()),
         ("speed", SLOW.to_string()),
         ("stopped", "on".to_owned()),
-        (
-            "leaders",
-            ids(&|node| node.is_hosted() && node.role == Role::Leader),
-        ),
+        ("leaders", with_role(Role::Leader)),
+        ("candidates", with_role(Role::Candidate)),
+        ("precandidates", with_role(Role::Precandidate)),
         (
             "down",
             ids(&|node| !node.is_hosted() && !has_crashed(node.id)),

@@ -119,6 +119,8 @@ impl SimulatedCluster {
                 .map(ToString::to_string)
                 .unwrap_or_default(),
             leaders: own.leaders.clone(),
+            candidates: own.candidates.clone(),
+            precandidates: own.precandidates.clone(),
             volatile: own.volatile.clone(),
             edition: tabraft::edition::CURRENT,
             seed: own.scenario.unwrap_or(own.seed.into()),
