@@ -48,7 +48,7 @@ impl Kind {
             Kind::Snapshot => 1,
             Kind::Envelope => 3,
             Kind::Backup => 1,
-            Kind::Run => 6,
+            Kind::Run => 7,
             Kind::Simulation => 5,
         }
     }

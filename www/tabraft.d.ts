@@ -156,6 +156,7 @@ declare namespace Tabraft {
     firstIndex: number; lastIndex: number; commit: number; applied: number; terms: [number, number][];
     snapshotIndex: number; snapshotTerm: number; walRecords: number; walBytes: number; epoch: number;
     keys: number; digest: string; member: boolean | string; voters: number[]; learners: number[];
+    outgoing: number[]; removed: boolean; onDevice: boolean;
     progress: { id: number; match: number; next: number }[];
     name?: string; endpoint?: string; version?: string; revision?: number; dbBytes?: number;
   };

@@ -11,6 +11,7 @@
 use std::collections::BTreeSet;
 
 use super::{ELECTION_TICKS, Event, Node};
+use crate::wire::Quorum;
 use crate::wire::{Address, Body, NodeId};
 
 /// Ticks between requests for confirmation.
@@ -92,7 +93,7 @@ impl Node {
         let mut voters = self.membership().voters;
         voters.retain(|id| *id != self.config.id);
         let confirmed = voters.iter().filter(|id| departure.confirmed.contains(id));
-        let by_majority = confirmed.count() > voters.len() / 2;
+        let by_majority = confirmed.count() >= Quorum::majority_of(voters.len());
         let patience_ends = departure.first_tick.map(|tick| tick + PATIENCE_TICKS);
         if by_majority || patience_ends.is_some_and(|tick| self.tick >= tick) {
             self.end_departure();

@@ -4,10 +4,11 @@ use std::collections::VecDeque;
 
 use raft::eraftpb::Entry;
 
+use super::facts::DiskWrite;
 use super::fold::Run;
 use super::slow_disk::Pace;
 use crate::wal::replay::Extent;
-use crate::wal::{HardState, Record, Recovered, Snapshot};
+use crate::wal::{Record, Recovered, Snapshot};
 use crate::wire::{LogEntry, Membership, NodeId};
 
 /// What the node knows about its disk.
@@ -34,12 +35,11 @@ pub struct Disk {
 
 /// The batch that is being written.
 pub struct InFlight {
-    pub seq: u64,
+    pub write: DiskWrite,
     /// When the batch was passed to the host.
     pub begun_tick: u64,
     /// The newest Ready included in the batch, if messages wait for one.
     pub ready: Option<u64>,
-    pub hard_state: HardState,
     pub snapshot: Option<SnapshotMetadata>,
     /// Set if the snapshot came from a leader and will replace the state machine.
     pub installs: Option<Snapshot>,
@@ -113,7 +113,7 @@ impl Disk {
     /// Returns whether it is durable that `index` is committed. If it isn't, makes sure that it
     /// will be written without delay.
     pub fn makes_commit_durable(&mut self, index: u64) -> bool {
-        let under_way = |batch: &InFlight| batch.hard_state.commit >= index;
+        let under_way = |batch: &InFlight| batch.write.hard_state.commit >= index;
         let durable = self.commit >= index;
         self.next.is_due |= !durable && !self.in_flight.as_ref().is_some_and(under_way);
         durable

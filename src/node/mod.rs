@@ -41,6 +41,7 @@
 //! - [`succession`]: faster failover when a leader is known to be dead
 //! - [`ticker`]: fewer wake-ups for idle nodes
 //! - `rules.rs`: the paper's Raft; `refused.rs`: why a node refuses a request
+//! - [`facts`]: what only the node knows about its steps, for display
 //! - [`entry`]: what one log entry contains, for display
 //!
 //! [`wal::replay`]: crate::wal::replay()
@@ -51,6 +52,7 @@ mod config;
 mod departure;
 mod disk;
 pub mod entry;
+pub mod facts;
 mod first_edition;
 mod fold;
 mod heartbeats;
@@ -84,6 +86,7 @@ pub use config::{
 };
 use departure::Departure;
 use disk::Disk;
+use facts::{CampaignCause, Facts};
 use refused::Refusals;
 pub use refused::{Reason, Refused};
 pub use report::{Election, Event, Marks};
@@ -197,6 +200,7 @@ pub struct Node {
     refused_votes: RefusedVotes,
     kept_timer: Option<rules::Timer>,
     refusals: Refusals,
+    facts: Facts,
     /// Set after this node was removed, until enough others know about it.
     departure: Option<Departure>,
     /// Whether [`Event::Removed`] was sent.
@@ -241,7 +245,7 @@ impl Node {
         rules: Rules,
         recovered: Recovered,
     ) -> Result<Self, StartError> {
-        let disk = Disk::new(&recovered);
+        let (disk, facts) = (Disk::new(&recovered), Facts::new(&recovered));
         // A node that starts for the first time has missed no messages.
         let lived_before = recovered.last_seq > 1;
         let Recovered {
@@ -309,6 +313,7 @@ impl Node {
             refused_votes: RefusedVotes::default(),
             kept_timer: None,
             refusals: Refusals::default(),
+            facts,
             departure: None,
             departed: false,
             reads: Reads::default(),
@@ -432,7 +437,7 @@ impl Node {
         let waits_for_disk = raft.promotable() && !self.disk.is_settled();
         let may_campaign = admit::may_campaign(raft) && !waits_for_disk && !rests;
         if !would_campaign || may_campaign {
-            self.raw.tick();
+            self.step_with_cause(CampaignCause::Timeout, |node| node.raw.tick());
             self.campaigns += u64::from(would_campaign);
         }
         self.expire_requests();
@@ -451,7 +456,7 @@ impl Node {
     fn on_campaign(&mut self) {
         let raft = &self.raw.raft;
         let may = raft.promotable() && raft.leader_id == 0 && admit::may_campaign(raft);
-        if may && self.raw.campaign().is_ok() {
+        if may && self.step_with_cause(CampaignCause::Host, |node| node.raw.campaign().is_ok()) {
             self.campaigns += 1;
         }
     }

@@ -4,6 +4,7 @@
 //! to be written (`NextBatch` in `disk.rs`).
 
 use super::disk::{InFlight, SnapshotMetadata};
+use super::facts::DiskWrite;
 use super::{Event, Node, Output};
 use crate::wal::{HardState, Record, Snapshot, WriteBatch};
 
@@ -42,12 +43,12 @@ impl Node {
             membership: next.membership,
             snapshot: snapshot_at,
         };
+        let write = DiskWrite::new(&record);
         let folds_from = self.fold_into(&mut record);
         self.disk.in_flight = Some(InFlight {
-            seq,
+            write,
             begun_tick: self.tick,
             ready: self.newest_held(),
-            hard_state,
             snapshot,
             installs: next.installs,
         });
@@ -72,11 +73,12 @@ impl Node {
 
     /// Handles a batch that is durable: releases what waited for it.
     pub(super) fn on_persisted(&mut self, seq: u64) {
-        let Some(batch) = self.disk.in_flight.take_if(|batch| batch.seq == seq) else {
+        let Some(batch) = self.disk.in_flight.take_if(|batch| batch.write.seq == seq) else {
             return;
         };
         self.disk.pace.note(self.tick - batch.begun_tick);
-        let HardState { term, vote, commit } = batch.hard_state;
+        let HardState { term, vote, commit } = batch.write.hard_state;
+        self.facts.last_write = Some(batch.write);
         if (self.disk.term, self.disk.vote) != (term, vote) {
             self.begin_election_timeout();
         }

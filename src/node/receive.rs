@@ -1,6 +1,7 @@
 //! Handles incoming envelopes. They are checked and processed, or dropped and counted.
 
 use super::admit::{Rejection, admit};
+use super::facts::{AnsweredRequest, CampaignCause, span};
 use super::requests::Hop;
 use super::{Node, Reason};
 use crate::wire::{Address, Body, Envelope, NodeId, RaftKind, RaftMessage};
@@ -53,6 +54,8 @@ impl Node {
         if self.keeps_vote(&message) || self.keeps_refused_vote(&message) {
             return;
         }
+        let request = AnsweredRequest::new(message.term, span(&message.entries), refused);
+        let (kind, position) = (message.kind, self.raw.raft.msgs.len());
         self.answer_stale_term(&message);
         let wants_vote = matches!(
             message.kind,
@@ -68,8 +71,12 @@ impl Node {
             RaftKind::RequestVote | RaftKind::RequestPreVote | RaftKind::Append => {
                 self.step_request(message, refused.is_some())
             }
+            RaftKind::TimeoutNow => self.step_with_cause(CampaignCause::Transfer(from), |node| {
+                node.raw.step(message.into_raft())
+            }),
             _ => self.raw.step(message.into_raft()),
         };
+        self.note_response(kind, request, position);
         if let Some(timer) = timer {
             self.keep_timer(timer);
         }

@@ -14,6 +14,7 @@ use raft::eraftpb::{Message, MessageType};
 use raft::{ProgressState, StateRole};
 
 use super::admit::may_campaign;
+use super::facts::CampaignCause;
 use super::{ELECTION_TICKS, Event, Node};
 use crate::edition::{self, Change};
 use crate::wal::salvage::{Unsalvageable, salvage};
@@ -121,6 +122,7 @@ impl Node {
         let stepped = raft.step(message).is_ok();
         if stepped && self.raw.raft.term > term {
             self.campaigns += 1;
+            self.facts.campaign_cause = Some(CampaignCause::Succession(succession.leader));
             if let Some(succession) = &mut self.succession {
                 succession.begun = true;
             }

@@ -7,6 +7,7 @@ use super::campaign::leader;
 use super::client::{Client, Plan};
 use super::nemesis::Strike;
 use super::watcher::{Watcher, run};
+use crate::wire::Quorum;
 use crate::wire::{ClientId, MemberChange, NodeId};
 
 /// A condition that the cluster must endure.
@@ -75,7 +76,7 @@ pub(super) fn endure(watcher: &mut impl Watcher, burden: Burden, seed: u64) -> R
     };
     let membership = world.replicas.membership();
     let others = membership.voters.iter().filter(|voter| **voter != id);
-    let go_on_alone = others.count() > membership.voters.len() / 2;
+    let go_on_alone = others.count() >= Quorum::majority_of(membership.voters.len());
     let takes_leader = matches!(burden, Burden::SlowElection | Burden::HungLeader);
     // All nodes crash in this test. One with a damaged disk would not start again, and too
     // few voters would be left.

@@ -19,6 +19,7 @@ use super::fault::Fault;
 use super::host::{Host, State};
 use crate::node::Node;
 use crate::wal::{self, Tables};
+use crate::wire::Quorum;
 use crate::wire::{EntryKind, LogEntry, NodeId};
 
 /// Why a node stays down.
@@ -160,7 +161,7 @@ impl World {
             }
             well += usize::from(membership.voters.contains(&other));
         }
-        self.losses && is_quiet && well > membership.voters.len() / 2
+        self.losses && is_quiet && well >= Quorum::majority_of(membership.voters.len())
     }
 
     fn is_readable(&self, host: &Host) -> bool {

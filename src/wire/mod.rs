@@ -9,6 +9,7 @@
 //! (RUSTSEC-2024-0437). No bytes from outside reach that decoder.
 
 mod entries;
+mod quorum;
 mod raft;
 mod report;
 
@@ -16,6 +17,7 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 pub use self::entries::Entries;
+pub use self::quorum::Quorum;
 pub use self::raft::{EntryKind, LogEntry, Membership, RaftKind, RaftMessage, SnapshotMessage};
 pub use self::report::{Dropped, Progress, REPORT_TERMS_MAX, Report, Role};
 use crate::frame::{self, FrameError, Kind};

@@ -60,12 +60,17 @@ fn split_off(world: &mut World, side: &[u64]) {
 
 #[test]
 fn every_guarantee_holds() {
-    let seeds = std::env::var("PAPER_SEEDS").map_or(200, |text| text.parse().unwrap());
+    let seeds = std::env::var("PAPER_SEEDS").map_or(5_000, |text| text.parse().unwrap());
     let failure = |seed| {
         Some((seed, Scenario::of(seed).play_with(Rules::PAPER).violation?))
             .inspect(|it| println!("{it:?}"))
     };
-    let failures = Vec::from_iter((0..seeds).filter_map(failure));
+    // The seeds before these run with production rules.
+    let half = |first: u64| Vec::from_iter((first..5_000 + seeds).step_by(2).filter_map(failure));
+    let failures = std::thread::scope(|scope| {
+        let odd = scope.spawn(|| half(5_001));
+        [half(5_000), odd.join().unwrap()].concat()
+    });
     assert_eq!(failures, []);
 }
 

@@ -40,7 +40,7 @@ macro_rules! builds {
     };
 }
 
-builds!("7ddb2b2", "f323a4e", "b642cb9", "da49d11");
+builds!("7ddb2b2", "f323a4e", "b642cb9", "da49d11", "a052a21");
 
 #[test]
 fn every_released_build_is_included() {

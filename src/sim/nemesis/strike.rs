@@ -7,6 +7,7 @@ use crate::sim::agenda::Happening;
 use crate::sim::fault::Fault;
 use crate::sim::host::{Host, State};
 use crate::sim::network::Weather;
+use crate::wire::Quorum;
 use crate::wire::{Address, Ask, Body, ClientId, Envelope, MemberChange, NodeId, Request};
 
 /// The id of the client that requests membership changes.
@@ -225,8 +226,7 @@ impl World {
     /// Slows down the disks of these nodes until [`World::heal`].
     pub fn slow_disks(&mut self, ids: &[NodeId]) {
         let voters = self.replicas.membership().voters;
-        let slow = voters.iter().filter(|id| ids.contains(id)).count();
-        if slow > voters.len() / 2 {
+        if Quorum::new(&voters).is_majority(ids) {
             self.faults.count(Fault::SlowDisks);
         }
         self.network.slow_disks.extend(ids);

@@ -1,6 +1,7 @@
 //! Converts etcd's members to the types that the page draws.
 
 use model::{NodeStatus, Role, State, Status};
+use tabraft::wire::Quorum;
 
 use crate::cluster::Cluster;
 use crate::endpoints::Health;
@@ -29,7 +30,7 @@ impl Cluster {
                 0 => "etcd".into(),
                 id => format!("etcd {id:x}"),
             },
-            quorum: self.numbers(false).len() as u64 / 2 + 1,
+            quorum: Quorum::new(&self.numbers(false)).needed() as u64,
             leader: self.number(leader),
             term,
             nodes: self

@@ -131,7 +131,7 @@ impl<'de> Deserialize<'de> for Code {
 }
 
 /// For `#[serde(with)]`: no code is the empty string.
-pub(crate) mod optional {
+pub mod optional {
     use super::*;
 
     pub fn serialize<S: Serializer>(code: &Option<Code>, serializer: S) -> Result<S::Ok, S::Error> {

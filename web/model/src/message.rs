@@ -9,8 +9,6 @@ use crate::turn::Stamp;
 
 /// Stands for any client, in place of a node's id.
 pub const CLIENT: u64 = 0;
-/// The label of the message with which a leader asks a follower to start an election at once.
-pub const TAKE_OVER: &str = "take over";
 /// The most characters of a key in a label.
 const KEY_MAX: usize = 16;
 
@@ -31,6 +29,29 @@ pub struct Message {
     pub request: u64,
     /// `None` if it isn't one of Raft's, or if they weren't recorded.
     pub fields: Option<Fields>,
+    /// What a client asks for. `None` for other messages, and for batches.
+    pub operation: Option<Operation>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum Operation {
+    Write,
+    Get,
+    OpenSession,
+    ChangeMembers,
+}
+
+impl Operation {
+    /// `None` for what the page asks only to draw itself.
+    fn of(ask: &Ask) -> Option<Self> {
+        match ask {
+            Ask::Write { .. } => Some(Self::Write),
+            Ask::Get { .. } => Some(Self::Get),
+            Ask::OpenSession => Some(Self::OpenSession),
+            Ask::ChangeMembership(_) => Some(Self::ChangeMembers),
+            Ask::Scan { .. } | Ask::Status => None,
+        }
+    }
 }
 
 /// The other fields of a [`RaftMessage`] that people may look at.
@@ -39,7 +60,6 @@ pub struct Fields {
     pub index: u64,
     pub log_term: u64,
     pub commit: u64,
-    pub is_handover: bool,
 }
 
 impl From<&RaftMessage> for Fields {
@@ -48,7 +68,6 @@ impl From<&RaftMessage> for Fields {
             index: message.index,
             log_term: message.log_term,
             commit: message.commit,
-            is_handover: message.is_handover(),
         }
     }
 }
@@ -107,6 +126,7 @@ impl Message {
             sent,
             request,
             fields: None,
+            operation: None,
         };
         let other =
             |agrees, label: &str| Some((MessageKind::Other, agrees, NO_ENTRIES, label.to_owned()));
@@ -123,7 +143,14 @@ impl Message {
                     .collect();
             }
             Body::Requests(requests) | Body::Forwarded { requests, .. } => {
-                request_content(requests)
+                let mut operations = requests
+                    .iter()
+                    .filter_map(|request| Operation::of(&request.ask));
+                let operation = operations.next().xor(operations.next());
+                return Vec::from_iter(request_content(requests).map(|content| Self {
+                    operation,
+                    ..new(0, content)
+                }));
             }
             Body::Replies { replies, .. } => reply_content(replies),
             Body::Hello => other(None, "checking in"),
@@ -166,8 +193,12 @@ impl Message {
         self.kind == MessageKind::Heartbeat
     }
 
+    pub fn is_request(&self, kind: MessageKind) -> bool {
+        self.kind == kind && self.agrees.is_none()
+    }
+
     pub fn is_get(&self) -> bool {
-        self.kind == MessageKind::Client && self.label.starts_with("get ")
+        self.operation == Some(Operation::Get)
     }
 
     pub fn is_about_votes(&self) -> bool {
@@ -233,7 +264,7 @@ fn raft_content(message: &RaftMessage) -> Content {
         RaftKind::ReadIndex => request(Other, "what is committed?"),
         RaftKind::ReadIndexResp => reply(Other, &format!("up to {index}"), "no"),
         RaftKind::TransferLeader => request(Other, "hand over"),
-        RaftKind::TimeoutNow => request(Other, TAKE_OVER),
+        RaftKind::TimeoutNow => request(Other, "take over"),
     }
 }
 
@@ -241,7 +272,7 @@ fn request_content(requests: &[Request]) -> Option<Content> {
     let mut asks = requests
         .iter()
         .map(|request| &request.ask)
-        .filter(|ask| !matches!(ask, Ask::Scan { .. } | Ask::Status));
+        .filter(|ask| Operation::of(ask).is_some());
     let with_key = |verb: &str, key: &str| format!("{verb} {}", shortened(key, KEY_MAX));
     let label = match (asks.next()?, asks.count()) {
         (_, more @ 1..) => format!("{} requests", more + 1),

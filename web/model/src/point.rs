@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 use tabraft::node::Refused;
+use tabraft::node::facts::{AnsweredRequest, CampaignCause, DiskWrite, Recovery};
 use tabraft::wire::RaftKind;
 
 use crate::entry::Command;
@@ -36,14 +37,46 @@ pub struct Point {
     /// The node's whole status, if more has changed than `state` can say: its members, the terms in
     /// its log, or its snapshot.
     pub checkpoint: Option<Arc<NodeStatus>>,
+    /// Older runs, etcd and other Rafts have none.
+    pub detail: Option<Box<Detail>>,
     /// Whether it is hidden with the heartbeats: it confirms a read that the page made only to draw
     /// itself, or it repeats the faulty links or a failed election. The record sets this.
     #[serde(skip)]
     pub is_routine: bool,
 }
 
-/// The end of the note that says that a node has salvaged entries.
-pub const SALVAGE: &str = "disk (salvage).";
+/// What only the node knew about a point.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub enum Detail {
+    /// Why it [became](What::Became) a candidate, or began a pre-vote.
+    Campaign(CampaignCause),
+    /// What a response that it has [sent](What::Sent) answers.
+    Answers(AnsweredRequest),
+    /// What it has [stored](What::Stored).
+    Wrote(DiskWrite),
+    /// What it found when it [started](What::Started).
+    Recovered(Recovery),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub enum NodeEvent {
+    SnapshotTaken {
+        index: u64,
+    },
+    SnapshotInstalled {
+        index: u64,
+    },
+    MembersChanged {
+        index: u64,
+    },
+    Removed {
+        index: u64,
+    },
+    /// It has taken entries from the disk of a leader that has ended.
+    Salvaged {
+        leader: u64,
+    },
+}
 
 /// Why a node has ended. If reports differ, the greatest is right.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -86,7 +119,7 @@ pub enum What {
     /// clients, this is true of all nodes.
     Gap,
     GapEnd,
-    /// Anything else, such as a snapshot, in a sentence.
+    /// A caption that is only shown: a step of a scenario, or an event of etcd.
     Note(String),
     /// Something has changed that the diagram doesn't draw, such as the leader that the node knows.
     Changed,
@@ -96,6 +129,7 @@ pub enum What {
     Links(Vec<FaultyLink>),
     /// It has refused or ignored the request that it has just received.
     Refused(Refused),
+    Event(NodeEvent),
 }
 
 /// The part of a node's status that changes from point to point.
@@ -130,6 +164,7 @@ impl Point {
             what,
             state: None,
             checkpoint: None,
+            detail: None,
             is_routine: false,
         }
     }
@@ -175,7 +210,46 @@ impl Point {
 
     /// Whether its node has taken entries from the disk of a leader that has ended.
     pub fn is_salvage(&self) -> bool {
-        matches!(&self.what, What::Note(sentence) if sentence.ends_with(SALVAGE))
+        matches!(self.what, What::Event(NodeEvent::Salvaged { .. }))
+    }
+
+    /// The message that leaves its node here, even if the network loses it.
+    pub fn departure(&self) -> Option<&Message> {
+        self.message().filter(|message| message.from == self.node)
+    }
+
+    pub fn arrival(&self) -> Option<&Message> {
+        self.message()
+            .filter(|_| matches!(self.what, What::Received(_)))
+    }
+
+    pub fn campaign_cause(&self) -> Option<CampaignCause> {
+        match self.detail.as_deref()? {
+            Detail::Campaign(cause) => Some(*cause),
+            _ => None,
+        }
+    }
+
+    /// The request whose response leaves here.
+    pub fn answered_request(&self) -> Option<AnsweredRequest> {
+        match self.detail.as_deref()? {
+            Detail::Answers(request) => Some(*request),
+            _ => None,
+        }
+    }
+
+    /// Whether its node adds the entry at this index to its log.
+    pub fn appends(&self, index: u64) -> bool {
+        matches!((&self.what, self.state), (What::Appended { first, .. }, Some(state)) if (*first..=state.last).contains(&index))
+    }
+
+    /// Whether its node learns that the entry at this index is committed.
+    pub fn commits(&self, index: u64) -> bool {
+        matches!((&self.what, self.state), (What::Committed { first }, Some(state)) if (*first..=state.commit).contains(&index))
+    }
+
+    pub fn is_of_leader(&self) -> bool {
+        self.state.is_some_and(|state| state.role == Role::Leader)
     }
 
     pub fn is_heartbeat(&self) -> bool {

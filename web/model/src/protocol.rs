@@ -140,7 +140,7 @@ pub struct TabEnvelope {
 }
 
 /// The version of the messages between tabs.
-pub const TAB_PROTOCOL: u32 = 12;
+pub const TAB_PROTOCOL: u32 = 13;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum TabMessage {

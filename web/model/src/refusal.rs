@@ -37,18 +37,16 @@ pub fn reason(node: u64, refused: &Refused) -> String {
         Reason::VotedFor(id) if id == node => "it has voted for itself".to_owned(),
         Reason::VotedFor(id) => format!("it has voted for node {id}"),
         Reason::TermHasLeader(id) => {
-            format!("node {id} has already won that term (a check that figure 2 lacks)")
+            format!("node {id} has already won that term")
         }
         Reason::LeaderIsAlive(id) if id == node => "it still leads".to_owned(),
         Reason::LeaderIsAlive(id) => format!("it had just heard from node {id}, its leader"),
         Reason::NewerLog { term, .. } if term > log_term => {
-            format!(
-                "its last entry is of term {term}, the candidate's was of term {log_term} when it asked"
-            )
+            format!("its log is more up-to-date (last term {term} against {log_term})")
         }
-        Reason::NewerLog { index: last, term } => format!(
-            "its log ends at index {last} in term {term}, the candidate's ended at {index} in that term when it asked"
-        ),
+        Reason::NewerLog { index: last, .. } => {
+            format!("its log is more up-to-date (last index {last} against {index})")
+        }
         Reason::MissingEntry => format!("it has no entry at index {index}"),
         Reason::OtherTerm(term) => {
             format!("its entry at index {index} is of term {term}, not {log_term}")

@@ -43,6 +43,9 @@ pub fn status_of(report: &Report, state: State, epoch: u64) -> NodeStatus {
         problem: String::new(),
         tab: String::new(),
         problem_code: None,
+        outgoing: report.membership.voters_outgoing.clone(),
+        removed: false,
+        on_device: false,
         as_of: AsOf::default(),
     }
 }

@@ -1,9 +1,10 @@
 //! The last known state of a cluster and its nodes.
 
 use serde::{Deserialize, Serialize};
+use tabraft::wire::Quorum;
 
+use crate::Code;
 use crate::turn::AsOf;
-use crate::{ApiError, Code};
 
 /// The state of a node's host, independent of its Raft role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -79,6 +80,15 @@ pub struct NodeStatus {
     /// The code for `problem`, if it has one. Scripts and files have the empty string for none.
     #[serde(default, with = "crate::code::optional")]
     pub problem_code: Option<Code>,
+    /// The old voters of a joint configuration. Otherwise empty.
+    #[serde(default)]
+    pub outgoing: Vec<u64>,
+    /// Whether the cluster's record lists it as removed.
+    #[serde(default)]
+    pub removed: bool,
+    /// Whether `tab` names a device in a room.
+    #[serde(default)]
+    pub on_device: bool,
     /// Scripts don't get this, so it is sent and saved beside the status.
     #[serde(skip)]
     pub as_of: AsOf,
@@ -125,8 +135,16 @@ impl NodeStatus {
             problem: String::new(),
             tab: String::new(),
             problem_code: None,
+            outgoing: Vec::new(),
+            removed: false,
+            on_device: false,
             as_of: AsOf::default(),
         }
+    }
+
+    /// The voters that it counts. While the members change, other nodes count different ones.
+    pub fn quorum(&self) -> Quorum {
+        Quorum::joint(&self.voters, &self.outgoing)
     }
 
     /// The term of an entry in its log, if it has that entry and the status tells.
@@ -145,7 +163,7 @@ impl NodeStatus {
 
     /// Whether it was a member and no longer is. A node that has yet to join has no log.
     pub fn was_removed(&self) -> bool {
-        !self.member && (self.last_index > 0 || self.problem == ApiError::removed(self.id).message)
+        !self.member && (self.last_index > 0 || self.removed)
     }
 
     /// Whether a worker hosts it.
@@ -169,6 +187,42 @@ pub struct Status {
     pub leader: u64,
     pub term: u64,
     pub nodes: Vec<NodeStatus>,
+}
+
+impl Status {
+    pub fn node(&self, id: u64) -> Option<&NodeStatus> {
+        self.nodes.iter().find(|node| node.id == id)
+    }
+
+    /// The ids of the nodes that meet a condition.
+    pub fn ids(&self, is_wanted: impl Fn(&NodeStatus) -> bool) -> Vec<u64> {
+        self.nodes
+            .iter()
+            .filter(|node| is_wanted(node))
+            .map(|node| node.id)
+            .collect()
+    }
+
+    /// The member that knows the newest configuration.
+    pub fn newest(&self) -> Option<&NodeStatus> {
+        let informed = self
+            .nodes
+            .iter()
+            .filter(|node| node.member && !node.voters.is_empty());
+        informed.max_by_key(|node| (node.applied, node.id == self.leader))
+    }
+
+    /// The voters of the newest configuration. Until one is known, all members but learners count.
+    pub fn newest_quorum(&self) -> Quorum {
+        let members = || Quorum::new(&self.ids(|node| node.member && node.role != Role::Learner));
+        self.newest().map_or_else(members, NodeStatus::quorum)
+    }
+
+    /// The voters that a node counts, or the newest if it hasn't reported any.
+    pub fn quorum_of(&self, id: u64) -> Quorum {
+        let node = self.node(id).filter(|node| !node.voters.is_empty());
+        node.map_or_else(|| self.newest_quorum(), NodeStatus::quorum)
+    }
 }
 
 /// Counts this tab's requests to the cluster.

@@ -1,4 +1,5 @@
-//! Simulates clusters with faults. `cargo test` makes 10,000 runs.
+//! Simulates clusters with faults. `cargo test` makes 5,000 runs here, and as many with the paper's rules in
+//! `tests/core/paper.rs`.
 //!
 //! - `make sim`: runs until you press Enter
 //! - `make sim SEEDS=100000`: this many runs
@@ -9,7 +10,7 @@ use std::process::ExitCode;
 
 use tabraft_cli::sim::{Options, run};
 
-const SEEDS: u64 = 10_000;
+const SEEDS: u64 = 5_000;
 
 fn main() -> ExitCode {
     let arguments: Vec<String> = std::env::args().skip(1).collect();

@@ -165,29 +165,26 @@ impl Replay {
         replay
     }
 
-    /// Renews the first scene of the last election. A tab may end a while after its node, when the
+    /// Renews the scenes of the last election. A tab may end a while after its node, when the
     /// replay has begun.
     #[inline(never)]
     fn update_cause(self) {
         let scenes = election::scenes(&self.live.history.read_value());
-        let Some(cause) = scenes.into_iter().next().map(Arc::new) else {
-            return;
-        };
-        let is_outdated = |scene: &Scene| {
-            scene.write.is_none() && scene.at_ms == cause.at_ms && scene.words != cause.words
-        };
+        let new = Tape::new(What::Election, scenes);
+        let victory = |tape: &Tape| tape.scenes.last().map(|scene| scene.claims.clone());
         let update = |tape: &mut Tape| {
-            if let Some(first) = tape.scenes.first_mut().filter(|it| is_outdated(it)) {
-                *first = cause.clone();
+            if victory(tape) == victory(&new) && tape.scenes.len() == new.scenes.len() {
+                *tape = new.clone();
             }
         };
+        let shown = self.shown.get();
         if let Some(tape) = &mut *self.latest.write() {
             update(tape);
         }
         if let Some((tape, _)) = &mut *self.shown.write() {
             update(tape);
         }
-        if self.player.shown.scene().is_some_and(|it| is_outdated(&it)) {
+        if self.is_on() && shown != self.shown.get() {
             self.show();
         }
     }
@@ -281,8 +278,8 @@ impl Replay {
             && !document().hidden();
         // If the cluster has failed in the meantime, that is what people must see.
         let works = live.status.with_untracked(|status| {
-            let running = status.nodes.iter().filter(|n| n.state == State::Running);
-            status.leader != 0 && running.count() as u64 >= status.quorum
+            let running = status.ids(|node| node.state == State::Running);
+            status.leader != 0 && status.newest_quorum().is_majority(&running)
         });
         if is_watched && !is_slow && is_expected && is_free && works {
             self.seen.update_value(|seen| seen.push(what));
@@ -418,14 +415,8 @@ impl Replay {
     pub fn place(self) -> Option<String> {
         let scene = self.player.shown.scene()?;
         let (Tape { scenes, .. }, at) = self.shown.get()?;
-        // The scene of a cause may be long before the rest.
-        let began_ms = scenes.get(usize::from(scene.write.is_none()))?.at_ms;
-        let after = (scene.at_ms - began_ms >= 0.05)
-            .then(|| duration(scene.at_ms - began_ms))
-            .map(|time| match scene.write {
-                Some(_) => format!(", after {time}"),
-                None => format!(", scene 2 + {time}"),
-            });
+        let elapsed_ms = scene.at_ms - scenes.first()?.at_ms;
+        let after = (elapsed_ms >= 0.05).then(|| format!(", after {}", duration(elapsed_ms)));
         Some(format!(
             "Replay {}/{}{}",
             at + 1,

@@ -9,6 +9,7 @@ use crate::check::trace::read::calls::{Call, Moment};
 use crate::check::trace::read::rpc::{Kind, Position};
 use crate::check::trace::read::runner::Boundary;
 use crate::check::trace::state::NODES_MAX;
+use crate::wire::Quorum;
 
 /// The calls of one cluster.
 pub struct Run<'a> {
@@ -109,7 +110,7 @@ impl<'a> Run<'a> {
     }
 
     pub fn majority(&self) -> usize {
-        self.voters / 2 + 1
+        Quorum::majority_of(self.voters)
     }
 
     /// Converts an index of the program to one that begins at 1. 0 if there is none.

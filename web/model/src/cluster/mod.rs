@@ -19,6 +19,7 @@ use crate::merged::Links;
 use crate::names::TabId;
 use crate::turn::Turn;
 use crate::{ApiError, NodeStatus, Role, State};
+use tabraft::wire::Quorum;
 
 /// After this time without a status, a running node counts as asleep, in milliseconds. Nodes send
 /// one at least every three seconds.
@@ -303,6 +304,11 @@ impl ClusterState {
     pub fn voters(&self) -> &[u64] {
         self.newest_membership()
             .map_or(&self.record.members, |status| &status.voters)
+    }
+
+    pub fn quorum(&self) -> Quorum {
+        self.newest_membership()
+            .map_or_else(|| Quorum::new(&self.record.members), NodeStatus::quorum)
     }
 
     /// The voters and the learners.

@@ -13,7 +13,7 @@ impl ClusterState {
         }
         Status {
             cluster: cluster.to_owned(),
-            quorum: self.voters().len() as u64 / 2 + 1,
+            quorum: self.quorum().needed() as u64,
             leader: self.leader().unwrap_or(0),
             term: nodes.iter().map(|node| node.term).max().unwrap_or(0),
             nodes,
@@ -37,7 +37,7 @@ impl ClusterState {
         }
         node.member = self.members().contains(&id);
         if self.record.removed.contains(&id) {
-            node.problem = ApiError::removed(id).message;
+            (node.removed, node.problem) = (true, ApiError::removed(id).message);
         } else if !node.member && self.record.unconfirmed.contains(&id) {
             node.problem = format!(
                 "Node {id} has not joined the cluster yet. If it stays so, add it again, or stop \

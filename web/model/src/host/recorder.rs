@@ -6,15 +6,16 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use tabraft::node::facts::Response;
 use tabraft::node::{Event, Node, Refused, Rules};
-use tabraft::wire::{Address, Ask, Body, Request};
+use tabraft::wire::{Address, Ask, Body, RaftMessage, Request};
 
 use super::entry;
 use crate::message::{CLIENT, Message};
-use crate::point::{Ending, NodeState, Point, SALVAGE, What};
+use crate::point::{Detail, Ending, NodeEvent, NodeState, Point, What};
 use crate::report::{role_of, status_of};
 use crate::turn::{AsOf, Cause, Stamp, Turn};
-use crate::{NodeStatus, State};
+use crate::{NodeStatus, Role, State};
 
 /// How many points may be recorded at once, and how many per second in the long run.
 const BURST: f64 = 300.0;
@@ -34,6 +35,8 @@ const COMMANDS_MAX: u64 = 8;
 const CAUSES_MAX: usize = 32;
 /// How many scans are remembered.
 const SCANS_MAX: usize = 32;
+/// How many responses are remembered while they wait for the disk.
+const UNSENT_MAX: usize = 256;
 
 /// Records one epoch of a node. For each input, call [`Recorder::begin_turn`], record the message
 /// that has arrived, let the node handle it, call [`Recorder::look`], and record its outputs.
@@ -61,6 +64,9 @@ pub struct Recorder {
     rules: Rules,
     /// The number of the node's last refusal that was seen.
     refusal: u64,
+    /// The same for its responses, and those of them that haven't left yet.
+    response: u64,
+    unsent: VecDeque<Response>,
     /// The clients and the ids of the last scans.
     scans: VecDeque<(Address, u64)>,
 }
@@ -124,6 +130,12 @@ impl Recorder {
         let (seen, is_first) = (self.refusal, self.state.is_none());
         self.rules = node.rules();
         self.add_changes(node, state, has_stored);
+        for response in node.responses_after(self.response) {
+            self.response = response.number;
+            self.unsent.extend((!is_first).then_some(response));
+        }
+        self.unsent
+            .drain(..self.unsent.len().saturating_sub(UNSENT_MAX));
         for (number, refused) in node.refusals().filter(|(number, _)| *number > seen) {
             self.refusal = number;
             if !is_first {
@@ -152,7 +164,11 @@ impl Recorder {
     fn add_changes(&mut self, node: &Node, state: State, has_stored: bool) {
         let next = state_of(node, state);
         let Some(mut before) = self.state.replace(next) else {
-            self.add(What::Started, Some(next));
+            self.add_detailed(
+                What::Started,
+                Some(next),
+                Some(Detail::Recovered(node.recovery())),
+            );
             return self.add_checkpoint(node, state, self.points.len() - 1);
         };
         if let Some(busy_ms) = self.busy_ms {
@@ -171,7 +187,11 @@ impl Recorder {
             if !is_replaced {
                 before.stored = next.stored.min(before.last);
             }
-            self.add(What::Stored, Some(before));
+            self.add_detailed(
+                What::Stored,
+                Some(before),
+                node.last_write().map(Detail::Wrote),
+            );
         }
         // raft-rs takes `persisted` back to the entry before those that it replaces.
         let kept = if is_replaced {
@@ -190,7 +210,10 @@ impl Recorder {
                     *commands = entry::commands(node, *first, next.last);
                 }
             }
-            self.add(what, Some(state));
+            let campaigns =
+                what == What::Became && matches!(state.role, Role::Candidate | Role::Precandidate);
+            let cause = node.campaign_cause().filter(|_| campaigns);
+            self.add_detailed(what, Some(state), cause.map(Detail::Campaign));
         }
         let needs_checkpoint = is_replaced
             || next.last_term != before.last_term
@@ -222,7 +245,7 @@ impl Recorder {
         self.checkpoint.as_ref().is_none_or(|known| {
             let has_other_members = || {
                 let members = node.membership();
-                members.voters != known.voters || members.learners != known.learners
+                members.quorum() != known.quorum() || members.learners != known.learners
             };
             (known.first_index, known.snapshot_index) != (node.log().first(), node.snapshot().0)
                 || known.terms.is_empty() && node.log().first() <= node.log().last()
@@ -248,6 +271,17 @@ impl Recorder {
         body: &Body,
         sent: Stamp,
     ) {
+        let mut details = Vec::new();
+        if let Body::Raft(messages) = body
+            && from == Address::Node(self.node)
+        {
+            for message in messages {
+                let detail = self.take_request_of(message);
+                if self.busy_ms.is_none() && (self.with_heartbeats || !message.is_heartbeat()) {
+                    details.push(detail);
+                }
+            }
+        }
         if self.busy_ms.is_some() {
             return;
         }
@@ -264,9 +298,22 @@ impl Recorder {
             }
             _ => {}
         }
+        let mut details = details.into_iter();
         for message in Message::list(from, to, body, sent, self.with_heartbeats) {
-            self.add(fate(message.labelled_for(self.rules)), None);
+            self.add_detailed(
+                fate(message.labelled_for(self.rules)),
+                None,
+                details.next().flatten(),
+            );
         }
+    }
+
+    fn take_request_of(&mut self, message: &RaftMessage) -> Option<Detail> {
+        let position = self
+            .unsent
+            .iter()
+            .position(|response| response.matches(message))?;
+        Some(Detail::Answers(self.unsent.remove(position)?.request))
     }
 
     fn add_scans(&mut self, client: Address, requests: &[Request]) {
@@ -313,30 +360,21 @@ impl Recorder {
 
     /// Records an event of the node, if it is about a snapshot, the members or salvaged entries.
     pub fn add_event(&mut self, event: &Event) {
-        let (does, index) = match *event {
-            Event::SnapshotTaken { index, .. } => ("takes a snapshot", index),
-            Event::SnapshotInstalled { index } => ("installs the leader's snapshot", index),
-            Event::MembershipChanged { index, .. } => ("applies the change of members", index),
-            Event::Removed { index } => ("learns of its removal", index),
+        let event = match *event {
+            Event::SnapshotTaken { index, .. } => NodeEvent::SnapshotTaken { index },
+            Event::SnapshotInstalled { index } => NodeEvent::SnapshotInstalled { index },
+            Event::MembershipChanged { index, .. } => NodeEvent::MembersChanged { index },
+            Event::Removed { index } => NodeEvent::Removed { index },
             Event::Salvaged {
                 leader,
                 entries: 1..,
-            } => {
-                let sentence = format!(
-                    "Node {} has read entries from node {leader}'s {SALVAGE}",
-                    self.node
-                );
-                return self.add(What::Note(sentence), None);
-            }
+            } => NodeEvent::Salvaged { leader },
             Event::Changed { .. }
             | Event::Salvaged { .. }
             | Event::NotSalvaged { .. }
             | Event::SteppedDown { .. } => return,
         };
-        self.add(
-            What::Note(format!("Node {} {does} at index {index}.", self.node)),
-            None,
-        );
+        self.add(What::Event(event), None);
     }
 
     /// Records that this node has noticed the end of another. What it does next comes after that.
@@ -368,11 +406,16 @@ impl Recorder {
     }
 
     fn add(&mut self, what: What, state: Option<NodeState>) {
+        self.add_detailed(what, state, None);
+    }
+
+    fn add_detailed(&mut self, what: What, state: Option<NodeState>, detail: Option<Detail>) {
         if self.busy_ms.is_some() {
             return;
         }
         let point = Point {
             state,
+            detail: detail.map(Box::new),
             causes: std::mem::take(&mut self.causes),
             ..Point::new(self.turn.stamp.ms(), self.node, self.turn.epoch, what)
         };

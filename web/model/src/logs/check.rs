@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use super::{recency, shared};
+use tabraft::wire::Quorum;
 
 pub fn check(logs: &[Vec<u64>]) -> Result<(), String> {
     let nodes = || (1..).zip(logs.iter().map(Vec::as_slice));
@@ -74,7 +75,7 @@ fn impossible_leader(log: &[u64], logs: &[Vec<u64>]) -> Option<String> {
                     .any(|other| other.len() > one.len() && other.starts_with(one))
             })
             .count();
-        (2 * refusals >= logs.len()).then(|| {
+        (logs.len() - refusals < Quorum::majority_of(logs.len())).then(|| {
             format!(
                 "The log of term {term}'s leader ended at index {} when it was elected. But at \
                  least {refusals} of the {} nodes had a more up-to-date log, so it had no \

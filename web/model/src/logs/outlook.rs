@@ -1,6 +1,7 @@
 //! Who can win the next election, and which entries no leader can replace.
 
 use super::{Logs, recency, shared};
+use tabraft::wire::Quorum;
 
 impl Logs {
     /// For each node, the nodes that would vote for it, including itself.
@@ -23,11 +24,11 @@ impl Logs {
         let mut oldest: Vec<&[u64]> = self.0.iter().map(Vec::as_slice).collect();
         loop {
             let can_win = |log: &&Vec<u64>| {
-                2 * oldest
+                oldest
                     .iter()
                     .filter(|voter| recency(voter) <= recency(log))
                     .count()
-                    > oldest.len()
+                    >= Quorum::majority_of(oldest.len())
             };
             let winners = Vec::from_iter(self.0.iter().filter(can_win));
             let before = oldest.clone();

@@ -7,6 +7,7 @@
 use super::steps::Step::{self, Do};
 use super::{Change, Context, Output};
 use crate::{ApiError, Code};
+use tabraft::wire::Quorum;
 
 /// How long voters have to answer, in milliseconds.
 const PROBE_MS: f64 = 3_000.0;
@@ -26,7 +27,7 @@ pub(super) struct NewVoters {
 
 impl NewVoters {
     fn majority(&self) -> usize {
-        self.voters.len() / 2 + 1
+        Quorum::new(&self.voters).needed()
     }
 
     /// The error if only these voters can be reached.

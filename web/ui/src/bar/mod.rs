@@ -39,7 +39,7 @@ pub fn Bar(
     children: Children,
 ) -> impl IntoView {
     let badge = Memo::new(move |_| summary.with(|s| s.badge));
-    let text = Memo::new(move |_| summary.with(|s| s.text.clone()));
+    let text = Memo::new(move |_| summary.with(|s| s.text()));
     // The button acts on the present, so it is hidden while the past is shown.
     let help = Memo::new(move |_| match shown.is_past() || is_guided.get() {
         true => None,
@@ -81,7 +81,7 @@ pub fn Bar(
                     </svg>
                     <span>{move || badge.get().word()}</span>
                 </span>
-                <p class="sentence" data-testid="sentence" tabindex="-1" node_ref=words>
+                <p class="sentence" data-testid="sentence" data-claims=move || format!("{:?}", summary.read().claims) tabindex="-1" node_ref=words>
                     // Sighted users see the badge; for screen readers its word begins the sentence.
                     <span class="unseen">{move || format!("{}. ", badge.get().word())}</span>
                     <AsOf shown /> " "
@@ -150,7 +150,7 @@ fn Announcement(shown: Shown, summary: Memo<Summary>) -> impl IntoView {
     let line = Memo::new(move |_| {
         let then = shown.past_ms().map(time_of_day);
         let then = then.map_or(String::new(), |time| format!("At {time}: "));
-        summary.with(|s| format!("{then}{}. {}", s.badge.word(), s.text))
+        summary.with(|s| format!("{then}{}. {}", s.badge.word(), s.text()))
     });
     let timer = StoredValue::new(None::<TimeoutHandle>);
     Effect::new(move |_| {

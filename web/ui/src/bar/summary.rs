@@ -4,22 +4,22 @@ use leptos::prelude::*;
 
 use crate::shown::Shown;
 use model::State;
-use model::point::Ending;
-use view_model::summary::{self, Faults, Summary};
+
+use view_model::summary::{self, Badge, Faults, Observation, Summary};
 
 /// `is_offline` says whether this device has lost its connection to a room.
 pub fn describe(shown: Shown, is_offline: bool) -> Summary {
     if shown.simulation(|moment| !moment.violation.is_empty()) {
-        return summary::broken();
+        return Summary::of_page(Badge::Broken, Observation::CheckFailed);
     }
     if shown.foreign.get() {
         return shown.status(summary::from_trace);
     }
     if is_offline && !shown.is_past() {
-        return summary::offline();
+        return Summary::of_page(Badge::Offline, Observation::Offline);
     }
     if !shown.capabilities.control {
-        return shown.status(summary::machines::sentence);
+        return shown.status(summary::machines::describe);
     }
     shown.status(|status| {
         let is_down = |node: &model::NodeStatus| node.state == State::Stopped;
@@ -29,25 +29,16 @@ pub fn describe(shown: Shown, is_offline: bool) -> Summary {
             .any(is_down)
             .then(|| shown.with_wiped(status));
         let status = marked.as_ref().unwrap_or(status);
-        let stopped = status.nodes.iter().filter(|node| is_down(node));
-        let ended = |how| {
-            stopped
-                .clone()
-                .map(|node| node.id)
-                .filter(move |id| shown.ending(*id) == how)
-        };
-        let crashed = &ended(Ending::Crashed).collect::<Vec<_>>();
-        let closed = &ended(Ending::TabClosed).collect::<Vec<_>>();
+        let (ending, starting) = (&|id| shown.ending(id), &shown.starting());
         shown.faults(|links| {
-            summary::sentence(
+            summary::describe(
                 status,
                 &Faults {
                     links,
-                    crashed,
-                    closed,
+                    ending,
+                    starting,
                 },
             )
-            .while_starting(status, &shown.starting())
         })
     })
 }

@@ -92,9 +92,9 @@ pub fn LogsForm(controls: Controls) -> impl IntoView {
         </label>
         {origin.map(|words| view! { <p class="hint" data-testid="logs-origin">{words}</p> })}
         <p role="status" data-testid="logs-verdict" class:bad=move || logs.read().is_err()>{verdict}</p>
-        <details hidden=move || logs.read().is_err() data-testid="logs-outlook">
+        <details hidden=move || logs.read().is_err() data-testid="logs-outlook" data-claims=move || format!("{:?}", lines.get())>
             <summary>"Who can win, and what may be applied?"</summary>
-            {move || lines.get().into_iter().map(|line| view! { <p>{line}</p> }).collect_view()}
+            {move || lines.get().into_iter().map(|line| view! { <p>{line.sentence()}</p> }).collect_view()}
         </details>
         <div class="acts">
             <button class="primary" type="button" data-testid="logs-begin" aria-disabled=move || logs.read().is_err().then_some("true") on:click=begin>

@@ -21,7 +21,8 @@ const TERMS: [&str; 6] = [
 #[component]
 pub fn Narrator(player: Player) -> impl IntoView {
     let shown = player.shown;
-    let scene = Memo::new(move |_| shown.scene().map(|scene| scene.words.clone()));
+    let scene = Memo::new(move |_| shown.scene().map(|scene| scene.words()));
+    let claims = move || shown.scene().map(|scene| format!("{:?}", scene.claims));
     let terms = Terms::new();
     let skip = move |_| {
         player.back_to_now();
@@ -31,7 +32,7 @@ pub fn Narrator(player: Player) -> impl IntoView {
         <div class="narrator" hidden=move || scene.with(Option::is_none)>
             <p class="label">"What happened, in slow motion"</p>
             <div class="page">
-                <p class="scene" role="status" data-testid="replay">{move || scene.get().map(|it| terms.mark(&it, &TERMS))}</p>
+                <p class="scene" role="status" data-testid="replay" data-claims=claims>{move || scene.get().map(|it| terms.mark(&it, &TERMS))}</p>
                 {terms.definition()}
             </div>
             <div class="acts"><button class="primary" type="button" data-testid="replay-skip" on:click=skip>"Skip"</button></div>

@@ -10,7 +10,7 @@ use crate::shown::Shown;
 use crate::shown::marked::Marked;
 use model::refusal;
 use model::settings::Settings;
-use view_model::summary::{Badge, Summary};
+use view_model::summary::Summary;
 
 /// The experiment that the button starts, and its label: with several tabs, and in one.
 const FIRST: [(&str, &str); 2] = [
@@ -33,15 +33,12 @@ pub fn Welcome(
     let (first, label) = FIRST[usize::from(!shown.capabilities.disks || is_touch_screen())];
     let has_question = !settings.question.is_empty();
     let is_exercise = move || has_question || shown.is_paper.get();
-    // In a healthy cluster, the button is the next thing to try.
     let hint = Memo::new(move |_| {
-        summary.with(|it| {
-            let is_useful = !it.hint.is_empty()
-                && !shown.is_past()
-                && !is_exercise()
-                && (it.badge != Badge::Healthy || !it.hint.starts_with("crash"));
-            is_useful.then(|| format!("Try this: {}", it.hint))
-        })
+        let hint = summary
+            .read()
+            .hint
+            .filter(|_| !shown.is_past() && !is_exercise())?;
+        Some(format!("Try this: {}", hint.sentence()))
     });
     let title = move || {
         // The past may have had other rules.
@@ -56,21 +53,11 @@ pub fn Welcome(
         true => {
             " Time stands still. Click a node to time it out, or a message to deliver it. ▶ lets time pass."
         }
-        false if shown.is_paper.get() => {
-            " In the present, a ring shows each election timer. Click a node or a message to see its fields."
-        }
+        false if shown.is_paper.get() => " Click a node or a message to see its fields.",
         false => " The leader replicates every write.",
     };
     let form = move |it: Selection, hook: &'static str, label: &'static str| {
         view! { <button class="opens-form" type="button" data-testid=hook aria-haspopup="dialog" on:click=move |_| selected.toggle(it)>{label}</button> }
-    };
-    let is_first_term = move || {
-        shown.capabilities.disks
-            && !is_exercise()
-            && !shown.viewing.get()
-            && hint.read().is_none()
-            && summary.read().badge == Badge::Healthy
-            && shown.status(|status| status.term == 2)
     };
     let copied = Some(settings.simulation.copy).filter(|name| !name.is_empty());
     view! {
@@ -80,7 +67,6 @@ pub fn Welcome(
                 <h2 class="intro" hidden=has_question>{title}</h2>
                 <p class="intro" class:hint=has_question>{move || (!is_exercise()).then_some(shown.capabilities.words.nodes)}{advice}</p>
                 <p class="hint" data-testid="hint">{hint}</p>
-                <p class="hint intro">{move || is_first_term().then_some("The first election may skip its timeout.")}</p>
                 <Later><Remarks shown marked /></Later>
                 {copied.map(|name| view! {
                     <p class="hint">
@@ -126,31 +112,35 @@ fn Remarks(shown: Shown, marked: Marked) -> impl IntoView {
         } else {
             Vec::new()
         };
-        Vec::from_iter(
-            all.into_iter()
-                .map(|(difference, node)| difference.sentence(node)),
-        )
+        Vec::from_iter(all.into_iter().map(|(difference, node)| {
+            (
+                format!("{difference:?} {{ node: {node} }}"),
+                difference.sentence(node),
+            )
+        }))
     });
-    let refusals = Memo::new(move |_| {
-        Vec::from_iter(
-            marked
-                .standing
-                .get()
-                .iter()
-                .take(REFUSALS_MAX)
-                .map(|(node, refused)| refusal::sentence(*node, refused)),
-        )
-    });
-    let list = |title: &'static str, hook: &'static str, sentences: Memo<Vec<String>>| {
+    let refusals =
+        Memo::new(move |_| {
+            Vec::from_iter(marked.standing.get().iter().take(REFUSALS_MAX).map(
+                |(node, refused)| {
+                    (
+                        format!("Refuses {{ node: {node}, refused: {refused:?} }}"),
+                        refusal::sentence(*node, refused),
+                    )
+                },
+            ))
+        });
+    let list = |title: &'static str, hook: &'static str, sentences: Memo<Vec<(String, String)>>| {
         move || {
             (!sentences.read().is_empty()).then(|| {
+                let (claims, sentences): (Vec<_>, Vec<_>) = sentences.get().into_iter().unzip();
                 view! {
-                    <div class="remarks" data-testid=hook tabindex="0" role="note">
+                    <div class="remarks" data-testid=hook data-claims=claims.join(", ") tabindex="0" role="note">
                         <b>{title}</b>
-                        {sentences.get().into_iter().map(|sentence| view! { <p>{sentence}</p> }).collect_view()}
+                        {sentences.into_iter().map(|sentence| view! { <p>{sentence}</p> }).collect_view()}
                     </div>
                 }
-})
+            })
         }
     };
     (

@@ -8,7 +8,7 @@ use crate::shown::Shown;
 pub fn Tally(shown: Shown) -> impl IntoView {
     move || {
         let scene = shown.scene()?;
-        let (write, all) = (scene.write?, scene.voters);
+        let (write, all) = (scene.write?, scene.quorum.voters().len());
         let disks = if shown.members.read().len() > all {
             "voters' disks"
         } else {
@@ -17,7 +17,7 @@ pub fn Tally(shown: Shown) -> impl IntoView {
         let rest = if write.is_committed {
             "committed".to_owned()
         } else {
-            format!("{} are needed", all / 2 + 1)
+            format!("{} are needed", scene.quorum.needed())
         };
         Some(view! {
             <p class="tally" class:good=write.is_committed data-testid="tally">

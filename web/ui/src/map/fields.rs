@@ -9,10 +9,39 @@ use model::refusal;
 use view_model::paper::figure2::{self, Field};
 use view_model::text::bidi::isolated;
 
-pub fn field_list(fields: Vec<Field>, deciding: &str) -> impl IntoView + use<> {
+fn field_list(fields: Vec<Field>, deciding: &str) -> impl IntoView + use<> {
     let row = |(name, value): Field| view! { <div class:bad=name == deciding><dt>{name}</dt><dd>{isolated(&value)}</dd></div> };
     let rows = fields.into_iter().map(row).collect_view();
     view! { <dl class="figure-2" translate="no" data-testid="fields">{rows}</dl> }
+}
+
+/// A click on a field that differs from the paper's says how.
+#[component]
+pub fn NodeFields(fields: Memo<Vec<Field>>) -> impl IntoView {
+    let opened = RwSignal::new("");
+    let names = move || Vec::from_iter(fields.read().iter().map(|(name, _)| *name));
+    let row = move |name: &'static str| {
+        let value = move || {
+            fields
+                .get()
+                .into_iter()
+                .find(|field| field.0 == name)
+                .map(|field| field.1)
+        };
+        let toggle = move |_| opened.update(|open| *open = if *open == name { "" } else { name });
+        let term = match figure2::field_remark(name) {
+            Some(_) => view! {
+                <button type="button" data-testid=format!("field-{name}") title="Differs from the paper"
+                    aria-expanded=move || (opened.get() == name).to_string() on:click=toggle>{name}</button>
+            }.into_any(),
+            None => name.into_any(),
+        };
+        view! { <div><dt>{term}</dt><dd>{value}</dd></div> }
+    };
+    view! {
+        <dl class="figure-2" translate="no" data-testid="fields"><For each=names key=|name| *name children=row /></dl>
+        <p class="hint" role="status" data-testid="field-remark">{move || figure2::field_remark(opened.get())}</p>
+    }
 }
 
 /// With `is_coming`, the message hasn't arrived.
@@ -70,7 +99,7 @@ pub fn MessageFields(
                 format!("Node {node} {verb}s: ")
             };
             view! {
-                <p data-testid="reason"><b>{verdict}</b>{refusal::reason(node, &refused)}"."</p>
+                <p data-testid="reason" data-claims=format!("{refused:?}")><b>{verdict}</b>{refusal::reason(node, &refused)}"."</p>
                 <p class="hint">{refusal::source(&refused)}</p>
             }
         })

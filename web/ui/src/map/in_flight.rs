@@ -43,6 +43,7 @@ pub fn InFlight(
             Some((
                 event.id,
                 Flight {
+                    has_arrived: false,
                     message,
                     position: part(event, *sent_ms, now_ms),
                     travel: 0.0,

@@ -3,7 +3,7 @@
 use leptos::html;
 use leptos::prelude::*;
 
-use super::fields::{MessageFields, field_list};
+use super::fields::{MessageFields, NodeFields};
 use crate::controls::Controls;
 use crate::controls::exercise::{LogsForm, QuestionForm};
 use crate::controls::link_buttons::LinkMenu;
@@ -11,7 +11,7 @@ use crate::controls::rules::RulesForm;
 use crate::controls::sides::SideButtons;
 use crate::shown::marked::Marked;
 use view_model::history::moment::PRESENT;
-use view_model::paper::{differences, figure2};
+use view_model::paper::figure2;
 
 use crate::controls::selected::{Actions, Selected, Selection};
 use crate::controls::simulation::{EventActions, ExpireTimer};
@@ -173,11 +173,6 @@ fn EventMenu(
 #[component]
 fn NodeMenu(shown: Shown, controls: Controls, id: u64, actions: Actions) -> impl IntoView {
     let node = shown.node(id, Memo::new(|_| true));
-    let is_first_leader = move || {
-        shown.capabilities.disks
-            && !shown.is_paper.get()
-            && node.with(|it| (it.leader, it.term) == (id, 2))
-    };
     let put = move |_| {
         actions.selected.close();
         controls.put_at.set(Some(id));
@@ -191,8 +186,7 @@ fn NodeMenu(shown: Shown, controls: Controls, id: u64, actions: Actions) -> impl
             <MenuVerbs node=controls.node(id) actions has_tabs=shown.capabilities.disks />
             {shown.capabilities.time.then(|| view! { <ExpireTimer controls id then=move || actions.selected.close() /> })}
         </div>
-        {move || field_list(node.with(figure2::node_fields), "")}
-        <p class="hint">{move || is_first_leader().then_some(differences::FIRST_ELECTION)}</p>
+        <NodeFields fields=Memo::new(move |_| node.with(figure2::node_fields)) />
         <div class="acts">
             <SideButtons controls id actions />
             <button type="button" data-testid="put-here" title="Sends the key and value under Data to this node" on:click=put>"Put here"</button>

@@ -16,6 +16,7 @@ use model::simulated::Moment;
 use view_model::map::messages::{Flight, MessageLabel, fits_nodes, place};
 use view_model::map::ring::Ring;
 use view_model::map::walls;
+use view_model::replay::Delivery;
 
 /// How long a request and its reply take together. The stylesheet animates them for the same time.
 const WAVE: Duration = Duration::from_millis(1_300);
@@ -64,7 +65,17 @@ pub fn Messages(
         let (requests, replies): (Vec<_>, Vec<_>) = wave
             .get()
             .into_iter()
-            .partition(|(message, _): &(Message, bool)| message.agrees.is_none());
+            .map(|(message, is_lost)| {
+                (
+                    message,
+                    if is_lost {
+                        Delivery::Lost
+                    } else {
+                        Delivery::InFlight
+                    },
+                )
+            })
+            .partition(|(message, _)| message.agrees.is_none());
         [requests, replies].map(|all| draw(&ring.read_value(), &all, false, open))
     };
     view! {
@@ -76,10 +87,10 @@ pub fn Messages(
     }
 }
 
-/// Draws messages that move at the same time, each with whether it is lost.
+/// Draws messages that move at the same time.
 fn draw(
     ring: &Ring,
-    all: &[(Message, bool)],
+    all: &[(Message, Delivery)],
     has_arrived: bool,
     open: Callback<Message>,
 ) -> impl IntoView + use<> {
@@ -87,12 +98,13 @@ fn draw(
         true => walls::reach(ring, message.from, message.to),
         false => 1.0,
     };
-    let flights = all.iter().map(|(message, is_lost)| Flight {
+    let flights = all.iter().map(|(message, delivery)| Flight {
         message,
-        reach: reach(message, *is_lost),
+        has_arrived: *delivery == Delivery::Arrived,
+        reach: reach(message, *delivery == Delivery::Lost),
         // Requests end and replies begin near the node that is asked, where they don't meet others.
         position: match (message.agrees, ring.ids().count() > 3) {
-            _ if *is_lost => reach(message, true).min(0.5),
+            _ if *delivery == Delivery::Lost => reach(message, true).min(0.5),
             _ if has_arrived => 0.9,
             (_, false) => 0.5,
             (None, true) => 0.62,
@@ -101,11 +113,11 @@ fn draw(
         travel: 0.28,
     });
     let labels = place(ring, &Vec::from_iter(flights)).into_iter().zip(all);
-    let views = labels.filter_map(|(label, (message, is_lost))| {
+    let views = labels.filter_map(|(label, (message, delivery))| {
         let MessageLabel { text, from, to } = label?;
         let pressed = message.clone();
         Some(view! {
-            <b class:reply=message.agrees.is_some() class:no=message.agrees == Some(false) class:lost=*is_lost
+            <b class:reply=message.agrees.is_some() class:no=message.agrees == Some(false) class:lost=*delivery == Delivery::Lost
                 on:pointerdown:target=move |event| {
                     // The label moves on, but the click must still be its own.
                     _ = event.target().set_pointer_capture(event.pointer_id());

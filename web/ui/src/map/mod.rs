@@ -167,11 +167,11 @@ fn SavePicture(shown: Shown, replay: Replay, action: ActionStatus) -> impl IntoV
             let scene = untrack(|| shown.scene());
             if scene.is_some() && untrack(|| replay.runs()) {
                 replay
-                    .visit_scenes(async |scene| picture.add(&scene.words, scene.read_ms()).await)
+                    .visit_scenes(async |scene| picture.add(&scene.words(), scene.read_ms()).await)
                     .await?;
             } else {
                 picture
-                    .add(scene.as_ref().map_or("", |scene| &scene.words), 0)
+                    .add(&scene.map(|scene| scene.words()).unwrap_or_default(), 0)
                     .await?;
             }
             picture.save()

@@ -99,8 +99,8 @@ fn campaign(shown: Shown, node: &NodeStatus) -> Campaign {
                 granted: granted.len(),
                 rejected: 0,
                 // It may know other voters than the winner does.
-                all: match node.voters.len() {
-                    0 => scene.voters,
+                all: match node.quorum().voters().len() {
+                    0 => scene.quorum.voters().len(),
                     known => known,
                 },
             }),
@@ -108,7 +108,7 @@ fn campaign(shown: Shown, node: &NodeStatus) -> Campaign {
                 // Its own vote counts even before its timer reports it.
                 granted: it.granted.max(1) as usize,
                 rejected: it.rejected as usize,
-                all: node.voters.len(),
+                all: node.quorum().voters().len(),
             }),
         },
     }

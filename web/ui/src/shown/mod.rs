@@ -31,7 +31,7 @@ use view_model::history::pace::Pace;
 use view_model::map::frames::Home;
 use view_model::paper::differences::{self, Difference};
 use view_model::paper::refusals;
-use view_model::replay::Scene;
+use view_model::replay::{Delivery, Scene};
 use view_model::run::Run;
 use view_model::run::trace::commands::brief;
 
@@ -236,6 +236,7 @@ impl Shown {
             end_ms,
             is_reloaded: end_ms.is_some_and(|ms| self.history(|history| history.is_reload(ms))),
             is_here,
+            is_device: nodes(&|node| node.on_device).is_some(),
         }
     }
 
@@ -284,8 +285,8 @@ impl Shown {
         self.live.virtual_time.with(read)
     }
 
-    /// The messages that a moment of the past is about, and whether each was lost.
-    pub fn messages(self) -> Vec<(Message, bool)> {
+    /// The messages that a moment of the past is about.
+    pub fn messages(self) -> Vec<(Message, Delivery)> {
         if let Some(scene) = self.scene() {
             return scene.messages.clone();
         }
@@ -297,7 +298,11 @@ impl Shown {
                 .filter(|it| it.at_ms == at_ms)?;
             Some((
                 point.message()?.clone(),
-                matches!(point.what, What::Lost(_)),
+                if matches!(point.what, What::Lost(_)) {
+                    Delivery::Lost
+                } else {
+                    Delivery::InFlight
+                },
             ))
         };
         self.past_ms()

@@ -114,7 +114,7 @@ pub fn Scrub(player: Player, picture: RwSignal<Picture>, summary: Memo<Summary>)
         None => "Live".to_owned(),
         Some(at_ms) => {
             let ago = figures::ago(clock::cluster_ms() - at_ms);
-            let said = summary.with(|s| format!("{}. {}", s.badge.word(), s.text));
+            let said = summary.with(|s| format!("{}. {}", s.badge.word(), s.text()));
             format!("{}, {ago} ago. {said}", time_of_day(at_ms))
         }
     });

@@ -190,7 +190,8 @@ fn fits(point: &Point, used: &[&Point], has_labels: bool) -> bool {
             | What::Wiped
             | What::Links(_)
             | What::Started
-            | What::Note(_),
+            | What::Note(_)
+            | What::Event(_),
         ) => false,
         (What::Gap, _) => false,
         // If the heartbeat isn't drawn, another request would seem to be refused.
@@ -216,7 +217,8 @@ fn fits(point: &Point, used: &[&Point], has_labels: bool) -> bool {
             | What::Ended(_)
             | What::Wiped
             | What::Links(_)
-            | What::Note(_),
+            | What::Note(_)
+            | What::Event(_),
             _,
         ) => false,
         // Two marks would cover each other.

@@ -4,15 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::history::History;
 use model::Role;
-use model::message::{CLIENT, Message, MessageKind};
+use model::message::MessageKind;
 use model::point::{Point, What};
 
 /// How many points after a finding still belong to it, because they show the damage.
 const AFTER: usize = 24;
 /// How many points before it are shown if nothing more is known.
 const BEFORE: usize = 16;
-/// How many appends of one entry are remembered until their replies leave.
-const UNANSWERED_MAX: usize = 64;
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Focus {
@@ -66,105 +64,16 @@ impl Focus {
     }
 
     fn of_entry<'a>(points: impl Iterator<Item = &'a Point>, index: u64) -> Self {
-        let mut focus = Self {
+        let points = Vec::from_iter(points.filter(|point| point.what != What::Changed));
+        let steps = [requests, log_changes, replication].map(|find| find(&points, index));
+        Self {
             index: Some(index),
-            times: BTreeSet::new(),
-        };
-        // Who has yet to store it, and whose answer is on its way.
-        let (mut unstored, mut answered) = (BTreeSet::new(), BTreeSet::new());
-        let mut unanswered = Unanswered::default();
-        let mut request = [None::<&Point>; 2];
-        let mut last_indices = BTreeMap::new();
-        // The client's request, and the nodes that have got it.
-        let (mut own_request, mut attempts) = (0, BTreeSet::new());
-        // A later leader commits it together with the first entry of its own term.
-        let mut first_entries = BTreeMap::new();
-        // No message explains a salvaged entry, but a note in the same turn does.
-        let (mut salvages, mut appending_turns) = (Vec::new(), Vec::new());
-        for point in points {
-            salvages.extend(point.is_salvage().then_some(point));
-            let (node, state) = (point.node, point.state);
-            let has_entry = state.is_some_and(|it| index <= it.last);
-            let had_entry = state
-                .and_then(|it| last_indices.insert(node, it.last))
-                .is_some_and(|last| index <= last);
-            let belongs = match &point.what {
-                What::Appended {
-                    first, replaces, ..
-                } if *first <= index && (has_entry || *replaces && had_entry) => {
-                    // A follower's entries don't come from the requests that it got.
-                    let leads = state.is_some_and(|it| it.role == Role::Leader);
-                    let own = std::mem::take(&mut request).into_iter().flatten();
-                    for (point, it) in own.filter_map(|point| Some((point, point.message()?))) {
-                        if leads && it.to == node {
-                            focus.add(point);
-                            own_request = it.request;
-                            attempts.insert((point.node, it.to));
-                        }
-                    }
-                    unstored.insert(node);
-                    appending_turns.push((node, point.turn));
-                    true
-                }
-                What::Appended { .. } | What::Became => {
-                    request = [None; 2];
-                    let won = point.became(Role::Leader);
-                    let inherits = won.filter(|it| it.commit < index && has_entry);
-                    first_entries.extend(inherits.map(|it| (it.term, it.last.saturating_add(1))));
-                    false
-                }
-                What::Stored => {
-                    state.is_some_and(|it| it.stored >= index) && unstored.remove(&node)
-                }
-                What::Committed { first } => {
-                    *first <= index && state.is_some_and(|it| index <= it.commit)
-                }
-                What::Sent(it) | What::Received(it) | What::Lost(it) => {
-                    let carries = it.has_entry(index)
-                        || first_entries
-                            .get(&it.term)
-                            .is_some_and(|first| it.has_entry(*first));
-                    match (it.kind, it.agrees) {
-                        (MessageKind::Client, None) if !it.is_get() => {
-                            request[usize::from(node != CLIENT)] = Some(point);
-                            own_request != 0
-                                && it.request == own_request
-                                && attempts.insert((node, it.to))
-                        }
-                        (MessageKind::Append, None) if carries => {
-                            if matches!(point.what, What::Received(_)) {
-                                unanswered.add(it);
-                            }
-                            true
-                        }
-                        // It answers an earlier append.
-                        (MessageKind::Append, Some(true)) if (1..index).contains(&it.entries.1) => {
-                            false
-                        }
-                        (MessageKind::Append, Some(_))
-                            if it.from == node && unanswered.take(it) =>
-                        {
-                            answered.insert(it.id());
-                            true
-                        }
-                        (MessageKind::Append, Some(_)) => {
-                            it.to == node && answered.remove(&it.id())
-                        }
-                        (kind, _) => kind == MessageKind::Client && it.has_entry(index),
-                    }
-                }
-                _ => false,
-            };
-            if belongs {
-                focus.add(point);
-            }
+            times: steps
+                .iter()
+                .flatten()
+                .map(|point| point.at_ms.to_bits())
+                .collect(),
         }
-        for point in salvages {
-            if appending_turns.contains(&(point.node, point.turn)) {
-                focus.add(point);
-            }
-        }
-        focus
     }
 
     fn add(&mut self, point: &Point) {
@@ -184,27 +93,99 @@ impl Focus {
     }
 }
 
-/// The appends with an entry that have arrived and have no reply yet, oldest first.
-#[derive(Default)]
-struct Unanswered<'a>(Vec<&'a Message>);
-
-impl<'a> Unanswered<'a> {
-    fn add(&mut self, append: &'a Message) {
-        if self.0.len() == UNANSWERED_MAX {
-            self.0.remove(0);
-        }
-        self.0.push(append);
-    }
-
-    /// Removes the append that this reply answers. Returns whether there was one.
-    fn take(&mut self, reply: &Message) -> bool {
-        let index = |message: &Message| message.fields.map(|fields| fields.index);
-        // A refusal names the index before its append, unless it is about the term.
-        let refused = index(reply).filter(|index| reply.agrees == Some(false) && *index > 0);
-        let position = self.0.iter().position(|append| {
-            (append.from, append.to) == (reply.to, reply.from)
-                && (refused.is_none() || refused == index(append))
+/// The client's request from which a leader made the entry, its first attempt at each other node, and the reply.
+fn requests<'a>(points: &[&'a Point], index: u64) -> Vec<&'a Point> {
+    let proposals =
+        (0..points.len()).filter(|at| points[*at].is_of_leader() && points[*at].appends(index));
+    let proposed = Vec::from_iter(proposals.filter_map(|at| {
+        let before = points[..at]
+            .iter()
+            .rfind(|point| point.node == points[at].node)?;
+        let request = before
+            .arrival()
+            .filter(|message| message.is_request(MessageKind::Client) && !message.is_get())?;
+        // Only a simulation records the departure at the client.
+        let departure = points[..at].iter().rfind(|point| {
+            request.sent != Default::default() && point.node == request.from && point.is_of(request)
         });
-        position.map(|position| self.0.remove(position)).is_some()
-    }
+        Some((departure.unwrap_or(before).at_ms, request))
+    }));
+    let mut attempts = BTreeSet::new();
+    let is_step = |point: &&'a Point| match point
+        .message()
+        .filter(|message| message.kind == MessageKind::Client)
+    {
+        Some(reply) if reply.agrees.is_some() => reply.has_entry(index),
+        Some(attempt) => proposed.iter().any(|(since_ms, request)| {
+            let is_same = attempt.is_same(request)
+                || request.request != 0 && attempt.request == request.request;
+            is_same
+                && point.at_ms >= *since_ms
+                && attempts.insert((since_ms.to_bits(), point.node, attempt.to))
+        }),
+        None => false,
+    };
+    points.iter().copied().filter(is_step).collect()
+}
+
+/// Where nodes add, salvage, store, replace and commit the entry.
+fn log_changes<'a>(points: &[&'a Point], index: u64) -> Vec<&'a Point> {
+    // The turn in which each node has appended it, until it is stored.
+    let mut unstored = BTreeMap::new();
+    let mut last_indices = BTreeMap::new();
+    let is_step = |point: &&'a Point| {
+        let last_before = point
+            .state
+            .and_then(|state| last_indices.insert(point.node, state.last));
+        match point.what {
+            What::Appended { first, .. }
+                if point.appends(index) || (first..=last_before.unwrap_or(0)).contains(&index) =>
+            {
+                unstored.insert(point.node, point.turn);
+                true
+            }
+            What::Stored => {
+                point.state.is_some_and(|state| state.stored >= index)
+                    && unstored.remove(&point.node).is_some()
+            }
+            _ => {
+                point.commits(index)
+                    || point.is_salvage() && unstored.get(&point.node) == Some(&point.turn)
+            }
+        }
+    };
+    points.iter().copied().filter(is_step).collect()
+}
+
+/// The appends that carry the entry, and their responses. A later leader commits it together with the first
+/// entry of its own term, so the appends of that entry count, too.
+fn replication<'a>(points: &[&'a Point], index: u64) -> Vec<&'a Point> {
+    let winners = points.iter().filter_map(|point| point.became(Role::Leader));
+    let heirs =
+        Vec::from_iter(winners.filter(|leader| leader.commit < index && index <= leader.last));
+    let mut found = BTreeSet::new();
+    let is_step = |point: &&'a Point| {
+        let Some(message) = point
+            .message()
+            .filter(|message| message.kind == MessageKind::Append)
+        else {
+            return false;
+        };
+        let (term, (first, last)) = point
+            .answered_request()
+            .map_or((message.term, message.entries), |request| {
+                (request.term, request.entries)
+            });
+        let carries = (first..=last).contains(&index)
+            || heirs.iter().any(|leader| {
+                leader.term == term && (first..=last).contains(&leader.last.saturating_add(1))
+            });
+        // Only its sender knows what a response answers.
+        if message.agrees.is_some() && point.departure().is_none() && message.fields.is_some() {
+            return found.contains(&message.id());
+        }
+        found.extend(carries.then(|| message.id()));
+        carries
+    };
+    points.iter().copied().filter(is_step).collect()
 }

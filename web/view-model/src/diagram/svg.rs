@@ -605,7 +605,7 @@ impl<'a> Painter<'a> {
                     "",
                 )
             }
-            What::Note(_) | What::Wiped => (
+            What::Note(_) | What::Event(_) | What::Wiped => (
                 format!(
                     "<path class=\"diamond\" d=\"M{x:.1} {:.1}l5 5-5 5-5-5Z\"/>",
                     y - 5.0

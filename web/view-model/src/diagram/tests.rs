@@ -40,7 +40,6 @@ fn raft_message(from: u64, to: u64, kind: MessageKind, label: &str) -> Message {
         index: 4,
         log_term: 2,
         commit: 4,
-        is_handover: false,
     };
     Message {
         fields: Some(fields),
@@ -664,7 +663,14 @@ fn a_focus_has_no_refusal_of_another_append() {
     };
     script.receive(&append(None, 6, (7, 7), "entry 7"));
     script.receive(&append(None, 4, (5, 7), "entries 5–7"));
+    let answers = |entries| {
+        Some(model::point::Detail::Answers(
+            tabraft::node::facts::AnsweredRequest::new(2, entries, None),
+        ))
+    };
+    script.detail = answers((7, 7));
     script.send(&append(Some(false), 6, (0, 0), "lack 6"));
+    script.detail = answers((5, 7));
     script.send(&append(Some(true), 7, (7, 7), "have 7"));
     let labels = |index| {
         let focus = Focus::on_entry(&script.history, index);

@@ -3,7 +3,7 @@
 use crate::text::node_names::name;
 use model::event::Occurrence;
 use model::message::{CLIENT, entries_label};
-use model::point::{Ending, Point, What};
+use model::point::{Detail, Ending, NodeEvent, Point, What};
 use model::{Role, State};
 
 fn who(id: u64) -> String {
@@ -38,7 +38,26 @@ pub fn sentence(point: &Point) -> String {
         }
         What::Sent(it) => format!("sends “{}” to {}", it.label, who(it.to)),
         What::Received(it) => format!("gets “{}” from {}", it.label, who(it.from)),
-        What::Started => "starts".to_owned(),
+        What::Event(event) => match event {
+            NodeEvent::SnapshotTaken { index } => format!("takes a snapshot at index {index}"),
+            NodeEvent::SnapshotInstalled { index } => {
+                format!("installs the leader's snapshot at index {index}")
+            }
+            NodeEvent::MembersChanged { index } => {
+                format!("applies the change of members at index {index}")
+            }
+            NodeEvent::Removed { index } => format!("learns of its removal at index {index}"),
+            NodeEvent::Salvaged { leader } => {
+                format!("reads entries from node {leader}'s disk (salvage)")
+            }
+        },
+        What::Started => match point.detail.as_deref() {
+            Some(Detail::Recovered(found)) if found.last_index > 1 => format!(
+                "starts with the entries up to {} from its disk",
+                found.last_index
+            ),
+            _ => "starts".to_owned(),
+        },
         What::Changed => "goes on".to_owned(),
         What::Wiped => "loses its disk, which is wiped".to_owned(),
         What::Ended(_) => "ends".to_owned(),
@@ -60,7 +79,14 @@ pub fn sentence(point: &Point) -> String {
             ..
         } => format!("replaces its entries from {first} on"),
         What::Appended { first, .. } => format!("adds {} to its log", entries_label(*first, last)),
-        What::Stored => format!("has written its disk, which has the entries up to {stored}"),
+        What::Stored => match point.detail.as_deref() {
+            Some(Detail::Wrote(write)) => match (write.snapshot, write.entries) {
+                (Some(index), _) => format!("has stored a snapshot at index {index}"),
+                (_, (0, _)) => "has stored its term, vote and commit index".to_owned(),
+                (_, (first, last)) => format!("has stored {}", entries_label(first, last)),
+            },
+            _ => format!("has the entries up to {stored} on its disk"),
+        },
         What::Committed { .. } => format!("knows that the entries up to {commit} are committed"),
         What::Gap => "is too busy to record its messages".to_owned(),
         What::GapEnd => "records its messages again".to_owned(),

@@ -54,8 +54,8 @@ impl History {
         }
         let with_members = status.nodes.iter().filter(|node| !node.voters.is_empty());
         if let Some(newest) = with_members.max_by_key(|node| node.applied) {
-            status.quorum = newest.voters.len() as u64 / 2 + 1;
-            let members = [&newest.voters[..], &newest.learners].concat();
+            status.quorum = newest.quorum().needed() as u64;
+            let members = [&newest.voters[..], &newest.outgoing, &newest.learners].concat();
             for id in &members {
                 if let Some(new) = list(&mut status, *id) {
                     *new = self.node_at(new, at_ms);
@@ -143,10 +143,13 @@ impl History {
             node.progress.clear();
         }
         // Old figures must not contradict a new commit index.
-        let is_behind = |it: &&Progress| node.voters.contains(&it.id) && it.matched < node.commit;
-        if node.commit > sampled.commit
-            && 2 * node.progress.iter().filter(is_behind).count() >= node.voters.len()
-        {
+        let is_current = |progress: &&Progress| progress.matched >= node.commit;
+        let current = node
+            .progress
+            .iter()
+            .filter(is_current)
+            .map(|progress| progress.id);
+        if node.commit > sampled.commit && !node.quorum().is_majority(&Vec::from_iter(current)) {
             node.progress.clear();
         }
         if !node.is_hosted() {
@@ -306,14 +309,14 @@ fn combine(sampled: &NodeStatus, known: &Known) -> NodeStatus {
         .as_ref()
         .map_or("", |(_, status)| &status.tab);
     // In a room, the page names a node's device.
-    let is_device = sampled.tab.contains(' ');
+    let is_device = sampled.on_device;
     node.tab = match recorded_tab {
         _ if !node.is_hosted() && !is_device => String::new(),
         tab if tab.is_empty() || is_device => sampled.tab.clone(),
         tab => tab.to_owned(),
     };
     node.here = sampled.here && node.is_hosted() && node.tab == sampled.tab;
-    node.member = sampled.member;
+    (node.member, node.removed, node.on_device) = (sampled.member, sampled.removed, is_device);
     node
 }
 

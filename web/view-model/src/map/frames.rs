@@ -14,6 +14,7 @@ pub struct Home {
     pub is_reloaded: bool,
     /// Whether it is the tab that shows the map.
     pub is_here: bool,
+    pub is_device: bool,
 }
 
 impl Home {
@@ -34,7 +35,7 @@ impl Home {
     pub fn name(&self) -> String {
         let mut letters = self.tab.chars();
         match letters.next() {
-            Some(first) if self.tab.contains(' ') || self.tab == PLACE => {
+            Some(first) if self.is_device || self.tab == PLACE => {
                 first.to_uppercase().chain(letters).collect()
             }
             _ => format!("Tab {}", self.tab),

@@ -5,7 +5,7 @@
 
 use super::labels::positions;
 use super::ring::{Area, Link, Point, Ring};
-use crate::replay::ARRIVED;
+
 use crate::text::bidi::isolated;
 use crate::text::figures::short_id;
 use model::message::{Message, MessageKind};
@@ -34,6 +34,8 @@ pub struct Flight<'a> {
     pub travel: f64,
     /// How far it can get. A wall stops it.
     pub reach: f64,
+    /// Whether it is drawn on its link although it has arrived.
+    pub has_arrived: bool,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -143,19 +145,19 @@ fn place_all(ring: &Ring, flights: &[Flight<'_>], has_words: bool) -> Vec<Option
             < 1.0;
         let is_ambiguous = is_crowded && flight.travel == 0.0
             || meets_wall && (cards.len() > 3 || flight.reach == 1.0);
+        let arrived = if flight.has_arrived { " (arrived)" } else { "" };
+        let label = |label: &str| isolated(&format!("{label}{arrived}"));
         let text = match has_words {
             _ if message.is_heartbeat() => String::new(),
             true if is_ambiguous => format!(
                 "{}→{} {}",
                 short_id(message.from),
                 short_id(message.to),
-                isolated(short(&message.label))
+                label(short(&message.label))
             ),
-            true if ring.width < NARROW => way.with_arrow(&isolated(short(&message.label))),
-            true => way.with_arrow(&isolated(&message.label)),
-            false if message.label.ends_with(ARRIVED) => {
-                way.with_arrow(&format!("{} arrived", sign(message)))
-            }
+            true if ring.width < NARROW => way.with_arrow(&label(short(&message.label))),
+            true => way.with_arrow(&label(&message.label)),
+            false if flight.has_arrived => way.with_arrow(&format!("{} arrived", sign(message))),
             false => way.with_arrow(sign(message)),
         };
         // Labels that share a link pass each other on both sides of it.
@@ -225,6 +227,7 @@ fn labels_never_cover_each_other() {
         sent: Default::default(),
         request: 0,
         fields: None,
+        operation: None,
         from,
         to,
         kind: model::message::MessageKind::Vote,
@@ -246,6 +249,7 @@ fn labels_never_cover_each_other() {
                     })
                     .collect();
                 let flights = messages.iter().map(|message| Flight {
+                    has_arrived: false,
                     message,
                     position: 0.6,
                     travel: 0.3,
@@ -321,6 +325,7 @@ fn a_label_at_a_wall_covers_no_node() {
             crate::replay::tests::message(from, 2, MessageKind::Vote, None, "vote for me?");
         let reach = reach(&ring, from, 2);
         let flight = Flight {
+            has_arrived: false,
             message: &message,
             position: reach.min(0.5),
             travel: 0.28,
@@ -341,6 +346,7 @@ fn a_message_from_before_a_wall_names_its_ends() {
     let is_named = |to| {
         let message = crate::replay::tests::message(5, to, MessageKind::Vote, Some(true), "yes");
         let flight = Flight {
+            has_arrived: false,
             message: &message,
             position: 0.38,
             travel: 0.28,
@@ -358,9 +364,10 @@ fn a_message_from_before_a_wall_names_its_ends() {
 #[test]
 fn a_sign_says_that_its_message_has_arrived() {
     let ring = Ring::new(&Vec::from_iter(1..=6), (928.0, 270.0));
-    let says_so = |label: &str| {
-        let message = crate::replay::tests::message(2, 1, MessageKind::Vote, Some(true), label);
+    let says_so = |has_arrived| {
+        let message = crate::replay::tests::message(2, 1, MessageKind::Vote, Some(true), "yes");
         let flight = Flight {
+            has_arrived,
             message: &message,
             position: 0.38,
             travel: 0.28,
@@ -372,5 +379,5 @@ fn a_sign_says_that_its_message_has_arrived() {
             .text
             .contains("✓ arrived")
     };
-    assert_eq!(["yes", "yes (arrived)"].map(says_so), [false, true]);
+    assert_eq!([false, true].map(says_so), [false, true]);
 }

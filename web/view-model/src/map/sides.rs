@@ -1,7 +1,7 @@
 //! The sides of a partition: which node is on which side, and what each side can do.
 
 use super::ways::Ways;
-use crate::nodes::allowed_verbs::newest;
+
 use model::{FaultyLink, LinkFault, State, Status};
 
 /// The groups of nodes between which no message can travel, not even through other nodes. Without a
@@ -57,20 +57,15 @@ pub fn strength(
     status: &Status,
     faults: &[FaultyLink],
 ) -> Option<(String, &'static str)> {
-    let voters = &newest(status)?.voters;
-    let here = status
-        .nodes
-        .iter()
-        .filter(|node| side.contains(&node.id) && voters.contains(&node.id));
-    let running = here
-        .filter(|node| node.state == State::Running)
-        .map(|node| node.id);
-    let (count, all) = (running.clone().count(), voters.len());
-    let reach = |id| {
-        running
-            .clone()
-            .filter(|other| id == *other || !Ways::new((id, *other), faults).is_cut())
-            .count()
+    let quorum = status.newest()?.quorum();
+    let running = status.ids(|node| {
+        side.contains(&node.id) && quorum.contains(node.id) && node.state == State::Running
+    });
+    let (count, all) = (running.len(), quorum.voters().len());
+    let reaches_majority = |id: &u64| {
+        let mut reached = running.clone();
+        reached.retain(|other| id == other || !Ways::new((*id, *other), faults).is_cut());
+        quorum.is_majority(&reached)
     };
     let unit = if count == side.len() {
         ""
@@ -79,12 +74,12 @@ pub fn strength(
     };
     Some((
         format!("{count} of {all}{unit}"),
-        if 2 * count > all && running.clone().all(|id| 2 * reach(id) > all) {
+        if count > 0 && running.iter().all(reaches_majority) {
             "a majority"
-        } else if running.clone().any(|id| 2 * reach(id) > all) {
+        } else if running.iter().any(reaches_majority) {
             // The logs decide whether such a node can win.
             "partly linked"
-        } else if 2 * count > all {
+        } else if quorum.is_majority(&running) {
             "too many cut links"
         } else {
             "no majority"

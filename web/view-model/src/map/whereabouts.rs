@@ -4,7 +4,7 @@ use crate::map::frames::Home;
 use crate::text::node_names::nodes;
 use model::State;
 use model::simulated::PLACE;
-use model::{FaultyLink, Role, Status};
+use model::{FaultyLink, Status};
 
 /// What this tab is and what closing it will do, if it hosts some of the nodes, but not all.
 pub fn own_tab(status: &Status, links: &[FaultyLink]) -> Option<String> {
@@ -21,10 +21,11 @@ pub fn own_tab(status: &Status, links: &[FaultyLink]) -> Option<String> {
         .map(|it| it.id)
         .collect();
     let is_shared = running().any(|it| !it.here);
-    let voters = || running().filter(|it| it.role != Role::Learner);
-    let left = voters().filter(|it| !it.here).count() as u64;
-    let then = match (left >= status.quorum, own.contains(&status.leader)) {
-        _ if (voters().count() as u64) < status.quorum => "there is still no majority",
+    let quorum = status.newest_quorum();
+    let all = status.ids(|node| node.state == State::Running);
+    let left = status.ids(|node| node.state == State::Running && !node.here);
+    let then = match (quorum.is_majority(&left), own.contains(&status.leader)) {
+        _ if !quorum.is_majority(&all) => "there is still no majority",
         (false, _) => "no majority is left until more nodes run",
         _ if links.iter().any(|link| link.fault.is_cut()) => {
             "the others go on only if a majority is connected"
@@ -45,8 +46,8 @@ pub fn words(state: State, home: &Home, viewing: bool) -> String {
             "no tab".to_owned()
         }
         // A place that isn't a tab says what it is: "device B".
-        (_, true, place) if place.contains(' ') => "this device".to_owned(),
-        (_, false, place) if place.contains(' ') => place.to_owned(),
+        (_, true, _) if home.is_device => "this device".to_owned(),
+        (_, false, place) if home.is_device => place.to_owned(),
         (_, true, "") => "this tab".to_owned(),
         (_, true, name) => format!("this tab ({name})"),
         // Saved before tabs had names, or reported by a tab without one.

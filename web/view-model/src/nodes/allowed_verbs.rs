@@ -22,19 +22,12 @@ pub struct AllowedVerbs {
     pub voters: usize,
 }
 
-/// The newest membership that any node reports.
-pub fn newest(status: &Status) -> Option<&NodeStatus> {
-    let telling = |n: &&NodeStatus| n.member && !n.voters.is_empty();
-    let tellers = status.nodes.iter().filter(telling);
-    tellers.max_by_key(|n| (n.applied, n.id == status.leader))
-}
-
 impl AllowedVerbs {
     pub fn new(status: &Status, id: u64) -> Self {
         let unknown = NodeStatus::unknown(id);
         let node = status.nodes.iter().find(|n| n.id == id);
         let node = node.unwrap_or(&unknown);
-        let newest = newest(status);
+        let newest = status.newest();
         let learner = newest.is_some_and(|n| n.learners.contains(&id));
         Self {
             id,

@@ -3,20 +3,16 @@
 use std::collections::BTreeMap;
 
 use tabraft::node::Reason;
+use tabraft::node::facts::CampaignCause;
 
 use crate::history::History;
-use model::message::{CLIENT, MessageKind};
+use model::message::{CLIENT, Operation};
 use model::point::{Point, What};
 use model::{Role, State, Status};
 
 /// How many points are searched, and how many differences are told at once.
 const SEARCHED: usize = 400;
 const TOLD_MAX: usize = 2;
-
-pub const FIRST_ELECTION: &str = "With production rules, the page tells one node of a new cluster to begin, \
-                                  once all have started in one tab. A timeout may still end earlier. \
-                                  In the paper, the node whose \
-                                  random timeout ends first usually wins.";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Difference {
@@ -32,28 +28,22 @@ impl Difference {
     pub fn sentence(self, node: u64) -> String {
         match self {
             Self::PreVote => format!(
-                "Node {node} asked whether it could win (pre-vote), which starts no new term. In the paper, each \
-                 timeout raises its term, which deposes any leader that hears of it."
+                "Node {node} asked whether it could win (pre-vote). In the paper, each timeout starts a new term."
             ),
             Self::StepDown => format!(
-                "Earlier, node {node} stepped down by itself. In the paper, a leader stays until it hears \
-                 of a later term, but commits nothing without a majority."
+                "Node {node} stepped down by itself. In the paper, a leader stays until it hears of a later term."
             ),
             Self::NoTimeout => format!(
-                "Node {node} needed neither a timeout nor a pre-vote for one recent election, and may have asked before its own \
-                 vote was stored. In the paper, each election begins with a timeout."
+                "Node {node} started an election at once. In the paper, it waits for its timeout."
             ),
             Self::Lease => format!(
-                "Node {node} ignored a request for a vote or a pre-vote, because it believed that its term had a live leader. In \
-                 figure 2, any later term deposes the leader. Section 6 adds this exception."
+                "Node {node} ignored a candidate because it had a leader. Section 6 adds this rule to figure 2."
             ),
             Self::Salvage => format!(
-                "In one recent election, node {node} read entries from the old leader's disk, which cut links don't prevent \
-                 (salvage). In the paper, only messages carry entries."
+                "Node {node} read entries from the old leader's disk. In the paper, only messages carry entries."
             ),
             Self::Retry => format!(
-                "Earlier, a client retried a request by itself, at node {node}, as in section 8 of the paper. Under Rules, \
-                 “The paper” sends each put once, so you can see it get lost."
+                "A client sent its request again, to node {node}. Section 8 adds this to figure 2."
             ),
         }
     }
@@ -110,7 +100,10 @@ fn retry<'a>(newest_first: impl Iterator<Item = &'a Point>) -> Option<u64> {
         .filter(|it| {
             it.from == CLIENT
                 && it.request != 0
-                && (it.label.starts_with("put ") || it.label == "new client")
+                && matches!(
+                    it.operation,
+                    Some(Operation::Write | Operation::OpenSession)
+                )
         })
         .find_map(|it| {
             Some(*last_asked.entry(it.request).or_insert(it.to)).filter(|node| *node != it.to)
@@ -118,19 +111,16 @@ fn retry<'a>(newest_first: impl Iterator<Item = &'a Point>) -> Option<u64> {
 }
 
 fn of_point(history: &History, point: &Point) -> Option<Difference> {
-    match &point.what {
-        What::Refused(it) => {
-            matches!(it.reason, Reason::LeaderIsAlive(_)).then_some(Difference::Lease)
+    match (&point.what, point.campaign_cause()) {
+        (What::Refused(refused), _) => {
+            matches!(refused.reason, Reason::LeaderIsAlive(_)).then_some(Difference::Lease)
         }
-        What::Sent(it) | What::Lost(it) => (it.kind == MessageKind::Vote && it.fields?.is_handover)
-            .then_some(Difference::NoTimeout),
+        (_, Some(CampaignCause::Succession(_) | CampaignCause::Transfer(_))) => {
+            Some(Difference::NoTimeout)
+        }
         _ => {
-            let now = point.became(Role::Follower)?;
-            let (_, before) = history
-                .points
-                .lanes
-                .at(point.node, point.at_ms.next_down())?
-                .state?;
+            let (now, lanes) = (point.became(Role::Follower)?, &history.points.lanes);
+            let (_, before) = lanes.at(point.node, point.at_ms.next_down())?.state?;
             match before.role {
                 _ if before.term != now.term => None,
                 Role::Leader => Some(Difference::StepDown),

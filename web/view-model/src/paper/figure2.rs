@@ -38,18 +38,13 @@ pub fn message_fields(message: &Message, entry: impl Fn(u64) -> Option<String>) 
         return Vec::new();
     };
     let number = |name, value: u64| (name, value.to_string());
-    let entries =
-        (
-            "entries[]",
-            match message.entries {
-                (0, _) => "none".to_owned(),
-                (first, last) if last.saturating_sub(first) > 3 => format!("{first} to {last}"),
-                (first, last) => Vec::from_iter((first..=last).map(|at| {
-                    entry(at).map_or(format!("entry {at}"), |text| format!("{at}: {text}"))
-                }))
-                .join(", "),
-            },
-        );
+    let describe = |at| entry(at).map_or(format!("entry {at}"), |text| format!("{at}: {text}"));
+    let entries = match message.entries {
+        (0, _) => "none".to_owned(),
+        (first, last) if last.saturating_sub(first) > 3 => format!("{first} to {last}"),
+        (first, last) => Vec::from_iter((first..=last).map(describe)).join(", "),
+    };
+    let entries = ("entries[]", entries);
     let mut fields = vec![number("term", message.term)];
     match (message.kind, message.agrees) {
         (MessageKind::Client | MessageKind::Other, _) => fields.clear(),
@@ -86,12 +81,28 @@ pub fn remark(message: &Message) -> &'static str {
             "The paper has no pre-vote. Asking for one changes no term and no vote."
         }
         (MessageKind::Append, Some(false)) => {
-            "If the logs differ, the reply also says where they may match, so that the leader can skip whole terms (section 5.3)."
+            "If the logs differ, the reply also tells the leader how far to go back (section 5.3)."
         }
         (MessageKind::Heartbeat | MessageKind::Read, _) => {
-            "The paper's heartbeats have prevLogIndex and prevLogTerm, too. These don't check the log. If a follower lags, a full AppendEntries follows."
+            "Unlike the paper's, these heartbeats don't check the log. If a follower lags, a full AppendEntries follows."
         }
         _ => "",
+    }
+}
+
+/// Where a field of a node differs from the paper's.
+pub fn field_remark(name: &str) -> Option<&'static str> {
+    match name {
+        "log[].term" => {
+            Some("In the paper, logs begin empty. Here entry 1 of term 1 is there from the start.")
+        }
+        "commitIndex" | "lastApplied" => Some(
+            "In the paper, it is 0 after a restart. Here a node continues from the commit index on its disk.",
+        ),
+        "nextIndex" => Some(
+            "In the paper, it rises when a reply arrives. Here it rises when entries are sent, once the logs match.",
+        ),
+        _ => None,
     }
 }
 
@@ -127,16 +138,10 @@ pub fn node_fields(node: &NodeStatus) -> Vec<Field> {
     } else {
         ""
     };
+    let vote = (node.vote != 0).then(|| node.vote.to_string());
     let mut fields = vec![
         ("currentTerm", node.term.to_string()),
-        (
-            "votedFor",
-            if node.vote == 0 {
-                "null".to_owned()
-            } else {
-                node.vote.to_string()
-            },
-        ),
+        ("votedFor", vote.unwrap_or("null".to_owned())),
         ("log[].term", format!("{earlier}{}", terms.join(" "))),
     ];
     if node.is_hosted() {
@@ -147,13 +152,8 @@ pub fn node_fields(node: &NodeStatus) -> Vec<Field> {
     }
     if node.is_hosted() && node.role == Role::Leader && node.progress.len() > 1 {
         let each = |value: fn(&model::Progress) -> u64| {
-            Vec::from_iter(
-                node.progress
-                    .iter()
-                    .filter(|it| it.id != node.id)
-                    .map(|it| format!("[{}]={}", it.id, value(it))),
-            )
-            .join(" ")
+            let followers = node.progress.iter().filter(|it| it.id != node.id);
+            Vec::from_iter(followers.map(|it| format!("[{}]={}", it.id, value(it)))).join(" ")
         };
         fields.extend([
             ("nextIndex", each(|it| it.next)),

@@ -1,41 +1,54 @@
-//! Says who can win the next election, and what may be applied.
+//! Who can win the next election if all links work, and what is safe to apply.
+
+use tabraft::wire::Quorum;
 
 use crate::text::node_names::nodes;
 use model::logs::Logs;
 
-pub fn outlook(logs: &Logs, down: &[u64]) -> Vec<String> {
+#[derive(Clone, Debug, PartialEq)]
+pub enum Claim {
+    Down(u64),
+    CanWin(u64, Vec<u64>),
+    CannotWin(u64, Vec<u64>),
+    SafeIndex(usize),
+}
+
+impl Claim {
+    pub fn sentence(&self) -> String {
+        match self {
+            Self::Down(id) => format!("Node {id} is down."),
+            Self::CanWin(id, voters) => {
+                format!("Node {id} can win: {} would vote for it.", nodes(voters))
+            }
+            Self::CannotWin(id, voters) => format!(
+                "Node {id} can't win: only {} would vote for it.",
+                nodes(voters)
+            ),
+            Self::SafeIndex(index) => format!(
+                "Every future leader has the entries up to index {index}, so they are safe to apply."
+            ),
+        }
+    }
+}
+
+pub fn outlook(logs: &Logs, down: &[u64]) -> Vec<Claim> {
     let chance = |(id, mut voters): (u64, Vec<u64>)| {
-        if down.contains(&id) {
-            return format!("Node {id} doesn't run, so it doesn't vote.");
-        }
         voters.retain(|voter| !down.contains(voter));
-        let can = if 2 * voters.len() > logs.terms().len() {
-            "can win:"
-        } else {
-            "can't win: only"
-        };
-        format!("Node {id} {can} {} would vote for it.", nodes(&voters))
-    };
-    let mut lines = vec![
-        if down.is_empty() {
-            "If all nodes run and all links work:"
-        } else {
-            "If all links work:"
+        match voters.len() {
+            _ if down.contains(&id) => Claim::Down(id),
+            count if count >= Quorum::majority_of(logs.terms().len()) => Claim::CanWin(id, voters),
+            _ => Claim::CannotWin(id, voters),
         }
-        .to_owned(),
-    ];
-    lines.extend((1..).zip(logs.voters()).map(chance));
-    lines.push(format!(
-        "Every future leader has the entries up to index {}. Only these are known to be safe to apply. \
-         The nodes learn that when a leader commits an entry of its own term.",
-        logs.safe_index()
-    ));
-    lines
+    };
+    let chances = (1..).zip(logs.voters()).map(chance);
+    chances
+        .chain([Claim::SafeIndex(logs.safe_index())])
+        .collect()
 }
 
 #[test]
 fn a_node_that_is_down_has_no_vote() {
     let logs = "122-12-1".parse().unwrap();
-    assert!(outlook(&logs, &[])[2].starts_with("Node 2 can win"));
-    assert!(outlook(&logs, &[3])[2].starts_with("Node 2 can't win"));
+    assert_eq!(outlook(&logs, &[])[1], Claim::CanWin(2, vec![2, 3]));
+    assert_eq!(outlook(&logs, &[3])[1], Claim::CannotWin(2, vec![2]));
 }

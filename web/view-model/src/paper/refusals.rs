@@ -10,12 +10,21 @@ use model::point::What;
 /// How many points are searched.
 const SEARCHED: usize = 600;
 
-/// The last refusal of each node that hasn't changed since, so that the views show what decided it. Newest first.
+/// The last refusal of each node that has neither changed nor been sent another request since. Newest first.
 pub fn standing(history: &History, at_ms: f64) -> Vec<(u64, Refused)> {
     let (mut found, mut settled) = (Vec::new(), Vec::new());
     let mut is_latest = true;
     for point in history.points.until(at_ms).take(SEARCHED) {
-        is_latest &= !matches!(point.what, What::Became | What::Ended(_) | What::Note(_));
+        is_latest &= !matches!(point.what, What::Became | What::Ended(_) | What::Event(_));
+        let requests = [MessageKind::Vote, MessageKind::PreVote, MessageKind::Append];
+        let request = point
+            .message()
+            .filter(|message| message.agrees.is_none() && requests.contains(&message.kind));
+        settled.extend(
+            request
+                .map(|request| request.to)
+                .filter(|node| !settled.contains(node)),
+        );
         match point.what {
             _ if settled.contains(&point.node) => continue,
             // This reason is about another node, too.
@@ -34,51 +43,31 @@ pub fn standing(history: &History, at_ms: f64) -> Vec<(u64, Refused)> {
 
 /// Why a request was refused, or why a reply says no. `at_ms` is one of the message's points, or a moment of its way.
 pub fn of_message(history: &History, message: &Message, at_ms: f64) -> Option<Refused> {
-    let index = message.fields?.index;
-    if message.agrees.is_none() {
-        let later = history
-            .points
-            .after(at_ms.next_down())
-            .take(SEARCHED)
-            .filter(|point| point.node == message.to);
-        let since_arrival = later
-            .skip_while(|point| !matches!(&point.what, What::Received(it) if it.is_same(message)));
-        let mut turn = since_arrival.take_while(
-            |point| !matches!(&point.what, What::Received(it) if it.sent != message.sent),
-        );
-        return turn.find_map(|point| match point.what {
-            What::Refused(it)
-                if (it.from, it.term, it.index) == (message.from, message.term, index)
-                    && is_same_call(&it, message) =>
-            {
-                Some(it)
-            }
-            _ => None,
-        });
+    if message.agrees.is_some() {
+        let mut earlier = history.points.until(at_ms).take(SEARCHED);
+        let departure = earlier.find(|point| point.node == message.from && point.is_of(message))?;
+        return departure.answered_request()?.refused;
     }
-    let earlier = history
-        .points
-        .until(at_ms)
-        .take(SEARCHED)
-        .filter(|point| point.node == message.from);
-    let is_answered = |it: &Refused| match it.reason {
-        Reason::LaterTerm(term) => (term, 0) == (message.term, index),
-        Reason::MissingEntry | Reason::OtherTerm(_) => (it.term, it.index) == (message.term, index),
-        Reason::LeaderIsAlive(_) | Reason::NoLog => false,
-        _ => it.term == message.term || message.kind == MessageKind::PreVote,
-    };
-    earlier
-        .skip_while(|point| !point.is_of(message))
-        .find_map(|point| match point.what {
-            What::Refused(it)
-                if message.agrees == Some(false)
-                    && it.from == message.to
-                    && is_same_call(&it, message)
-                    && is_answered(&it) =>
-            {
-                Some(it)
-            }
+    let request = (message.from, message.term, message.fields?.index);
+    let later = history.points.after(at_ms.next_down()).take(SEARCHED);
+    later
+        .filter(|point| point.node == message.to)
+        .skip_while(|point| {
+            !point
+                .arrival()
+                .is_some_and(|arrival| arrival.is_same(message))
+        })
+        .take_while(|point| {
+            point
+                .arrival()
+                .is_none_or(|arrival| arrival.sent == message.sent)
+        })
+        .filter_map(|point| match point.what {
+            What::Refused(refused) => Some(refused),
             _ => None,
+        })
+        .find(|refused| {
+            (refused.from, refused.term, refused.index) == request && is_same_call(refused, message)
         })
 }
 

@@ -1,12 +1,15 @@
-//! An election step by step, as scenes of a replay. A real one takes some milliseconds.
+//! An election step by step, as scenes of a replay.
 
-use std::collections::BTreeMap;
+use tabraft::node::facts::CampaignCause;
+use tabraft::wire::Quorum;
 
-use super::{Scene, after_sending, messages, voters_of, without_cut_links};
+use super::{
+    Claim, Delivery, Loss, Scene, after_sending, majority, messages, quorum_at, without_cut_links,
+};
 use crate::history::History;
-use crate::text::node_names::{nodes, subject};
-use model::message::{Message, MessageKind, TAKE_OVER};
-use model::point::{Ending, NodeState, Point, What};
+use crate::map::ways::Ways;
+use model::message::{Message, MessageKind};
+use model::point::{NodeEvent, Point, What};
 use model::{Role, State};
 
 /// How many points before a victory are searched for its election.
@@ -14,452 +17,332 @@ const SEARCHED: usize = 2_048;
 /// A campaign that failed belongs to the same replay if it began at most this many milliseconds
 /// before the victory.
 const FAILED_BEFORE_MS: f64 = 10_000.0;
-/// How many terms without a winner are shown.
+/// How many terms without a winner are shown, and how many refusals are explained.
 const FAILED_MAX: u64 = 2;
+const REFUSALS_MAX: usize = 2;
 
 /// A node's attempt to win a term.
 #[derive(Clone, Copy)]
 struct Campaign {
     node: u64,
     term: u64,
-    /// The place of the point at which it became a candidate.
+    /// The position of the point at which it became a candidate.
     at: usize,
-    state: NodeState,
-    /// How many voters it knows. While the members change, its rivals may know others.
-    voters: usize,
 }
 
 impl Campaign {
-    fn needed(&self) -> usize {
-        self.voters / 2 + 1
+    fn is_response(self, message: &Message) -> bool {
+        (message.kind, message.to, message.term) == (MessageKind::Vote, self.node, self.term)
+            && message.agrees.is_some()
     }
 }
 
-/// The points of an election. The last one is the victory.
 struct Election<'a> {
     history: &'a History,
+    /// The last one is the victory.
     points: Vec<&'a Point>,
     campaigns: Vec<Campaign>,
-    /// Those that the winner knows.
-    voters: Vec<u64>,
+    /// The voters that the winner counts.
+    quorum: Quorum,
 }
 
-/// The last election that a node won, as scenes. It begins with its cause, if that is known. Empty
-/// if there was none, or if the winner's campaign wasn't recorded.
+/// The last election that a node won, as scenes. It begins with the loss of the old leader, if that is
+/// recorded. Empty if there was none, or if the winner's campaign wasn't recorded.
 pub fn scenes(history: &History) -> Vec<Scene> {
-    let scenes = Election::last(history).and_then(|it| it.scenes());
+    let scenes = Election::last(history).and_then(|election| election.scenes());
     without_cut_links(history, scenes.unwrap_or_default())
 }
 
 impl<'a> Election<'a> {
     fn last(history: &'a History) -> Option<Self> {
-        let wins = |point: &Point| point.became(Role::Leader).is_some();
-        let mut earlier = history.points.iter().rev().skip_while(|it| !wins(it));
+        let is_no_victory = |point: &&Point| point.became(Role::Leader).is_none();
+        let mut earlier = history.points.iter().rev().skip_while(is_no_victory);
         let won = earlier.next()?;
-        let mut points: Vec<&Point> = earlier.take(SEARCHED).take_while(|it| !wins(it)).collect();
+        let mut points = Vec::from_iter(earlier.take(SEARCHED).take_while(is_no_victory));
         points.retain(|point| point.what != What::Changed);
         points.reverse();
         points.push(won);
-        let last_term = won.state?.term;
-        let nodes_at = |at_ms| history.status_at(at_ms, "").unwrap_or_default().nodes;
-        // A node that is cut off may campaign for a term that another has won.
-        let is_led = |term: u64, at_ms: f64| {
-            nodes_at(at_ms)
-                .iter()
-                .any(|node| node.role == Role::Leader && node.term >= term)
-        };
+        let terms = won.state?.term.saturating_sub(FAILED_MAX)..=won.state?.term;
         let campaign = |(at, point): (usize, &&Point)| {
-            let state = point.became(Role::Candidate)?;
-            let is_near =
-                won.at_ms - point.at_ms < FAILED_BEFORE_MS && state.term + FAILED_MAX >= last_term;
-            (is_near && state.term <= last_term && !is_led(state.term, point.at_ms)).then(|| {
-                Campaign {
-                    node: point.node,
-                    term: state.term,
-                    at,
-                    state,
-                    voters: voters_of(&nodes_at(point.at_ms), point.node).len(),
-                }
-            })
+            let (node, term) = (point.node, point.became(Role::Candidate)?.term);
+            let is_near = won.at_ms - point.at_ms < FAILED_BEFORE_MS && terms.contains(&term);
+            // A node that is cut off can campaign for a term that another has won.
+            let status = is_near.then(|| history.status_at(point.at_ms, ""))??;
+            let leaders = status.ids(|node| node.role == Role::Leader && node.term >= term);
+            leaders.is_empty().then_some(Campaign { node, term, at })
         };
         let mut campaigns = Vec::from_iter(points.iter().enumerate().filter_map(campaign));
-        // The terms are told in order. A node that is behind may begin one that the others have left.
+        // The terms are told in order. A node that is behind can begin one that the others have left.
         campaigns.dedup_by(|later, earlier| later.term < earlier.term);
-        let nodes = history.status_at(won.at_ms, "")?.nodes;
-        let voters = voters_of(&nodes, won.node);
         Some(Self {
             history,
             points,
             campaigns,
-            voters,
+            quorum: quorum_at(history, won),
         })
     }
 
     fn scenes(&self) -> Option<Vec<Scene>> {
-        let (points, won) = (&self.points, self.points.len() - 1);
+        let won = self.points.len() - 1;
+        let (node, term) = (self.points[won].node, self.points[won].state?.term);
         let winner = *self
             .campaigns
             .iter()
-            .rfind(|it| it.node == points[won].node)?;
-        let first = *self.campaigns.first()?;
-        // The place of each scene's point, its words, and the messages that they are about.
-        let mut cuts = Vec::new();
-        let asked = self.pre_vote(first);
-        let begins = asked.map_or(first.at, |(became, _)| became);
-        let waited = asked.is_some() || self.has_timed_out(first) == Some(true);
-        // A silence has no points, so the point before its end may be much older.
-        let moment = |at: usize| {
-            if waited && at + 1 == begins {
-                points[begins].at_ms.next_down()
-            } else {
-                points[at].at_ms
-            }
-        };
-        if let Some(before) = begins.checked_sub(1) {
-            let cause = self.cause(before, moment(before), first.node, waited);
-            cuts.extend(cause.map(|words| (before, words, Vec::new())));
-        }
-        if let Some((became, sent)) = asked.filter(|_| self.campaigns.len() == 1) {
-            let (id, is_pre_vote) = (first.node, |it: &Message| it.kind == MessageKind::PreVote);
-            let questions = messages(&points[became..=sent], |it| {
-                is_pre_vote(it) && it.from == id
-            });
-            cuts.push((
-                sent,
-                format!("Node {id} asks the others whether they would vote for it."),
-                questions,
-            ));
-        }
-        for (n, campaign) in self.campaigns.iter().enumerate() {
-            let Campaign { node, term, at, .. } = *campaign;
-            let earlier = &self.campaigns[..n];
-            if let Some(failed) = earlier.last().filter(|it| it.term < term) {
-                let ends = self.pre_vote(*campaign).map_or(at, |(became, _)| became) - 1;
-                cuts.push((
-                    ends,
-                    self.failure(failed.term, ends),
-                    self.answers(failed.term, ends),
+            .rfind(|campaign| (campaign.node, campaign.term) == (node, term))?;
+        let mut scenes = self.opening(self.campaigns[0]);
+        for (n, &campaign) in self.campaigns.iter().enumerate() {
+            let before = self.campaigns[..n].last();
+            if let Some(failed) = before.filter(|before| before.term < campaign.term) {
+                let end = self
+                    .pre_vote(campaign)
+                    .unwrap_or(campaign.at)
+                    .max(failed.at + 1)
+                    - 1;
+                scenes.push(self.scene(
+                    end,
+                    Vec::from_iter(self.failure(failed.term)),
+                    self.responses(failed.term, end),
                 ));
             }
-            // A rival may begin before this one's requests leave.
-            let next = self.campaigns.get(n + 1).map_or(won, |it| it.at);
-            let sent = after_sending(points, at).min(next - 1);
-            // A rival's earlier request is only drawn while it is on its way.
-            let arrives_later = |it: &Message| {
-                points[sent + 1..]
-                    .iter()
-                    .any(|point| point.node == it.to && point.is_of(it))
-            };
-            let asks = |it: &Message| {
-                it.kind == MessageKind::Vote
-                    && it.agrees.is_none()
-                    && it.term == term
-                    && (it.from == node || arrives_later(it))
-            };
-            let requests = messages(&points[..=sent], asks);
-            let words = if earlier.iter().any(|it| it.term == term) {
-                format!(
-                    "Node {node} starts term {term}, too. It votes for itself, so it can't vote for its rival."
-                )
-            } else if n > 0 && self.has_timed_out(*campaign) == Some(false) {
-                format!(
-                    "Node {node} starts term {term} and votes for itself. As the old leader's successor, it needs no pre-vote."
-                )
-            } else if requests.is_empty() {
-                format!("Node {node} starts term {term} and votes for itself.")
-            } else {
-                format!("Node {node} starts term {term}, votes for itself and asks for more votes.")
-            };
-            cuts.push((sent, words, requests));
+            // A rival can begin before this one's requests leave.
+            let next = self.campaigns.get(n + 1).map_or(won, |next| next.at);
+            scenes.push(self.candidacy(campaign, before.and(self.cause(campaign)), next - 1));
         }
-        let (id, term, all) = (winner.node, winner.term, self.voters.len());
-        cuts.push((
-            won - 1,
-            self.answer_words(winner, won - 1),
-            self.answers(term, won - 1),
-        ));
-        let votes = self.votes(won).remove(&id).unwrap_or_default();
-        let words = match votes.len() {
-            count if 2 * count > all && votes.iter().all(|voter| self.voters.contains(voter)) => {
-                format!(
-                    "{count} of {all} votes have arrived, a majority: node {id} leads in term {term}."
-                )
-            }
-            // Some weren't recorded, or the voters have changed meanwhile.
-            _ => format!("Node {id} has a majority of the votes and leads in term {term}."),
-        };
-        cuts.push((won, words, Vec::new()));
-
-        let mut scenes = Vec::<Scene>::new();
-        for (at, words, messages) in cuts {
-            let at_ms = moment(at);
-            if !words.is_empty() && scenes.last().is_none_or(|last| last.at_ms < at_ms) {
-                scenes.push(Scene {
-                    at_ms,
-                    words,
-                    voters: all,
-                    votes: self.votes(at),
-                    write: None,
-                    messages,
-                });
-            }
-        }
+        scenes.push(self.scene(won - 1, self.answers(winner), self.responses(term, won)));
+        let mut claims = Vec::from_iter(majority(&self.quorum, &self.votes(winner, won)));
+        claims.push(Claim::Wins { node, term });
+        scenes.push(self.scene(won, claims, vec![]));
+        scenes.retain(|scene| !scene.claims.is_empty());
+        scenes.dedup_by(|later, earlier| later.at_ms <= earlier.at_ms);
         Some(scenes)
     }
 
-    /// Where a candidate began to ask whether it could win, and where it last had asked everybody.
-    fn pre_vote(&self, campaign: Campaign) -> Option<(usize, usize)> {
-        // A successor doesn't wait for the answers to an earlier pre-vote.
-        if self.has_timed_out(campaign) == Some(false) {
-            return None;
+    fn scene(&self, at: usize, claims: Vec<Claim>, messages: Vec<(Message, Delivery)>) -> Scene {
+        let begun = self.campaigns.iter().filter(|campaign| campaign.at <= at);
+        Scene {
+            at_ms: self.points[at].at_ms,
+            claims,
+            quorum: self.quorum.clone(),
+            votes: begun
+                .map(|&campaign| (campaign.node, self.votes(campaign, at)))
+                .collect(),
+            write: None,
+            messages,
         }
-        let own = || {
-            self.points[..campaign.at]
-                .iter()
-                .enumerate()
-                .rev()
-                .filter(|(_, it)| it.node == campaign.node)
-        };
-        own()
-            .find_map(|(_, it)| it.state)
-            .filter(|it| it.role == Role::Precandidate)?;
-        let asks = |it: &Point| {
-            it.message().is_some_and(|it| {
-                it.from == campaign.node && it.kind == MessageKind::PreVote && it.agrees.is_none()
-            })
-        };
-        let (sent, _) = own().find(|(_, it)| asks(it))?;
-        // Without a majority, it asks again and again. Only the last time counts.
-        let last_time = own().skip_while(|(at, _)| *at > sent);
-        let (began, _) = last_time
-            .take_while(|(_, it)| asks(it) || it.became(Role::Precandidate).is_some())
-            .last()?;
-        Some((began, sent))
     }
 
-    /// `None` if the candidate ended or gave up before its requests left.
-    fn vote_request(&self, campaign: Campaign) -> Option<&'a Message> {
-        let mut messages = self.points[campaign.at..]
+    /// What led to the first campaign.
+    fn opening(&self, first: Campaign) -> Vec<Scene> {
+        let (Campaign { node, term, .. }, pre_vote) = (first, self.pre_vote(first));
+        let began_ms = self.points[pre_vote.unwrap_or(first.at)].at_ms.next_down();
+        let own = self.points[..first.at]
             .iter()
-            .filter_map(|point| point.message());
-        messages.find(|it| {
-            (it.kind, it.from, it.term) == (MessageKind::Vote, campaign.node, campaign.term)
-                && it.agrees.is_none()
-        })
-    }
-
-    /// Whether a candidate's own timeout began the election, if its requests say.
-    fn has_timed_out(&self, campaign: Campaign) -> Option<bool> {
-        Some(!self.vote_request(campaign)?.fields?.is_handover)
-    }
-
-    /// Whose votes have reached each candidate of the newest term by this place.
-    fn votes(&self, until: usize) -> BTreeMap<u64, Vec<u64>> {
-        let begun = self.campaigns.iter().filter(|it| it.at <= until);
-        let votes = |campaign: &Campaign| {
-            let mut voters = vec![campaign.node];
-            for point in &self.points[campaign.at..=until] {
-                if let What::Received(it) = &point.what
-                    && (it.kind, it.agrees, it.to, it.term)
-                        == (MessageKind::Vote, Some(true), campaign.node, campaign.term)
-                    && !voters.contains(&it.from)
-                {
-                    voters.push(it.from);
+            .rev()
+            .filter(|point| point.node == node);
+        let salvage = own
+            .take_while(|point| point.what != What::Became)
+            .find_map(|point| match point.what {
+                What::Event(NodeEvent::Salvaged { leader }) => {
+                    Some(Claim::Salvages { node, leader })
                 }
-            }
-            (campaign.node, voters)
+                _ => None,
+            });
+        let scene = |at_ms, claims| Scene {
+            at_ms,
+            claims,
+            ..Scene::default()
         };
-        begun.map(votes).collect()
+        let loss = self.loss(node, began_ms);
+        let mut scenes = Vec::from_iter(loss.map(|(at_ms, claim)| scene(at_ms, vec![claim])));
+        scenes.push(scene(
+            began_ms,
+            self.cause(first).into_iter().chain(salvage).collect(),
+        ));
+        if let Some(began) = pre_vote {
+            let sent = after_sending(&self.points, began);
+            let requests = messages(&self.points[began..=sent], |message| {
+                message.is_request(MessageKind::PreVote) && message.from == node
+            });
+            scenes.push(self.scene(sent, vec![Claim::PreVote { node, term }], requests));
+        }
+        scenes
     }
 
-    fn answers(&self, term: u64, until: usize) -> Vec<(Message, bool)> {
-        // An earlier campaign for the same term isn't part of the replay.
-        let is_told = |id| {
-            self.campaigns
-                .iter()
-                .any(|it| (it.node, it.term) == (id, term))
+    /// When and how a candidate lost the last leader, if that was before this moment.
+    fn loss(&self, candidate: u64, before_ms: f64) -> Option<(f64, Claim)> {
+        let status_at = |at_ms| self.history.status_at(at_ms, "").unwrap_or_default();
+        let is_cut = |node, at_ms| {
+            Ways::new((node, candidate), &self.history.faults_at(at_ms))
+                .there
+                .is_cut()
         };
-        messages(&self.points[..=until], |it| {
-            it.kind == MessageKind::Vote && it.agrees.is_some() && it.term == term && is_told(it.to)
+        let is_paused = |node| {
+            status_at(before_ms)
+                .node(node)
+                .is_some_and(|node| node.state == State::Paused)
+        };
+        let earlier = self
+            .points
+            .iter()
+            .rev()
+            .filter(|point| point.at_ms < before_ms);
+        let mut faults = earlier
+            .filter(|point| matches!(point.what, What::Ended(_) | What::Paused | What::Links(_)));
+        faults.find_map(|point| {
+            let (at_ms, nodes) = (point.at_ms, status_at(point.at_ms).nodes);
+            let leaders = nodes.iter().filter(|node| node.role == Role::Leader);
+            let leader = leaders.max_by_key(|node| node.term)?;
+            let node = leader.id;
+            let is_new_cut = is_cut(node, at_ms) && !is_cut(node, at_ms.next_down());
+            let how = match point.what {
+                What::Ended(ending) if point.node == node => Loss::Ended(ending),
+                What::Paused if point.node == node && is_paused(node) => Loss::Paused,
+                What::Links(_) if leader.is_hosted() && is_new_cut && is_cut(node, before_ms) => {
+                    Loss::CutFrom(candidate)
+                }
+                _ => return None,
+            };
+            Some((at_ms, Claim::LeaderLost { node, how }))
         })
     }
 
-    /// How many nodes have voted for a candidate, whether or not their votes have arrived.
-    fn votes_given(&self, id: u64, term: u64) -> usize {
-        let answers = self.answers(term, self.points.len() - 1);
-        let is_vote = |it: &Message| it.to == id && it.agrees == Some(true);
-        1 + answers.iter().filter(|(it, _)| is_vote(it)).count()
+    fn cause(&self, Campaign { node, term, at }: Campaign) -> Option<Claim> {
+        let cause = self.points[at].campaign_cause()?;
+        Some(Claim::Cause { node, term, cause })
     }
 
-    /// "Node 1 votes for node 2. Node 3 refuses: it voted for itself."
-    fn answer_words(&self, campaign: Campaign, until: usize) -> String {
-        let mut by_answer = BTreeMap::<_, Vec<u64>>::new();
-        for point in &self.points[campaign.at..=until] {
-            if let What::Sent(it) = &point.what
-                && (it.kind, it.to) == (MessageKind::Vote, campaign.node)
-                && it.term >= campaign.term
-                && let Some(agrees) = it.agrees
-            {
-                let known = self.history.points.lanes.at(point.node, point.at_ms);
-                let voter = known.and_then(|known| known.state).map(|(_, state)| state);
-                let why = (!agrees).then(|| refusal(voter, campaign));
-                let voters = by_answer.entry(why).or_default();
-                voters.extend((!voters.contains(&it.from)).then_some(it.from));
-            }
-        }
-        let lanes = &self.history.points.lanes;
-        let is_storing = |id: &u64| {
-            let known = lanes.at(*id, self.points[until].at_ms);
-            let state = known
-                .filter(|it| it.ending.is_none() && !it.is_gap)
-                .and_then(|it| it.state);
-            let has_answered = self.points[campaign.at..=until].iter().any(|point| {
-                point
-                    .message()
-                    .is_some_and(|it| (it.kind, it.from) == (MessageKind::Vote, *id))
-            });
-            !has_answered
-                && state.is_some_and(|(_, it)| {
-                    it.role == Role::Follower
-                        && (it.term, it.vote) == (campaign.term, campaign.node)
-                })
+    /// Where the pre-vote began that led to a campaign. Without a majority, a node asks again and again.
+    fn pre_vote(&self, Campaign { node, at, .. }: Campaign) -> Option<usize> {
+        let skips = matches!(
+            self.points[at].campaign_cause(),
+            Some(CampaignCause::Succession(_))
+        );
+        let own = (0..at).rev().filter(|at| self.points[*at].node == node);
+        let before = own.clone().find_map(|at| self.points[at].state)?;
+        let asks = |at: &usize| {
+            let point = self.points[*at];
+            point.became(Role::Precandidate).is_some()
+                || point
+                    .departure()
+                    .is_some_and(|message| message.is_request(MessageKind::PreVote))
         };
-        let storing = Vec::from_iter(lanes.ids().filter(is_storing));
-        let unsent =
-            (!storing.is_empty()).then(|| format!("No answer has left {} yet.", nodes(&storing)));
-        let sentence = |(why, ids): (Option<&str>, Vec<u64>)| {
-            let (who, s) = (subject(&ids), if ids.len() == 1 { "s" } else { "" });
-            match why {
-                None => format!("{who} vote{s} for node {}.", campaign.node),
-                Some(why) => format!("{who} refuse{s}{why}."),
-            }
-        };
-        by_answer
-            .into_iter()
-            .map(sentence)
-            .chain(unsent)
-            .collect::<Vec<_>>()
-            .join(" ")
+        let last = own
+            .clone()
+            .find(asks)
+            .filter(|_| before.role == Role::Precandidate && !skips)?;
+        own.filter(asks)
+            .take_while(|at| self.points[*at].turn == self.points[last].turn)
+            .last()
     }
 
-    /// Whether the record shows that a candidate gave up. One that has crashed may have won just before.
+    fn candidacy(
+        &self,
+        Campaign { node, term, at }: Campaign,
+        cause: Option<Claim>,
+        until: usize,
+    ) -> Scene {
+        let sent = after_sending(&self.points, at).min(until);
+        let mut requests = messages(&self.points[..=sent], |message| {
+            message.is_request(MessageKind::Vote) && message.term == term
+        });
+        // A rival's earlier request is drawn only while it is on its way.
+        let arrives = |message: &Message| {
+            self.points[sent + 1..]
+                .iter()
+                .any(|point| point.is_of(message))
+        };
+        requests.retain(|(message, _)| message.from == node || arrives(message));
+        let asks = requests.iter().any(|(message, _)| message.from == node);
+        let claims = [
+            cause,
+            Some(Claim::Campaigns { node, term }),
+            asks.then_some(Claim::RequestsVotes { node, term }),
+        ];
+        self.scene(sent, claims.into_iter().flatten().collect(), requests)
+    }
+
+    /// Whose votes have reached a candidate by this position, including its own.
+    fn votes(&self, campaign: Campaign, until: usize) -> Vec<u64> {
+        let arrivals = self.points[campaign.at..=until]
+            .iter()
+            .filter_map(|point| point.arrival());
+        voters(campaign, arrivals)
+    }
+
+    /// Who has voted for a candidate, whether or not the votes have arrived.
+    fn votes_given(&self, campaign: Campaign) -> Vec<u64> {
+        voters(
+            campaign,
+            self.points[campaign.at..]
+                .iter()
+                .filter_map(|point| point.message()),
+        )
+    }
+
+    fn responses(&self, term: u64, until: usize) -> Vec<(Message, Delivery)> {
+        messages(&self.points[..=until], |message| {
+            message.term == term
+                && self
+                    .campaigns
+                    .iter()
+                    .any(|campaign| campaign.is_response(message))
+        })
+    }
+
+    fn answers(&self, campaign: Campaign) -> Vec<Claim> {
+        let Campaign { node, term, at } = campaign;
+        let mut voters = self.votes_given(campaign);
+        voters.retain(|voter| *voter != node);
+        let mut claims =
+            Vec::from_iter((!voters.is_empty()).then_some(Claim::Votes { voters, node, term }));
+        let refusals = self.points[at..].iter().filter_map(|point| {
+            point
+                .departure()
+                .filter(|message| (message.kind, message.to) == (MessageKind::Vote, node))?;
+            Some(Claim::Refuses {
+                node: point.node,
+                refused: point.answered_request()?.refused?,
+            })
+        });
+        claims.extend(refusals.take(REFUSALS_MAX));
+        claims.dedup();
+        claims
+    }
+
+    /// Whether the record shows that a candidate gave up. One that has crashed could have won just before.
     fn has_lost(&self, campaign: &Campaign) -> bool {
         let (lanes, began) = (&self.history.points.lanes, self.points[campaign.at]);
-        let recorded = lanes
+        lanes
             .after(campaign.node, began.at_ms)
-            .take_while(|known| known.position.epoch == began.turn.epoch && !known.is_gap);
-        recorded
+            .take_while(|known| known.position.epoch == began.turn.epoch && !known.is_gap)
             .filter_map(|known| known.state)
-            .map(|(_, state)| (state.role, state.term))
-            .find(|now| *now != (Role::Candidate, campaign.term))
-            .is_some_and(|(role, _)| role != Role::Leader)
+            .find(|(_, state)| (state.role, state.term) != (Role::Candidate, campaign.term))
+            .is_some_and(|(_, state)| state.role != Role::Leader)
     }
 
-    /// Why the known candidates of a term don't win it. At the scene's moment, they may still be waiting.
-    fn failure(&self, term: u64, until: usize) -> String {
-        let votes = self.votes(until);
-        let campaigns = Vec::from_iter(self.campaigns.iter().filter(|it| it.term == term));
-        if !campaigns.iter().all(|campaign| self.has_lost(campaign)) {
-            return format!("No winner of term {term} is known.");
-        }
-        let rivals = Vec::from_iter(campaigns.iter().map(|it| it.node));
-        let counts = rivals.iter().filter_map(|id| votes.get(id)).map(Vec::len);
-        if let Some(unlucky) = campaigns
-            .iter()
-            .find(|it| self.votes_given(it.node, term) >= it.needed())
-        {
-            let (id, needed) = (unlucky.node, unlucky.needed());
-            return format!(
-                "Node {id} needs {needed} votes in term {term}, but too few reach it in time."
-            );
-        }
-        let needed = campaigns[0].needed();
-        let links = self.history.faults_at(self.points[campaigns[0].at].at_ms);
-        let then = if links.iter().any(|link| link.fault.is_cut()) {
-            "Links were cut when this term began."
+    /// The vote is split if the rivals' votes are a majority only together.
+    fn failure(&self, term: u64) -> Option<Claim> {
+        let mut losers = self.campaigns.clone();
+        losers.retain(|campaign| campaign.term == term && self.has_lost(campaign));
+        let quorum = quorum_at(self.history, self.points[losers.first()?.at]);
+        let votes = Vec::from_iter(losers.iter().map(|loser| self.votes_given(*loser)));
+        let rivals = Vec::from_iter(losers.iter().map(|loser| loser.node));
+        let is_split =
+            quorum.is_majority(&votes.concat()) && !votes.iter().any(|own| quorum.is_majority(own));
+        Some(if is_split {
+            Claim::SplitVote { rivals, term }
         } else {
-            "Election timeouts are random, so another split is unlikely."
-        };
-        match rivals[..] {
-            [one] => format!("Node {one} needs {needed} votes in term {term}, but gets fewer."),
-            _ if campaigns.iter().any(|it| it.needed() != needed) => format!(
-                "{} know different voters. None of them gets a majority in term {term}.",
-                subject(&rivals)
-            ),
-            // A single candidate would have failed, too.
-            _ if counts.sum::<usize>() < needed => format!(
-                "{} each need {needed} votes in term {term}, but get fewer.",
-                subject(&rivals)
-            ),
-            _ => format!(
-                "A split vote: {} share the votes, and none has the {needed} that it needs. {then}",
-                nodes(&rivals)
-            ),
-        }
-    }
-
-    /// Why node `id` began the election, as far as this page knows. Only a node whose election
-    /// timeout has ended has `waited`.
-    fn cause(&self, before: usize, at_ms: f64, id: u64, waited: bool) -> Option<String> {
-        let status = self.history.status_at(at_ms, "")?;
-        let others = status
-            .nodes
-            .iter()
-            .filter(|it| it.role == Role::Leader && it.id != id);
-        let Some(old) = others
-            .max_by_key(|it| it.term)
-            .filter(|it| it.term == status.term)
-        else {
-            return waited.then(|| format!("Node {id} hears from no leader."));
-        };
-        let leader = old.id;
-        let is_asked = |point: &&Point| matches!(&point.what, What::Received(message) if message.to == id && message.label == TAKE_OVER);
-        let was_asked = self.points[..=before].iter().any(is_asked);
-        let fate = match (old.state, self.history.ending(leader, at_ms)) {
-            (State::Running, _) if waited => {
-                return Some(format!(
-                    "Node {id} hears nothing from node {leader}, the leader, until its election timeout ends."
-                ));
-            }
-            (State::Running, _) => {
-                return was_asked.then(|| format!(
-                    "Node {leader}, the leader, gives up the lead. It asks node {id} to take over."
-                ));
-            }
-            (State::Paused, _) => "is paused",
-            (State::Failed, _) => "has failed",
-            (State::Stopped, Ending::Crashed) => "has crashed",
-            (State::Stopped, Ending::TabClosed) => "has ended with its tab",
-            (State::Stopped, Ending::Stopped | Ending::Unknown) => "is down",
-        };
-        let then = if waited {
-            format!("Node {id} hears nothing from it until its election timeout ends.")
-        } else if was_asked {
-            format!("It had asked node {id} to take over.")
-        } else {
-            format!("The browser tells node {id}, which then needs no election timeout.")
-        };
-        let has_salvaged = self.points[..=before]
-            .iter()
-            .any(|point| point.node == id && point.is_salvage());
-        let salvage = if has_salvaged {
-            " It reads missing entries from the leader's disk."
-        } else {
-            ""
-        };
-        Some(format!(
-            "Node {leader}, the leader, {fate}. {then}{salvage}"
-        ))
+            Claim::Loses { rivals, term }
+        })
     }
 }
 
-/// Why a node in this state refuses its vote, to continue a sentence.
-fn refusal(voter: Option<NodeState>, campaign: Campaign) -> &'static str {
-    let log = |it: &NodeState| (it.last_term, it.last);
-    match voter {
-        Some(it) if it.term > campaign.term => ", being in a later term",
-        Some(it) if it.vote != 0 => ", having voted already",
-        Some(it) if log(&it) > log(&campaign.state) => ", having a newer log",
-        _ => "",
-    }
+/// A candidate, and the senders of the votes for it among these messages.
+fn voters<'a>(campaign: Campaign, messages: impl Iterator<Item = &'a Message>) -> Vec<u64> {
+    let votes =
+        messages.filter(|message| campaign.is_response(message) && message.agrees == Some(true));
+    let mut ids = Vec::from_iter(votes.map(|vote| vote.from).chain([campaign.node]));
+    ids.sort_unstable();
+    ids.dedup();
+    ids
 }

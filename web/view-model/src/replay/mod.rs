@@ -1,37 +1,45 @@
 //! The last [`election`] or [`write`](mod@write) in slow motion, as a list of [`Scene`]s.
 //!
-//! A scene is a point of the history, with words about what has happened since the scene before.
+//! A scene is a point of the history, with [`Claim`]s about what has happened since the scene before.
 //! Views show it like any other moment of the past.
 
+mod claim;
 pub mod election;
 pub mod write;
 
 use std::collections::BTreeMap;
 
+pub use self::claim::{Claim, Loss};
 use crate::history::History;
 use model::message::{CLIENT, Message};
 use model::point::{Point, What};
-use model::{NodeStatus, Role};
+use tabraft::wire::Quorum;
 
 /// How long each scene is shown, and how much longer for each letter that people read.
 const SCENE_MS: u64 = 1_000;
 const LETTER_MS: u64 = 22;
-/// Ends the label of a message that has arrived by the moment of its scene.
-pub const ARRIVED: &str = " (arrived)";
 
 /// A moment of an election or of a write, which takes only milliseconds.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Scene {
     /// Unix milliseconds.
     pub at_ms: f64,
-    pub words: String,
-    /// The number of voters.
-    pub voters: usize,
+    pub claims: Vec<Claim>,
+    /// The voters that the leader or the winner counts.
+    pub quorum: Quorum,
     /// Whose votes each candidate has got.
     pub votes: BTreeMap<u64, Vec<u64>>,
     pub write: Option<WriteProgress>,
-    /// The messages that the words are about, and whether each was lost.
-    pub messages: Vec<(Message, bool)>,
+    /// The messages that the claims are about.
+    pub messages: Vec<(Message, Delivery)>,
+}
+
+/// What has become of a message by the moment of a scene.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Delivery {
+    InFlight,
+    Arrived,
+    Lost,
 }
 
 /// How far the entry of a write has come.
@@ -44,31 +52,33 @@ pub struct WriteProgress {
 }
 
 impl Scene {
+    pub fn words(&self) -> String {
+        Vec::from_iter(self.claims.iter().map(Claim::sentence)).join(" ")
+    }
+
     /// How long people need to see and read it.
     pub fn read_ms(&self) -> u64 {
-        SCENE_MS + LETTER_MS * self.words.len() as u64
+        SCENE_MS + LETTER_MS * self.words().len() as u64
     }
 }
 
-/// The last message between each two nodes among these points that `wanted` selects, and whether
-/// it was lost. The map draws them on their links, so those that have arrived say so.
-fn messages(points: &[&Point], wanted: impl Fn(&Message) -> bool) -> Vec<(Message, bool)> {
-    let mut last = BTreeMap::new();
+/// The last message between each two nodes among these points that `wanted` selects.
+fn messages(points: &[&Point], wanted: impl Fn(&Message) -> bool) -> Vec<(Message, Delivery)> {
+    let mut last = BTreeMap::<_, (Message, Delivery)>::new();
     for point in points {
-        if let What::Sent(it) | What::Lost(it) = &point.what
-            && it.to != CLIENT
-            && wanted(it)
-        {
-            last.insert(
-                (it.from, it.to),
-                (it.clone(), matches!(point.what, What::Lost(_))),
-            );
-        } else if let What::Received(it) = &point.what
-            && let Some((sent, _)) = last.get_mut(&(it.from, it.to))
-            && sent.is_same(it)
-            && !sent.label.ends_with(ARRIVED)
-        {
-            sent.label += ARRIVED;
+        let (message, delivery) = match &point.what {
+            What::Sent(message) => (message, Delivery::InFlight),
+            What::Received(message) => (message, Delivery::Arrived),
+            What::Lost(message) => (message, Delivery::Lost),
+            _ => continue,
+        };
+        let link = (message.from, message.to);
+        let is_last = point.node == message.from
+            || last
+                .get(&link)
+                .is_some_and(|(sent, _)| sent.is_same(message));
+        if is_last && message.to != CLIENT && wanted(message) {
+            last.insert(link, (message.clone(), delivery));
         }
     }
     last.into_values().collect()
@@ -85,23 +95,24 @@ fn without_cut_links(history: &History, mut scenes: Vec<Scene>) -> Vec<Scene> {
         };
         scene
             .messages
-            .retain(|(message, is_lost)| *is_lost || !is_cut(message));
+            .retain(|(message, delivery)| *delivery == Delivery::Lost || !is_cut(message));
     }
     scenes
 }
 
-/// The voters that node `id` counts. While the members change, other nodes may know different ones.
-fn voters_of(nodes: &[NodeStatus], id: u64) -> Vec<u64> {
-    let own = nodes
-        .iter()
-        .find(|node| node.id == id && !node.voters.is_empty());
-    let others = nodes
-        .iter()
-        .filter(|node| node.member && node.role != Role::Learner);
-    own.map_or_else(
-        || others.map(|node| node.id).collect(),
-        |node| node.voters.clone(),
-    )
+/// The voters that a node counts at one of its points.
+fn quorum_at(history: &History, point: &Point) -> Quorum {
+    history
+        .status_at(point.at_ms, "")
+        .unwrap_or_default()
+        .quorum_of(point.node)
+}
+
+/// `None` if no single count shows that these nodes are a majority.
+fn majority(quorum: &Quorum, ids: &[u64]) -> Option<Claim> {
+    let ids = Vec::from_iter(ids.iter().copied().filter(|id| quorum.contains(*id)));
+    let voters = quorum.voters().len();
+    (quorum.is_majority(&ids) && !quorum.is_joint()).then_some(Claim::Majority { ids, voters })
 }
 
 /// The place of the last message that a node sends directly after the point at `at`.
@@ -114,7 +125,7 @@ fn after_sending(points: &[&Point], at: usize) -> usize {
         .filter(|(_, it)| it.node == node);
     // A candidate stores its vote first.
     let own = own.skip_while(|(_, it)| it.what == What::Stored);
-    let sends = own.take_while(|(_, it)| matches!(it.what, What::Sent(_) | What::Lost(_)));
+    let sends = own.take_while(|(_, it)| it.departure().is_some());
     sends.last().map_or(at, |(place, _)| place)
 }
 

@@ -4,9 +4,11 @@ use super::*;
 use crate::history::History;
 use crate::history::tests::led;
 use model::message::MessageKind;
-use model::point::{Ending, NodeState};
+use model::point::{Detail, Ending, NodeState};
 use model::turn::Stamp;
 use model::{Role, State};
+use tabraft::node::facts::{AnsweredRequest, CampaignCause};
+use tabraft::node::{Reason, Refused};
 
 /// Writes the points of three nodes. Node 1 leads in term 2, and all have committed entry 4.
 pub struct Script {
@@ -14,6 +16,8 @@ pub struct Script {
     states: BTreeMap<u64, NodeState>,
     epochs: BTreeMap<u64, u64>,
     pub now_ms: f64,
+    /// That of the next point.
+    pub detail: Option<Detail>,
 }
 
 impl Script {
@@ -34,6 +38,7 @@ impl Script {
             states,
             epochs: BTreeMap::new(),
             now_ms: 2_000.0,
+            detail: None,
         };
         (1..=3).for_each(|id| script.add(id, What::GapEnd, |_| {}));
         script
@@ -50,7 +55,11 @@ impl Script {
         let epoch = self.epochs.entry(node).or_default();
         *epoch += u64::from(what == What::Started);
         let point = Point::new(self.now_ms, node, *epoch, what);
-        self.history.add_points(vec![Point { state, ..point }]);
+        self.history.add_points(vec![Point {
+            state,
+            detail: self.detail.take().map(Box::new),
+            ..point
+        }]);
     }
 
     pub fn send(&mut self, message: &Message) {
@@ -165,11 +174,19 @@ pub fn message(
         sent: Stamp::default(),
         request: 0,
         fields: None,
+        operation: None,
     }
 }
 
-fn words(scenes: &[Scene]) -> Vec<&str> {
-    scenes.iter().map(|scene| scene.words.as_str()).collect()
+fn words(scenes: &[Scene]) -> Vec<String> {
+    scenes.iter().map(Scene::words).collect()
+}
+
+fn claims(script: &Script) -> Vec<Claim> {
+    election::scenes(&script.history)
+        .into_iter()
+        .flat_map(|scene| scene.claims)
+        .collect()
 }
 
 /// What `of` says about each node, at each scene.
@@ -195,7 +212,7 @@ fn a_write_is_committed_when_a_majority_has_it() {
         words(&scenes)[1..3],
         [
             "Node 1 sends entry 5 to nodes 2 and 3.",
-            "Nodes 1 and 2 have it on their disks: 2 of 3 nodes are a majority."
+            "Nodes 1 and 2 have it on their disks. 2 of 3 voters are a majority."
         ]
     );
     let logs = at_each(&script, &scenes, |it| (it.last_index, it.commit));
@@ -220,8 +237,8 @@ fn a_write_is_committed_when_a_majority_has_it() {
 fn a_leader_answers_only_when_its_reply_leaves() {
     let answers = |script: &Script| {
         write::scenes(&script.history, 5)[3]
-            .words
-            .contains("answers you")
+            .claims
+            .contains(&Claim::Replies { node: 1 })
     };
     let mut script = Script::new();
     script.write(5);
@@ -237,25 +254,38 @@ fn a_leader_answers_only_when_its_reply_leaves() {
 fn an_election_begins_with_its_cause() {
     let mut script = Script::new();
     script.end_leader(Ending::TabClosed);
+    let ended_ms = script.now_ms;
+    script.now_ms += 3_000.0;
+    script.detail = Some(Detail::Campaign(CampaignCause::Timeout));
     script.elect(3);
     let scenes = election::scenes(&script.history);
     assert_eq!(
         words(&scenes),
         [
-            "Node 1, the leader, has ended with its tab. The browser tells node 2, which then needs no election timeout.",
-            "Node 2 starts term 3, votes for itself and asks for more votes.",
+            "Node 1, the leader, ends with its tab.",
+            "Node 2's election timeout ends.",
+            "Node 2 starts term 3 and votes for itself. It asks for votes.",
             "Node 3 votes for node 2.",
-            "2 of 3 votes have arrived, a majority: node 2 leads in term 3.",
+            "2 of 3 voters are a majority. Node 2 wins, and leads in term 3.",
         ]
     );
-    let has_arrived = |scene: &Scene| scene.messages[0].0.label.ends_with("(arrived)");
-    assert!(!has_arrived(&scenes[1]) && has_arrived(&scenes[2]));
+    assert_eq!(scenes[0].at_ms, ended_ms);
+    assert_eq!(
+        [2, 3].map(|at| scenes[at].messages[0].1),
+        [Delivery::InFlight, Delivery::Arrived]
+    );
     let leads = at_each(&script, &scenes, |it| {
         it.role == Role::Leader && it.state == State::Running
     });
     assert_eq!(
         leads,
-        [[false; 3], [false; 3], [false; 3], [false, true, false]]
+        [
+            [false; 3],
+            [false; 3],
+            [false; 3],
+            [false; 3],
+            [false, true, false]
+        ]
     );
 }
 
@@ -294,30 +324,49 @@ fn an_idle_leader_ends_without_earlier_points() {
     let status = script.history.status_at(script.now_ms, "").unwrap();
     assert_eq!((status.leader, status.nodes[0].state), (0, State::Stopped));
     script.elect(3);
-    let scenes = election::scenes(&script.history);
-    let cause = words(&scenes)[0];
-    assert!(cause.contains("has ended with its tab"), "{cause}");
+    assert_eq!(
+        claims(&script)[0],
+        Claim::LeaderLost {
+            node: 1,
+            how: Loss::Ended(Ending::TabClosed)
+        }
+    );
 }
 
 #[test]
-fn a_leader_has_handed_over_only_if_it_said_so() {
-    for has_asked in [true, false] {
-        let mut script = Script::new();
-        if has_asked {
-            script.receive(&message(
-                1,
-                2,
-                MessageKind::Other,
-                None,
-                model::message::TAKE_OVER,
-            ));
-        }
-        script.elect(3);
-        assert_eq!(
-            words(&election::scenes(&script.history))[0].contains("gives up the lead"),
-            has_asked
-        );
-    }
+fn an_unknown_cause_is_left_out() {
+    let mut script = Script::new();
+    script.end_leader(Ending::Crashed);
+    script.elect(3);
+    assert_eq!(claims(&script)[1], Claim::Campaigns { node: 2, term: 3 });
+}
+
+#[test]
+fn a_refusal_has_its_recorded_reason_and_stands_until_the_next_request() {
+    let refused = Refused {
+        kind: tabraft::wire::RaftKind::RequestVote,
+        from: 2,
+        term: 3,
+        index: 4,
+        log_term: 2,
+        reason: Reason::LaterTerm(4),
+    };
+    let mut script = Script::new();
+    script.campaign(2, 4);
+    script.answer(3, 4, true);
+    script.add(3, What::Refused(refused), |_| {});
+    script.detail = Some(Detail::Answers(AnsweredRequest::new(
+        3,
+        (0, 0),
+        Some(refused),
+    )));
+    script.answer(3, 4, false);
+    script.add(2, What::Became, |it| it.role = Role::Leader);
+    assert!(claims(&script).contains(&Claim::Refuses { node: 3, refused }));
+    script.send(&message(2, 3, MessageKind::Append, None, ""));
+    let standing =
+        |ago_ms| crate::paper::refusals::standing(&script.history, script.now_ms - ago_ms);
+    assert_eq!([1.0, 0.0].map(standing), [vec![(3, refused)], vec![]]);
 }
 
 #[test]
@@ -330,15 +379,12 @@ fn a_split_vote_is_explained() {
     script.answer(3, 3, false);
     script.elect(4);
     let scenes = election::scenes(&script.history);
-    assert!(
-        scenes[2].words.starts_with("Node 3 starts term 3, too."),
-        "{scenes:?}"
-    );
-    assert!(
-        scenes[3]
-            .words
-            .starts_with("A split vote: nodes 2 and 3 share the votes"),
-        "{scenes:?}"
+    assert_eq!(
+        scenes[3].claims,
+        [Claim::SplitVote {
+            rivals: vec![2, 3],
+            term: 3
+        }]
     );
     let nodes = at_each(&script, &scenes, |it| (it.role, it.term, it.vote));
     assert_eq!(
@@ -367,11 +413,7 @@ fn a_term_that_has_a_leader_is_not_said_to_have_none() {
     let mut script = Script::new();
     script.campaign(3, 2);
     script.elect(3);
-    assert!(
-        !words(&election::scenes(&script.history))
-            .concat()
-            .contains("Term 2")
-    );
+    assert_eq!(claims(&script)[0], Claim::Campaigns { node: 2, term: 3 });
 }
 
 #[test]
@@ -418,9 +460,10 @@ fn a_lost_vote_makes_no_split_vote() {
     };
     script.add(1, What::Lost(vote), |_| {});
     script.elect(4);
-    let scenes = election::scenes(&script.history);
-    let words = "Node 3 needs 2 votes in term 3, but too few reach it in time.";
-    assert!(scenes.iter().any(|it| it.words == words), "{scenes:#?}");
+    assert!(claims(&script).contains(&Claim::Loses {
+        rivals: vec![2, 3],
+        term: 3
+    }));
 }
 
 #[test]
@@ -434,7 +477,7 @@ fn a_candidate_that_ends_before_its_requests_leave_asks_nobody() {
     script.elect(4);
     let scenes = election::scenes(&script.history);
     assert_eq!(
-        scenes[0].words,
+        scenes[0].words(),
         "Node 3 starts term 3 and votes for itself."
     );
 }
@@ -445,10 +488,11 @@ fn a_silence_is_shown_at_its_end() {
     script.now_ms = 11_000.0;
     script.add(2, What::Became, |it| it.role = Role::Precandidate);
     script.send(&message(2, 3, MessageKind::PreVote, None, ""));
+    script.detail = Some(Detail::Campaign(CampaignCause::Timeout));
     script.elect(3);
     let scenes = election::scenes(&script.history);
-    assert!(scenes[0].words.contains("hears nothing"), "{scenes:#?}");
-    assert!((11_000.0..11_001.0).contains(&scenes[0].at_ms));
+    assert!(matches!(scenes[0].claims[..], [Claim::Cause { .. }]));
+    assert!((11_000.0..11_002.0).contains(&scenes[0].at_ms));
 }
 
 #[test]
@@ -460,23 +504,10 @@ fn a_campaign_is_not_judged_before_it_begins() {
     script.campaign(2, 4);
     script.campaign(3, 3);
     script.elect(5);
-    let scenes = election::scenes(&script.history);
-    let failure = "Node 2 needs 2 votes in term 3, but gets fewer.";
-    assert!(words(&scenes).contains(&failure), "{scenes:#?}");
-}
-
-#[test]
-fn a_vote_that_is_still_being_stored_is_mentioned() {
-    let mut script = Script::new();
-    script.campaign(2, 3);
-    script.add(1, What::Became, |it| {
-        (it.role, it.term, it.vote) = (Role::Follower, 3, 2)
-    });
-    script.answer(3, 3, true);
-    script.add(2, What::Became, |it| it.role = Role::Leader);
-    let scenes = election::scenes(&script.history);
-    let answers = "Node 3 votes for node 2. No answer has left node 1 yet.";
-    assert!(words(&scenes).contains(&answers), "{scenes:#?}");
+    assert!(claims(&script).contains(&Claim::Loses {
+        rivals: vec![2],
+        term: 3
+    }));
 }
 
 #[test]
@@ -498,8 +529,8 @@ fn a_lost_entry_is_said_to_arrive_later() {
     let scenes = write::scenes(&script.history, 5);
     assert!(
         scenes[1]
-            .words
+            .words()
             .ends_with("It is lost on the way to node 2.")
     );
-    assert!(scenes[2].words.starts_with("It reaches node 2 later."));
+    assert!(scenes[2].words().starts_with("It reaches node 2 later."));
 }

@@ -1,10 +1,13 @@
 //! A write step by step, as scenes of a replay: from the leader's log to the answer.
 
-use super::{Scene, WriteProgress, after_sending, messages, voters_of, without_cut_links};
+use tabraft::wire::Quorum;
+
+use super::{
+    Claim, Delivery, Scene, WriteProgress, after_sending, majority, messages, quorum_at,
+    without_cut_links,
+};
 use crate::history::History;
-use crate::text::node_names::{are, nodes, subject};
-use model::Role;
-use model::message::CLIENT;
+use model::message::{CLIENT, Message, MessageKind};
 use model::point::{Point, What};
 
 /// How many of the newest points are searched for the write.
@@ -13,172 +16,154 @@ const SEARCHED: usize = 2_048;
 /// Follows the entry at an index. Empty if there is only one voter, if an election or a change of voters
 /// came in between, or if too little was recorded.
 pub fn scenes(history: &History, index: u64) -> Vec<Scene> {
-    without_cut_links(history, follow(history, index).unwrap_or_default())
+    let scenes = Write::find(history, index).map(|write| write.scenes());
+    without_cut_links(history, scenes.unwrap_or_default())
 }
 
-fn follow(history: &History, index: u64) -> Option<Vec<Scene>> {
-    let all = &history.points;
-    let points: Vec<&Point> = all
-        .iter()
-        .skip(all.iter().len().saturating_sub(SEARCHED))
-        .filter(|point| point.what != What::Changed)
-        .collect();
-    let leads = |point: &Point| point.state.is_some_and(|it| it.role == Role::Leader);
-    let appends = |point: &Point| matches!(point.what, What::Appended { first, .. } if first <= index && Some(index) <= point.state.map(|it| it.last));
-    let commits = |point: &Point| matches!(point.what, What::Committed { first } if first <= index && Some(index) <= point.state.map(|it| it.commit));
-    let points = &points[points.iter().rposition(|it| leads(it) && appends(it))?..];
-    let (leader, term) = (points[0].node, points[0].state?.term);
-    let committed = points
-        .iter()
-        .position(|it| it.node == leader && commits(it))?;
-    // After an election, it is committed with an entry of the new term, and a retry gets the answer.
-    if points[committed].state?.term != term {
-        return None;
-    }
-    let sent = points.iter().position(|it| {
-        it.message()
-            .is_some_and(|it| it.from == leader && it.has_entry(index))
-    })?;
-    let sent = after_sending(
-        points,
-        sent.checked_sub(1)
-            .filter(|at| points[*at].node == leader)
-            .unwrap_or(sent),
-    )
-    .max(sent);
-    let learned = points.iter().rposition(|it| commits(it))?;
+struct Write<'a> {
+    /// At the first, the leader appends the entry.
+    points: Vec<&'a Point>,
+    index: u64,
+    term: u64,
+    quorum: Quorum,
+    /// The positions at which the leader has sent and committed it.
+    sent: usize,
+    committed: usize,
+}
 
-    let status = history.status_at(points[committed].at_ms, "")?;
-    let members = || status.nodes.iter().filter(|node| node.member);
-    let voters = voters_of(&status.nodes, leader);
-    if voters != voters_of(&history.status_at(points[0].at_ms, "")?.nodes, leader) {
-        return None;
-    }
-    // An old leader may store another entry at this index.
-    let stored = |until: usize| {
-        let has_stored = |id: &u64| {
-            points[..=until].iter().any(|it| {
-                it.node == *id
-                    && it.what == What::Stored
-                    && it
-                        .state
-                        .is_some_and(|it| it.stored >= index && it.last_term == term)
-            })
-        };
-        voters
+impl<'a> Write<'a> {
+    fn find(history: &'a History, index: u64) -> Option<Self> {
+        let mut newest = history.points.iter().rev().take(SEARCHED);
+        let first = newest.find(|point| point.is_of_leader() && point.appends(index))?;
+        let since = history.points.after(first.at_ms.next_down());
+        let points = Vec::from_iter(since.filter(|point| point.what != What::Changed));
+        let carries = |message: &Message| message.from == first.node && message.has_entry(index);
+        let sent = points
             .iter()
-            .copied()
-            .filter(has_stored)
-            .collect::<Vec<_>>()
-    };
-    let (majority, all) = (stored(committed), voters.len());
-    if all < 2 || 2 * majority.len() <= all || sent >= committed {
-        return None;
-    }
-    let scene = |at: usize, words: String, messages| Scene {
-        at_ms: points[at].at_ms,
-        words,
-        voters: all,
-        write: Some(WriteProgress {
+            .position(|point| point.departure().is_some_and(carries))?;
+        let committed = points
+            .iter()
+            .position(|point| point.node == first.node && point.commits(index))?;
+        let (last, sent) = (points[committed], after_sending(&points, sent));
+        let (term, quorum) = (first.state?.term, quorum_at(history, first));
+        let is_plain =
+            last.is_of_leader() && last.state?.term == term && quorum == quorum_at(history, last);
+        let write = Self {
+            points,
             index,
-            copies: stored(at).len(),
-            is_committed: at >= committed,
-        }),
-        messages,
-        ..Scene::default()
-    };
-    let entries = messages(&points[..=sent], |it| it.has_entry(index));
-    let receivers: Vec<u64> = entries.iter().map(|(message, _)| message.to).collect();
-    let lost = entries.iter().filter(|(_, is_lost)| *is_lost);
-    let lost: Vec<u64> = lost.map(|(message, _)| message.to).collect();
-    let down = Vec::from_iter(receivers.iter().copied().filter(|id| {
-        history
-            .points
-            .lanes
-            .at(*id, points[sent].at_ms)
-            .is_some_and(|known| known.ending.is_some())
-    }));
-    let loss = if lost.is_empty() && down.is_empty() {
-        String::new()
-    } else if lost.is_empty() {
-        format!(" But {}.", are(&down, "down").to_lowercase())
-    } else {
-        format!(" It is lost on the way to {}.", nodes(&lost))
-    };
-    let answers = messages(&points[sent..committed], |it| {
-        it.agrees == Some(true) && it.entries.1 >= index
-    });
-    // A leader with a slow disk answers later, when it has stored the entry itself.
-    let has_replied = points[..=after_sending(points, committed)]
-        .iter()
-        .filter_map(|point| point.message())
-        .any(|message| message.to == CLIENT && message.has_entry(index));
-    let reply = if has_replied {
-        format!(" Node {leader} answers you.")
-    } else {
-        String::new()
-    };
-    let was_missed = |id: &u64| {
-        *id != leader && (lost.contains(id) || down.contains(id) || !receivers.contains(id))
-    };
-    let missed = Vec::from_iter(majority.iter().copied().filter(was_missed));
-    let resent = if missed.is_empty() {
-        String::new()
-    } else {
-        format!("It reaches {} later. ", nodes(&missed))
-    };
-    let count = majority.len();
-    let has_learners = members().count() > all;
-    let counted = if has_learners { "voters" } else { "nodes" };
-    let mut scenes = vec![
-        scene(
-            0,
-            format!(
-                "Node {leader}, the leader, adds your write to its log. It isn't committed yet."
-            ),
-            Vec::new(),
-        ),
-        scene(
+            term,
+            quorum,
             sent,
-            format!(
-                "Node {leader} sends entry {index} to {}.{loss}",
-                nodes(&receivers)
-            ),
-            entries,
-        ),
-        scene(
-            committed - 1,
-            format!(
-                "{resent}{} have it on their disks: {count} of {all} {counted} are a majority.",
-                subject(&majority)
-            ),
-            answers,
-        ),
-        scene(
-            after_sending(points, committed),
-            format!("So it is committed, and survives a crash.{reply}"),
-            Vec::new(),
-        ),
-    ];
-    if learned > after_sending(points, committed) {
-        let away: Vec<u64> = members()
-            .filter(|node| {
-                !points
-                    .iter()
-                    .any(|point| point.node == node.id && commits(point))
-            })
-            .map(|node| node.id)
-            .collect();
-        let later = match away.len() {
-            0 => String::new(),
-            1 => format!(" {} doesn't know of it yet.", subject(&away)),
-            _ => format!(" {} don't know of it yet.", subject(&away)),
+            committed,
         };
-        scenes.push(scene(
-            learned,
-            format!("Followers learn of the commit from the leader's later messages.{later}"),
-            Vec::new(),
-        ));
+        let stored = write.stored(committed);
+        (is_plain && sent < committed && stored.len() > 1 && write.quorum.is_majority(&stored))
+            .then_some(write)
     }
-    Some(scenes)
+
+    /// The voters that have the entry on their disks by this position. An old leader can store another one at its index.
+    fn stored(&self, until: usize) -> Vec<u64> {
+        let stores = |point: &Point| {
+            point.what == What::Stored
+                && point
+                    .state
+                    .is_some_and(|state| state.stored >= self.index && state.last_term == self.term)
+        };
+        let mut voters = self.quorum.voters();
+        voters.retain(|id| {
+            self.points[..=until]
+                .iter()
+                .any(|point| point.node == *id && stores(point))
+        });
+        voters
+    }
+
+    fn scenes(&self) -> Vec<Scene> {
+        let Self {
+            ref points,
+            index,
+            term,
+            sent,
+            committed,
+            ..
+        } = *self;
+        let node = points[0].node;
+        let is_append =
+            |message: &Message| (message.kind, message.term) == (MessageKind::Append, term);
+        let appends = messages(&points[..=sent], |message| {
+            is_append(message) && message.from == node && message.has_entry(index)
+        });
+        let responses = messages(&points[sent..committed], |message| {
+            is_append(message) && message.to == node && message.entries.1 >= index
+        });
+        let to = Vec::from_iter(appends.iter().map(|(message, _)| message.to));
+        let lost = appends
+            .iter()
+            .filter(|(_, delivery)| *delivery == Delivery::Lost);
+        let lost = Vec::from_iter(lost.map(|(message, _)| message.to));
+        let ids = self.stored(committed);
+        let mut late = ids.clone();
+        late.retain(|id| *id != node && (lost.contains(id) || !to.contains(id)));
+        let lost = (!lost.is_empty()).then_some(Claim::MessageLost { to: lost });
+        let late = (!late.is_empty()).then_some(Claim::SendsLater { to: late });
+        let majority = majority(&self.quorum, &ids);
+        // A leader with a slow disk replies later, when it has stored the entry itself.
+        let replied = after_sending(points, committed);
+        let mut departures = points[..=replied]
+            .iter()
+            .filter_map(|point| point.departure());
+        let reply = departures
+            .any(|message| (message.from, message.to) == (node, CLIENT) && message.has_entry(index))
+            .then_some(Claim::Replies { node });
+        let mut scenes = vec![
+            self.scene(0, &[Some(Claim::Appends { node, term })], vec![]),
+            self.scene(
+                sent,
+                &[Some(Claim::Sends { node, index, to }), lost],
+                appends,
+            ),
+            self.scene(
+                committed - 1,
+                &[late, Some(Claim::Stored { ids }), majority],
+                responses,
+            ),
+            self.scene(replied, &[Some(Claim::Committed), reply], vec![]),
+        ];
+        scenes.extend(self.followers_learn(replied));
+        scenes
+    }
+
+    fn followers_learn(&self, after: usize) -> Option<Scene> {
+        let learns = |point: &Point| {
+            point.commits(self.index) && point.state.is_some_and(|state| state.term == self.term)
+        };
+        let last = (after + 1..self.points.len()).rfind(|at| learns(self.points[*at]))?;
+        let learners = self.points[after + 1..]
+            .iter()
+            .filter(|point| learns(point));
+        let mut ids = Vec::from_iter(learners.map(|point| point.node));
+        ids.sort_unstable();
+        ids.dedup();
+        Some(self.scene(last, &[Some(Claim::LearnCommit { ids })], vec![]))
+    }
+
+    fn scene(
+        &self,
+        at: usize,
+        claims: &[Option<Claim>],
+        messages: Vec<(Message, Delivery)>,
+    ) -> Scene {
+        Scene {
+            at_ms: self.points[at].at_ms,
+            claims: claims.iter().flatten().cloned().collect(),
+            quorum: self.quorum.clone(),
+            write: Some(WriteProgress {
+                index: self.index,
+                copies: self.stored(at).len(),
+                is_committed: at >= self.committed,
+            }),
+            messages,
+            ..Scene::default()
+        }
+    }
 }

@@ -11,6 +11,7 @@
 //! for its own history, in order of time, and finite.
 
 mod encoding;
+mod old_facts;
 mod old_points;
 mod old_versions;
 pub mod recent;
@@ -23,8 +24,11 @@ use serde::{Deserialize, Serialize};
 use tabraft::frame::{self, FrameError, Kind, VERSION_OFFSET};
 
 use self::encoding::{Once, clip, in_order, is_moment, is_text};
+use self::old_facts::PointV6;
 use self::old_points::PointV5;
-use self::old_versions::{NodeV2, NodeV3, VERSION_2, VERSION_3, VERSION_4, VERSION_5};
+use self::old_versions::{
+    NodeV2, NodeV3, NodeV4, VERSION_2, VERSION_3, VERSION_4, VERSION_5, VERSION_6,
+};
 use self::saved_readings::Image as ReadingsImage;
 use self::trace::Verdict;
 use crate::history::commands::{COMMANDS_MAX, KnownCommands};
@@ -154,6 +158,7 @@ fn clipped(node: &NodeStatus) -> NodeStatus {
     clip(&mut node.tab);
 
     node.voters.truncate(LIST_MAX);
+    node.outgoing.truncate(LIST_MAX);
     node.learners.truncate(LIST_MAX);
     node.terms.truncate(LIST_MAX);
     node.progress.truncate(LIST_MAX);
@@ -170,16 +175,22 @@ impl Run {
         let (mut image, points, commands, places): Payload = match bytes.get(VERSION_OFFSET) {
             Some(&VERSION_2) => alone(frame::decode::<Image<NodeV2>>(Kind::Run, bytes)?.upgrade()),
             Some(&VERSION_3) => alone(frame::decode::<Image<NodeV3>>(Kind::Run, bytes)?.upgrade()),
-            Some(&VERSION_4) => alone(frame::decode(Kind::Run, bytes)?),
+            Some(&VERSION_4) => alone(frame::decode::<Image<NodeV4>>(Kind::Run, bytes)?.upgrade()),
             Some(&VERSION_5) => {
-                let (image, points, commands): (_, Vec<PointV5>, _) =
+                let (image, points, commands): (Image<NodeV4>, Vec<PointV5>, _) =
                     frame::decode(Kind::Run, bytes)?;
                 (
-                    image,
+                    image.upgrade(),
                     points.into_iter().map(Point::from).collect(),
                     commands,
                     Vec::new(),
                 )
+            }
+            Some(&VERSION_6) => {
+                let (image, points, commands, places): (Image<NodeV4>, Vec<PointV6>, _, _) =
+                    frame::decode(Kind::Run, bytes)?;
+                let points = points.into_iter().map(Point::from).collect();
+                (image.upgrade(), points, commands, places)
             }
             _ => frame::decode(Kind::Run, bytes)?,
         };
@@ -327,6 +338,7 @@ fn is_status(node: &NodeStatus) -> bool {
         && is_text(&node.problem)
         && is_text(&node.tab)
         && node.voters.len().max(node.learners.len()) <= LIST_MAX
+        && node.outgoing.len() <= LIST_MAX
         && node.terms.len().max(node.progress.len()) <= LIST_MAX
 }
 

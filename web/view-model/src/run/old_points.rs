@@ -9,7 +9,7 @@ use serde::Deserialize;
 use crate::history::History;
 use crate::history::marks::MarkKind;
 use model::entry::Command;
-use model::message::{Fields, Message, MessageKind};
+use model::message::{Fields, Message, MessageKind, Operation};
 use model::point::{Ending, NodeState, Point, What};
 use model::turn::Stamp;
 use model::{NodeStatus, Role, State};
@@ -55,6 +55,8 @@ struct MessageFields {
     request: u64,
     #[serde(skip)]
     fields: Option<Fields>,
+    #[serde(skip)]
+    operation: Option<Operation>,
 }
 
 #[derive(Deserialize)]
@@ -108,7 +110,7 @@ impl From<PointV5> for Point {
         });
         Self {
             state,
-            ..Self::new(old.at_ms, old.node, 0, what)
+            ..Self::new(old.at_ms, old.node, 0, super::old_facts::with_facts(what))
         }
     }
 }

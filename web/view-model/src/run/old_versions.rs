@@ -6,10 +6,12 @@ use model::{NodeStatus, Progress, Role, State};
 
 pub const VERSION_2: u8 = 2;
 pub const VERSION_3: u8 = 3;
-/// Version 4 has today's statuses, but neither points nor commands.
+/// Version 4 has neither points nor commands.
 pub const VERSION_4: u8 = 4;
 /// Version 5 has [points without turns](super::old_points).
 pub const VERSION_5: u8 = 5;
+/// Version 6 has [facts in sentences](super::old_facts).
+pub const VERSION_6: u8 = 6;
 
 /// Version 2 has neither the tab nor an error code.
 #[derive(Deserialize)]
@@ -18,6 +20,13 @@ pub struct NodeV2(#[serde(with = "Fields")] NodeStatus);
 /// Version 3 adds the tab. Postcard writes fields one after another, however they are nested.
 #[derive(Deserialize)]
 pub struct NodeV3(NodeV2, String);
+
+/// Versions 4 to 6 add the error code.
+#[derive(Deserialize)]
+pub struct NodeV4(
+    NodeV3,
+    #[serde(with = "model::code::optional")] Option<model::Code>,
+);
 
 #[derive(Deserialize)]
 #[serde(remote = "NodeStatus")]
@@ -51,18 +60,40 @@ struct Fields {
     #[serde(skip)]
     problem_code: Option<model::Code>,
     #[serde(skip)]
+    outgoing: Vec<u64>,
+    #[serde(skip)]
+    removed: bool,
+    #[serde(skip)]
+    on_device: bool,
+    #[serde(skip)]
     as_of: model::turn::AsOf,
 }
 
 impl From<NodeV2> for NodeStatus {
     fn from(NodeV2(node): NodeV2) -> Self {
-        with_code(node)
+        Self {
+            removed: node.problem.contains("was removed"),
+            ..with_code(node)
+        }
     }
 }
 
 impl From<NodeV3> for NodeStatus {
     fn from(NodeV3(node, tab): NodeV3) -> Self {
-        Self { tab, ..node.into() }
+        Self {
+            on_device: tab.starts_with("device "),
+            tab,
+            ..node.into()
+        }
+    }
+}
+
+impl From<NodeV4> for NodeStatus {
+    fn from(NodeV4(node, problem_code): NodeV4) -> Self {
+        Self {
+            problem_code,
+            ..node.into()
+        }
     }
 }
 

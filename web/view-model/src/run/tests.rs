@@ -271,12 +271,12 @@ fn damage_is_refused_and_nothing_panics() {
     }
 }
 
-/// The types in the file are those of version 6. If one of them changes, the version must change,
+/// The types in the file are those of version 7. If one of them changes, the version must change,
 /// too.
 #[test]
 fn the_format_is_that_of_its_version() {
     let bytes = saved();
-    assert_eq!(Kind::Run.version(), 6);
+    assert_eq!(Kind::Run.version(), 7);
     let checksum = u32::from_le_bytes([bytes[12], bytes[13], bytes[14], bytes[15]]);
     assert_eq!((bytes.len(), checksum), (919, 3_013_955_674));
 }
@@ -305,7 +305,7 @@ fn older_runs_are_opened() {
 #[test]
 fn a_run_of_version_5_keeps_its_points_and_knows_its_logs() {
     let old = include_bytes!("../../../../tests/released/da49d11/run.tbrf");
-    let (image, points, _): (Image, Vec<PointV5>, Vec<Command>) =
+    let (image, points, _): (Image<NodeV4>, Vec<PointV5>, Vec<Command>) =
         frame::decode(Kind::Run, old).expect("version 5");
     let run = Run::decode(old).expect("a run");
     let kept = run.history.points.iter().filter(|point| !point.is_end());
@@ -341,5 +341,22 @@ fn a_run_of_version_5_keeps_its_points_and_knows_its_logs() {
         Vec::from_iter(shown.nodes.iter().map(log)),
         Vec::from_iter(last.nodes.iter().map(|node| log(node)))
     );
+    draw(&run);
+}
+
+#[test]
+fn a_run_of_version_6_keeps_its_points_and_gets_typed_facts() {
+    let old = include_bytes!("../../../../tests/released/a052a21/run.tbrf");
+    assert_eq!(old[frame::VERSION_OFFSET], VERSION_6);
+    let run = Run::decode(old).expect("a run");
+    let points = || run.history.points.iter();
+    assert!(
+        points()
+            .filter_map(Point::message)
+            .any(|message| message.operation.is_some())
+    );
+    assert!(!points().any(|point| matches!(point.what, What::Note(_))));
+    let again = Run::decode(&encode(about(), &run.history, [].iter())).expect("a run");
+    assert!(points().eq(again.history.points.iter()));
     draw(&run);
 }

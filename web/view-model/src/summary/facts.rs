@@ -1,221 +1,140 @@
-//! The facts about the cluster, before they are put into words.
+//! Who runs, who reaches whom, and who can commit or be elected.
 
-use super::Faults;
+use tabraft::wire::Quorum;
+
+use super::{Absence, Faults};
 use crate::map::ways::Ways;
-use crate::nodes::allowed_verbs::newest;
-use model::{FaultyLink, NodeStatus, Role, State, Status};
+use model::point::Ending;
+use model::{Code, FaultyLink, NodeStatus, Role, State, Status};
 
-/// A learner that is at most this many entries behind counts as up to date.
-const FAR_BEHIND: u64 = 500;
-
-/// The facts that the sentence is made from.
-pub(crate) struct Facts<'a> {
+pub(super) struct Facts<'a> {
     pub status: &'a Status,
-    /// The one-way links that don't work properly.
-    pub faults: &'a [FaultyLink],
-    /// The nodes that don't run because they have crashed.
-    pub crashed: &'a [u64],
-    pub closed: &'a [u64],
-    pub quorum: u64,
-    pub voters: Vec<&'a NodeStatus>,
-    /// Voters that are running.
+    pub quorum: Quorum,
+    /// The faulty links between nodes on the map.
+    pub links: Vec<FaultyLink>,
+    /// The voters that run.
     pub running: Vec<&'a NodeStatus>,
-    /// Voters and learners that aren't running.
-    pub down: Vec<&'a NodeStatus>,
-}
-
-/// The nodes that have lost their disks and can't come back.
-pub fn lost(nodes: &[&NodeStatus]) -> Vec<u64> {
-    let lost = nodes.iter().filter(|n| n.has_lost_its_disk());
-    lost.map(|n| n.id).collect()
-}
-
-/// The nodes whose host failed, but whose disks are intact: they can start again.
-pub fn failed(nodes: &[&NodeStatus]) -> Vec<u64> {
-    let failed = nodes.iter().filter(|n| n.state == State::Failed);
-    let sound = failed.filter(|n| !n.has_lost_its_disk());
-    sound.map(|n| n.id).collect()
+    /// The voters and learners that don't.
+    pub absent: Vec<(Absence, u64)>,
 }
 
 impl<'a> Facts<'a> {
-    pub fn new(status: &'a Status, faults: &Faults<'a>) -> Self {
-        // Until the first membership is known, every node counts as a voter.
-        let newest = newest(status);
-        let is_voter = |id: u64| newest.is_none_or(|n| n.voters.contains(&id));
-        let is_learner = |id: u64| newest.is_some_and(|n| n.learners.contains(&id));
-        let members = || status.nodes.iter().filter(|n| n.member);
-        let voters: Vec<_> = status
+    pub fn new(status: &'a Status, faults: &Faults<'_>) -> Self {
+        let quorum = status.newest_quorum();
+        let drawn = status.ids(|node| node.member || node.is_hosted());
+        let mut links = faults.links.to_vec();
+        links.retain(|link| drawn.contains(&link.from) && drawn.contains(&link.to));
+        let learners = status.newest().map_or(&[][..], |node| &node.learners);
+        let members = status
             .nodes
             .iter()
-            .filter(|n| is_voter(n.id) && (n.member || newest.is_some()))
+            .filter(|node| quorum.contains(node.id) || learners.contains(&node.id));
+        let absence = |node: &NodeStatus| Some((absence(node, faults)?, node.id));
+        let mut absent = Vec::from_iter(members.clone().filter_map(absence));
+        absent.sort_unstable();
+        let running = members
+            .filter(|node| node.state == State::Running && quorum.contains(node.id))
             .collect();
-        let running = voters
-            .iter()
-            .copied()
-            .filter(|n| n.state == State::Running)
-            .collect();
-        let down = members()
-            .filter(|n| (is_voter(n.id) || is_learner(n.id)) && n.state != State::Running)
-            .collect();
-        // A status without a quorum has no membership yet. Use a majority of the known voters.
-        let quorum = if let Some(newest) = newest {
-            newest.voters.len() as u64 / 2 + 1
-        } else if status.quorum > 0 {
-            status.quorum
-        } else {
-            voters.len() as u64 / 2 + 1
-        };
         Self {
             status,
-            faults: faults.links,
-            crashed: faults.crashed,
-            closed: faults.closed,
             quorum,
-            voters,
+            links,
             running,
-            down,
+            absent,
         }
     }
 
-    /// Whether two nodes can talk to each other directly. Raft doesn't relay messages, and answers
-    /// need the way back.
+    /// The running nodes that meet a condition.
+    pub fn running_ids(&self, is_wanted: impl Fn(&NodeStatus) -> bool) -> Vec<u64> {
+        self.status
+            .ids(|node| node.state == State::Running && is_wanted(node))
+    }
+
+    fn hears(&self, receiver: u64, sender: u64) -> bool {
+        receiver == sender || !Ways::new((sender, receiver), &self.links).there.is_cut()
+    }
+
+    /// Raft doesn't relay messages, and responses need the way back.
     pub fn connected(&self, a: u64, b: u64) -> bool {
-        a == b || !Ways::new((a, b), self.faults).is_cut()
+        self.hears(a, b) && self.hears(b, a)
     }
 
-    /// How many running voters `id` can reach, including itself.
-    pub fn reach(&self, id: u64) -> u64 {
-        self.running
-            .iter()
-            .filter(|n| self.connected(id, n.id))
-            .count() as u64
+    /// The running voters that a node reaches, including itself.
+    pub fn reached(&self, id: u64) -> Vec<u64> {
+        self.running_ids(|node| self.quorum.contains(node.id) && self.connected(id, node.id))
     }
 
-    /// How many running voters a candidate reaches whose logs aren't known to be newer (section 5.4.1).
-    fn possible_votes(&self, candidate: &NodeStatus) -> u64 {
+    pub fn reaches_majority(&self, node: &NodeStatus) -> bool {
+        self.quorum.is_majority(&self.reached(node.id))
+    }
+
+    /// Whether it reaches a majority whose logs aren't known to be more up-to-date (section 5.4.1).
+    pub fn can_win(&self, candidate: &NodeStatus) -> bool {
         let last = |node: &NodeStatus| Some((node.term_at(node.last_index)?, node.last_index));
-        let voters = self.running.iter().filter(|voter| {
+        self.quorum.is_majority(&self.running_ids(|voter| {
             self.connected(candidate.id, voter.id)
                 && last(candidate).is_none_or(|own| last(voter) <= Some(own))
-        });
-        voters.count() as u64
+        }))
     }
 
-    /// Whether any voter reaches a majority that might vote for it.
-    pub fn can_elect(&self) -> bool {
-        self.running
+    /// All nodes that run and think that they lead.
+    pub fn leaders(&self) -> impl Iterator<Item = &'a NodeStatus> {
+        self.status
+            .nodes
             .iter()
-            .any(|node| self.possible_votes(node) >= self.quorum)
+            .filter(|node| (node.state, node.role) == (State::Running, Role::Leader))
     }
 
-    pub fn widest_group(&self) -> u64 {
-        self.running
-            .iter()
-            .map(|n| self.reach(n.id))
-            .max()
-            .unwrap_or(0)
+    /// Whether a leader reaches a majority of its own voters that would accept its entries.
+    pub fn can_commit(&self, leader: &NodeStatus) -> bool {
+        let accepting =
+            self.running_ids(|node| node.term <= leader.term && self.connected(leader.id, node.id));
+        self.status.quorum_of(leader.id).is_majority(&accepting)
     }
 
-    /// The last leader if its host is gone and no later term has a leader.
-    pub fn dead_leader(&self) -> Option<&'a NodeStatus> {
-        let gone = |n: &&&NodeStatus| n.state == State::Stopped && n.role == Role::Leader;
-        let dead = self.voters.iter().filter(gone).max_by_key(|n| n.term)?;
-
-        let knows_successor = |n: &NodeStatus| {
-            n.term > dead.term && (n.role == Role::Leader || ![0, dead.id].contains(&n.leader))
+    /// The leader that can commit, and that no voter within its reach is about to depose.
+    pub fn leader(&self) -> Option<&'a NodeStatus> {
+        let is_stable = |leader: &&NodeStatus| {
+            let deposes = |voter: &&NodeStatus| {
+                voter.term > leader.term && self.connected(leader.id, voter.id)
+            };
+            self.can_commit(leader)
+                && self.reaches_majority(leader)
+                && !self.running.iter().any(deposes)
         };
-        // A candidate is one term ahead of the leader that it wants to replace.
-        (dead.term + 1 >= self.status.term && !self.status.nodes.iter().any(knows_successor))
-            .then_some(*dead)
+        self.leaders()
+            .filter(is_stable)
+            .max_by_key(|node| node.term)
     }
 
-    /// Running learners that are still far from the end of the leader's log.
-    pub fn catching_up(&self, leader: &NodeStatus) -> Vec<u64> {
-        let far = |id: u64| {
-            let progress = leader.progress.iter().find(|p| p.id == id);
-            progress.is_some_and(|p| leader.last_index.saturating_sub(p.matched) > FAR_BEHIND)
-        };
-        self.learners(leader).filter(|id| far(*id)).collect()
-    }
-
-    /// Running learners.
-    pub fn learners<'b>(&'b self, leader: &'b NodeStatus) -> impl Iterator<Item = u64> + 'b {
-        let runs = |id: &u64| {
-            let mut nodes = self.status.nodes.iter();
-            nodes.any(|n| n.id == *id && n.state == State::Running)
-        };
-        leader.learners.iter().copied().filter(runs)
-    }
-
-    /// Nodes that were removed and haven't been wiped yet.
-    pub fn removed(&self) -> Vec<u64> {
-        let removed = self.status.nodes.iter().filter(|n| n.was_removed());
-        removed.map(|n| n.id).collect()
-    }
-
-    /// Whether a leader reaches a majority that would accept its entries. While the members change, it may count other
-    /// voters than the rest of the cluster.
-    pub fn has_own_majority(&self, leader: &NodeStatus) -> bool {
-        let reached = self.status.nodes.iter().filter(|node| {
-            leader.voters.contains(&node.id)
-                && node.state == State::Running
-                && node.term <= leader.term
-                && self.connected(leader.id, node.id)
-        });
-        leader.voters.is_empty() || 2 * reached.count() > leader.voters.len()
-    }
-
-    /// Any leader that can still commit, even one that is about to step down.
-    pub fn committer(&self) -> Option<&'a NodeStatus> {
-        self.status.nodes.iter().find(|node| {
-            (node.state, node.role) == (State::Running, Role::Leader)
-                && !node.voters.is_empty()
-                && self.has_own_majority(node)
-        })
-    }
-
-    /// Whether a voter that a leader reaches is in a later term. The leader steps down when it
-    /// hears that.
-    pub fn is_outdated(&self, leader: &NodeStatus) -> bool {
-        let mut reached = self
-            .running
-            .iter()
-            .filter(|voter| self.connected(leader.id, voter.id));
-        reached.any(|voter| voter.term > leader.term)
-    }
-
-    /// Whether a leader lacks a majority, while all nodes that could get one still hear and follow it, and hear no candidate.
+    /// Whether all nodes that could win still hear and follow this leader, and hear no candidate.
     pub fn prevents_election(&self, leader: &NodeStatus) -> bool {
-        let hears_rival = |id| {
-            let mut rivals = self
-                .running
-                .iter()
-                .filter(|other| other.role == Role::Candidate && other.term > leader.term);
-            rivals.any(|rival| !Ways::new((rival.id, id), self.faults).there.is_cut())
-        };
+        let rivals =
+            self.running_ids(|node| node.role == Role::Candidate && node.term > leader.term);
         let follows = |node: &NodeStatus| {
-            !hears_rival(node.id)
-                && (node.role, node.leader, node.term) == (Role::Follower, leader.id, leader.term)
-                && !Ways::new((leader.id, node.id), self.faults).there.is_cut()
+            (node.role, node.leader, node.term) == (Role::Follower, leader.id, leader.term)
+                && self.hears(node.id, leader.id)
+                && !rivals.iter().any(|rival| self.hears(node.id, *rival))
         };
         self.running.iter().any(|node| follows(node))
             && self
                 .running
                 .iter()
-                .all(|node| self.possible_votes(node) < self.quorum || follows(node))
+                .all(|node| !self.can_win(node) || follows(node))
     }
+}
 
-    /// The leader that can commit. If two nodes claim to lead, it is the one with the higher term.
-    pub fn leader(&self) -> Option<&'a NodeStatus> {
-        let claims = self
-            .running
-            .iter()
-            .copied()
-            .filter(|n| n.role == Role::Leader);
-        claims
-            .filter(|n| {
-                self.reach(n.id) >= self.quorum && self.has_own_majority(n) && !self.is_outdated(n)
-            })
-            .max_by_key(|n| n.term)
-    }
+fn absence(node: &NodeStatus, faults: &Faults<'_>) -> Option<Absence> {
+    Some(match node.state {
+        State::Running => return None,
+        State::Paused if node.problem_code == Some(Code::TabAsleep) => Absence::TabAsleep,
+        State::Paused => Absence::Paused,
+        State::Failed if node.has_lost_its_disk() => Absence::LostData,
+        State::Failed => Absence::Failed,
+        State::Stopped => match (faults.ending)(node.id) {
+            Ending::Crashed => Absence::Crashed,
+            Ending::TabClosed => Absence::TabClosed,
+            Ending::Stopped | Ending::Unknown => Absence::Down,
+        },
+    })
 }

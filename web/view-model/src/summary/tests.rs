@@ -57,13 +57,12 @@ fn cut(pairs: &[(u64, u64)]) -> Vec<FaultyLink> {
 
 /// The summary if no node has crashed.
 fn summary(status: &Status, links: &[FaultyLink]) -> Summary {
-    let crashed = &[];
-    sentence(
+    describe(
         status,
         &Faults {
             links,
-            crashed,
-            closed: &[],
+            ending: &|_| Ending::Unknown,
+            starting: &[],
         },
     )
 }
@@ -71,7 +70,7 @@ fn summary(status: &Status, links: &[FaultyLink]) -> Summary {
 fn check(status: &Status, faults: &[FaultyLink], badge: Badge, text: &str, help: Option<Help>) {
     let said = summary(status, faults);
     assert_eq!(
-        (said.badge, said.text.as_str(), said.help),
+        (said.badge, said.text().as_str(), said.help),
         (badge, text, help)
     );
 }
@@ -100,11 +99,10 @@ fn healthy() {
 fn disks_that_hang() {
     let mut status = cluster(3);
     status.nodes[0].problem_code = Some(Code::StorageStuck);
-    let text =
-        "Node 2 leads in term 5. The disk of node 1 does not answer; the others are a majority.";
+    let text = "Node 2 leads in term 5. Node 1 waits for its disk.";
     check(&status, &[], Badge::Degraded, text, None);
     status.nodes[2].problem_code = status.nodes[0].problem_code;
-    let text = "Node 2 leads in term 5. The disks of nodes 1 and 3 do not answer; writes wait.";
+    let text = "Node 2 leads in term 5. Nodes 1 and 3 wait for their disks.";
     check(&status, &[], Badge::Degraded, text, None);
     // Another problem isn't one of the disk.
     let mut status = cluster(3);
@@ -116,15 +114,15 @@ fn disks_that_hang() {
 #[test]
 fn no_quorum() {
     let status = with(cluster(3), &[(1, State::Stopped), (2, State::Stopped)]);
-    let text = "1 of 3 nodes is running. No new write succeeds until one more node starts.";
+    let text = "1 of 3 voters is running. Writes need 1 more. Nodes 1 and 2 are down.";
     check(&status, &[], Badge::NoQuorum, text, Some(Help::Start(1)));
 
     let status = with(cluster(3), &[(1, State::Stopped), (2, State::Paused)]);
-    let text = "1 of 3 nodes is running. Node 2 is paused. No new write succeeds until node 2 or another runs.";
+    let text = "1 of 3 voters is running. Writes need 1 more. Node 1 is down. Node 2 is paused.";
     check(&status, &[], Badge::NoQuorum, text, Some(Help::Resume(2)));
 
     let down = [1, 2, 3, 4].map(|id| (id, State::Stopped));
-    let text = "1 of 5 nodes is running. No new write succeeds until 2 more nodes start.";
+    let text = "1 of 5 voters is running. Writes need 2 more. Nodes 1, 2, 3 and 4 are down.";
     check(
         &with(cluster(5), &down),
         &[],
@@ -133,8 +131,7 @@ fn no_quorum() {
         Some(Help::StartAll),
     );
 
-    let text = "1 of 3 nodes is running. Node 2 failed; see Tools. That did no harm to its data. \
-                No new write succeeds until one more node starts.";
+    let text = "1 of 3 voters is running. Writes need 1 more. Node 1 is down. Node 2 has failed: see Tools.";
     let status = with(cluster(3), &[(1, State::Stopped), (2, State::Failed)]);
     check(&status, &[], Badge::NoQuorum, text, Some(Help::Start(1)));
 }
@@ -147,13 +144,7 @@ fn no_quorum_because_a_tab_sleeps() {
         node.problem_code = Some(Code::TabAsleep);
         node.tab = "B".into();
     }
-    let text = "1 of 3 nodes is running. Nodes 1 and 2 are in tab B, which does not answer. \
-                No new write succeeds until that tab is shown.";
-    check(&status, &[], Badge::NoQuorum, text, None);
-
-    status.nodes[0].tab = "A".into();
-    let text = "1 of 3 nodes is running. Nodes 1 and 2 are in tabs A and B, which do not answer. \
-                No new write succeeds until those tabs are shown.";
+    let text = "1 of 3 voters is running. Writes need 1 more. Nodes 1 and 2 are in a tab that doesn't answer.";
     check(&status, &[], Badge::NoQuorum, text, None);
 }
 
@@ -161,8 +152,8 @@ fn no_quorum_because_a_tab_sleeps() {
 #[test]
 fn no_quorum_and_all_data_intact() {
     let down = [1, 2, 3].map(|id| (id, State::Failed));
-    let text = "0 of 3 nodes are running. Nodes 1, 2 and 3 failed; see Tools. That did no harm to \
-                their data. No new write succeeds until 2 more nodes start.";
+    let text =
+        "0 of 3 voters are running. Writes need 2 more. Nodes 1, 2 and 3 have failed: see Tools.";
     let help = Some(Help::StartAll);
     for code in [
         Code::StorageFull,
@@ -173,23 +164,21 @@ fn no_quorum_and_all_data_intact() {
     ] {
         let status = failed_by(with(cluster(3), &down), code);
         check(&status, &[], Badge::NoQuorum, text, help);
-        assert_eq!(summary(&status, &[]).hint, "", "{code}");
+        assert_eq!(summary(&status, &[]).hint, None, "{code}");
     }
     // Two of three failed, and the third is behind a partition: it may lack writes that they
     // acknowledged.
-    let text = "1 of 3 nodes is running. Nodes 1 and 2 failed; see Tools. That did no harm to \
-                their data. Links are cut, too. No new write succeeds.";
+    let text = "1 of 3 voters is running. Writes need 1 more. Nodes 1 and 2 have failed: see Tools. 2 links are cut.";
     let status = failed_by(with(cluster(3), &down[..2]), Code::StorageFull);
     let faults = cut(&[(1, 3), (2, 3)]);
     check(&status, &faults, Badge::NoQuorum, text, help);
-    assert_eq!(summary(&status, &faults).hint, "");
+    assert_eq!(summary(&status, &faults).hint, None);
 }
 
 #[test]
 fn no_quorum_and_data_lost() {
     let down = [1, 2, 3].map(|id| (id, State::Failed));
-    let text = "0 of 3 nodes are running. Nodes 1, 2 and 3 lost their data; see Tools. \
-                No node has its data any more. New nodes can begin without any.";
+    let text = "Nodes 1, 2 and 3 have lost their data. New nodes can begin without data.";
     let status = failed_by(with(cluster(3), &down), Code::Forgotten);
     check(
         &status,
@@ -202,16 +191,14 @@ fn no_quorum_and_data_lost() {
     // Node 1 is intact and has only run out of space.
     let mut status = failed_by(with(cluster(3), &down), Code::Damaged);
     status.nodes[0].problem_code = Some(Code::StorageFull);
-    let text = "0 of 3 nodes are running. Node 1 failed; see Tools. That did no harm to its data. \
-                Nodes 2 and 3 lost their data; see Tools. New nodes can continue with that of \
-                node 1. Writes that it lacks are lost.";
+    let text = "Node 1 has failed: see Tools. Nodes 2 and 3 have lost their data. New nodes can continue with node 1's data. Writes that it lacks are lost.";
     let help = Some(Help::Continue(Some(1)));
     check(&status, &[], Badge::NoQuorum, text, help);
 }
 
 #[test]
 fn no_quorum_by_cut_links() {
-    let text = "Links are cut: no 2 nodes can reach each other. No new write succeeds until links are restored.";
+    let text = "Links are cut, so no voter reaches a majority.";
     let faults = cut(&[(1, 2), (1, 3), (2, 3)]);
     check(
         &cluster(3),
@@ -225,46 +212,47 @@ fn no_quorum_by_cut_links() {
 #[test]
 fn electing() {
     let mut status = with(cluster(3), &[(2, State::Stopped)]);
-    let text = "Node 2, the leader, is down. Writes need a new leader.";
+    let text = "Node 2 is down. Writes need a new leader.";
     check(&status, &[], Badge::Electing, text, None);
 
     status.nodes[0].role = Role::Candidate;
     (status.nodes[0].term, status.term) = (6, 6);
-    let text = "Node 2, the leader, is down; node 1 is a candidate. Writes need a new leader.";
+    let text = "Node 2 is down. Node 1 is a candidate in term 6. Writes need a new leader.";
     check(&status, &[], Badge::Electing, text, None);
 
     // It died long ago, and another node has led since.
     (status.nodes[0].term, status.term) = (8, 8);
-    let text = "Node 1 is a candidate in term 8. Writes need a new leader.";
+    let text = "Node 2 is down. Node 1 is a candidate in term 8. Writes need a new leader.";
     check(&status, &[], Badge::Electing, text, None);
 
     status.nodes[1].role = Role::Follower;
     status.nodes[0].role = Role::Precandidate;
-    let text = "Node 1 asks whether it could win an election. Writes need a new leader.";
+    let text = "Node 2 is down. Node 1 asks whether it could win. Writes need a new leader.";
     check(&status, &[], Badge::Electing, text, None);
 
     status.nodes[2].role = Role::Precandidate;
     status.nodes[2].term = 7;
-    let text = "Nodes 1 and 3 ask whether they could win an election. Writes need a new leader.";
+    let text =
+        "Node 2 is down. Nodes 1 and 3 ask whether they could win. Writes need a new leader.";
     check(&status, &[], Badge::Electing, text, None);
     status.nodes[2].term = 8;
     for node in [0, 2] {
         status.nodes[node].role = Role::Candidate;
     }
-    let text = "Nodes 1 and 3 are candidates in term 8. Writes need a new leader.";
+    let text = "Node 2 is down. Nodes 1 and 3 are candidates in term 8. Writes need a new leader.";
     check(&status, &[], Badge::Electing, text, None);
     status.nodes[2].role = Role::Follower;
 
     status.nodes[0].role = Role::Follower;
-    let text = "Term 8 has no leader now. Writes need a new leader.";
+    let text = "Node 2 is down. Writes need a new leader.";
     check(&status, &[], Badge::Electing, text, None);
 
     let status = with(cluster(3), &[(2, State::Paused)]);
-    let text = "Node 2, the leader of term 5, is paused. Writes need a new leader.";
+    let text = "Node 2 is paused. Writes need a new leader.";
     check(&status, &[], Badge::Electing, text, Some(Help::Resume(2)));
 
     let faults = cut(&[(1, 2), (2, 3)]);
-    let text = "Node 2, the leader of term 5, is cut off. Writes need a new leader.";
+    let text = "Node 2 still leads term 5, but has no majority.";
     check(
         &cluster(3),
         &faults,
@@ -277,35 +265,39 @@ fn electing() {
 #[test]
 fn degraded_by_a_node() {
     let status = with(cluster(3), &[(1, State::Stopped)]);
-    let text = "Node 2 leads in term 5. Node 1 is down. One more loss stops writes.";
+    let text = "Node 2 leads in term 5. Node 1 is down. If another voter fails, writes stop.";
     check(&status, &[], Badge::Degraded, text, Some(Help::Start(1)));
 
     let status = with(cluster(5), &[(4, State::Paused)]);
-    let text = "Node 2 leads in term 5. Node 4 is paused. One more voter may fail.";
+    let text = "Node 2 leads in term 5. Node 4 is paused. One more voter can fail.";
     check(&status, &[], Badge::Degraded, text, Some(Help::Resume(4)));
 }
 
 #[test]
 fn a_crashed_node_is_not_called_stopped() {
     let status = with(cluster(5), &[(1, State::Stopped), (3, State::Stopped)]);
-    let (links, crashed) = (&[], &[3]);
-    let said = sentence(
+    let ending = &|id| {
+        if id == 3 {
+            Ending::Crashed
+        } else {
+            Ending::Stopped
+        }
+    };
+    let said = describe(
         &status,
         &Faults {
-            links,
-            crashed,
-            closed: &[],
+            links: &[],
+            ending,
+            starting: &[],
         },
     );
-    let text = "Node 2 leads in term 5. Node 3 has crashed. Node 1 is down. One more loss \
-                stops writes.";
-    assert_eq!(said.text, text);
+    let text = "Node 2 leads in term 5. Node 3 has crashed. Node 1 is down. If another voter fails, writes stop.";
+    assert_eq!(said.text(), text);
 }
 
 #[test]
 fn degraded_by_links() {
-    let text = "A minority is cut off: node 3 does not reach the leader. Node 2 leads in term 5 \
-                and has a majority for writes.";
+    let text = "Node 2 leads in term 5. Node 3 is cut off from it.";
     check(
         &cluster(3),
         &cut(&[(1, 3), (2, 3)]),
@@ -314,7 +306,7 @@ fn degraded_by_links() {
         Some(Help::Heal),
     );
 
-    let text = "Node 2 leads in term 5. The link 1–3 is cut; writes do not need it.";
+    let text = "Node 2 leads in term 5. A link is cut.";
     check(
         &cluster(3),
         &cut(&[(1, 3)]),
@@ -330,15 +322,9 @@ fn degraded_by_links() {
     let one = |from, to, fault| FaultyLink { from, to, fault };
     let both = [one(1, 2, late), one(2, 1, late)];
     for (faults, said) in [
-        (&both[..1], "The link from 1 to 2 delays messages by 50 ms."),
-        (
-            &both[..],
-            "Messages on the link 1–2 are lost, doubled or late.",
-        ),
-        (
-            &[one(3, 1, LinkFault::CUT)],
-            "The link from 3 to 1 is cut; writes do not need it.",
-        ),
+        (&both[..1], "A link is slow or unreliable."),
+        (&both[..], "A link is slow or unreliable."),
+        (&[one(3, 1, LinkFault::CUT)], "A link is cut."),
     ] {
         let text = format!("Node 2 leads in term 5. {said}");
         check(
@@ -357,7 +343,7 @@ fn of_two_that_claim_to_lead_the_newer_counts() {
     status.nodes[3].role = Role::Leader;
     status.nodes[3].term = 6;
     let faults = cut(&[(2, 3), (2, 4), (2, 5), (1, 3), (1, 4), (1, 5)]);
-    let text = "Node 4 leads in term 6 and has a majority for writes. Node 2 is cut off from it, and still leads term 5.";
+    let text = "Node 4 leads in term 6. Nodes 1 and 2 are cut off from it. Node 2 still leads term 5, but has no majority.";
     check(&status, &faults, Badge::Degraded, text, Some(Help::Heal));
 }
 
@@ -393,7 +379,7 @@ fn a_removed_node_is_named_until_it_is_wiped() {
     status.nodes[3].last_index = 7;
     let text = "Node 2 leads in term 5. Node 4 was removed.";
     check(&status, &[], Badge::Healthy, text, None);
-    assert!(summary(&status, &[]).hint.starts_with("take node 4 off"));
+    assert_eq!(summary(&status, &[]).hint, Some(Hint::Wipe(4)));
     check(
         &status,
         &[crate::history::tests::cut(2, 4)],
@@ -416,7 +402,7 @@ fn a_learner_catches_up_then_can_be_promoted() {
         matched: 100,
         next: 101,
     }];
-    let text = "Node 2 leads in term 5. Node 4, a learner, is catching up.";
+    let text = "Node 2 leads in term 5. Node 4 is catching up.";
     check(&status, &[], Badge::Healthy, text, None);
 
     status.nodes[1].progress[0].matched = 900;
@@ -427,21 +413,20 @@ fn a_learner_catches_up_then_can_be_promoted() {
         "Node 2 leads in term 5.",
         None,
     );
-    assert!(summary(&status, &[]).hint.starts_with("promote node 4"));
+    assert_eq!(summary(&status, &[]).hint, Some(Hint::Promote(4)));
 }
 
 #[test]
 fn a_lost_node_is_replaced_and_a_failed_one_started() {
     let status = with(cluster(3), &[(3, State::Failed)]);
-    let text = "Node 2 leads in term 5. Node 3 failed; see Tools. That did no harm to its data. \
-                One more loss stops writes.";
+    let text = "Node 2 leads in term 5. Node 3 has failed: see Tools. If another voter fails, writes stop.";
     check(&status, &[], Badge::Degraded, text, Some(Help::Start(3)));
 
     let status = failed_by(status, Code::Damaged);
     let text =
-        "Node 2 leads in term 5. Node 3 lost its data; see Tools. One more loss stops writes.";
+        "Node 2 leads in term 5. Node 3 has lost its data. If another voter fails, writes stop.";
     check(&status, &[], Badge::Degraded, text, None);
-    assert!(summary(&status, &[]).hint.starts_with("replace node 3"));
+    assert_eq!(summary(&status, &[]).hint, Some(Hint::Replace(3)));
 }
 
 #[test]
@@ -450,26 +435,35 @@ fn a_learner_neither_counts_nor_helps() {
     for node in &mut status.nodes {
         (node.voters, node.learners) = (vec![1, 2, 3], vec![4]);
     }
-    let text = "1 of 3 voters is running. No new write succeeds until one more voter starts.";
+
     for state in [State::Running, State::Paused] {
         let status = with(status.clone(), &[(4, state)]);
-        check(&status, &[], Badge::NoQuorum, text, Some(Help::Start(2)));
+        let said = summary(&status, &[]);
+        assert_eq!(
+            said.claims[0],
+            Claim::TooFew {
+                running: 1,
+                voters: 3,
+                missing: 1
+            }
+        );
+        assert_eq!(said.help, Some(Help::Start(2)));
     }
 }
 
 #[test]
-fn a_dead_leader_is_not_named_once_it_had_a_successor() {
+fn all_absent_nodes_are_named_during_an_election() {
     let mut status = with(cluster(5), &[(1, State::Stopped), (2, State::Paused)]);
     (status.nodes[0].role, status.nodes[0].term) = (Role::Leader, 4);
     assert_eq!(
-        summary(&status, &[]).text,
-        "Node 2, the leader of term 5, is paused. Writes need a new leader."
+        summary(&status, &[]).text(),
+        "Node 1 is down. Node 2 is paused. Writes need a new leader."
     );
 }
 
 #[test]
 fn a_leader_that_is_heard_but_not_answered_causes_no_election() {
-    let text = "Node 2 leads in term 5, but no majority answers it. Its heartbeats keep others from taking over. No new write succeeds.";
+    let text = "Node 2 still leads term 5, but has no majority. Node 2's heartbeats keep others from taking over.";
     let mut one_way = cut(&[(1, 2), (3, 2)]);
     one_way.retain(|link| link.to == 2);
     check(
@@ -488,8 +482,11 @@ fn a_leader_that_is_heard_but_not_answered_causes_no_election() {
 fn a_node_that_is_cut_off_is_not_promised_to_catch_up() {
     for state in [State::Paused, State::Stopped] {
         let status = with(cluster(3), &[(3, state)]);
-        assert!(summary(&status, &cut(&[(1, 3)])).hint.contains("catch"));
-        assert!(summary(&status, &cut(&[(2, 3)])).hint.starts_with("heal"));
+        assert_eq!(
+            summary(&status, &cut(&[(1, 3)])).hint,
+            Some(Hint::CatchUp(3))
+        );
+        assert_eq!(summary(&status, &cut(&[(2, 3)])).hint, None);
     }
 }
 
@@ -509,16 +506,15 @@ fn a_new_tab_announces_no_election_before_it_has_heard_from_the_leader() {
 fn a_leader_of_an_earlier_term_is_mentioned() {
     let mut status = cluster(3);
     (status.nodes[0].role, status.nodes[0].term) = (Role::Leader, 4);
-    let text =
-        "Node 2 leads in term 5. Node 1 has not heard of that term yet, and still leads term 4.";
+    let text = "Node 2 leads in term 5. Node 1 still leads term 4, but has no majority.";
     check(&status, &[], Badge::Healthy, text, None);
 }
 
 #[test]
-fn a_candidate_that_has_lost_is_mentioned() {
+fn a_candidate_that_has_lost_is_no_fault() {
     let mut status = cluster(3);
     status.nodes[0].role = Role::Candidate;
-    let text = "Node 2 leads in term 5. Node 1 has not heard who won yet.";
+    let text = "Node 2 leads in term 5.";
     check(&status, &[], Badge::Healthy, text, None);
 }
 
@@ -529,7 +525,7 @@ fn writes_wait_for_no_election_while_the_old_leader_has_a_majority() {
     let text = "Node 1 is a candidate in term 6. Node 2 can still commit in term 5.";
     check(&status, &[], Badge::Electing, text, None);
     status.nodes[2].term = 6;
-    let text = "Node 1 is a candidate in term 6. Writes need a new leader.";
+    let text = "Node 1 is a candidate in term 6. Node 2 still leads term 5, but has no majority.";
     check(&status, &[], Badge::Electing, text, None);
 }
 
@@ -580,9 +576,15 @@ fn nobody_is_elected_if_only_an_old_log_reaches_a_majority() {
 fn nodes_that_are_starting_are_not_missed() {
     let status = with(cluster(3), &[1, 2, 3].map(|id| (id, State::Stopped)));
     let badge = |starting| {
-        summary(&status, &[])
-            .while_starting(&status, starting)
-            .badge
+        describe(
+            &status,
+            &Faults {
+                links: &[],
+                ending: &|_| Ending::Unknown,
+                starting,
+            },
+        )
+        .badge
     };
     assert_eq!(
         [badge(&[1]), badge(&[1, 2])],
@@ -603,8 +605,8 @@ fn slow_links_are_named_as_a_reason_for_failed_elections() {
         to: 1,
         fault,
     }];
-    assert!(summary(&status, &slow).hint.contains("slow links"));
-    assert_eq!(summary(&status, &[]).hint, "");
+    assert_eq!(summary(&status, &slow).hint, Some(Hint::HealSlowLinks));
+    assert_eq!(summary(&status, &[]).hint, None);
 }
 
 #[test]
@@ -619,14 +621,29 @@ fn a_leader_that_is_cut_off_does_not_decide_who_the_voters_are() {
 }
 
 #[test]
-fn a_node_that_reaches_a_follower_is_not_called_cut_off() {
-    let text =
-        "Node 3 does not reach the leader. Node 2 leads in term 5 and has a majority for writes.";
+fn followers_do_not_relay_messages() {
+    let text = "Node 2 leads in term 5. Node 3 is cut off from it.";
     check(
         &cluster(3),
         &cut(&[(2, 3)]),
         Badge::Degraded,
         text,
         Some(Help::Heal),
+    );
+}
+
+#[test]
+fn a_joint_configuration_needs_the_old_voters_too() {
+    let mut status = with(cluster(5), &[(4, State::Stopped), (5, State::Stopped)]);
+    for node in &mut status.nodes {
+        (node.voters, node.outgoing) = (vec![1, 2, 3], vec![3, 4, 5]);
+    }
+    assert_eq!(
+        summary(&status, &[]).claims[0],
+        Claim::TooFew {
+            running: 3,
+            voters: 5,
+            missing: 1
+        }
     );
 }

@@ -54,3 +54,12 @@ pub fn are(ids: &[u64], word: &str) -> String {
     let is = if ids.len() == 1 { "is" } else { "are" };
     format!("{} {is} {word}", subject(ids))
 }
+
+/// "Node 1 votes", "Nodes 1 and 3 vote".
+pub fn with_verb(ids: &[u64], singular: &str, plural: &str) -> String {
+    format!(
+        "{} {}",
+        subject(ids),
+        if ids.len() == 1 { singular } else { plural }
+    )
+}

@@ -1,21 +1,20 @@
-//! Checks what the status line, the map and the logs claim.
+//! Checks what the map and the logs show of each node.
 
 use std::collections::{BTreeMap, VecDeque};
 
+use model::NodeStatus;
 use model::message::CLIENT;
 use model::point::{Point, What};
 use model::report::role_of;
 use model::turn::Turn;
-use model::{FaultyLink, NodeStatus, State, Status};
-use tabraft::wire::Role;
+
 use view_model::history::History;
 use view_model::history::moment::PRESENT;
 use view_model::nodes::log_range::is_log_unknown;
-use view_model::summary::{self, Badge, Faults};
 
-use crate::cluster::{Fact, Truth};
-use crate::ensure;
 use crate::page::Page;
+use crate::truth::{Fact, Truth};
+use crate::{ensure, notes, status_line};
 
 /// Whether all that is shown of a node is true of it. Of one that has ended, that is its disk.
 fn is_true(shown: &NodeStatus, fact: &Fact) -> bool {
@@ -52,7 +51,7 @@ fn is_true(shown: &NodeStatus, fact: &Fact) -> bool {
 /// Whether the parts of a status are true that only checkpoints and samples have.
 fn has_true_details(shown: &NodeStatus, fact: &Fact) -> bool {
     let real = &fact.node;
-    (&shown.voters, &shown.learners) == (&real.membership.voters, &real.membership.learners)
+    (shown.quorum(), &shown.learners) == (real.membership.quorum(), &real.membership.learners)
         && (shown.first_index, &shown.terms, shown.keys)
             == (real.first_index, &real.terms, real.keys)
 }
@@ -70,7 +69,7 @@ pub fn check_present(truth: &Truth, page: &Page) -> Result<(), String> {
             facts.any(|fact| is_true(shown, fact)),
             "the present shows what never was: {shown:?}"
         );
-        let has_ended = truth.ended.contains(&(shown.id, shown.epoch));
+        let has_ended = truth.ended.contains_key(&(shown.id, shown.epoch));
         ensure!(
             shown.is_hosted() || has_ended,
             "the present shows node {} as down, but it runs",
@@ -89,7 +88,7 @@ pub fn check_settled(truth: &Truth, page: &Page) -> Result<(), String> {
             .nodes
             .iter()
             .find(|node| node.id == *id && node.is_hosted());
-        if truth.ended.contains(&(*id, last.turn.epoch)) {
+        if truth.ended.contains_key(&(*id, last.turn.epoch)) {
             ensure!(
                 shown.is_none(),
                 "node {id} has ended, but is shown as running"
@@ -139,7 +138,7 @@ pub fn check_past(truth: &Truth, history: &History) -> Result<(), String> {
             lane.last = lane.later.pop_front();
             lane.is_gap = point.what == What::Gap;
         }
-        check_message(truth, point)?;
+        check_detail(truth, point)?;
         has_changed |= point.message().is_none();
         let is_in_turn = lanes
             .values()
@@ -162,14 +161,13 @@ fn facts_between(truth: &Truth, id: u64, from: Option<Turn>, to: Option<Turn>) -
     &facts[first..facts.partition_point(|fact| to.is_none_or(|to| fact.turn < to))]
 }
 
-fn check_message(truth: &Truth, point: &Point) -> Result<(), String> {
-    if let What::Sent(message) = &point.what
-        && let Some(index) = message.label.strip_prefix("have ")
-    {
-        let sender = &facts_between(truth, point.node, Some(point.turn), None)[0];
+fn check_detail(truth: &Truth, point: &Point) -> Result<(), String> {
+    if let Some(detail) = &point.detail {
+        let fact = &facts_between(truth, point.node, Some(point.turn), None)[0];
         ensure!(
-            index != "0" || sender.node.last_index == 0,
-            "a node with entries says “have 0”: {point:?}"
+            notes::is_true_detail(truth, point, detail, fact),
+            "{detail:?} is false of {fact:?} at {:?}",
+            point.what
         );
     }
     Ok(())
@@ -182,7 +180,7 @@ fn check_moment(
     at_ms: f64,
 ) -> Result<(), String> {
     let status = history.status_at(at_ms, "").ok_or("there is no status")?;
-    let mut running = BTreeMap::new();
+    let mut hosted = BTreeMap::new();
     for (&id, lane) in lanes {
         let next = lane.later.front().copied();
         let goes_on = lane
@@ -229,73 +227,7 @@ fn check_moment(
                 );
             }
         }
-        running.extend((shown.state == State::Running).then_some((id, fact)));
+        hosted.extend(shown.is_hosted().then_some((id, fact)));
     }
-    check_summary(truth, &status, &history.faults_at(at_ms), &running)
-}
-
-fn check_summary(
-    truth: &Truth,
-    status: &Status,
-    links: &[FaultyLink],
-    running: &BTreeMap<u64, &Fact>,
-) -> Result<(), String> {
-    let summary = summary::sentence(
-        status,
-        &Faults {
-            links,
-            crashed: &[],
-            closed: &[],
-        },
-    );
-    let promises_commit = matches!(summary.badge, Badge::Healthy | Badge::Degraded)
-        || summary.text.contains("can still commit");
-    let denies_commit =
-        summary.badge == Badge::NoQuorum || summary.text.contains("need a new leader");
-    if promises_commit || denies_commit {
-        let is_cut = |a, b| {
-            links
-                .iter()
-                .any(|link| [(a, b), (b, a)].contains(&(link.from, link.to)))
-        };
-        let can_commit = |fact: &&Fact| {
-            let leader = &fact.node;
-            let accepts = |id: &&u64| {
-                !is_cut(leader.id, **id)
-                    && running
-                        .get(id)
-                        .is_some_and(|voter| voter.node.term <= leader.term)
-            };
-            let voters = &leader.membership.voters;
-            leader.role == Role::Leader && 2 * voters.iter().filter(accepts).count() > voters.len()
-        };
-        ensure!(
-            running.values().any(can_commit) == promises_commit,
-            "the page is wrong about whether a write would commit: {summary:?}"
-        );
-    }
-    let applied = status
-        .nodes
-        .iter()
-        .map(|node| node.applied)
-        .max()
-        .unwrap_or(0);
-    for node in status.nodes.iter().filter(|node| {
-        summary
-            .text
-            .contains(&format!("Node {} was removed", node.id))
-    }) {
-        let mut earlier = truth
-            .facts
-            .values()
-            .flatten()
-            .filter(|fact| fact.node.applied <= applied);
-        ensure!(
-            earlier.any(|fact| fact.node.membership.has(node.id)),
-            "node {} has yet to join: {}",
-            node.id,
-            summary.text
-        );
-    }
-    Ok(())
+    status_line::check(truth, history, at_ms, status, &hosted)
 }

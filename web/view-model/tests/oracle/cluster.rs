@@ -1,23 +1,26 @@
 //! Runs a scenario with hosts like those in tabs. Each has a clock of its own, and reports from time
 //! to time. What it hasn't reported when it crashes is lost.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use fastrand::Rng;
 use model::host::recorder::Recorder;
 use model::message::CLIENT;
-use model::point::{Point, What};
+use model::point::{Ending, Point, What};
 use model::report::status_of;
 use model::turn::{Cause, Turn};
 use model::{FaultyLink, LinkFault, NodeStatus, State};
+use tabraft::node::Event;
 use tabraft::sim::World;
 use tabraft::sim::agenda::{EventId, Happening};
 use tabraft::sim::campaign::{Director, Scenario};
 use tabraft::sim::host::State as HostState;
-use tabraft::wire::{Address, Envelope, Report as NodeReport};
+use tabraft::sim::nemesis::{Strike, Timed};
+use tabraft::wire::{Address, Answer, Body, Envelope};
 use view_model::run::recent;
 
 use crate::page::{Page, Report};
+use crate::truth::{Fact, Truth};
 
 const ORIGIN_MS: f64 = 1.8e12;
 const REPORT_EVERY_MS: u64 = 50;
@@ -26,27 +29,8 @@ const AFTER_MS: u64 = 2_000;
 /// When the second page is opened, and when it gets the record of the first.
 const OPENS_MS: u64 = 1_000;
 const MERGES_MS: u64 = 2_000;
-
-/// What a node really was, from a turn on.
-#[derive(Debug)]
-pub struct Fact {
-    pub turn: Turn,
-    pub state: State,
-    pub node: NodeReport,
-    /// The last index on its disk.
-    pub durable: u64,
-    /// The last turn of each other node from which it has got a message.
-    pub heard: BTreeMap<u64, Turn>,
-}
-
-#[derive(Default)]
-pub struct Truth {
-    pub facts: BTreeMap<u64, Vec<Fact>>,
-    /// Nodes and their epochs.
-    pub ended: BTreeSet<(u64, u64)>,
-    /// The cut links, each time that they changed.
-    pub cuts: Vec<Vec<(u64, u64)>>,
-}
+/// An idle node gets up to this many ticks at once.
+const TICKS_AT_ONCE: u32 = 6;
 
 struct Host {
     recorder: Recorder,
@@ -61,6 +45,12 @@ pub struct Cluster {
     pub rng: Rng,
     world: World,
     director: Director,
+    /// The faults that are still to come, and the one that is happening.
+    strikes: std::vec::IntoIter<Timed>,
+    strike: Option<Strike>,
+    /// How often each tab was closed.
+    closings: BTreeMap<u64, u64>,
+    next_reply: EventId,
     end_ms: u64,
     skew_max_ms: f64,
     hosts: BTreeMap<u64, Host>,
@@ -71,7 +61,7 @@ pub struct Cluster {
 }
 
 impl Cluster {
-    pub fn new(seed: u64) -> Self {
+    pub fn new(seed: u64, is_paper: bool) -> Self {
         let mut rng = Rng::with_seed(seed);
         let scenario = Scenario {
             burden: None,
@@ -80,7 +70,7 @@ impl Cluster {
         let skew_max_ms = [0.0, 3.0, 200.0, 5_000.0][rng.usize(..4)];
         let founders = scenario.tabs.len() as u64;
         let mut world = World::new(scenario.settings);
-        if seed % 3 == 2 {
+        if is_paper {
             world.set_rules(tabraft::node::Rules::PAPER);
         }
         world.sent = Some(Vec::new());
@@ -90,6 +80,10 @@ impl Cluster {
                 .map(|()| Page::new(founders, ORIGIN_MS + skew_max_ms * rng.f64(), &mut rng)),
             rng,
             end_ms: scenario.torment_ms + AFTER_MS,
+            strikes: scenario.strikes.clone().into_iter(),
+            strike: None,
+            closings: BTreeMap::new(),
+            next_reply: 0,
             director: Director::of(scenario, &mut world),
             world,
             skew_max_ms,
@@ -128,7 +122,9 @@ impl Cluster {
                 self.director
                     .instruct(&mut self.world)
                     .expect("Raft keeps its promises");
+                self.strike = self.strikes.next().map(|timed| timed.strike);
                 self.record(None, None);
+                self.strike = None;
                 self.record_links();
             }
         }
@@ -172,6 +168,24 @@ impl Cluster {
                 ..
             } => {
                 let (host, envelope) = (self.hosts.get_mut(node)?, Envelope::decode(bytes).ok()?);
+                match (envelope.from, &envelope.body) {
+                    (_, Body::Raft(messages)) => {
+                        let last = self.truth.facts[node].len() - 1;
+                        self.truth
+                            .arrived
+                            .extend(messages.iter().map(|message| (message.clone(), last)));
+                    }
+                    (Address::Client(client), Body::Requests(requests)) => {
+                        for request in requests {
+                            self.truth
+                                .requests
+                                .entry((client, request.id))
+                                .or_default()
+                                .insert(*node);
+                        }
+                    }
+                    _ => {}
+                }
                 let senders = self
                     .departures
                     .range(..=id)
@@ -197,7 +211,7 @@ impl Cluster {
                 Some(*node)
             }
             Happening::Death { of, line } if !self.hosts.contains_key(of) => {
-                let (_, epoch) = self.truth.ended.iter().rfind(|(node, _)| node == of)?;
+                let (_, epoch) = self.truth.ended.keys().rfind(|(node, _)| node == of)?;
                 let host = self.hosts.get_mut(line.first()?)?;
                 host.recorder.add_end(
                     host.origin_ms + at_ms as f64,
@@ -214,7 +228,7 @@ impl Cluster {
     fn record(&mut self, event: Option<&Happening>, receiver: Option<u64>) {
         let sent = self.world.sent.replace(Vec::new()).unwrap_or_default();
         let events = std::mem::take(&mut self.world.events);
-        let mut senders = Vec::new();
+        let (mut senders, replies) = (Vec::new(), self.take_replies());
         for id in self.world.hosts.keys().copied().collect::<Vec<_>>() {
             let is_new = self.follow_epoch(id);
             let real = &self.world.hosts[&id];
@@ -244,9 +258,40 @@ impl Cluster {
                     turn.stamp,
                 );
                 senders.push(Cause { node: id, turn });
+                if let Body::Raft(messages) = &sent.body {
+                    self.truth.sent.extend(
+                        messages
+                            .iter()
+                            .map(|message| (message.clone(), sent.is_lost)),
+                    );
+                }
             }
+            for (to, reply) in replies
+                .iter()
+                .filter(|(_, reply)| reply.from == Address::Node(id))
+            {
+                recorder.add_messages(What::Sent, reply.from, *to, &reply.body, turn.stamp);
+            }
+            let (timer, now) = (node.election(), (id, node.term()));
+            self.truth
+                .timeouts
+                .extend((timer.elapsed + TICKS_AT_ONCE >= timer.timeout).then_some(now));
+            self.truth
+                .successions
+                .extend(node.is_succeeding().then_some(now));
+            self.truth
+                .asked
+                .extend(matches!(self.strike, Some(Strike::Campaign(_))).then_some(now));
             let own: Vec<_> = events.iter().filter(|(node, _)| *node == id).collect();
-            own.iter().for_each(|(_, event)| recorder.add_event(event));
+            for (_, event) in &own {
+                recorder.add_event(event);
+                if let Event::Salvaged { leader, entries } = *event {
+                    self.truth.salvage_attempts.insert((id, leader));
+                    self.truth
+                        .salvages
+                        .extend((entries > 0).then_some((id, leader)));
+                }
+            }
             let (facts, node) = (self.truth.facts.entry(id).or_default(), node.report());
             let durable = real.disk.durable.last_index;
             if facts.last().is_none_or(|last| {
@@ -271,21 +316,60 @@ impl Cluster {
         }
     }
 
+    /// The new replies to clients. The world lists only what nodes send to each other.
+    fn take_replies(&mut self) -> Vec<(Address, Envelope)> {
+        let (first, mut new) = (self.next_reply, Vec::new());
+        for (_, id, event) in self.world.agenda.coming().filter(|(_, id, _)| *id >= first) {
+            self.next_reply = self.next_reply.max(id + 1);
+            if let Happening::Arrive {
+                to: to @ Address::Client(_),
+                bytes,
+                ..
+            } = event
+                && let Ok(envelope) = Envelope::decode(bytes)
+                && let (Address::Node(node), Body::Replies { replies, .. }) =
+                    (envelope.from, &envelope.body)
+            {
+                for reply in replies {
+                    if let Answer::Applied(applied) = &reply.answer {
+                        self.truth.replies.insert((node, applied.index));
+                    }
+                }
+                new.push((*to, envelope));
+            }
+        }
+        new
+    }
+
     /// Ends or starts a node's host, if the world has. Returns whether there is a new one.
     fn follow_epoch(&mut self, node: u64) -> bool {
         let real = &self.world.hosts[&node];
-        let now = real.node().map(|_| real.life());
+        let (now, tab) = (real.node().map(|_| real.life()), real.tab);
         let before = self.hosts.get(&node).map(|host| host.recorder.turn().epoch);
         if now == before {
             return false;
         }
         if let Some(epoch) = before {
             self.hosts.remove(&node);
-            self.truth.ended.insert((node, epoch));
-            self.post((node, epoch), &Report::LockReleased { node, epoch });
+            let ending = match self.strike {
+                Some(Strike::CrashTab { .. }) => Ending::TabClosed,
+                Some(Strike::Crash { .. }) => Ending::Crashed,
+                _ => Ending::Unknown,
+            };
+            *self.closings.entry(tab).or_default() += u64::from(ending == Ending::TabClosed);
+            self.truth.ended.insert((node, epoch), ending);
+            self.post(
+                (node, epoch),
+                &Report::LockReleased {
+                    node,
+                    epoch,
+                    ending,
+                },
+            );
         }
         if let Some(epoch) = now {
-            let mut recorder = Recorder::new(node, epoch, "A");
+            let tab = format!("{tab}.{}", self.closings.entry(tab).or_default());
+            let mut recorder = Recorder::new(node, epoch, &tab);
             recorder.with_heartbeats = self.rng.u8(..4) == 0;
             let origin_ms = ORIGIN_MS + self.skew_max_ms * self.rng.f64();
             self.hosts.insert(

@@ -1,17 +1,21 @@
 //! Compares what the views say with what happened in a simulated cluster.
 //!
-//! [`cluster`] runs the scenario of a seed through the real recorder, and keeps the truth. [`page`]
-//! gets the reports late, and [`claims`], [`drawing`] and [`replays`] check what it would show.
+//! [`cluster`] runs the scenario of a seed through the real recorder, and keeps the [`truth`]. [`page`]
+//! gets the reports late, and the other modules check what it would show and claim. Odd seeds have the paper's rules.
 //!
 //! `ORACLE_SEEDS=10000` runs that many seeds, and `ORACLE_SEED=17` one.
 
 mod claims;
 mod cluster;
 mod drawing;
+mod kinds;
+mod notes;
 mod page;
 mod replays;
+mod status_line;
+mod truth;
 
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::{env, thread};
 
 use view_model::run::{self, About, Run};
@@ -19,6 +23,8 @@ use view_model::run::{self, About, Run};
 use self::cluster::Cluster;
 
 const SEEDS: u64 = 40;
+/// Seeds with kinds of claims that the first ones lack. With `--nocapture`, a run prints a seed for each kind.
+const RARE: &[u64] = &[];
 
 /// Ends a check with a sentence that says what is false.
 macro_rules! ensure {
@@ -32,10 +38,16 @@ macro_rules! ensure {
 use ensure;
 
 fn check(seed: u64) -> Result<(), String> {
-    let mut cluster = Cluster::new(seed);
+    check_with(seed, seed % 2 == 1)
+}
+
+fn check_with(seed: u64, is_paper: bool) -> Result<(), String> {
+    kinds::SEED.set(seed);
+    let mut cluster = Cluster::new(seed, is_paper);
     while cluster.step() {
         if cluster.rng.u32(..100) == 0 {
             claims::check_present(&cluster.truth, &cluster.pages[0])?;
+            notes::check(&cluster.truth, &cluster.pages[0])?;
             replays::check(&cluster.truth, &cluster.pages[0].history)?;
         }
     }
@@ -56,12 +68,12 @@ fn check(seed: u64) -> Result<(), String> {
 
 #[test]
 fn entries_that_arrive_while_a_snapshot_is_stored_have_their_terms() {
-    assert_eq!(check(7_675), Ok(()));
+    assert_eq!(check_with(7_675, false), Ok(()));
 }
 
 #[test]
 fn a_replay_does_not_count_an_old_leaders_entry_as_a_copy() {
-    assert_eq!(check(362), Ok(()));
+    assert_eq!(check_with(362, true), Ok(()));
 }
 
 #[test]
@@ -76,7 +88,7 @@ fn a_leader_with_a_majority_of_the_old_voters_can_still_commit() {
 
 #[test]
 fn a_replay_counts_the_voters_that_a_failed_candidate_knew() {
-    assert_eq!(check(459), Ok(()));
+    assert_eq!(check_with(459, false), Ok(()));
 }
 
 #[test]
@@ -86,14 +98,13 @@ fn the_views_say_only_what_happened() {
             .ok()
             .map(|text| text.parse::<u64>().expect("a number"))
     };
-    let all = 0..number("ORACLE_SEEDS").unwrap_or(SEEDS);
-    let seeds = number("ORACLE_SEED").map_or(all, |seed| seed..seed + 1);
-    let (next, failed) = (AtomicU64::new(seeds.start), AtomicU64::new(0));
+    let all = (0..number("ORACLE_SEEDS").unwrap_or(SEEDS)).chain(RARE.iter().copied());
+    let seeds = number("ORACLE_SEED").map_or_else(|| all.collect(), |seed| vec![seed]);
+    let (next, failed) = (AtomicUsize::new(0), AtomicUsize::new(0));
     thread::scope(|scope| {
         for _ in 0..thread::available_parallelism().map_or(1, usize::from) {
             scope.spawn(|| {
-                let taken = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
-                for seed in taken.take_while(|seed| seeds.contains(seed)) {
+                while let Some(&seed) = seeds.get(next.fetch_add(1, Ordering::Relaxed)) {
                     if let Err(what) = check(seed) {
                         println!("ORACLE_SEED={seed}: {what}");
                         failed.fetch_add(1, Ordering::Relaxed);
@@ -102,8 +113,20 @@ fn the_views_say_only_what_happened() {
             });
         }
     });
-    assert_eq!(failed.into_inner(), 0, "failures among the seeds {seeds:?}");
-    if seeds.end - seeds.start >= SEEDS {
-        assert_eq!(replays::unseen(), [""; 0], "no replay said these words");
+    let seen = kinds::SEEN.lock().unwrap().clone();
+    for ((view, kind), seed) in &seen {
+        println!("{view}: {}: {seed:?}", kind.replace('\n', " "));
+    }
+    assert_eq!(failed.into_inner(), 0, "some seeds have failed");
+    if seeds.len() as u64 >= SEEDS {
+        let views = std::collections::BTreeSet::from_iter(seen.keys().map(|(view, _)| *view));
+        assert_eq!(
+            views,
+            ["detail", "difference", "refusal", "replay", "status"].into()
+        );
+        assert!(
+            seen.values().all(Option::is_some),
+            "a kind of claim never occurred"
+        );
     }
 }

@@ -13,7 +13,11 @@ use view_model::history::moment::PRESENT;
 pub enum Report {
     Points(Vec<Point>),
     Status(Box<NodeStatus>),
-    LockReleased { node: u64, epoch: u64 },
+    LockReleased {
+        node: u64,
+        epoch: u64,
+        ending: Ending,
+    },
 }
 
 pub struct Page {
@@ -61,9 +65,13 @@ impl Page {
             match report {
                 Report::Points(points) => self.history.add_points(points),
                 Report::Status(status) => self.state.on_status(clock_ms, "A-1".to_owned(), *status),
-                Report::LockReleased { node, epoch } => {
+                Report::LockReleased {
+                    node,
+                    epoch,
+                    ending,
+                } => {
                     self.state.on_ended(node, None);
-                    let end = Point::new(clock_ms, node, epoch, What::Ended(Ending::Unknown));
+                    let end = Point::new(clock_ms, node, epoch, What::Ended(ending));
                     self.history.add_points(vec![end]);
                 }
             }

@@ -1,138 +1,157 @@
-//! Checks what the replays of the last election and of the last write say.
+//! Checks what the replays of the last election and of the last write claim.
 
-use std::collections::BTreeSet;
-use std::sync::Mutex;
-
-use tabraft::wire::{Report, Role};
+use model::State;
+use model::point::Ending;
+use tabraft::node::facts::CampaignCause;
+use tabraft::wire::{RaftKind, Role};
 use view_model::history::History;
 use view_model::history::moment::PRESENT;
-use view_model::replay::{Scene, election, write};
+use view_model::replay::{Claim, Loss, Scene, election, write};
 
-use crate::cluster::{Fact, Truth};
 use crate::ensure;
-
-/// The words by which the claims of a replay are found.
-const LOSES: &str = ", but ";
-const LEADS: &str = "leads in term";
-const HAS_VOTES: &str = "votes have arrived";
-const HAS_COPIES: &str = " have it on their disks";
-
-static SEEN: Mutex<BTreeSet<&str>> = Mutex::new(BTreeSet::new());
-
-/// The words that no replay has said so far. If a sentence is reworded, its claim isn't checked any more.
-pub fn unseen() -> Vec<&'static str> {
-    let seen = SEEN.lock().unwrap();
-    let all = [LOSES, LEADS, HAS_VOTES, HAS_COPIES].into_iter();
-    all.filter(|words| !seen.contains(words)).collect()
-}
-
-/// What a scene says before these words, if it says them.
-fn before<'a>(scene: &'a Scene, words: &'static str) -> Option<&'a str> {
-    let (before, _) = scene.words.split_once(words)?;
-    SEEN.lock().unwrap().insert(words);
-    Some(before)
-}
+use crate::kinds::check_kinds;
+use crate::notes::is_true_refusal;
+use crate::truth::{Fact, Truth, is_majority, term_at};
 
 pub fn check(truth: &Truth, history: &History) -> Result<(), String> {
     let nodes = history.status_at(PRESENT, "").unwrap_or_default().nodes;
     let index = nodes.iter().map(|node| node.commit).max().unwrap_or(0);
-    let (election, write) = (election::scenes(history), write::scenes(history, index));
-    let quote = |scene: &Scene, what| format!("{what}, but a replay says: {}", scene.words);
-    for scene in &election {
-        check_election(truth, scene).map_err(|what| quote(scene, what))?;
-    }
-    for scene in &write {
-        check_write(truth, scene, index).map_err(|what| quote(scene, what))?;
+    for scenes in [election::scenes(history), write::scenes(history, index)] {
+        let mut claims = scenes.iter().flat_map(|scene| &scene.claims);
+        let Some((leader, term)) = claims.find_map(|claim| match *claim {
+            Claim::Wins { node, term } | Claim::Appends { node, term } => Some((node, term)),
+            _ => None,
+        }) else {
+            ensure!(scenes.is_empty(), "a replay has no leader: {scenes:?}");
+            continue;
+        };
+        let replay = Replay {
+            truth,
+            history,
+            leader,
+            term,
+            index,
+        };
+        for scene in &scenes {
+            for claim in &scene.claims {
+                ensure!(
+                    replay.is_true(claim, scene),
+                    "the replay of term {term} or entry {index} claims {claim:?}"
+                );
+            }
+        }
     }
     Ok(())
 }
 
-fn numbers(words: &str) -> Vec<u64> {
-    let parts = words.split(|letter: char| !letter.is_ascii_digit());
-    parts.filter_map(|part| part.parse().ok()).collect()
+struct Replay<'a> {
+    truth: &'a Truth,
+    history: &'a History,
+    /// Who wins or writes in which term, and the index of the write.
+    leader: u64,
+    term: u64,
+    index: u64,
 }
 
-fn all_facts(truth: &Truth) -> impl Iterator<Item = &Fact> {
-    truth.facts.values().flatten()
-}
-
-/// The leader of a term, as it was when it had just won.
-fn winner(truth: &Truth, term: u64) -> Option<&Report> {
-    all_facts(truth)
-        .map(|fact| &fact.node)
-        .find(|node| node.role == Role::Leader && node.term == term)
-}
-
-fn check_election(truth: &Truth, scene: &Scene) -> Result<(), String> {
-    if let Some(losers) = before(scene, LOSES)
-        && let [losers @ .., needed, term] = &numbers(losers)[..]
-    {
-        let has_won = winner(truth, *term).is_some_and(|leader| losers.contains(&leader.id));
-        ensure!(!has_won, "it won term {term}");
-        for id in losers {
-            ensure!(scene.votes.contains_key(id), "node {id} had not begun");
-            let nodes = truth.facts[id].iter().map(|fact| &fact.node);
-            let candidacy = nodes.filter(|node| (node.role, node.term) == (Role::Candidate, *term));
-            let quorums =
-                Vec::from_iter(candidacy.map(|node| node.membership.voters.len() as u64 / 2 + 1));
-            ensure!(
-                quorums.is_empty() || quorums.contains(needed),
-                "node {id} needed {quorums:?} votes"
-            );
-        }
-    }
-    if let (Some(_), [.., id, term]) = (before(scene, LEADS), &numbers(&scene.words)[..]) {
-        let leader = winner(truth, *term).filter(|leader| leader.id == *id);
-        let voters = &leader.ok_or("it didn't win")?.membership.voters;
-        if before(scene, HAS_VOTES).is_none() {
-            return Ok(());
-        }
-        ensure!(voters.len() == scene.voters, "the voters were {voters:?}");
-        for voter in &scene.votes[id] {
-            let of_term = truth.facts[voter]
+impl Replay<'_> {
+    fn is_true(&self, claim: &Claim, scene: &Scene) -> bool {
+        let truth = self.truth;
+        // What a node was after its last point before the scene.
+        let then = |id: u64| {
+            let known = self.history.points.lanes.at(id, scene.at_ms);
+            let fact = truth.facts[&id]
                 .iter()
-                .filter(|fact| fact.node.term == *term);
-            let votes =
-                Vec::from_iter(of_term.map(|fact| fact.node.vote).filter(|vote| *vote != 0));
-            // It may have left the term in the turn in which it voted. Then no fact has the vote.
-            let has_voted = votes.is_empty() || votes.contains(id);
-            ensure!(
-                has_voted && voters.contains(voter),
-                "node {voter} gave no vote that counts"
-            );
-        }
+                .rfind(|fact| known.is_none_or(|known| fact.turn <= known.position));
+            fact.expect("it has started")
+        };
+        let has_led = |id, epoch| {
+            truth.facts[&id]
+                .iter()
+                .any(|fact| fact.turn.epoch == epoch && fact.node.role == Role::Leader)
+        };
+        // Only a campaign without a timeout tells the voters to ignore their leader.
+        let ignores_leader = |node, term, wanted| {
+            let mut requests = truth.sent_by(node, RaftKind::RequestVote, term).peekable();
+            requests.peek().is_none() || requests.any(|request| request.is_handover() == wanted)
+        };
+        let lose = |rivals: &[u64], term| {
+            rivals.iter().all(|id| {
+                scene.votes.contains_key(id)
+                    && truth.was(*id, Role::Candidate, term)
+                    && !truth.was(*id, Role::Leader, term)
+            })
+        };
+        check_kinds!("replay": match claim {
+            &Claim::LeaderLost { node, how: Loss::Ended(ending) } => {
+                let epoch = then(node).turn.epoch;
+                has_led(node, epoch) && truth.ended.get(&(node, epoch)).is_some_and(|real| [*real, Ending::Unknown].contains(&ending))
+            },
+            &Claim::LeaderLost { node, how: Loss::Paused } => (then(node).state, then(node).node.role) == (State::Paused, Role::Leader),
+            &Claim::LeaderLost { node, how: Loss::CutFrom(other) } =>
+                has_led(node, then(node).turn.epoch) && truth.cuts.iter().any(|cuts| cuts.contains(&(node, other))),
+            &Claim::Cause { node, term, cause: CampaignCause::Timeout } => truth.timeouts.contains(&(node, term - 1)) && ignores_leader(node, term, false),
+            &Claim::Cause { node, term, cause: CampaignCause::Host } => truth.asked.contains(&(node, term - 1)) && ignores_leader(node, term, false),
+            &Claim::Cause { node, term, cause: CampaignCause::Transfer(old) } =>
+                truth.sent_by(old, RaftKind::TimeoutNow, term - 1).any(|request| request.to == node) && ignores_leader(node, term, true),
+            &Claim::Cause { node, term, cause: CampaignCause::Succession(old) } =>
+                truth.successions.contains(&(node, term)) && truth.ended.keys().any(|(dead, _)| *dead == old) && ignores_leader(node, term, true),
+            &Claim::Salvages { node, leader } => truth.salvages.contains(&(node, leader)),
+            &Claim::PreVote { node, term } => truth.was(node, Role::PreCandidate, term - 1),
+            &Claim::Campaigns { node, term } => (then(node).node.term, then(node).node.vote) == (term, node),
+            &Claim::RequestsVotes { node, term } => truth.sent_by(node, RaftKind::RequestVote, term).next().is_some(),
+            Claim::Votes { voters, node, term } => voters.iter().all(|voter| self.has_voted(*voter, *node, *term)),
+            Claim::Refuses { node, refused } => refused.from == self.leader && is_true_refusal(truth, *node, refused),
+            Claim::Loses { rivals, term } => lose(rivals, *term),
+            Claim::SplitVote { rivals, term } => rivals.len() > 1 && lose(rivals, *term),
+            Claim::Majority { ids, voters } => {
+                let counts = |id: &u64| match scene.write {
+                    Some(_) => self.has_stored(*id),
+                    None => *id == self.leader || self.has_voted(*id, self.leader, self.term),
+                };
+                let members = &then(self.leader).node.membership;
+                ids.iter().all(counts) && members.voters.len() == *voters && is_majority(members, |id| ids.contains(&id))
+            },
+            &Claim::Wins { node, term } => (then(node).node.role, then(node).node.term) == (Role::Leader, term),
+            &Claim::Appends { node, term } => {
+                let real = &then(node).node;
+                real.role == Role::Leader && term_at(real, self.index) == Some(term) && real.commit < self.index
+            },
+            Claim::Sends { node, index, to } =>
+                (*node, *index) == (self.leader, self.index) && !to.is_empty() && to.iter().all(|id| self.was_sent(*id, false) || self.was_sent(*id, true)),
+            Claim::MessageLost { to } => to.iter().all(|id| self.was_sent(*id, true)),
+            Claim::SendsLater { to } => to.iter().all(|id| self.has_stored(*id)),
+            Claim::Stored { ids } => ids.iter().all(|id| self.is_stored(then(*id))),
+            Claim::Committed => then(self.leader).node.commit >= self.index,
+            &Claim::Replies { node } => truth.replies.contains(&(node, self.index)),
+            Claim::LearnCommit { ids } => ids.iter().all(|id| truth.reports(*id).any(|node| node.commit >= self.index)),
+        })
     }
-    Ok(())
-}
 
-fn check_write(truth: &Truth, scene: &Scene, index: u64) -> Result<(), String> {
-    let Some(holders) = before(scene, HAS_COPIES) else {
-        return Ok(());
-    };
-    let term_of = |node: &Report| {
-        let run = node.terms.iter().rfind(|(first, _)| *first <= index);
-        run.filter(|_| index <= node.last_index)
-            .map(|(_, term)| *term)
-    };
-    let mut committed = all_facts(truth).filter(|fact| fact.node.commit >= index);
-    let term = committed.find_map(|fact| term_of(&fact.node));
-    for id in numbers(holders) {
-        let mut facts = truth.facts[&id].iter();
-        ensure!(
-            facts.any(|fact| fact.durable >= index && term_of(&fact.node) == term),
-            "node {id} never stored entry {index} of term {term:?}"
-        );
+    fn has_voted(&self, voter: u64, candidate: u64, term: u64) -> bool {
+        let mut responses = self
+            .truth
+            .sent_by(voter, RaftKind::RequestVoteResponse, term);
+        responses.any(|response| response.to == candidate && !response.reject)
     }
-    // The leader counts the voters that it knew before it applied the entry.
-    let leader = winner(truth, term.unwrap_or(0)).ok_or("the entry has no leader")?;
-    let mut facts = truth.facts[&leader.id].iter();
-    let before = facts.rfind(|fact| {
-        (fact.node.role, fact.node.term) == (Role::Leader, leader.term) && fact.node.commit < index
-    });
-    let voters = before.map(|fact| &fact.node.membership.voters);
-    ensure!(
-        voters.is_none_or(|voters| voters.len() == scene.voters),
-        "the voters were {voters:?}"
-    );
-    Ok(())
+
+    fn is_stored(&self, fact: &Fact) -> bool {
+        fact.durable >= self.index
+            && term_at(&fact.node, self.index).is_none_or(|term| term == self.term)
+    }
+
+    fn has_stored(&self, id: u64) -> bool {
+        self.truth.facts[&id]
+            .iter()
+            .any(|fact| self.is_stored(fact))
+    }
+
+    fn was_sent(&self, to: u64, is_lost: bool) -> bool {
+        self.truth.sent.iter().rev().any(|(message, lost)| {
+            (message.to, message.term, *lost) == (to, self.term, is_lost)
+                && message
+                    .entries
+                    .iter()
+                    .any(|entry| entry.index == self.index)
+        })
+    }
 }

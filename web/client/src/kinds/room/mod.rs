@@ -112,7 +112,7 @@ impl ClusterKind for RoomCluster {
             let Some(device) = room.owner(node.id) else {
                 continue;
             };
-            node.tab = format!("device {}", device.name);
+            (node.tab, node.on_device) = (format!("device {}", device.name), true);
             if room.is_connected
                 && !device.is_present()
                 && node.member

@@ -70,6 +70,7 @@ impl Reader<'_> {
             sent: Stamp::default(),
             request: 0,
             fields: None,
+            operation: None,
         }
     }
 }
@@ -92,5 +93,6 @@ fn named(from: u64, to: u64, name: &str) -> Message {
         sent: Stamp::default(),
         request: 0,
         fields: None,
+        operation: None,
     }
 }

@@ -19,6 +19,7 @@ use crate::run::{About, Run};
 use crate::text::node_names;
 use crate::text::time::Times;
 use model::{Event, NodeStatus, Role, State};
+use tabraft::wire::Quorum;
 
 /// The most moments that are shown. Each takes about 1 kB.
 const MOMENTS_MAX: usize = 400_000;
@@ -272,7 +273,7 @@ impl<'a> Reader<'a> {
         self.samples.push_back(Sample {
             at_ms: self.at_ms,
             until_ms: self.at_ms,
-            quorum: voters as u64 / 2 + 1,
+            quorum: Quorum::majority_of(voters) as u64,
             leader: leader.map_or(0, |node| node.id),
             term: self.nodes.iter().map(|node| node.term).max().unwrap_or(0),
             nodes,

@@ -1,0 +1,225 @@
+//! What the status line can say, and the words for it.
+
+use crate::text::node_names::{are, name, nodes, with_verb};
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum Claim {
+    /// It reaches a majority that accepts its entries.
+    Leads {
+        node: u64,
+        term: u64,
+    },
+    /// The same for a leader that is about to lose its term or its majority.
+    CanCommit {
+        node: u64,
+        term: u64,
+    },
+    CannotCommit {
+        node: u64,
+        term: u64,
+    },
+    /// Each node that could win an election still hears this leader.
+    PreventsElection {
+        node: u64,
+    },
+    NeedsLeader,
+    Candidates {
+        ids: Vec<u64>,
+        term: u64,
+    },
+    PreCandidates {
+        ids: Vec<u64>,
+    },
+    Absent {
+        ids: Vec<u64>,
+        why: Absence,
+    },
+    TooFew {
+        running: usize,
+        voters: usize,
+        missing: usize,
+    },
+    /// Too few voters have their data. `newest` has the most of it.
+    MajorityLost {
+        newest: Option<u64>,
+    },
+    /// No voter has working links to a majority.
+    Partitioned,
+    /// Those that have are behind their voters.
+    LogsTooOld,
+    CutOff {
+        ids: Vec<u64>,
+        leader: u64,
+    },
+    /// How many more voters can fail.
+    Spare(usize),
+    StuckDisks {
+        ids: Vec<u64>,
+    },
+    /// Pairs of nodes.
+    CutLinks(usize),
+    ImpairedLinks(usize),
+    CatchingUp {
+        ids: Vec<u64>,
+    },
+    Removed {
+        ids: Vec<u64>,
+    },
+    Page(Observation),
+}
+
+/// Why a node doesn't run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Absence {
+    TabClosed,
+    Crashed,
+    Down,
+    TabAsleep,
+    Paused,
+    Failed,
+    LostData,
+}
+
+/// What the page does or has been told. It draws no conclusion about the nodes.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Observation {
+    NoReports,
+    Unheard {
+        ids: Vec<u64>,
+    },
+    StartingNodes,
+    CheckFailed,
+    Offline,
+    /// What etcd or the run of another program says.
+    ReportedLeader {
+        node: u64,
+        term: u64,
+    },
+    NoReportedLeader,
+    LeaderHidden,
+    Silent {
+        ids: Vec<u64>,
+    },
+}
+
+/// The next thing worth trying.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Hint {
+    ShowTab(u64),
+    CompareLogs,
+    HealSlowLinks,
+    CatchUp(u64),
+    Replace(u64),
+    Wipe(u64),
+    Promote(u64),
+}
+
+impl Claim {
+    pub fn sentence(&self) -> String {
+        match self {
+            Self::Leads { node, term } => format!("Node {node} leads in term {term}."),
+            Self::CanCommit { node, term } => {
+                format!("Node {node} can still commit in term {term}.")
+            }
+            Self::CannotCommit { node, term } => {
+                format!("Node {node} still leads term {term}, but has no majority.")
+            }
+            Self::PreventsElection { node } => {
+                format!("Node {node}'s heartbeats keep others from taking over.")
+            }
+            Self::NeedsLeader => "Writes need a new leader.".to_owned(),
+            Self::Candidates { ids, term } => format!(
+                "{} in term {term}.",
+                with_verb(ids, "is a candidate", "are candidates")
+            ),
+            Self::PreCandidates { ids } => {
+                with_verb(ids, "asks whether it", "ask whether they") + " could win."
+            }
+            Self::Absent { ids, why } => match why {
+                Absence::TabClosed => {
+                    with_verb(ids, "ended with its tab.", "ended when a tab closed.")
+                }
+                Absence::Crashed => with_verb(ids, "has", "have") + " crashed.",
+                Absence::Down => are(ids, "down."),
+                Absence::TabAsleep => are(ids, "in a tab that doesn't answer."),
+                Absence::Paused => are(ids, "paused."),
+                Absence::Failed => with_verb(ids, "has", "have") + " failed: see Tools.",
+                Absence::LostData => with_verb(ids, "has lost its", "have lost their") + " data.",
+            },
+            Self::TooFew {
+                running,
+                voters,
+                missing,
+            } => {
+                let is = if *running == 1 { "is" } else { "are" };
+                format!("{running} of {voters} voters {is} running. Writes need {missing} more.")
+            }
+            Self::MajorityLost { newest: Some(id) } => format!(
+                "New nodes can continue with node {id}'s data. Writes that it lacks are lost."
+            ),
+            Self::MajorityLost { newest: None } => "New nodes can begin without data.".to_owned(),
+            Self::Partitioned => "Links are cut, so no voter reaches a majority.".to_owned(),
+            Self::LogsTooOld => {
+                "Links are cut. Each voter that reaches a majority has too old a log to win."
+                    .to_owned()
+            }
+            Self::CutOff { ids, .. } => are(ids, "cut off from it."),
+            Self::Spare(0) => "If another voter fails, writes stop.".to_owned(),
+            Self::Spare(1) => "One more voter can fail.".to_owned(),
+            Self::Spare(count) => format!("{count} more voters can fail."),
+            Self::StuckDisks { ids } => {
+                with_verb(ids, "waits for its disk.", "wait for their disks.")
+            }
+            Self::CutLinks(1) => "A link is cut.".to_owned(),
+            Self::CutLinks(count) => format!("{count} links are cut."),
+            Self::ImpairedLinks(1) => "A link is slow or unreliable.".to_owned(),
+            Self::ImpairedLinks(count) => format!("{count} links are slow or unreliable."),
+            Self::CatchingUp { ids } => are(ids, "catching up."),
+            Self::Removed { ids } => with_verb(ids, "was", "were") + " removed.",
+            Self::Page(observation) => observation.sentence(),
+        }
+    }
+}
+
+impl Observation {
+    fn sentence(&self) -> String {
+        match self {
+            Self::NoReports => "No node has reported yet.".to_owned(),
+            Self::Unheard { ids } => format!("This tab has not heard from {} yet.", nodes(ids)),
+            Self::StartingNodes => "This tab is starting its nodes.".to_owned(),
+            Self::CheckFailed => "A check has failed, so time stands still.".to_owned(),
+            Self::Offline => "This device can't see which nodes run.".to_owned(),
+            Self::ReportedLeader { node, term } => {
+                format!("Node {} leads in term {term}.", name(*node))
+            }
+            Self::NoReportedLeader => "No node says that it leads.".to_owned(),
+            Self::LeaderHidden => "etcd doesn't tell this page which node leads.".to_owned(),
+            Self::Silent { ids } => with_verb(ids, "doesn't", "don't") + " answer this page.",
+        }
+    }
+}
+
+impl Hint {
+    pub fn sentence(self) -> String {
+        match self {
+            Self::ShowTab(id) => {
+                format!("Show the tab of node {id}, so that the browser wakes it.")
+            }
+            Self::CompareLogs => "Put a key and compare the logs. Then heal the links.".to_owned(),
+            Self::HealSlowLinks => {
+                "Heal the slow links. A candidate needs its votes before its next timeout."
+                    .to_owned()
+            }
+            Self::CatchUp(id) => {
+                format!("Put a key. Then bring node {id} back, and watch its log.")
+            }
+            Self::Replace(id) => {
+                format!("Replace node {id}. A new node copies the data from the others.")
+            }
+            Self::Wipe(id) => {
+                format!("Take node {id} off the list with Wipe (in Tools, under Nodes).")
+            }
+            Self::Promote(id) => format!("Promote node {id} (click it, then More) to let it vote."),
+        }
+    }
+}

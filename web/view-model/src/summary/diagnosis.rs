@@ -1,0 +1,263 @@
+//! Chooses the claims that explain the cluster's state, and the action that helps.
+
+use std::cmp::Reverse;
+
+use super::facts::Facts;
+use super::{Absence, Badge, Claim, Help, Hint, Observation, Summary};
+use model::{Code, FaultyLink, NodeStatus, Role, State};
+
+/// A learner that is at most this many entries behind counts as up to date.
+const FAR_BEHIND: u64 = 500;
+
+/// A claim about these nodes, if there are any.
+fn about(ids: Vec<u64>, claim: impl FnOnce(Vec<u64>) -> Claim) -> Option<Claim> {
+    (!ids.is_empty()).then(|| claim(ids))
+}
+
+impl Facts<'_> {
+    /// `starting` are the nodes that this tab is starting.
+    pub fn diagnose(&self, starting: &[u64]) -> Summary {
+        if let Some(leader) = self.leader() {
+            return self.led_by(leader);
+        }
+        if self.leaders().any(|leader| self.can_commit(leader)) {
+            return self.electing();
+        }
+        let running = self.running_ids(|_| true);
+        if !self.quorum.is_majority(&running) {
+            let soon = self
+                .status
+                .ids(|node| node.state == State::Stopped && starting.contains(&node.id));
+            if self.quorum.is_majority(&[&running[..], &soon].concat()) {
+                return Summary::of_page(Badge::Starting, Observation::StartingNodes);
+            }
+            return self.too_few(self.quorum.missing(&running));
+        }
+        let unheard =
+            self.running_ids(|node| node.role == Role::Unknown && self.quorum.contains(node.id));
+        if !unheard.is_empty() {
+            return Summary::of_page(Badge::Starting, Observation::Unheard { ids: unheard });
+        }
+        let mut claims = match self.leaders().max_by_key(|node| node.term) {
+            _ if !self.running.iter().any(|node| self.reaches_majority(node)) => {
+                vec![Claim::Partitioned]
+            }
+            Some(old) if self.prevents_election(old) => vec![
+                self.old_leader(old),
+                Claim::PreventsElection { node: old.id },
+            ],
+            // An old leader could still bring a log up to date.
+            None if !self.running.iter().any(|node| self.can_win(node)) => vec![Claim::LogsTooOld],
+            _ => return self.electing(),
+        };
+        claims.extend(self.absences());
+        Summary::new(Badge::NoQuorum, claims).with(Some(Help::Heal), None)
+    }
+
+    fn too_few(&self, missing: usize) -> Summary {
+        let mut claims = self.absences();
+        let intact = self
+            .status
+            .ids(|node| self.quorum.contains(node.id) && !node.has_lost_its_disk());
+        if self.absent_ids(Absence::LostData).is_empty() || self.quorum.is_majority(&intact) {
+            claims.insert(
+                0,
+                Claim::TooFew {
+                    running: self.running.len(),
+                    voters: self.quorum.voters().len(),
+                    missing,
+                },
+            );
+            claims.extend(self.count_links(true).map(Claim::CutLinks));
+            let hint = self.absent_ids(Absence::TabAsleep).pop().map(Hint::ShowTab);
+            return Summary::new(Badge::NoQuorum, claims).with(self.revive(missing), hint);
+        }
+        let newest = intact
+            .into_iter()
+            .max_by_key(|id| self.status.node(*id).map(|node| node.commit));
+        claims.push(Claim::MajorityLost { newest });
+        Summary::new(Badge::NoQuorum, claims).with(Some(Help::Continue(newest)), None)
+    }
+
+    fn electing(&self) -> Summary {
+        let candidates = self
+            .running
+            .iter()
+            .filter(|node| node.role == Role::Candidate);
+        let asking = match candidates.map(|node| node.term).max() {
+            Some(term) => about(
+                self.running_ids(|node| (node.role, node.term) == (Role::Candidate, term)),
+                |ids| Claim::Candidates { ids, term },
+            ),
+            None => about(
+                self.running_ids(|node| node.role == Role::Precandidate),
+                |ids| Claim::PreCandidates { ids },
+            ),
+        };
+        let mut claims = self.absences();
+        claims.extend(asking);
+        claims.extend(self.leaders().map(|old| self.old_leader(old)));
+        claims.extend(
+            self.leaders()
+                .next()
+                .is_none()
+                .then_some(Claim::NeedsLeader),
+        );
+        let mut paused = self.absent_ids(Absence::Paused).into_iter();
+        let paused = paused.find(|id| {
+            self.status
+                .node(*id)
+                .is_some_and(|node| node.role == Role::Leader)
+        });
+        let help = paused
+            .map(Help::Resume)
+            .or(self.count_links(true).and(Some(Help::Heal)));
+        let is_slow = |link: &FaultyLink| link.fault.delay_ms + link.fault.jitter_ms > 0.0;
+        Summary::new(Badge::Electing, claims).with(
+            help,
+            self.links
+                .iter()
+                .any(is_slow)
+                .then_some(Hint::HealSlowLinks),
+        )
+    }
+
+    fn led_by(&self, leader: &NodeStatus) -> Summary {
+        let (node, term) = (leader.id, leader.term);
+        let away = self.running_ids(|other| other.member && !self.connected(node, other.id));
+        let stuck = self.running_ids(|other| other.problem_code == Some(Code::StorageStuck));
+        let cut = self.count_links(true).map(Claim::CutLinks);
+        let mut claims = vec![Claim::Leads { node, term }];
+        claims.extend(about(away.clone(), |ids| Claim::CutOff {
+            ids,
+            leader: node,
+        }));
+        claims.extend(
+            self.leaders()
+                .filter(|old| old.id != node)
+                .map(|old| self.old_leader(old)),
+        );
+        claims.extend(self.absences());
+        let (help, hint) = if !away.is_empty() {
+            (Some(Help::Heal), Some(Hint::CompareLogs))
+        } else if !self.absent.is_empty() {
+            // With cut links, another leader could reach fewer nodes.
+            claims.push(cut.unwrap_or(Claim::Spare(self.quorum.spare(&self.reached(node)))));
+            let help = self.revive(0);
+            let hint = match (self.absent_ids(Absence::LostData).first(), help) {
+                (Some(id), _) => Some(Hint::Replace(*id)),
+                (_, Some(Help::Start(id) | Help::Resume(id))) => {
+                    self.connected(node, id).then_some(Hint::CatchUp(id))
+                }
+                _ => None,
+            };
+            (help, hint)
+        } else if !stuck.is_empty() {
+            claims.push(Claim::StuckDisks { ids: stuck });
+            (None, None)
+        } else if let Some(links) = cut.or(self.count_links(false).map(Claim::ImpairedLinks)) {
+            claims.push(links);
+            (Some(Help::Heal), None)
+        } else {
+            return self.healthy(leader, claims);
+        };
+        Summary::new(Badge::Degraded, claims).with(help, hint)
+    }
+
+    /// Adds the nodes that join or have left.
+    fn healthy(&self, leader: &NodeStatus, mut claims: Vec<Claim>) -> Summary {
+        let learners = self.running_ids(|node| leader.learners.contains(&node.id));
+        let (behind, ready): (Vec<u64>, Vec<u64>) = learners.into_iter().partition(|id| {
+            let mut followers = leader.progress.iter();
+            followers.any(|follower| {
+                follower.id == *id
+                    && leader.last_index.saturating_sub(follower.matched) > FAR_BEHIND
+            })
+        });
+        let removed = self.status.ids(NodeStatus::was_removed);
+        let hint = removed
+            .first()
+            .copied()
+            .map(Hint::Wipe)
+            .or(ready.first().copied().map(Hint::Promote));
+        claims.extend(about(behind, |ids| Claim::CatchingUp { ids }));
+        claims.extend(about(removed, |ids| Claim::Removed { ids }));
+        Summary::new(Badge::Healthy, claims).with(None, hint)
+    }
+
+    fn old_leader(&self, leader: &NodeStatus) -> Claim {
+        let (node, term) = (leader.id, leader.term);
+        if self.can_commit(leader) {
+            Claim::CanCommit { node, term }
+        } else {
+            Claim::CannotCommit { node, term }
+        }
+    }
+
+    fn absent_ids(&self, wanted: Absence) -> Vec<u64> {
+        self.absent
+            .iter()
+            .filter(|(why, _)| *why == wanted)
+            .map(|(_, id)| *id)
+            .collect()
+    }
+
+    fn absences(&self) -> Vec<Claim> {
+        let reasons = self
+            .absent
+            .chunk_by(|a, b| a.0 == b.0)
+            .map(|same| same[0].0);
+        reasons
+            .map(|why| Claim::Absent {
+                ids: self.absent_ids(why),
+                why,
+            })
+            .collect()
+    }
+
+    /// How many pairs of nodes have a cut link, or an impaired one. `None` for none.
+    fn count_links(&self, is_cut: bool) -> Option<usize> {
+        let links = self
+            .links
+            .iter()
+            .filter(|link| link.fault.is_cut() == is_cut);
+        let is_way_back = |link: &FaultyLink| {
+            link.from > link.to
+                && links
+                    .clone()
+                    .any(|other| (other.to, other.from) == (link.from, link.to))
+        };
+        Some(links.clone().filter(|link| !is_way_back(link)).count()).filter(|count| *count > 0)
+    }
+
+    /// Resuming is cheapest. If several nodes have failed, they have a common cause, and one click starts them all.
+    fn revive(&self, missing: usize) -> Option<Help> {
+        let useful = |state| {
+            self.status.ids(|node| {
+                // No button wakes a tab or a device, and a learner brings no majority back.
+                let is_away =
+                    matches!(node.problem_code, Some(Code::TabAsleep | Code::Unreachable));
+                node.state == state
+                    && !is_away
+                    && !node.has_lost_its_disk()
+                    && self.absent.iter().any(|(_, id)| *id == node.id)
+                    && (missing == 0 || self.quorum.contains(node.id))
+            })
+        };
+        // A node behind cut links helps less.
+        let best = |state| {
+            useful(state)
+                .into_iter()
+                .min_by_key(|id| Reverse(self.reached(*id).len()))
+        };
+        if let Some(id) = best(State::Paused) {
+            return Some(Help::Resume(id));
+        }
+        let id = best(State::Stopped).or(best(State::Failed))?;
+        Some(if missing > 1 || useful(State::Failed).len() > 1 {
+            Help::StartAll
+        } else {
+            Help::Start(id)
+        })
+    }
+}

@@ -1,0 +1,233 @@
+//! Checks what the status line claims at a moment.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use model::point::Ending;
+use model::{Code, FaultyLink, LinkFault, State, Status};
+use tabraft::wire::{Membership, Report, Role};
+use view_model::history::History;
+use view_model::summary::{self, Absence, Badge, Claim, Faults};
+
+use crate::ensure;
+use crate::kinds::check_kinds;
+use crate::truth::{Fact, Truth, is_majority, term_at};
+
+/// Only a browser's hosts report these, so some epochs of the simulated nodes are given one.
+fn problem(id: u64, epoch: u64) -> Option<Code> {
+    let codes = [
+        Code::TabAsleep,
+        Code::StorageStuck,
+        Code::StorageFull,
+        Code::Damaged,
+        Code::Damaged,
+    ];
+    codes.get((id + 5 * epoch) as usize % 11).copied()
+}
+
+/// `hosted` has what the nodes really were that ran or were paused.
+pub fn check(
+    truth: &Truth,
+    history: &History,
+    at_ms: f64,
+    mut status: Status,
+    hosted: &BTreeMap<u64, &Fact>,
+) -> Result<(), String> {
+    for node in &mut status.nodes {
+        (node.state, node.problem_code) = match (node.state, problem(node.id, node.epoch)) {
+            (State::Stopped, code @ Some(Code::StorageFull | Code::Damaged)) if node.epoch > 0 => {
+                (State::Failed, code)
+            }
+            both @ ((State::Paused, Some(Code::TabAsleep))
+            | (State::Running, Some(Code::StorageStuck))) => both,
+            (state, _) => (state, None),
+        };
+    }
+    let mut links = history.faults_at(at_ms).to_vec();
+    let slow = LinkFault {
+        delay_ms: 1.0,
+        ..LinkFault::default()
+    };
+    links.extend(
+        (links.is_empty() && status.term == 3).then_some(FaultyLink {
+            from: 1,
+            to: 2,
+            fault: slow,
+        }),
+    );
+    let ending = &|id| history.ending(id, at_ms);
+    let summary = summary::describe(
+        &status,
+        &Faults {
+            links: &links,
+            ending,
+            starting: &[],
+        },
+    );
+    let newest = status.newest_quorum();
+    let mut all = truth
+        .facts
+        .values()
+        .flatten()
+        .map(|fact| &fact.node.membership);
+    let members = status
+        .newest()
+        .map_or(Some(Membership::of_voters(newest.voters())), |node| {
+            all.find(|real| (&real.voters, &real.voters_outgoing) == (&node.voters, &node.outgoing))
+                .cloned()
+        });
+    let moment = Moment {
+        truth,
+        status: &status,
+        hosted,
+        links: &links,
+        members: members.ok_or("these voters never were")?,
+    };
+    let can_commit = moment.running().any(|node| moment.can_commit(node));
+    let is_right = match summary.badge {
+        Badge::Healthy | Badge::Degraded => can_commit,
+        Badge::NoQuorum => !can_commit,
+        _ => true,
+    };
+    ensure!(
+        is_right,
+        "the badge is wrong about whether a write would commit: {summary:?}"
+    );
+    for claim in &summary.claims {
+        ensure!(moment.is_true(claim), "the status line claims {claim:?}");
+    }
+    Ok(())
+}
+
+struct Moment<'a> {
+    truth: &'a Truth,
+    status: &'a Status,
+    hosted: &'a BTreeMap<u64, &'a Fact>,
+    links: &'a [FaultyLink],
+    members: Membership,
+}
+
+impl Moment<'_> {
+    fn running(&self) -> impl Iterator<Item = &Report> {
+        self.hosted
+            .values()
+            .filter(|fact| fact.state == State::Running)
+            .map(|fact| &fact.node)
+    }
+
+    fn runs(&self, id: u64, is_wanted: impl Fn(&Report) -> bool) -> bool {
+        self.running().any(|node| node.id == id && is_wanted(node))
+    }
+
+    fn is_cut(&self, a: u64, b: u64) -> bool {
+        self.links
+            .iter()
+            .any(|link| link.fault.is_cut() && [(a, b), (b, a)].contains(&(link.from, link.to)))
+    }
+
+    fn can_commit(&self, leader: &Report) -> bool {
+        let accepts =
+            |id| !self.is_cut(leader.id, id) && self.runs(id, |voter| voter.term <= leader.term);
+        leader.role == Role::Leader && is_majority(&leader.membership, accepts)
+    }
+
+    fn voters(&self) -> Vec<u64> {
+        Vec::from_iter(BTreeSet::from_iter(
+            [&self.members.voters[..], &self.members.voters_outgoing].concat(),
+        ))
+    }
+
+    fn can_win(&self, node: &Report, compares_logs: bool) -> bool {
+        let log = |node: &Report| (term_at(node, node.last_index), node.last_index);
+        let votes = |id| {
+            !self.is_cut(node.id, id)
+                && self.runs(id, |voter| !compares_logs || log(voter) <= log(node))
+        };
+        self.voters().contains(&node.id) && is_majority(&self.members, votes)
+    }
+
+    /// The fewest voters that must start or fail so that a majority runs, or doesn't.
+    fn distance(&self, to_majority: bool) -> Option<usize> {
+        let voters = self.voters();
+        let arrives = |changed: &u32| {
+            let is_changed = |id| {
+                voters
+                    .binary_search(&id)
+                    .is_ok_and(|at| changed >> at & 1 == 1)
+            };
+            is_majority(&self.members, |id| {
+                self.runs(id, |_| true) != is_changed(id)
+            }) == to_majority
+        };
+        (0..1 << voters.len())
+            .filter(arrives)
+            .map(|set| set.count_ones() as usize)
+            .min()
+    }
+
+    fn is_true(&self, claim: &Claim) -> bool {
+        let shown = |id: &u64| self.status.node(*id).expect("a listed node");
+        let has = |id: &u64, code| problem(*id, shown(id).epoch) == Some(code);
+        let is_down = |id: &u64| !self.hosted.contains_key(id);
+        let is_paused = |id: &u64| {
+            self.hosted
+                .get(id)
+                .is_some_and(|fact| fact.state == State::Paused)
+        };
+        let ended = |id: &u64, how| {
+            is_down(id)
+                && self
+                    .truth
+                    .ended
+                    .range((*id, shown(id).epoch)..(*id + 1, 0))
+                    .any(|(_, real)| *real == how)
+        };
+        let is_intact = |id: u64| !(is_down(&id) && has(&id, Code::Damaged));
+        let pairs = |is_cut| {
+            let drawn = self.status.ids(|node| node.member || node.is_hosted());
+            let links = self.links.iter().filter(|link| {
+                link.fault.is_cut() == is_cut
+                    && drawn.contains(&link.from)
+                    && drawn.contains(&link.to)
+            });
+            BTreeSet::from_iter(links.map(|link| (link.from.min(link.to), link.from.max(link.to))))
+                .len()
+        };
+        check_kinds!("status": match claim {
+            &Claim::Leads { node, term } => self.runs(node, |node| node.term == term && self.can_commit(node)),
+            &Claim::CanCommit { node, term } => self.runs(node, |node| node.term == term && self.can_commit(node)),
+            &Claim::CannotCommit { node, term } => self.runs(node, |node| (node.role, node.term) == (Role::Leader, term) && !self.can_commit(node)),
+            &Claim::PreventsElection { node } => self.running().all(|other| !self.can_win(other, true) || other.leader == node),
+            Claim::NeedsLeader => self.running().all(|node| node.role != Role::Leader),
+            Claim::Candidates { ids, term } => ids.iter().all(|id| self.runs(*id, |node| (node.role, node.term) == (Role::Candidate, *term))),
+            Claim::PreCandidates { ids } => ids.iter().all(|id| self.runs(*id, |node| node.role == Role::PreCandidate)),
+            Claim::Absent { ids, why: Absence::TabClosed } => ids.iter().all(|id| ended(id, Ending::TabClosed)),
+            Claim::Absent { ids, why: Absence::Crashed } => ids.iter().all(|id| ended(id, Ending::Crashed)),
+            Claim::Absent { ids, why: Absence::Down } => ids.iter().all(is_down),
+            Claim::Absent { ids, why: Absence::TabAsleep } => ids.iter().all(|id| is_paused(id) && has(id, Code::TabAsleep)),
+            Claim::Absent { ids, why: Absence::Paused } => ids.iter().all(is_paused),
+            Claim::Absent { ids, why: Absence::Failed } => ids.iter().all(|id| is_down(id) && has(id, Code::StorageFull)),
+            Claim::Absent { ids, why: Absence::LostData } => ids.iter().all(|id| !is_intact(*id)),
+            &Claim::TooFew { running, voters, missing } => {
+                let real = self.voters().iter().filter(|id| self.runs(**id, |_| true)).count();
+                (running, voters, Some(missing)) == (real, self.voters().len(), self.distance(true))
+            },
+            Claim::MajorityLost { newest } => !is_majority(&self.members, is_intact) && newest.is_none_or(is_intact),
+            Claim::Partitioned => pairs(true) > 0 && !self.running().any(|node| self.can_win(node, false)),
+            Claim::LogsTooOld => pairs(true) > 0 && !self.running().any(|node| self.can_win(node, true)),
+            Claim::CutOff { ids, leader } => ids.iter().all(|id| self.is_cut(*id, *leader)),
+            Claim::Spare(count) => self.distance(false) == Some(count + 1),
+            Claim::StuckDisks { ids } => ids.iter().all(|id| has(id, Code::StorageStuck)),
+            Claim::CutLinks(count) => *count == pairs(true),
+            Claim::ImpairedLinks(count) => *count == pairs(false),
+            Claim::CatchingUp { ids } => ids.iter().all(|id| self.running().any(|leader| {
+                leader.membership.learners.contains(id) && leader.progress.iter().any(|learner| learner.id == *id && learner.matched < leader.last_index)
+            })),
+            Claim::Removed { ids } => ids.iter().all(|id| {
+                let applied = self.status.nodes.iter().map(|node| node.applied).max();
+                let mut earlier = self.truth.facts.values().flatten().filter(|fact| Some(fact.node.applied) <= applied);
+                !self.voters().contains(id) && earlier.any(|fact| fact.node.membership.has(*id))
+            }),
+            Claim::Page(_) => self.status.nodes.iter().any(|node| node.term == 0),
+        })
+    }
+}
