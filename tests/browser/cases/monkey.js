@@ -119,7 +119,7 @@
     const [badge, sentence] = [claims("badge"), text("sentence")];
     const members = nodes.filter((node) => node.member);
     const running = nodes.filter((node) => node.state === "running");
-    const [, id, term] = (/Node (\d+) leads in term (\d+)/.exec(sentence) ?? []).map(Number);
+    const [, id, term] = (/\b(?:Leads|CanCommit) \{ node: (\d+), term: (\d+) \}/.exec(claims("sentence")) ?? []).map(Number);
     const leader = running.find((node) => node.id === id && node.term === term && node.role === "leader");
     const says = `The status line says “${badge}: ${sentence}”`;
     if (!BADGES.includes(badge) || !sentence) yield says;
