@@ -322,7 +322,7 @@ pub async fn step_is_not_offered_early(case: &Case) -> Result<()> {
 
 /// A script's question is about the state that its last step left. The guide says when that is gone.
 pub async fn script_is_overtaken(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&engine=sim&nodes=5").await?;
+    let tab = case.open("main", "&logs=1-1-1-1-1").await?;
     begin(&tab, "figure-8").await?;
     announces(&tab, 0).await?;
     tab.press("next-it").await?;
