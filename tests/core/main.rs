@@ -3,6 +3,7 @@
 
 mod any_raft;
 mod availability;
+mod browser_cases;
 mod crash_points;
 mod discovery;
 mod docs;

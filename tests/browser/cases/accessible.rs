@@ -64,8 +64,7 @@ pub async fn axe_finds_nothing_elsewhere(case: &Case) -> Result<()> {
     tab.bring_axe().await?;
 
     tab.press("let-me").await?;
-    tab.until("the('help-it')?.ariaDisabled !== 'true' && the('next-it')")
-        .await?;
+    crate::guided::waits(&tab, 0).await?;
     looks += look(&tab, "a guide waits").await?;
     for n in 0..4 {
         // The page takes the third step, which only watches.

@@ -73,21 +73,22 @@ pub async fn close_the_leaders_tab(case: &Case) -> Result<()> {
 
     tab.allow_replays().await?;
     tab.press(&format!("close-tab-{old}")).await?;
-    tab.says(
+    crate::one_time::pause_replay(&tab).await?;
+    tab.claims(
         "replay",
-        &format!("Node {old}, the leader, has ended with its tab"),
+        &format!("LeaderLost {{ node: {old}, how: Ended(TabClosed)"),
     )
     .await?;
+    tab.claims("diagram-list", &format!("TabClosed node={old}"))
+        .await?;
     tab.press("replay-skip").await?;
     let (new, _) = tab.leader_other_than(&[old]).await?;
     tab.says("guide-now", "“hello”").await?;
     tab.shows_numbers("guide-now", &[new]).await?;
     tab.until(&format!("the('frame-{old}')?.matches('.closed')"))
         .await?;
-    tab.says("sentence", &format!("Node {old}'s tab was closed"))
-        .await?;
-    tab.claims("diagram-list", &format!("TabClosed node={old}"))
-        .await?;
+    tab.shows_absent(&[old], "TabClosed").await?;
+
     let locks = "return (await navigator.locks.query()).held.map((it) => it.name).filter((it) => it.includes(':tab:')).length";
     ensure!(
         tab.query::<usize>(locks).await? == 2,

@@ -89,9 +89,7 @@ pub async fn a_new_tab_shows_what_was_before(case: &Case) -> Result<()> {
     let second = case.open("main", "&host=none&revive=manual").await?;
     second.claims("diagram-list", &read).await?;
     second.says("diagram-list", "early”").await?;
-    second
-        .says("sentence", &format!("Node {follower} has crashed"))
-        .await?;
+    second.shows_absent(&[follower], "Crashed").await?;
     second
         .says(&format!("log-{follower}"), "early = 1")
         .await

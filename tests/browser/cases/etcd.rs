@@ -156,10 +156,7 @@ pub async fn all_answer(tab: &Tab, members: usize) -> Result<()> {
         "document.querySelectorAll('.ring .node').length === {members}"
     ))
     .await?;
-    tab.shows_badge("healthy").await?;
-    tab.shows_numbers("sentence", &[members as u64])
-        .await
-        .map(drop)
+    tab.shows_badge("healthy").await.map(drop)
 }
 
 /// Uses the page like a user.
@@ -317,7 +314,7 @@ async fn goes_on(operations: &Operations, more: u64) -> Result<()> {
 /// With authentication on, every call needs a name and a password. The page only keeps these in memory, and
 /// uses them again when a token has become invalid.
 pub async fn etcd_sign_in(case: &Case) -> Result<()> {
-    const SECRET: &str = "correct horse";
+    const SECRET: &str = "correct-horse";
     let mut trio = Trio::start(&["--cors=*"]).await?;
     trio.healthy().await?;
     trio.ctl(&["user", "add", &format!("root:{SECRET}")])

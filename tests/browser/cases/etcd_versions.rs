@@ -66,7 +66,7 @@ async fn etcd_status_for_users(case: &Case) -> Result<()> {
         tab.put("k", "v").await?;
         // Members are numbered in the order in which the page gets to know them.
         crate::etcd::all_answer(&tab, 3).await?;
-        tab.shows_leader_in(tab.status().await?.leader, 5).await?;
+        tab.claims("sentence", "term: 5").await?;
         tab.shows_notices(0).await?;
         let verdict = tab.call("check", json!([])).await?;
         ensure!(verdict["linearizable"] == true, "{verdict}");
@@ -87,8 +87,7 @@ async fn etcd_dead_before_sign_in(case: &Case) -> Result<()> {
     ] {
         let tab = open(case, &endpoints).await?;
         tab.call("signIn", json!(login)).await?;
-        tab.until("the('map-node-3')?.matches('.stopped')").await?;
-        tab.shows_numbers("sentence", &[3]).await?;
+        tab.claims("sentence", "Silent { ids: [3]").await?;
         leave(case, &[&tab]).await?;
     }
     Ok(())
@@ -182,7 +181,8 @@ async fn etcd_member_cut_off(case: &Case) -> Result<()> {
     ensure!(took < Duration::from_secs(4), "the reads took {took:?}");
 
     etcd.stand(0, Standing::Leaderless);
-    tab.shows_leader_in(2, 5).await?;
+    tab.claims("sentence", "ReportedLeader { node: 2, term: 5")
+        .await?;
     let asked = || (etcd.asked(0, RANGE).0, etcd.asked(0, PUT).0);
     let before = asked();
     for n in 0..20 {

@@ -59,7 +59,7 @@ pub async fn first_visit(case: &Case) -> Result<()> {
     tab.on_own_screen().await?;
     tab.press("experiment-leader-crash").await?;
     tab.press("do-it").await?;
-    tab.succeeds("experiment-told").await?;
+    crate::guided::holds(&tab).await?;
     println!("  {}: first write {first:?}, crash {crash:?}", case.name);
     Ok(())
 }

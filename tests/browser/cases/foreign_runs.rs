@@ -30,7 +30,7 @@ pub async fn run_of_another_raft(case: &Case) -> Result<()> {
     // The term, and the lines of both leaders.
     tab.shows_numbers("trace-headline", &[1, 6, 9]).await?;
     tab.claims_that("sentence", "two leaders", |it| {
-        it.matches("Leads").count() == 2
+        it.matches("ReportedLeader {").count() == 2
     })
     .await?;
     tab.says("past-moment", "0.600 s").await?;
@@ -50,7 +50,7 @@ pub async fn run_of_another_raft(case: &Case) -> Result<()> {
     tab.press("line-before").await?;
     tab.press("line-before").await?;
     tab.claims_that("sentence", "one leader", |it| {
-        it.matches("Leads").count() == 1
+        it.matches("ReportedLeader {").count() == 1
     })
     .await?;
     tab.says("past-moment", "0.400 s").await?;

@@ -60,7 +60,7 @@ pub async fn experiment_by_keys(case: &Case) -> Result<()> {
         tab.until_focused("next-it").await?;
         tab.press_key(Key::Enter).await?;
     }
-    tab.succeeds("experiment-told").await?;
+    crate::guided::holds(&tab).await?;
     Ok(())
 }
 
@@ -100,8 +100,7 @@ async fn main_path(hands: &Hands<'_>) -> Result<()> {
     hands.press(Key::Enter).await?;
     let (next, _) = tab.leader_other_than(&[leader]).await?;
     tab.shows_leader(next).await?;
-    tab.says("sentence", &format!("Node {leader} has crashed"))
-        .await?;
+    tab.shows_absent(&[leader], "Crashed").await?;
     hands.at(&crash).await?;
 
     // Start it again.

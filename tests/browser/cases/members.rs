@@ -164,7 +164,7 @@ pub async fn forgotten_never_votes(case: &Case) -> Result<()> {
 
     tab.call("crash", json!([lost])).await?;
     tab.call("wipe", json!([lost])).await?;
-    tab.says("sentence", "lost its data").await?;
+    tab.shows_absent(&[lost], "LostData").await?;
     for _ in 0..2 {
         tab.refuses("start", json!([lost]), "FORGOTTEN").await?;
     }
@@ -261,7 +261,7 @@ pub async fn damaged_replaced(case: &Case) -> Result<()> {
         said.push(error.message);
     }
     let later = case.open("main", "&host=none").await?;
-    later.says("sentence", "lost its data").await?;
+    later.shows_absent(&[victim], "LostData").await?;
     later.close().await?;
     ensure!(said[0] == said[1], "{said:?}");
     let kept = storage::replica(&tab, victim).await?;

@@ -20,7 +20,7 @@ struct Said {
     drawn: [Option<String>; 2],
 }
 
-/// What the page says in words.
+/// What the page claims.
 #[derive(Debug, Deserialize)]
 struct Page {
     nodes: Vec<Said>,
@@ -28,7 +28,8 @@ struct Page {
     /// The narrator's scene, and everything else that the guide and the form show.
     scene: String,
     others: String,
-    tally: String,
+    /// Whether the replayed write counts as committed.
+    tally: Option<bool>,
 }
 
 /// Replays a write and an election scene by scene, looks back, goes to an event, and goes through simulated ones.
@@ -41,7 +42,7 @@ pub async fn panels_agree(case: &Case) -> Result<()> {
     tab.press("put").await?;
     let scenes = scenes(&tab).await?;
     ensure!(
-        scenes.len() >= 4 && scenes[2].contains("of 3 nodes are a majority"),
+        scenes.len() >= 4 && has_claim(&scenes[2], "Majority"),
         "{scenes:?}"
     );
     agree(&tab, "after the write").await?;
@@ -49,7 +50,10 @@ pub async fn panels_agree(case: &Case) -> Result<()> {
     tab.press(&format!("map-menu/crash-{leader}")).await?;
     let scenes = self::scenes(&tab).await?;
     let last = scenes.last().map_or("", |it| it);
-    ensure!(last.contains("a majority: node "), "{scenes:?}");
+    ensure!(
+        has_claim(last, "Majority") && has_claim(last, "Wins"),
+        "{scenes:?}"
+    );
     agree(&tab, "after the election").await?;
 
     // Back to the beginning, where logs are empty or unknown.
@@ -114,7 +118,7 @@ pub async fn panels_agree_on_a_split_vote(case: &Case) -> Result<()> {
     crate::guided::begin(&tab, "mine").await?;
     let scenes = scenes(&tab).await?;
     ensure!(
-        scenes.iter().any(|it| it.starts_with("A split vote: ")),
+        scenes.iter().any(|it| has_claim(it, "SplitVote")),
         "{scenes:?}"
     );
     tab.says("guide-now", "my-answer").await.map(drop)
@@ -164,7 +168,7 @@ pub async fn pause_replay(tab: &Tab) -> Result<()> {
     tab.execute(pause).await.map(drop)
 }
 
-/// Waits for a replay and goes through it. Returns what it says.
+/// Waits for a replay and goes through it. Returns its claims.
 async fn scenes(tab: &Tab) -> Result<Vec<String>> {
     pause_replay(tab).await?;
     let mut all = Vec::new();
@@ -200,9 +204,11 @@ const LOOK: &str = r"
         };
     });
     const others = [...document.querySelectorAll('.lesson, .welcome, .answer .told')].filter((it) => it.checkVisibility());
-    return { nodes, sentence: of('sentence').innerText, scene: text(of('replay')), others: others.map(text).join(''), tally: text(of('tally')) }";
+    const claims = (it) => text(it) && (it.dataset.claims ?? text(it));
+    const tally = of('tally')?.matches('.good') ?? null;
+    return { nodes, sentence: claims(of('sentence')), scene: claims(of('replay')), others: others.map(claims).join(''), tally }";
 
-/// Waits until no two panels contradict each other. Returns the words of the scene, if a replay is on.
+/// Waits until no two panels contradict each other. Returns the claims of the scene, if a replay is on.
 async fn agree(tab: &Tab, when: &str) -> Result<String> {
     eventually(&format!("the panels to agree {when}"), SOON, async || {
         let page: Page = tab.query(LOOK).await?;
@@ -220,11 +226,13 @@ async fn agree(tab: &Tab, when: &str) -> Result<String> {
             .filter(|it| it.map[0] == "leader" && has_majority);
         match leaders.max_by_key(|it| it.map[1].parse::<u64>().ok()) {
             Some(it) => ensure!(
-                page.sentence
-                    .contains(&format!("Node {} leads in term {}", it.id, it.map[1])),
+                has_claim(
+                    &page.sentence,
+                    &format!("Leads {{ node: {}, term: {} }}", it.id, it.map[1])
+                ),
                 "{page:?}"
             ),
-            None => ensure!(!page.sentence.contains(" leads"), "{page:?}"),
+            None => ensure!(!page.sentence.contains("Leads"), "{page:?}"),
         }
         if !page.scene.is_empty() {
             page.check_scene().with_context(|| format!("{page:#?}"))?;
@@ -243,7 +251,7 @@ impl Said {
 impl Page {
     /// In a replay, the diagram ends at the scene, and only the narrator speaks.
     fn check_scene(&self) -> Result<()> {
-        let says = |words: String| self.scene.contains(&words);
+        let claims = |claim: &str| has_claim(&self.scene, claim);
         for it in self.nodes.iter().filter(|it| it.runs()) {
             let (id, [role, term]) = (it.id, &it.map);
             let class = match role.as_str() {
@@ -261,14 +269,14 @@ impl Page {
                     "the marks of node {id}"
                 );
             }
-            if says(format!("Node {id} starts term")) || says("A split vote".to_owned()) {
+            if claims(&format!("Campaigns {{ node: {id}")) || claims("SplitVote") {
                 ensure!(
-                    role == "candidate" && self.sentence.contains(" candidate"),
+                    role == "candidate" && has_claim(&self.sentence, "Candidates"),
                     "node {id} doesn't campaign"
                 );
             }
             ensure!(
-                !says(format!("node {id} leads")) || role == "leader",
+                !claims(&format!("Wins {{ node: {id}")) || role == "leader",
                 "node {id} doesn't lead"
             );
         }
@@ -276,15 +284,14 @@ impl Page {
             .nodes
             .iter()
             .any(|it| it.map[0] == "leader" && it.commits[0] != it.ends[0]);
-        if !self.tally.is_empty() {
+        if let Some(is_committed) = self.tally {
             ensure!(
-                is_open != self.tally.ends_with("committed")
-                    && is_open != self.others.contains("Written at"),
+                is_open != is_committed && is_open != self.others.contains("Done entry="),
                 "the write"
             );
         }
         ensure!(
-            self.others.is_empty() || self.others.starts_with("Written at"),
+            self.others.is_empty() || self.others.starts_with("Done entry="),
             "the guide speaks, too"
         );
         Ok(())

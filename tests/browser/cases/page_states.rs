@@ -19,17 +19,16 @@ pub async fn page_states(case: &Case) -> Result<()> {
     tab.press(&format!("crash-{leader}")).await?;
     let (next, _) = tab.leader_other_than(&[leader]).await?;
     leads(&tab, next, "degraded").await?;
-    let crashed = format!("Node {leader} has crashed");
-    let recovered = tab.says("sentence", &crashed).await?;
+    tab.shows_absent(&[leader], "Crashed").await?;
+    let recovered = tab.text("sentence").await?;
     let role = format!("node-{leader}/role");
     tab.says_exactly(&role, "crashed").await?;
     pictures(&tab, "leader-crashed").await?;
 
     // Leave only one of three nodes running.
     tab.press(&format!("crash-{next}")).await?;
-    let counts = |it: &str| has_numbers(it, &[1, 3]);
     let stuck = tab
-        .shows("sentence", "no quorum, with counts", counts)
+        .claims("sentence", "TooFew { running: 1, voters: 3")
         .await?;
     tab.shows_badge("NoQuorum").await?;
     pictures(&tab, "no-quorum").await?;
@@ -42,11 +41,8 @@ pub async fn page_states(case: &Case) -> Result<()> {
     tab.isolate(leader, 3).await?;
     let (next, _) = tab.leader_other_than(&[leader]).await?;
     let parted = leads(&tab, next, "degraded").await?;
-    // Until the old leader steps down, a sentence begins with its name.
-    ensure!(
-        parted.contains("cut off") && parted.to_lowercase().contains(&format!("node {leader} ")),
-        "{parted}"
-    );
+    tab.claims("sentence", &format!("CutOff {{ ids: [{leader}]"))
+        .await?;
     pictures(&tab, "partition").await?;
     tab.press("heal").await?;
     let leader = tab.healthy(3).await?;
@@ -55,10 +51,7 @@ pub async fn page_states(case: &Case) -> Result<()> {
     tab.press(&format!("pause-{leader}")).await?;
     let (next, _) = tab.leader_other_than(&[leader]).await?;
     let paused = leads(&tab, next, "degraded").await?;
-    ensure!(
-        paused.contains(&format!("Node {leader} is paused")),
-        "{paused}"
-    );
+    tab.shows_absent(&[leader], "Paused").await?;
     pictures(&tab, "paused").await?;
     tab.press(&format!("resume-{leader}")).await?;
     tab.healthy(3).await?;
@@ -79,7 +72,7 @@ pub async fn every_view(case: &Case) -> Result<()> {
             .await?;
     }
     tab.press("do-it").await?;
-    tab.succeeds("experiment-told").await?;
+    crate::guided::holds(&tab).await?;
     tab.press_put().await?;
     tab.press_at("log-cursor", 0.9).await?;
     tab.until("the('entry').checkVisibility()").await?;

@@ -41,7 +41,8 @@ pub async fn rules_in_tabs(case: &Case) -> Result<()> {
     .await?;
     tab.isolate(old, 3).await?;
     let (new, term) = tab.leader_other_than(&[old]).await?;
-    tab.says("sentence", "and still leads term").await?;
+    tab.claims("sentence", &format!("CannotCommit {{ node: {old}"))
+        .await?;
     tab.call("stop", json!([new])).await?;
     let last = 6 - old - new;
     eventually("the terms to rise", SOON, async || {
@@ -100,16 +101,17 @@ pub async fn logs_and_questions(case: &Case) -> Result<()> {
 
     order(&tab, 1, "expire-1").await?;
     open_message(&tab, 1, 2).await?;
-    let why = "its last entry is of term 3, the candidate's was of term 2 when it asked";
-    tab.says_all("map-menu", &["RequestVote", "lastLogIndex", why])
+    let why = "NewerLog { index: 2, term: 3 }";
+    tab.says_all("map-menu", &["RequestVote", "lastLogIndex"])
         .await?;
+    tab.claims("reason", why).await?;
     tab.until("the('log-2').querySelector('.decided')?.dataset.index === '2'")
         .await?;
     deliver(&tab, 1).await?;
-    tab.says("refusals", why).await?;
+    tab.claims("refusals", why).await?;
     open_message(&tab, 2, 1).await?;
-    tab.says_all("map-menu", &["voteGranted", "false", why])
-        .await?;
+    tab.says_all("map-menu", &["voteGranted", "false"]).await?;
+    tab.claims("reason", why).await?;
     deliver(&tab, 1).await?;
 
     let question = "Is <b>x</b> & “3” safe? 100% #1";
@@ -142,8 +144,9 @@ pub async fn differences_are_told(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "").await?;
     let old = tab.healthy(3).await?;
     tab.isolate(old, 3).await?;
-    tab.says_all("differences", &["stepped down by itself", "pre-vote"])
+    tab.claims("differences", &format!("StepDown {{ node: {old}"))
         .await?;
+    tab.claims("differences", "PreVote").await?;
     let (new, _) = tab.leader_other_than(&[old]).await?;
     tab.says(&format!("map-role-{new}"), "leader").await?;
     tab.press("stop-time").await?;
@@ -152,10 +155,9 @@ pub async fn differences_are_told(case: &Case) -> Result<()> {
     let follower = 6 - old - new;
     order(&tab, follower, &format!("expire-{follower}")).await?;
     deliver(&tab, 1).await?;
-    tab.says("refusals", "it still leads").await?;
-    tab.says("differences", "any later term deposes")
-        .await
-        .map(drop)
+    tab.claims("refusals", &format!("LeaderIsAlive({new})"))
+        .await?;
+    tab.claims("differences", "Lease").await.map(drop)
 }
 
 /// A node campaigns only when its disk says that the change of members is committed. One press must be enough.
@@ -236,7 +238,7 @@ pub async fn retry_is_told(case: &Case) -> Result<()> {
     tab.put("next", "1").await?;
     tab.call("start", json!([old])).await?;
     tab.says(&format!("log-{old}"), "next = 1").await?;
-    tab.says("differences", "retried a request").await.map(drop)
+    tab.claims("differences", "Retry").await.map(drop)
 }
 
 /// Makes the pictures of docs/teaching.md.
@@ -249,7 +251,7 @@ pub async fn pictures_for_teachers(case: &Case) -> Result<()> {
     order(&tab, 3, "expire-3").await?;
     deliver(&tab, 2).await?;
     open_message(&tab, 3, 5).await?;
-    tab.says("reason", "no entry at index 5").await?;
+    tab.claims("reason", "MissingEntry").await?;
     tab.screenshot(&path("refusal")).await?;
 
     tab.call("time", json!([{ "logs": "1-1-1-1-1", "expire": 1 }]))

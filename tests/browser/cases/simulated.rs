@@ -329,8 +329,7 @@ pub async fn copy_of_lost_disks(case: &Case) -> Result<()> {
     let copy = case.open_at(&link).await?;
     for ms in [6_000, 3_000] {
         time(&copy, json!({ "to": ms })).await?;
-        copy.says("sentence", "Nodes 4 and 5 lost their data")
-            .await?;
+        copy.shows_absent(&[4, 5], "LostData").await?;
     }
     Ok(())
 }

@@ -32,14 +32,9 @@ pub async fn full_disks(case: &Case) -> Result<()> {
         .await?;
     for page in [&tab, &client] {
         page.shows_badge("NoQuorum").await?;
-        page.shows_numbers("sentence", &[0, 3]).await?;
+        page.shows_absent(&[1, 2, 3], "Failed").await?;
         page.claims("help", "StartAll").await?;
-        let shown = "return document.querySelector('.nodes').innerText";
-        let hint: String = page.query(shown).await?;
-        ensure!(
-            !hint.contains("restore"),
-            "the page suggests to restore a backup: {hint}"
-        );
+        page.claims("problem-1", "STORAGE_FULL").await?;
     }
     client.press("help").await?;
     client.healthy(3).await?;

@@ -54,12 +54,7 @@ pub async fn tab_asleep(case: &Case) -> Result<()> {
     let first = newcomer
         .call("put", json!(["first", "1", { "timeoutMs": 3_000 }]))
         .await;
-    let names_tab = |it: &str| has_claim(it, "A");
-    let told = client
-        .shows("sentence", "the tab and its nodes", |it| {
-            names_tab(it) && has_numbers(it, &[1, 2, 3])
-        })
-        .await;
+    let told = client.shows_absent(&[1, 2, 3], "TabAsleep").await;
     let refused = client
         .call("put", json!(["after", "1", { "timeoutMs": 2_000 }]))
         .await;
@@ -67,7 +62,7 @@ pub async fn tab_asleep(case: &Case) -> Result<()> {
     told?;
     for refused in [first, refused] {
         let message = error_of(refused)?.message;
-        ensure!(names_tab(&message), "{message}");
+        ensure!(has_claim(&message, "A"), "the tab isn't named: {message}");
     }
     client.healthy(3).await?;
     client.put("after", "2").await.map(drop)

@@ -60,7 +60,7 @@ pub async fn look_back(case: &Case) -> Result<()> {
         Ok(())
     })
     .await?;
-    ensure!(value(&tab).await? == "Live");
+    tab.shows_past(false).await?;
     tab.shows_leader_in(old, term).await?;
 
     tab.reveal("logs").await?;
@@ -96,8 +96,7 @@ pub async fn look_back(case: &Case) -> Result<()> {
     // Go to the new leader, to the crash, and then to just before it.
     key(&tab, Key::PageDown).await?;
     key(&tab, Key::PageDown).await?;
-    tab.until("the('timeline-slider').ariaValueText !== 'Live'")
-        .await?;
+    tab.shows_past(true).await?;
     key(&tab, Key::Left).await?;
     key(&tab, Key::Left).await?;
     tab.shows_leader_in(old, term).await?;
@@ -130,7 +129,7 @@ pub async fn look_back(case: &Case) -> Result<()> {
     let [map, log, _] = views(&tab, now).await?;
     ensure!(map.contains("leader"), "{map}");
     ensure!(has_claim(&log, &format!("term={next}")), "{log}");
-    ensure!(value(&tab).await? == "Live" && !tab.is_enabled("live").await?);
+    ensure!(numbers(&value(&tab).await?).is_empty() && !tab.is_enabled("live").await?);
 
     // Use the pointer to go to the time when the first leader led.
     let click = "const band = document.querySelector(`[data-testid=time] .leads[title$='term ${args}']`);\

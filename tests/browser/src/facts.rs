@@ -89,13 +89,20 @@ impl Tab {
 
     /// Waits until the status line names this leader.
     pub async fn shows_leader(&self, node: u64) -> Result<()> {
-        self.says("sentence", &format!("Node {node} leads"))
+        self.claims("sentence", &format!("Leads {{ node: {node}"))
             .await
             .map(drop)
     }
 
     pub async fn shows_leader_in(&self, node: u64, term: u64) -> Result<()> {
-        self.says("sentence", &format!("Node {node} leads in term {term}"))
+        self.claims("sentence", &format!("Leads {{ node: {node}, term: {term}"))
+            .await
+            .map(drop)
+    }
+
+    /// Waits until the status line names these nodes with this variant of `Absence`.
+    pub async fn shows_absent(&self, ids: &[u64], why: &str) -> Result<()> {
+        self.claims("sentence", &format!("Absent {{ ids: {ids:?}, why: {why}"))
             .await
             .map(drop)
     }
