@@ -317,5 +317,5 @@ fn behind(id: u64, report: &Report, runs: bool) -> ApiError {
         matched(report, id),
         report.commit
     );
-    ApiError::new(Code::LearnerBehind, sentence)
+    ApiError::new(Code::LearnerBehind, sentence).with_past(format!("Node {id} had not caught up."))
 }
