@@ -41,7 +41,3 @@ pub struct Step {
     /// Unix milliseconds, with fractions.
     pub at_ms: f64,
 }
-
-/// An entry's index, its term, and its command in a few words. Index and term identify an entry in
-/// all logs.
-pub type Command = (u64, u64, String);

@@ -40,6 +40,7 @@ pub mod calls;
 pub mod change;
 pub mod cluster;
 pub mod code;
+pub mod command;
 pub mod difference;
 pub mod entry;
 pub mod error;

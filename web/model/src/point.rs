@@ -10,7 +10,7 @@ use tabraft::node::Refused;
 use tabraft::node::facts::{AnsweredRequest, CampaignCause, DiskWrite, Recovery};
 use tabraft::wire::RaftKind;
 
-use crate::entry::Command;
+use crate::command::CommandAt;
 use crate::message::Message;
 use crate::turn::{Cause, Stamp, Turn};
 use crate::{FaultyLink, NodeStatus, Role, State};
@@ -107,7 +107,7 @@ pub enum What {
     Appended {
         first: u64,
         replaces: bool,
-        commands: Vec<Command>,
+        commands: Vec<CommandAt>,
     },
     /// A write to its disk is complete.
     Stored,

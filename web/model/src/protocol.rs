@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use crate::ApiError;
 use crate::activity::Activity;
 use crate::change::{Conditions, Live};
-use crate::entry::Command;
+use crate::command::CommandAt;
 use crate::entry::EntryAt;
 use crate::event::Occurrence;
 use crate::faults::{DiskFault, FaultyLink};
@@ -74,7 +74,7 @@ pub enum CommandResult {
     Index(u64),
     Entry(Box<EntryAt>),
     Keys(Vec<String>),
-    Commands(Vec<Command>),
+    Commands(Vec<CommandAt>),
 }
 
 /// The result of a call, from a worker or from another tab.

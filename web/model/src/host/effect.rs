@@ -5,6 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use tabraft::kv::{Command, NO_SESSION, Op};
 use tabraft::node::Node;
 
+use crate::command::Skipped;
+
 /// How many entries and bytes are searched for an earlier attempt of a write.
 const RETRY_ENTRIES: usize = 4_096;
 const RETRY_BYTES: usize = 2 << 20;
@@ -15,25 +17,6 @@ const RETRY_ANSWERED: usize = 8;
 /// How many entries [`newest_keys`] reads at most, and after how many bytes it stops.
 const NEWEST_ENTRIES: usize = 128;
 const NEWEST_BYTES: usize = 2 << 20;
-
-/// Why a client's session keeps an entry from having an effect.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Skipped {
-    /// An earlier entry has the same write.
-    Retry,
-    /// An earlier entry says that the client no longer waits for this write.
-    Late,
-}
-
-impl Skipped {
-    /// How its command begins in the logs.
-    pub fn prefix(self) -> &'static str {
-        match self {
-            Self::Retry => "again: ",
-            Self::Late => "ignored: ",
-        }
-    }
-}
 
 pub fn skipped(node: &Node, index: u64) -> Option<Skipped> {
     first_skipped(commands_before(node, index, RETRY_BYTES).take(RETRY_ENTRIES))

@@ -5,10 +5,10 @@ use tabraft::node::Node;
 use tabraft::node::entry::{Content, Slot};
 use tabraft::wire::MemberChange;
 
-use super::effect::{Skipped, skipped};
+use super::effect::skipped;
 use super::steps::Steps;
 use crate::EntryAt;
-use crate::entry::Command;
+use crate::command::{Command, CommandAt, Skipped, Write};
 use crate::message::shortened;
 
 /// The most characters of a key or value to show. A value can have a million.
@@ -40,17 +40,10 @@ pub fn told(node: &Node, steps: &Steps, index: u64) -> EntryAt {
 }
 
 /// The commands of some entries, as far as the log has them.
-pub fn commands(node: &Node, first: u64, last: u64) -> Vec<Command> {
+pub fn commands(node: &Node, first: u64, last: u64) -> Vec<CommandAt> {
     let command = |index| match node.slot(index) {
         Slot::Entry { term, content, .. } => {
-            let prefix = skipped(node, index).map_or("", Skipped::prefix);
-            // raft-rs appends one in place of a change of members that isn't possible now.
-            if matches!(content, Content::Empty)
-                && node.log().term_at(index.saturating_sub(1)) == Some(term)
-            {
-                return Some((index, term, "empty entry".to_owned()));
-            }
-            Some((index, term, format!("{prefix}{}", brief(&content, term))))
+            Some((index, term, brief(&content, skipped(node, index))))
         }
         _ => None,
     };
@@ -61,7 +54,7 @@ pub fn commands(node: &Node, first: u64, last: u64) -> Vec<Command> {
 }
 
 /// A command for a cell of the logs.
-fn brief(content: &Content, term: u64) -> String {
+fn brief(content: &Content, skipped: Option<Skipped>) -> Command {
     let text = |bytes: &[u8]| {
         shortened(
             &String::from_utf8_lossy(&bytes[..bytes.len().min(4 * BRIEF_MAX + 4)]),
@@ -69,39 +62,29 @@ fn brief(content: &Content, term: u64) -> String {
         )
     };
     match content {
-        Content::Empty => format!("term {term} begins"),
-        Content::Open => "new client".to_owned(),
-        Content::Write {
-            op: Op::Delete { key },
-            ..
-        } => format!("delete {}", text(key.as_bytes())),
-        Content::Write {
-            op: Op::Put { key, value },
-            ..
-        } => format!("{} = {}", text(key.as_bytes()), text(value)),
-        Content::Write {
-            op:
+        Content::Empty => Command::NoOp,
+        Content::Open => Command::OpenSession,
+        Content::Write { op, .. } => Command::Write {
+            key: text(op.key().as_bytes()),
+            write: match op {
+                Op::Put { value, .. } => Write::Put(text(value)),
+                Op::Delete { .. } => Write::Delete,
                 Op::Cas {
-                    key,
-                    value,
-                    expected,
+                    expected, value, ..
+                } => Write::Cas {
+                    expected: expected.as_deref().map(text),
+                    value: text(value),
                 },
-            ..
-        } => {
-            let expected = match expected.as_deref() {
-                None => "absent".to_owned(),
-                Some([]) => "empty".to_owned(),
-                Some(value) => text(value),
-            };
-            format!("if {expected}: {} = {}", text(key.as_bytes()), text(value))
-        }
-        Content::Membership(changes) => match changes[..] {
-            [MemberChange::AddVoter(id)] => format!("voter {id}"),
-            [MemberChange::AddLearner(id)] => format!("learner {id}"),
-            [MemberChange::Remove(id)] => format!("{id} leaves"),
-            _ => "new members".to_owned(),
+            },
+            skipped,
         },
-        Content::Unknown => "unknown".to_owned(),
+        Content::Membership(changes) => match changes[..] {
+            [MemberChange::AddVoter(id)] => Command::AddVoter(id),
+            [MemberChange::AddLearner(id)] => Command::AddLearner(id),
+            [MemberChange::Remove(id)] => Command::Remove(id),
+            _ => Command::ChangeMembers,
+        },
+        Content::Unknown => Command::Unknown,
     }
 }
 

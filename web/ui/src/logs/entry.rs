@@ -24,7 +24,11 @@ pub fn Entry(shown: Shown, selection: EntrySelection) -> impl IntoView {
     let contents = move || {
         let index = index.get()?;
         let told = answers.get().unwrap_or_else(|| {
-            shown.status(|status| known(status, index, |node| shown.command(node, index)))
+            shown.status(|status| {
+                known(status, index, |node| {
+                    Some(shown.command(node, index)?.to_string())
+                })
+            })
         });
         Some(
             sentences(&told)

@@ -6,16 +6,16 @@ use super::first_entry::add_first_entry;
 use super::scroll::Scroll;
 use crate::shown::Shown;
 use crate::shown::marked::Marked;
+use model::command::Command;
 use model::refusal::deciding_index;
 use model::{NodeStatus, Progress, State};
-use view_model::history::commands::without_path;
+use view_model::history::commands::cell_text;
 use view_model::logs::segments::{LOOKS, Segment, SegmentKind, known_words, segments, words};
 use view_model::logs::window::Window;
 use view_model::nodes::log_range::is_log_unknown;
 use view_model::nodes::progress;
 use view_model::text::bidi::isolated;
 use view_model::text::figures::{grouped, short_id};
-use view_model::text::invisible;
 
 /// With at most this many entries in the window, each is drawn by itself.
 const CELLS_MAX: u64 = 64;
@@ -132,9 +132,9 @@ pub fn Row(
 }
 
 /// A part of the row, and its command if it is one entry.
-type Part = (Segment, Option<String>);
+type Part = (Segment, Option<Command>);
 
-fn cells(node: &NodeStatus, window: Window, command: impl Fn(u64) -> Option<String>) -> Vec<Part> {
+fn cells(node: &NodeStatus, window: Window, command: impl Fn(u64) -> Option<Command>) -> Vec<Part> {
     let folded = segments(node, window)
         .into_iter()
         .filter(|it| matches!(it.kind, SegmentKind::Folded { .. }));
@@ -163,13 +163,14 @@ fn draw((segment, command): Part) -> impl IntoView {
     };
     let title = format!(
         "Term {term}, {title}{}",
-        command
-            .as_ref()
-            .map_or(String::new(), |it| format!(": {}", isolated(it)))
+        command.as_ref().map_or(String::new(), |it| format!(
+            ": {}",
+            isolated(&it.to_string())
+        ))
     );
     view! {
     <b class=format!("{class} term-{}", term % LOOKS) title=title style:left=left style:width=width>
-        {command.map(|it| view! { <span class="command">{isolated(&invisible::command(&without_path(&it)))}</span> })}
+        {command.map(|it| view! { <span class="command">{isolated(&cell_text(it))}</span> })}
         <i>{format!("t{term}")}</i>
     </b>
 }.into_any()

@@ -82,7 +82,10 @@ pub fn MessageFields(
                 .find(|node| node.id == from && node.term == term)?;
             Some(format!(
                 "{} (term {})",
-                shown.command(sender, index).unwrap_or_default(),
+                shown
+                    .command(sender, index)
+                    .map(|it| it.to_string())
+                    .unwrap_or_default(),
                 sender.term_at(index)?
             ))
         })

@@ -20,6 +20,7 @@ use crate::live::{Live, sorted_ids};
 use crate::parts::visibility::page_visible;
 use client::kinds::facts::NodeFacts;
 use client::state::capabilities::Capabilities;
+use model::command::Command;
 use model::message::Message;
 use model::point::{Ending, What};
 use model::settings::Settings;
@@ -374,24 +375,15 @@ impl Shown {
     }
 
     /// The command of an entry that a node has, if it is known.
-    pub fn command(self, node: &NodeStatus, index: u64) -> Option<String> {
+    pub fn command(self, node: &NodeStatus, index: u64) -> Option<Command> {
         self.track_points();
         let run = self.run.get();
         match run.as_ref().and_then(|run| run.verdict.as_ref()) {
             Some(verdict) => verdict
                 .commands
                 .get(node.id, self.past_ms().unwrap_or(PRESENT), index)
-                .map(|it| brief(&it)),
-            None => {
-                let command = self.history(|history| history.commands.get(node, index))?;
-                let is_no_op = self.is_paper.get()
-                    && command == format!("term {} begins", node.term_at(index)?);
-                Some(if is_no_op {
-                    "no-op".to_owned()
-                } else {
-                    command
-                })
-            }
+                .map(|it| Command::Text(brief(&it))),
+            None => self.history(|history| history.commands.get(node, index)),
         }
     }
 

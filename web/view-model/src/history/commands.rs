@@ -3,58 +3,52 @@
 
 use std::collections::BTreeMap;
 
-use model::entry::Command;
-use model::host::effect::Skipped;
+use crate::text::invisible;
+use model::command::{Command, CommandAt};
 use model::{NodeStatus, State, Status};
 
 /// Maximum number of commands. Those with the lowest indices are dropped.
 pub const COMMANDS_MAX: usize = 4_096;
 
 #[derive(Debug, Default)]
-pub struct KnownCommands(BTreeMap<(u64, u64), String>);
+pub struct KnownCommands(BTreeMap<(u64, u64), Command>);
 
 /// A command for a narrow cell: without the beginning of a key like `experiment/before`.
-pub fn without_path(command: &str) -> String {
-    let mut prefixes = [Skipped::Retry, Skipped::Late]
-        .map(Skipped::prefix)
-        .into_iter();
-    let prefix = prefixes.find(|it| command.starts_with(it)).unwrap_or("");
-    let command = &command[prefix.len()..];
-    // A condition must stay, and may contain anything.
-    let put = command
-        .split_once(" = ")
-        .filter(|_| !command.starts_with("if ") && !command.starts_with("delete "));
-    let key = put.map_or("", |(key, _)| key);
-    match key.trim_end_matches('/').rfind('/').filter(|at| *at > 2) {
-        Some(at) => format!("{prefix}…{}", &command[at..]),
-        None => format!("{prefix}{command}"),
+pub fn cell_text(mut command: Command) -> String {
+    if let Command::Write { key, .. } = &mut command
+        && let Some(at) = key.trim_end_matches('/').rfind('/').filter(|at| *at > 2)
+    {
+        key.replace_range(..at, "…");
     }
+    command.words(invisible::plain)
 }
 
 impl KnownCommands {
-    pub fn add(&mut self, new: Vec<Command>) {
+    pub fn add(&mut self, new: Vec<CommandAt>) {
         while !self.0.is_empty() && self.0.len() + new.len() > COMMANDS_MAX {
             self.0.pop_first();
         }
-        for (index, term, text) in new {
-            self.0.insert((index, term), text);
+        for (index, term, command) in new {
+            self.0.insert((index, term), command);
         }
     }
 
-    pub fn list(&self) -> Vec<Command> {
-        let command = |((index, term), text): (&(u64, u64), &String)| (*index, *term, text.clone());
-        self.0.iter().map(command).collect()
+    pub fn list(&self) -> Vec<CommandAt> {
+        self.0
+            .iter()
+            .map(|(&(index, term), command)| (index, term, command.clone()))
+            .collect()
     }
 
     /// The command of an entry in a node's log.
-    pub fn get(&self, node: &NodeStatus, index: u64) -> Option<String> {
+    pub fn get(&self, node: &NodeStatus, index: u64) -> Option<Command> {
         let term = node.term_at(index)?;
         // Every leader begins with an empty entry. It may have crashed before it could be asked.
         let is_first = node
             .term_at(index.saturating_sub(1))
             .is_some_and(|before| before != term);
         let known = self.0.get(&(index, term)).cloned();
-        known.or_else(|| is_first.then(|| format!("term {term} begins")))
+        known.or(is_first.then_some(Command::NoOp))
     }
 
     /// A running node that has entries in this range whose commands are unknown, and the first and
@@ -75,19 +69,29 @@ impl KnownCommands {
 }
 
 #[test]
-fn only_the_path_of_a_key_is_left_out() {
-    let commands = ["experiment/x = a/b", "a/b = 1", "key = a/b", "new client"];
-    assert_eq!(
-        commands.map(without_path),
-        ["…/x = a/b", "a/b = 1", "key = a/b", "new client"]
-    );
-}
-
-#[test]
-fn a_condition_and_a_retry_stay_with_a_path() {
-    let commands = ["if 9: config/x = 1", "again: config/x = 1"];
-    assert_eq!(
-        commands.map(without_path),
-        ["if 9: config/x = 1", "again: …/x = 1"]
-    );
+fn a_cell_leaves_out_the_path_of_a_key_and_shows_its_spaces() {
+    use model::command::Write;
+    let put = |value: &str| Write::Put(value.to_owned());
+    let cas = Write::Cas {
+        expected: Some("some/9".to_owned()),
+        value: "1".to_owned(),
+    };
+    for (key, write, wanted) in [
+        ("experiment/x", put("a/b"), "…/x = a/b"),
+        ("a/b", put(""), "a/b = "),
+        ("a ", put(" "), "a␣ = ␣"),
+        ("if a = b/c", put("1"), "…/c = 1"),
+        (" a", Write::Delete, "delete ␣a"),
+        ("config/x", cas, "if some/9: …/x = 1"),
+    ] {
+        let (key, skipped) = (key.to_owned(), None);
+        assert_eq!(
+            cell_text(Command::Write {
+                key,
+                write,
+                skipped
+            }),
+            wanted
+        );
+    }
 }

@@ -11,6 +11,7 @@
 //! for its own history, in order of time, and finite.
 
 mod encoding;
+mod old_commands;
 mod old_facts;
 mod old_points;
 mod old_versions;
@@ -24,6 +25,7 @@ use serde::{Deserialize, Serialize};
 use tabraft::frame::{self, FrameError, Kind, VERSION_OFFSET};
 
 use self::encoding::{Once, clip, in_order, is_moment, is_text};
+use self::old_commands::CommandsV5;
 use self::old_facts::PointV6;
 use self::old_points::PointV5;
 use self::old_versions::{
@@ -37,7 +39,7 @@ use crate::history::marks::{MARKS_MAX, Mark, Marks};
 use crate::history::points::{POINTS_MAX, Points};
 use crate::history::rates::{RATES_MAX, Rate, Rates};
 use crate::history::{History, SAMPLES_MAX, Sample};
-use model::entry::Command;
+use model::command::CommandAt;
 use model::point::{Point, What};
 use model::turn::{AsOf, Stamp};
 use model::{Event, FaultyLink, NodeStatus};
@@ -165,7 +167,7 @@ fn clipped(node: &NodeStatus) -> NodeStatus {
     node
 }
 
-type Payload = (Image, Vec<Point>, Vec<Command>, Vec<AsOf>);
+type Payload = (Image, Vec<Point>, Vec<CommandAt>, Vec<AsOf>);
 
 impl Run {
     /// # Errors
@@ -177,7 +179,7 @@ impl Run {
             Some(&VERSION_3) => alone(frame::decode::<Image<NodeV3>>(Kind::Run, bytes)?.upgrade()),
             Some(&VERSION_4) => alone(frame::decode::<Image<NodeV4>>(Kind::Run, bytes)?.upgrade()),
             Some(&VERSION_5) => {
-                let (image, points, commands): (Image<NodeV4>, Vec<PointV5>, _) =
+                let (image, points, CommandsV5(commands)): (Image<NodeV4>, Vec<PointV5>, _) =
                     frame::decode(Kind::Run, bytes)?;
                 (
                     image.upgrade(),
@@ -187,8 +189,12 @@ impl Run {
                 )
             }
             Some(&VERSION_6) => {
-                let (image, points, commands, places): (Image<NodeV4>, Vec<PointV6>, _, _) =
-                    frame::decode(Kind::Run, bytes)?;
+                let (image, points, CommandsV5(commands), places): (
+                    Image<NodeV4>,
+                    Vec<PointV6>,
+                    _,
+                    _,
+                ) = frame::decode(Kind::Run, bytes)?;
                 let points = points.into_iter().map(Point::from).collect();
                 (image.upgrade(), points, commands, places)
             }
@@ -367,8 +373,8 @@ fn is_point(point: &Point) -> bool {
     point.turn.stamp < Stamp::MAX && is_text(text) && point.checkpoint.as_ref().is_none_or(is_own)
 }
 
-fn is_command((_, _, text): &Command) -> bool {
-    is_text(text)
+fn is_command((_, _, command): &CommandAt) -> bool {
+    is_text(&command.to_string())
 }
 
 fn is_event(event: &Event) -> bool {

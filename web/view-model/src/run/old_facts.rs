@@ -7,7 +7,7 @@ use tabraft::node::Refused;
 
 use super::old_versions::NodeV4;
 use model::FaultyLink;
-use model::entry::Command;
+use model::command::CommandAt;
 use model::message::{Fields, Message, MessageKind, Operation};
 use model::point::{Ending, NodeEvent, NodeState, Point, What};
 use model::turn::{Cause, Stamp, Turn};
@@ -36,7 +36,8 @@ enum WhatV6 {
     Appended {
         first: u64,
         replaces: bool,
-        commands: Vec<Command>,
+        #[serde(with = "super::old_commands")]
+        commands: Vec<CommandAt>,
     },
     Stored,
     Committed {

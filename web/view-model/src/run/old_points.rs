@@ -6,9 +6,9 @@ use std::sync::Arc;
 
 use serde::Deserialize;
 
+use super::old_commands::CommandsV5;
 use crate::history::History;
 use crate::history::marks::MarkKind;
-use model::entry::Command;
 use model::message::{Fields, Message, MessageKind, Operation};
 use model::point::{Ending, NodeState, Point, What};
 use model::turn::Stamp;
@@ -31,7 +31,7 @@ enum WhatV5 {
     Ended,
     Paused,
     Became,
-    Appended(u64, bool, Vec<Command>),
+    Appended(u64, bool, CommandsV5),
     Stored,
     Committed(u64),
     Gap,
@@ -93,7 +93,7 @@ impl From<PointV5> for Point {
             WhatV5::Ended => What::Ended(Ending::Unknown),
             WhatV5::Paused => What::Paused,
             WhatV5::Became => What::Became,
-            WhatV5::Appended(first, replaces, commands) => What::Appended {
+            WhatV5::Appended(first, replaces, CommandsV5(commands)) => What::Appended {
                 first,
                 replaces,
                 commands,

@@ -14,6 +14,7 @@ use crate::text::time::seconds;
 use crate::timeline::axis::{Span, Zoom};
 use crate::timeline::picture::{self, Picture};
 use model::LinkFault;
+use model::command::Command;
 
 fn about() -> About {
     About {
@@ -81,7 +82,7 @@ fn with_points() -> History {
     let (mut script, mut history) = (Script::new(), history());
     script.write(5);
     history.points = script.history.points;
-    history.commands.add(vec![(5, 2, "a = 2".to_owned())]);
+    history.commands.add(vec![(5, 2, Command::AddVoter(4))]);
     history
 }
 
@@ -138,7 +139,7 @@ fn what_was_saved_is_what_is_opened() {
     );
     assert_eq!(run.span_ms(), (1_000.0, 4_000.0));
     assert_eq!(run.history.points.iter().len(), 14);
-    assert_eq!(run.history.commands.list(), [(5, 2, "a = 2".to_owned())]);
+    assert_eq!(run.history.commands.list(), [(5, 2, Command::AddVoter(4))]);
     for at in [1_000.0, 1_500.0, 2_000.0] {
         assert_eq!(run.history.readings.at(at), before.readings.at(at), "{at}");
     }
@@ -215,7 +216,7 @@ fn what_cannot_be_a_run_is_refused() {
         |(_, points, ..)| points[0].turn.stamp = Stamp::MAX
     ));
     assert!(refused_payload(
-        |(.., commands, _)| commands[0].2 = "x".repeat(TEXT_MAX + 1)
+        |(.., commands, _)| commands[0].2 = Command::Text("x".repeat(TEXT_MAX + 1))
     ));
     assert!(refused(|image| image.samples.clear()));
     assert!(refused(|image| image.samples.swap(0, 1)));
@@ -305,7 +306,7 @@ fn older_runs_are_opened() {
 #[test]
 fn a_run_of_version_5_keeps_its_points_and_knows_its_logs() {
     let old = include_bytes!("../../../../tests/released/da49d11/run.tbrf");
-    let (image, points, _): (Image<NodeV4>, Vec<PointV5>, Vec<Command>) =
+    let (image, points, _): (Image<NodeV4>, Vec<PointV5>, CommandsV5) =
         frame::decode(Kind::Run, old).expect("version 5");
     let run = Run::decode(old).expect("a run");
     let kept = run.history.points.iter().filter(|point| !point.is_end());

@@ -17,15 +17,6 @@ pub fn plain(text: &str) -> String {
     parts.map(|part| part.sign.unwrap_or(part.text)).collect()
 }
 
-/// The same for a command such as "a = b", whose own spaces get no sign.
-pub fn command(text: &str) -> String {
-    match (text.split_once(" = "), text.strip_prefix("delete ")) {
-        (Some((key, value)), _) => format!("{} = {}", plain(key), plain(value)),
-        (None, Some(key)) => format!("delete {}", plain(key)),
-        (None, None) => plain(text),
-    }
-}
-
 pub fn parts(text: &str) -> Vec<Part> {
     let chars: Vec<char> = text.chars().collect();
     let mut parts: Vec<Part> = Vec::new();
@@ -99,14 +90,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_the_spaces_of_keys_and_values_get_signs() {
-        assert_eq!(
-            ["a = ", "a =  ", "a  = b", "delete  a"].map(command),
-            ["a = ", "a = ␣", "a␣ = b", "delete ␣a"]
-        );
-    }
 
-    #[test]
     fn what_cannot_be_seen_has_a_sign() {
         for (text, wanted) in [
             ("order", "order"),

@@ -3,7 +3,7 @@
 use futures_util::future::join_all;
 
 use super::Nodes;
-use model::entry::Command;
+use model::command::CommandAt;
 use model::protocol::{CommandResult, NodeCommand};
 use model::{ApiError, EntryAt, State, Step};
 
@@ -53,7 +53,12 @@ impl Nodes {
     ///
     /// # Errors
     /// The node doesn't run, or doesn't answer.
-    pub async fn commands(&self, id: u64, first: u64, last: u64) -> Result<Vec<Command>, ApiError> {
+    pub async fn commands(
+        &self,
+        id: u64,
+        first: u64,
+        last: u64,
+    ) -> Result<Vec<CommandAt>, ApiError> {
         match self
             .command(id, NodeCommand::Commands(first, last), ENTRY_TIMEOUT_MS)
             .await?

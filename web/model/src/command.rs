@@ -1,0 +1,97 @@
+//! The command of a log entry, as the page shows and saves it. Keys and values are shortened.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+
+/// An entry's index, term and command. Index and term identify an entry in all logs.
+pub type CommandAt = (u64, u64, Command);
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub enum Command {
+    NoOp,
+    OpenSession,
+    Write {
+        key: String,
+        write: Write,
+        skipped: Option<Skipped>,
+    },
+    AddVoter(u64),
+    AddLearner(u64),
+    Remove(u64),
+    /// Enters or leaves a joint configuration.
+    ChangeMembers,
+    Unknown,
+    /// Only its text is known, as in another program's run.
+    Text(String),
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub enum Write {
+    Put(String),
+    Delete,
+    Cas {
+        expected: Option<String>,
+        value: String,
+    },
+}
+
+/// Why a client's session keeps an entry from having an effect.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Skipped {
+    /// An earlier entry has the same write.
+    Retry,
+    /// An earlier entry says that the client no longer waits for this write.
+    Late,
+}
+
+impl Command {
+    /// The command in a few words. Keys and values pass through `show`.
+    pub fn words(&self, show: fn(&str) -> String) -> String {
+        match self {
+            Self::NoOp => "no-op".to_owned(),
+            Self::OpenSession => "new client".to_owned(),
+            Self::Write {
+                key,
+                write,
+                skipped,
+            } => {
+                let prefix = match skipped {
+                    None => "",
+                    Some(Skipped::Retry) => "again: ",
+                    Some(Skipped::Late) => "ignored: ",
+                };
+                prefix.to_owned() + &write.words(&show(key), show)
+            }
+            Self::AddVoter(id) => format!("voter {id}"),
+            Self::AddLearner(id) => format!("learner {id}"),
+            Self::Remove(id) => format!("{id} leaves"),
+            Self::ChangeMembers => "new members".to_owned(),
+            Self::Unknown => "unknown".to_owned(),
+            Self::Text(text) => show(text),
+        }
+    }
+}
+
+impl Write {
+    fn words(&self, key: &str, show: fn(&str) -> String) -> String {
+        match self {
+            Self::Put(value) => format!("{key} = {}", show(value)),
+            Self::Delete => format!("delete {key}"),
+            Self::Cas { expected, value } => {
+                let expected = match expected.as_deref() {
+                    None => "absent".to_owned(),
+                    Some("") => "empty".to_owned(),
+                    Some(value) => show(value),
+                };
+                format!("if {expected}: {key} = {}", show(value))
+            }
+        }
+    }
+}
+
+impl fmt::Display for Command {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.words(str::to_owned))
+    }
+}
