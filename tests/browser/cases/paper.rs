@@ -66,7 +66,7 @@ pub async fn rules_in_tabs(case: &Case) -> Result<()> {
     tab.ensure_value("k", "1").await
 }
 
-/// A leader crashes before it has sent a write. The next one replaces the entry, and only a person sends it again.
+/// A leader crashes, and its messages with a write are lost. The next one replaces the entry, and only a person sends it again.
 pub async fn write_is_sent_once(case: &Case) -> Result<()> {
     let tab = case.open("main", "&logs=1-1-1").await?;
     order(&tab, 1, "expire-1").await?;
@@ -74,7 +74,7 @@ pub async fn write_is_sent_once(case: &Case) -> Result<()> {
     order(&tab, 1, "put-here").await?;
     tab.says("log-1", "greeting = hello").await?;
     order(&tab, 1, "crash-1").await?;
-    deliver(&tab, 1).await?;
+    tab.execute("for (const { id } of (await tabraft.time()).coming) await tabraft.time({ event: id, action: 'drop' })").await?;
     order(&tab, 2, "expire-2").await?;
     order(&tab, 1, "start-1").await?;
     tab.call("time", json!([{ "plays": true, "speed": 10 }]))

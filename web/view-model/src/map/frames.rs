@@ -122,7 +122,7 @@ fn two_closed_tabs_with_one_name_have_two_frames() {
         tab: "B".to_owned(),
         end_ms: (id > 1).then_some(id as f64),
         is_reloaded: id == 3,
-        is_here: false,
+        ..Home::default()
     };
     let all = frames(&Ring::new(&[1, 2, 3], (900.0, 260.0)), home);
     let titles = Vec::from_iter(all.iter().map(|frame| frame.home.title()));

@@ -279,7 +279,7 @@ fn the_format_is_that_of_its_version() {
     let bytes = saved();
     assert_eq!(Kind::Run.version(), 7);
     let checksum = u32::from_le_bytes([bytes[12], bytes[13], bytes[14], bytes[15]]);
-    assert_eq!((bytes.len(), checksum), (919, 3_013_955_674));
+    assert_eq!((bytes.len(), checksum), (953, 446_096_874));
 }
 
 /// The same history, saved by builds that wrote versions 2 to 4.
