@@ -35,15 +35,11 @@ impl ClusterState {
 
     /// Fails with `NO_QUORUM` unless a majority responds. `purpose` begins with "to".
     pub fn check_quorum(&self, purpose: &str) -> Result<(), ApiError> {
-        let voters = self.voters();
-        let count = |state| {
-            voters
-                .iter()
-                .filter(|id| self.node(**id).state == state)
-                .count()
-        };
-        let (running, needed) = (count(State::Running), voters.len() / 2 + 1);
-        if running >= needed {
+        let (status, quorum) = (self.status("", &[]), self.quorum());
+        let voters = |state| status.ids(|node| node.state == state && quorum.contains(node.id));
+        let running = voters(State::Running);
+        let (missing, running) = (quorum.missing(&running), running.len());
+        if missing == 0 {
             return Ok(());
         }
         let cause = if let Some(id) = self.asleep.iter().find(|id| self.is_running(**id)) {
@@ -58,12 +54,12 @@ impl ClusterState {
                 1 => "1 is".to_owned(),
                 _ => format!("{running} are"),
             };
-            let remedy = match count(State::Paused) {
+            let remedy = match voters(State::Paused).len() {
                 0 => "Start",
                 1 => "Another is paused. Resume or start",
                 _ => "Others are paused. Resume or start",
             };
-            let more = match needed - running {
+            let more = match missing {
                 1 => "one".to_owned(),
                 more => more.to_string(),
             };
@@ -75,8 +71,9 @@ impl ClusterState {
             format!("; {runs} running. {remedy} {more} more.{links}")
         };
         let sentence = format!(
-            "{needed} of {} voters are needed {purpose}{cause}",
-            voters.len()
+            "{} of {} voters are needed {purpose}{cause}",
+            running + missing,
+            quorum.voters().len()
         );
         Err(ApiError::new(Code::NoQuorum, sentence).with_past("Too few voters were running."))
     }
@@ -87,12 +84,12 @@ impl ClusterState {
 
     /// Whether so many voters have lost their data that the others can never form a majority.
     pub fn has_lost_majority(&self) -> bool {
-        let voters = self.voters();
-        let lost = voters
-            .iter()
-            .filter(|id| self.node(**id).has_lost_its_disk())
-            .count();
-        lost > 0 && voters.len() - lost <= voters.len() / 2
+        let quorum = self.quorum();
+        let (lost, intact): (Vec<_>, Vec<_>) = quorum
+            .voters()
+            .into_iter()
+            .partition(|id| self.node(*id).has_lost_its_disk());
+        !lost.is_empty() && !quorum.is_majority(&intact)
     }
 
     /// The error of a request, with its likely cause as far as this tab knows it. `node` is the

@@ -135,18 +135,15 @@ impl<'a> Election<'a> {
     fn opening(&self, first: Campaign) -> Vec<Scene> {
         let (Campaign { node, term, .. }, pre_vote) = (first, self.pre_vote(first));
         let began_ms = self.points[pre_vote.unwrap_or(first.at)].at_ms.next_down();
-        let own = self.points[..first.at]
+        let turn = self.points[first.at].turn;
+        let mut own = self
+            .points
             .iter()
-            .rev()
-            .filter(|point| point.node == node);
-        let salvage = own
-            .take_while(|point| point.what != What::Became)
-            .find_map(|point| match point.what {
-                What::Event(NodeEvent::Salvaged { leader }) => {
-                    Some(Claim::Salvages { node, leader })
-                }
-                _ => None,
-            });
+            .filter(|point| point.node == node && point.turn <= turn);
+        let salvage = own.find_map(|point| match point.what {
+            What::Event(NodeEvent::Salvaged { leader }) => Some(Claim::Salvages { node, leader }),
+            _ => None,
+        });
         let scene = |at_ms, claims| Scene {
             at_ms,
             claims,

@@ -33,7 +33,7 @@ pub fn check(truth: &Truth, page: &Page) -> Result<(), String> {
             Difference::NoTimeout => truth.successions.iter().any(|(id, _)| *id == node) || arrived.any(|(message, _)| message.kind == RaftKind::TimeoutNow),
             Difference::Lease => arrived.any(|(message, at)| {
                 matches!(message.kind, RaftKind::RequestVote | RaftKind::RequestPreVote)
-                    && facts[*at..].iter().any(|fact| fact.node.leader != 0 && fact.node.term < message.term)
+                    && facts[*at..].iter().any(|fact| (fact.node.leader != 0 || fact.state == model::State::Paused) && fact.node.term < message.term)
             }),
             Difference::Retry => truth.requests.values().any(|nodes| nodes.len() > 1 && nodes.contains(&node)),
             Difference::Salvage => truth.salvages.iter().any(|(id, _)| *id == node),

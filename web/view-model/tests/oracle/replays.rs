@@ -72,7 +72,15 @@ impl Replay<'_> {
         // Only a campaign without a timeout tells the voters to ignore their leader.
         let ignores_leader = |node, term, wanted| {
             let mut requests = truth.sent_by(node, RaftKind::RequestVote, term).peekable();
-            requests.peek().is_none() || requests.any(|request| request.is_handover() == wanted)
+            // After a crash, it can campaign for the same term again.
+            let candidacies = truth.facts[&node]
+                .iter()
+                .filter(|fact| (fact.node.role, fact.node.term) == (Role::Candidate, term));
+            let epochs =
+                std::collections::BTreeSet::from_iter(candidacies.map(|fact| fact.turn.epoch));
+            epochs.len() > 1
+                || requests.peek().is_none()
+                || requests.any(|request| request.is_handover() == wanted)
         };
         let lose = |rivals: &[u64], term| {
             rivals.iter().all(|id| {

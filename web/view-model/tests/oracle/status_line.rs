@@ -225,7 +225,8 @@ impl Moment<'_> {
             Claim::Removed { ids } => ids.iter().all(|id| {
                 let applied = self.status.nodes.iter().map(|node| node.applied).max();
                 let mut earlier = self.truth.facts.values().flatten().filter(|fact| Some(fact.node.applied) <= applied);
-                !self.voters().contains(id) && earlier.any(|fact| fact.node.membership.has(*id))
+                let has_left = earlier.clone().any(|fact| Some(fact.node.applied) == applied && !fact.node.membership.has(*id));
+                has_left && earlier.any(|fact| fact.node.membership.has(*id))
             }),
             Claim::Page(_) => self.status.nodes.iter().any(|node| node.term == 0),
         })
