@@ -193,7 +193,11 @@ impl<'a> Election<'a> {
             let is_new_cut = is_cut(node, at_ms) && !is_cut(node, at_ms.next_down());
             let how = match point.what {
                 What::Ended(ending) if point.node == node => Loss::Ended(ending),
-                What::Paused if point.node == node && is_paused(node) => Loss::Paused,
+                What::Paused
+                    if point.node == node && leader.state == State::Paused && is_paused(node) =>
+                {
+                    Loss::Paused
+                }
                 What::Links(_) if leader.is_hosted() && is_new_cut && is_cut(node, before_ms) => {
                     Loss::CutFrom(candidate)
                 }

@@ -168,11 +168,11 @@ impl Facts<'_> {
     fn healthy(&self, leader: &NodeStatus, mut claims: Vec<Claim>) -> Summary {
         let learners = self.running_ids(|node| leader.learners.contains(&node.id));
         let (behind, ready): (Vec<u64>, Vec<u64>) = learners.into_iter().partition(|id| {
-            let mut followers = leader.progress.iter();
-            followers.any(|follower| {
-                follower.id == *id
-                    && leader.last_index.saturating_sub(follower.matched) > FAR_BEHIND
-            })
+            let last = self
+                .status
+                .node(*id)
+                .map_or(0, |learner| learner.last_index);
+            last == 0 || leader.last_index.saturating_sub(last) > FAR_BEHIND
         });
         let removed = self.status.ids(NodeStatus::was_removed);
         let hint = removed

@@ -2,7 +2,7 @@
 
 use super::*;
 use model::Code;
-use model::{FaultyLink, LinkFault, NodeStatus, Progress, Role};
+use model::{FaultyLink, LinkFault, NodeStatus, Role};
 
 /// `count` running voters. Node 2 leads in term 5, or node 1 if it is alone.
 fn cluster(count: u64) -> Status {
@@ -397,15 +397,11 @@ fn a_learner_catches_up_then_can_be_promoted() {
     status.nodes.push(learner);
     let leader = &mut status.nodes[1];
     (leader.last_index, leader.learners) = (900, vec![4]);
-    leader.progress = vec![Progress {
-        id: 4,
-        matched: 100,
-        next: 101,
-    }];
+    status.nodes[3].last_index = 100;
     let text = "Node 2 leads in term 5. Node 4 is catching up.";
     check(&status, &[], Badge::Healthy, text, None);
 
-    status.nodes[1].progress[0].matched = 900;
+    status.nodes[3].last_index = 900;
     check(
         &status,
         &[],

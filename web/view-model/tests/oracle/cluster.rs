@@ -63,14 +63,11 @@ pub struct Cluster {
 impl Cluster {
     pub fn new(seed: u64, is_paper: bool) -> Self {
         let mut rng = Rng::with_seed(seed);
-        let mut scenario = Scenario {
+        let scenario = Scenario {
             burden: None,
             ..Scenario::of(seed)
         };
-        // Only with a long log is a new member far behind.
-        if seed % 100 == 99 && !scenario.joiners.is_empty() {
-            (scenario.plan.operations, scenario.plan.think_ms) = (800, 0);
-        }
+
         let skew_max_ms = [0.0, 3.0, 200.0, 5_000.0][rng.usize(..4)];
         let founders = scenario.tabs.len() as u64;
         let mut world = World::new(scenario.settings);

@@ -24,7 +24,7 @@ use self::cluster::Cluster;
 
 const SEEDS: u64 = 40;
 /// Seeds with kinds of claims that the first ones lack. With `--nocapture`, a run prints a seed for each kind.
-const RARE: &[u64] = &[];
+const RARE: &[u64] = &[50, 57, 114, 420];
 
 /// Ends a check with a sentence that says what is false.
 macro_rules! ensure {
@@ -89,6 +89,11 @@ fn a_leader_with_a_majority_of_the_old_voters_can_still_commit() {
 #[test]
 fn a_replay_counts_the_voters_that_a_failed_candidate_knew() {
     assert_eq!(check_with(459, false), Ok(()));
+}
+
+#[test]
+fn a_leader_that_resumes_is_not_said_to_be_paused() {
+    assert_eq!(check(1_782), Ok(()));
 }
 
 #[test]

@@ -220,7 +220,7 @@ impl Moment<'_> {
             Claim::CutLinks(count) => *count == pairs(true),
             Claim::ImpairedLinks(count) => *count == pairs(false),
             Claim::CatchingUp { ids } => ids.iter().all(|id| self.running().any(|leader| {
-                leader.membership.learners.contains(id) && leader.progress.iter().any(|learner| learner.id == *id && learner.matched < leader.last_index)
+                leader.membership.learners.contains(id) && self.runs(*id, |learner| learner.last_index < leader.last_index)
             })),
             Claim::Removed { ids } => ids.iter().all(|id| {
                 let applied = self.status.nodes.iter().map(|node| node.applied).max();
