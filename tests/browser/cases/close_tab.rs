@@ -98,7 +98,7 @@ pub async fn close_the_leaders_tab(case: &Case) -> Result<()> {
     // An underlined word opens its definition.
     tab.execute("harness.replays = false; document.querySelector('.why .defined').click()")
         .await?;
-    tab.shows("definition", "a definition", |it| !it.is_empty())
+    tab.shows("lesson/definition", "a definition", |it| !it.is_empty())
         .await?;
     tab.press("next-it").await?;
     tab.until(ASKS_FOR_PUT).await?;
