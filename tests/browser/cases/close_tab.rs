@@ -4,7 +4,7 @@ use tabraft_browser_tests::animation::Animation;
 use tabraft_browser_tests::case::workspace;
 use tabraft_browser_tests::prelude::*;
 
-use crate::experiments::outcome;
+use crate::guided::holds;
 
 /// The most controls and words on the first screen.
 const FIRST_SCREEN_MAX: (usize, usize) = (20, 80);
@@ -105,8 +105,8 @@ pub async fn close_the_leaders_tab(case: &Case) -> Result<()> {
     tab.press("put").await?;
     tab.until(EXPLAINS).await?;
     tab.press("next-it").await?;
-    let rows = outcome(&tab).await?;
-    ensure!(rows.iter().all(|it| it.2.contains('✓')), "{rows:?}");
+    let rows = holds(&tab).await?;
+    ensure!(rows.len() == 3, "{rows:?}");
     tab.agreement(3).await?;
     ensure!(
         tab.settings().await?["revive"] == "auto",

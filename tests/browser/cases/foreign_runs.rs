@@ -22,7 +22,7 @@ pub async fn run_of_another_raft(case: &Case) -> Result<()> {
     let open = "await tabraft.openRun(new File([args], 'run.txt'))";
     let wrong = error_of(tab.run(open, json!("{id:1 state:leader term:1}")).await)?;
     ensure!(
-        wrong.code == "BAD_FILE" && wrong.message.contains("currentTerm"),
+        wrong.code == "BAD_FILE" && wrong.message.contains("JSON"),
         "{wrong}"
     );
 
