@@ -177,12 +177,12 @@ pub async fn causes(case: &Case) -> Result<()> {
     slow(&tab, 0.0).await?;
     tab.healthy(3).await?;
 
-    // No other tab changes the members, so the error must not blame one.
+    // No other tab changes the members, so the error names this tab's change.
     let both = "const first = tabraft.addNode({ learner: true });
-        const second = await tabraft.addNode({ timeoutMs: 1 }).catch((it) => it.code);
+        const second = await tabraft.addNode({ timeoutMs: 1 }).catch((it) => it.message);
         return [await first, second]";
-    let (id, code): (u64, String) = tab.query(both).await?;
-    ensure!(code == "TIMEOUT", "{code}");
+    let (id, said): (u64, String) = tab.query(both).await?;
+    ensure!(said.contains("adding"), "{said}");
 
     tab.call("removeNode", json!([id])).await?;
     let asked = Instant::now();

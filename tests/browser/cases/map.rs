@@ -156,15 +156,18 @@ async fn is_hosted(tab: &Tab, id: u64, host: &str, own: &str) -> Result<()> {
     Ok(())
 }
 
-/// Waits until the map shows the terms of the status, and no votes, because the election is over.
+/// Waits until the map shows the terms and votes of the status.
 async fn votes(tab: &Tab) -> Result<()> {
     eventually("the terms on the map", SOON, async || {
-        let term = format!("term {}", tab.status().await?.term);
+        let status = tab.status().await?;
         for id in 1..=3 {
-            for (part, wanted) in [("term", term.as_str()), ("vote", "")] {
+            for (part, wanted) in [("term", status.term), ("vote", status.node(id)?.vote)] {
                 let name = format!("map-{part}-{id}");
                 let shown: String = tab.property(&name, "textContent").await?;
-                ensure!(shown == wanted, "`{name}` has {shown:?}, not {wanted:?}");
+                ensure!(
+                    numbers(&shown).pop().unwrap_or(0) == wanted,
+                    "`{name}` has {shown:?}, not {wanted:?}"
+                );
             }
         }
         Ok(())
