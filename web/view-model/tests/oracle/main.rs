@@ -24,7 +24,7 @@ use self::cluster::Cluster;
 
 const SEEDS: u64 = 40;
 /// Seeds with kinds of claims that the first ones lack. With `--nocapture`, a run prints a seed for each kind.
-const RARE: &[u64] = &[50, 57, 114, 420];
+const RARE: &[u64] = &[50, 57, 114, 312, 420];
 
 /// Ends a check with a sentence that says what is false.
 macro_rules! ensure {
