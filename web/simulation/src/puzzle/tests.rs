@@ -137,7 +137,7 @@ fn the_replay_stops_at_the_refusal() {
 #[test]
 fn a_missing_rule_is_no_reason_for_a_refusal() {
     let last = open("one-vote", "T1 X12 X12 X12 T3 X32").last;
-    assert!(last.starts_with("Node 2 refuses: its last entry"), "{last}");
+    assert!(last.starts_with("Node 2 refuses: its log"), "{last}");
 }
 
 #[test]

@@ -192,7 +192,10 @@ fn only_the_round_for_a_get_is_shown() {
             .count()
     };
     assert_eq!(round(&mut script), 0);
-    script.receive(&message(0, 1, MessageKind::Client, None, "get a"));
+    script.receive(&Message {
+        operation: Some(model::message::Operation::Get),
+        ..message(0, 1, MessageKind::Client, None, "get a")
+    });
     assert_eq!(round(&mut script), 2);
     script.send(&message(1, 0, MessageKind::Client, Some(true), "value"));
     assert_eq!(round(&mut script), 2);

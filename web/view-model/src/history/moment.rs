@@ -207,6 +207,13 @@ impl History {
         links.cloned().unwrap_or_default()
     }
 
+    /// Whether the link from one node to another is cut at a moment.
+    pub fn is_cut(&self, way: (u64, u64), at_ms: f64) -> bool {
+        self.faults_at(at_ms)
+            .iter()
+            .any(|link| (link.from, link.to) == way && link.fault.is_cut())
+    }
+
     /// Why a node doesn't run at a moment.
     pub fn ending(&self, id: u64, at_ms: f64) -> Ending {
         let known = self.points.lanes.at(id, at_ms);

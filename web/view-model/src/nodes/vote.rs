@@ -13,7 +13,17 @@ pub fn is_undecided(status: &Status, term: u64) -> bool {
 
 #[test]
 fn an_old_leader_does_not_decide_a_new_election() {
-    let mut status = crate::history::tests::led(1, 2);
+    let mut status = Status {
+        leader: 1,
+        term: 2,
+        ..Status::default()
+    };
+    status.nodes.extend((1..=3).map(|id| NodeStatus {
+        state: model::State::Running,
+        term: 2,
+        ..NodeStatus::unknown(id)
+    }));
+    status.nodes[0].role = model::Role::Leader;
     (status.nodes[2].role, status.nodes[2].term) = (Role::Candidate, 3);
     assert_eq!(
         [2, 3].map(|term| is_undecided(&status, term)),

@@ -7,7 +7,7 @@ use super::{
     Claim, Delivery, Loss, Scene, after_sending, majority, messages, quorum_at, without_cut_links,
 };
 use crate::history::History;
-use crate::map::ways::Ways;
+
 use model::message::{Message, MessageKind};
 use model::point::{NodeEvent, Point, What};
 use model::{Role, State};
@@ -168,11 +168,7 @@ impl<'a> Election<'a> {
     /// When and how a candidate lost the last leader, if that was before this moment.
     fn loss(&self, candidate: u64, before_ms: f64) -> Option<(f64, Claim)> {
         let status_at = |at_ms| self.history.status_at(at_ms, "").unwrap_or_default();
-        let is_cut = |node, at_ms| {
-            Ways::new((node, candidate), &self.history.faults_at(at_ms))
-                .there
-                .is_cut()
-        };
+        let is_cut = |node, at_ms| self.history.is_cut((node, candidate), at_ms);
         let is_paused = |node| {
             status_at(before_ms)
                 .node(node)

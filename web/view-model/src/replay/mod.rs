@@ -87,12 +87,7 @@ fn messages(points: &[&Point], wanted: impl Fn(&Message) -> bool) -> Vec<(Messag
 /// Leaves out the messages that passed a link before it was cut. On the map, they would seem to cross the cut.
 fn without_cut_links(history: &History, mut scenes: Vec<Scene>) -> Vec<Scene> {
     for scene in &mut scenes {
-        let faults = history.faults_at(scene.at_ms);
-        let is_cut = |it: &Message| {
-            faults
-                .iter()
-                .any(|link| (link.from, link.to) == (it.from, it.to) && link.fault.is_cut())
-        };
+        let is_cut = |message: &Message| history.is_cut((message.from, message.to), scene.at_ms);
         scene
             .messages
             .retain(|(message, delivery)| *delivery == Delivery::Lost || !is_cut(message));
