@@ -23,7 +23,7 @@ fn an_old_leader_does_not_decide_a_new_election() {
         term: 2,
         ..NodeStatus::unknown(id)
     }));
-    status.nodes[0].role = model::Role::Leader;
+    status.nodes[0].role = Role::Leader;
     (status.nodes[2].role, status.nodes[2].term) = (Role::Candidate, 3);
     assert_eq!(
         [2, 3].map(|term| is_undecided(&status, term)),

@@ -59,7 +59,7 @@ fn losing(of: &AllowedVerbs) -> String {
         return format!("It is a learner and will no longer get the log. {stays}");
     }
     let left = of.voters.saturating_sub(1);
-    let need = Quorum::majority_of(left as usize);
+    let need = Quorum::majority_of(left);
     let votes = match left {
         0 | 1 => "One voter remains and decides alone.".to_owned(),
         2 => "Two voters remain, and writes need both.".to_owned(),
