@@ -184,8 +184,9 @@ async fn one_way(hands: &Hands<'_>) -> Result<()> {
     hands.picture("keyboard-form").await?;
     hands.press(Key::Enter).await?;
     tab.says("map-told", "25 %").await?;
-    tab.claims("links-count", "impaired=1").await?;
     ensure!(hands.focused().await?.name.starts_with("link-"));
+    tab.until("the('links-count').dataset.claims === 'impaired=1'")
+        .await?;
     tab.call("heal", json!([])).await?;
     Ok(())
 }

@@ -289,6 +289,9 @@ pub async fn nothing_is_covered(case: &Case) -> Result<()> {
         tab.press("map-open-2").await?;
         tab.until("the('map-menu') && harness.areSeen('.menu button, .node-buttons button')")
             .await?;
+        tab.press("field-commitIndex").await?;
+        tab.until("the('field-remark').textContent && harness.isSeen(the('field-remark'))")
+            .await?;
         tab.press("cut-off-2").await?;
         tab.until("the('side-2') && harness.areSeen('.node-buttons button')")
             .await?;

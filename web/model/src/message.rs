@@ -318,6 +318,7 @@ fn reply_content(replies: &[Reply]) -> Option<Content> {
                 ..
             },
         ] => match applied.outcome {
+            Outcome::Opened => "registered",
             Outcome::Swapped(false) => "not swapped",
             Outcome::Refused(_) => "refused",
             _ => "done",

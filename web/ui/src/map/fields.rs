@@ -19,6 +19,7 @@ fn field_list(fields: Vec<Field>, deciding: &str) -> impl IntoView + use<> {
 #[component]
 pub fn NodeFields(fields: Memo<Vec<Field>>) -> impl IntoView {
     let opened = RwSignal::new("");
+    let remark = NodeRef::<leptos::html::P>::new();
     let names = move || Vec::from_iter(fields.read().iter().map(|(name, _)| *name));
     let row = move |name: &'static str| {
         let value = move || {
@@ -28,7 +29,16 @@ pub fn NodeFields(fields: Memo<Vec<Field>>) -> impl IntoView {
                 .find(|field| field.0 == name)
                 .map(|field| field.1)
         };
-        let toggle = move |_| opened.update(|open| *open = if *open == name { "" } else { name });
+        let toggle = move |_| {
+            opened.update(|open| *open = if *open == name { "" } else { name });
+            request_animation_frame(move || {
+                let options = web_sys::ScrollIntoViewOptions::new();
+                options.set_block(web_sys::ScrollLogicalPosition::Nearest);
+                if let Some(remark) = remark.try_get_untracked().flatten() {
+                    remark.scroll_into_view_with_scroll_into_view_options(&options);
+                }
+            });
+        };
         let term = match figure2::field_remark(name) {
             Some(_) => view! {
                 <button type="button" data-testid=format!("field-{name}") title="Differs from the paper"
@@ -40,7 +50,7 @@ pub fn NodeFields(fields: Memo<Vec<Field>>) -> impl IntoView {
     };
     view! {
         <dl class="figure-2" translate="no" data-testid="fields"><For each=names key=|name| *name children=row /></dl>
-        <p class="hint" role="status" data-testid="field-remark">{move || figure2::field_remark(opened.get())}</p>
+        <p class="hint" role="status" data-testid="field-remark" node_ref=remark>{move || figure2::field_remark(opened.get())}</p>
     }
 }
 

@@ -96,9 +96,8 @@ pub fn field_remark(name: &str) -> Option<&'static str> {
         "log[].term" => {
             Some("In the paper, logs begin empty. Here entry 1 of term 1 is there from the start.")
         }
-        "commitIndex" | "lastApplied" => Some(
-            "In the paper, it is 0 after a restart. Here a node continues from the commit index on its disk.",
-        ),
+        "commitIndex" => Some("In the paper, it is 0 after a restart. Here it is on the disk."),
+        "lastApplied" => Some("Unlike in the paper, a restart applies committed entries at once."),
         "nextIndex" => Some(
             "In the paper, it rises when a reply arrives. Here it rises when entries are sent, once the logs match.",
         ),

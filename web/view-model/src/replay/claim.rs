@@ -3,7 +3,7 @@
 use tabraft::node::Refused;
 use tabraft::node::facts::CampaignCause;
 
-use crate::text::node_names::{nodes, subject, with_verb};
+use crate::text::node_names::{nodes, with_verb};
 use model::point::Ending;
 use model::refusal;
 
@@ -19,6 +19,10 @@ pub enum Claim {
         term: u64,
         cause: CampaignCause,
     },
+    /// The first of the terms whose campaigns are left out.
+    SkipsFrom(u64),
+    /// A voter was started or resumed during the election.
+    Returns(u64),
     Salvages {
         node: u64,
         leader: u64,
@@ -99,19 +103,20 @@ pub enum Loss {
 impl Claim {
     pub fn sentence(&self) -> String {
         match self {
-            Self::LeaderLost { node, how } => match how {
-                Loss::Ended(Ending::Crashed) => format!("Node {node}, the leader, crashes."),
-                Loss::Ended(Ending::TabClosed) => {
-                    format!("Node {node}, the leader, ends with its tab.")
-                }
-                Loss::Ended(_) => format!("Node {node}, the leader, goes down."),
-                Loss::Paused => format!("Node {node}, the leader, is paused."),
-                Loss::CutFrom(other) => {
-                    format!("Node {node}, the leader, is cut off from node {other}.")
-                }
-            },
+            Self::LeaderLost { node, how } => {
+                let fate = match how {
+                    Loss::Ended(Ending::Crashed) => "crashes",
+                    Loss::Ended(Ending::TabClosed) => "ends with its tab",
+                    Loss::Ended(_) => "goes down",
+                    Loss::Paused => "is paused",
+                    Loss::CutFrom(other) => &format!("is cut off from node {other}"),
+                };
+                format!("Node {node}, the leader, {fate}.")
+            }
             Self::Cause { node, cause, .. } => match cause {
-                CampaignCause::Timeout => format!("Node {node}'s election timeout ends."),
+                CampaignCause::Timeout => {
+                    format!("Node {node} hears from no leader until its election timeout ends.")
+                }
                 CampaignCause::Host => {
                     format!("To save time, tabraft tells node {node} to start an election.")
                 }
@@ -122,6 +127,8 @@ impl Claim {
                     "Node {node} skips its election timeout: tabraft tells it that node {leader} is gone."
                 ),
             },
+            Self::SkipsFrom(term) => format!("Earlier tries, from term {term} on, are left out."),
+            Self::Returns(node) => format!("Node {node} has come up meanwhile."),
             Self::Salvages { node, leader } => {
                 format!("Node {node} reads missing entries from node {leader}'s disk.")
             }
@@ -159,7 +166,7 @@ impl Claim {
             }
             Self::MessageLost { to } => format!("It is lost on the way to {}.", nodes(to)),
             Self::SendsLater { to } => format!("It reaches {} later.", nodes(to)),
-            Self::Stored { ids } => format!("{} have it on their disks.", subject(ids)),
+            Self::Stored { ids } => format!("The leader knows that {} have stored it.", nodes(ids)),
             Self::Committed => "So it is committed, and survives a crash.".to_owned(),
             Self::Replies { node } => format!("Node {node} answers you."),
             Self::LearnCommit { ids } => {

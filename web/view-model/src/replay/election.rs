@@ -7,7 +7,6 @@ use super::{
     Claim, Delivery, Loss, Scene, after_sending, majority, messages, quorum_at, without_cut_links,
 };
 use crate::history::History;
-
 use model::message::{Message, MessageKind};
 use model::point::{NodeEvent, Point, What};
 use model::{Role, State};
@@ -85,28 +84,21 @@ impl<'a> Election<'a> {
     fn scenes(&self) -> Option<Vec<Scene>> {
         let won = self.points.len() - 1;
         let (node, term) = (self.points[won].node, self.points[won].state?.term);
-        let winner = *self
-            .campaigns
-            .iter()
-            .rfind(|campaign| (campaign.node, campaign.term) == (node, term))?;
+        let is_winner = |campaign: &&Campaign| (campaign.node, campaign.term) == (node, term);
+        let winner = *self.campaigns.iter().rfind(is_winner)?;
         let mut scenes = self.opening(self.campaigns[0]);
         for (n, &campaign) in self.campaigns.iter().enumerate() {
             let before = self.campaigns[..n].last();
             if let Some(failed) = before.filter(|before| before.term < campaign.term) {
-                let end = self
-                    .pre_vote(campaign)
-                    .unwrap_or(campaign.at)
-                    .max(failed.at + 1)
-                    - 1;
-                scenes.push(self.scene(
-                    end,
-                    Vec::from_iter(self.failure(failed.term)),
-                    self.responses(failed.term, end),
-                ));
+                let began = self.pre_vote(campaign).unwrap_or(campaign.at);
+                let end = failed.at.max(began.saturating_sub(1));
+                let claims = Vec::from_iter(self.failure(failed.term));
+                scenes.push(self.scene(end, claims, self.responses(failed.term, end)));
             }
             // A rival can begin before this one's requests leave.
             let next = self.campaigns.get(n + 1).map_or(won, |next| next.at);
-            scenes.push(self.candidacy(campaign, before.and(self.cause(campaign)), next - 1));
+            let cause = Vec::from_iter(before.and(self.cause(campaign)));
+            scenes.push(self.candidacy(campaign, cause, next - 1));
         }
         scenes.push(self.scene(won - 1, self.answers(winner), self.responses(term, won)));
         let mut claims = Vec::from_iter(majority(&self.quorum, &self.votes(winner, won)));
@@ -151,10 +143,10 @@ impl<'a> Election<'a> {
         };
         let loss = self.loss(node, began_ms);
         let mut scenes = Vec::from_iter(loss.map(|(at_ms, claim)| scene(at_ms, vec![claim])));
-        scenes.push(scene(
-            began_ms,
-            self.cause(first).into_iter().chain(salvage).collect(),
-        ));
+        let earliest = self.points.iter().find_map(|it| it.became(Role::Candidate));
+        let skipped = earliest.map(|state| state.term).filter(|from| *from < term);
+        let claims = [skipped.map(Claim::SkipsFrom), self.cause(first), salvage];
+        scenes.push(scene(began_ms, claims.into_iter().flatten().collect()));
         if let Some(began) = pre_vote {
             let sent = after_sending(&self.points, began);
             let requests = messages(&self.points[began..=sent], |message| {
@@ -169,31 +161,21 @@ impl<'a> Election<'a> {
     fn loss(&self, candidate: u64, before_ms: f64) -> Option<(f64, Claim)> {
         let status_at = |at_ms| self.history.status_at(at_ms, "").unwrap_or_default();
         let is_cut = |node, at_ms| self.history.is_cut((node, candidate), at_ms);
-        let is_paused = |node| {
-            status_at(before_ms)
-                .node(node)
-                .is_some_and(|node| node.state == State::Paused)
-        };
-        let earlier = self
-            .points
-            .iter()
-            .rev()
-            .filter(|point| point.at_ms < before_ms);
-        let mut faults = earlier
-            .filter(|point| matches!(point.what, What::Ended(_) | What::Paused | What::Links(_)));
+        let paused = |at_ms| status_at(at_ms).ids(|node| node.state == State::Paused);
+        let mut faults = self.points.iter().rev().filter(|point| {
+            point.at_ms < before_ms
+                && matches!(point.what, What::Ended(_) | What::Paused | What::Links(_))
+        });
         faults.find_map(|point| {
             let (at_ms, nodes) = (point.at_ms, status_at(point.at_ms).nodes);
             let leaders = nodes.iter().filter(|node| node.role == Role::Leader);
             let leader = leaders.max_by_key(|node| node.term)?;
             let node = leader.id;
             let is_new_cut = is_cut(node, at_ms) && !is_cut(node, at_ms.next_down());
+            let stays_paused = paused(at_ms).contains(&node) && paused(before_ms).contains(&node);
             let how = match point.what {
                 What::Ended(ending) if point.node == node => Loss::Ended(ending),
-                What::Paused
-                    if point.node == node && leader.state == State::Paused && is_paused(node) =>
-                {
-                    Loss::Paused
-                }
+                What::Paused if point.node == node && stays_paused => Loss::Paused,
                 What::Links(_) if leader.is_hosted() && is_new_cut && is_cut(node, before_ms) => {
                     Loss::CutFrom(candidate)
                 }
@@ -210,10 +192,8 @@ impl<'a> Election<'a> {
 
     /// Where the pre-vote began that led to a campaign. Without a majority, a node asks again and again.
     fn pre_vote(&self, Campaign { node, at, .. }: Campaign) -> Option<usize> {
-        let skips = matches!(
-            self.points[at].campaign_cause(),
-            Some(CampaignCause::Succession(_))
-        );
+        let cause = self.points[at].campaign_cause();
+        let skips = matches!(cause, Some(CampaignCause::Succession(_)));
         let own = (0..at).rev().filter(|at| self.points[*at].node == node);
         let before = own.clone().find_map(|at| self.points[at].state)?;
         let asks = |at: &usize| {
@@ -232,57 +212,33 @@ impl<'a> Election<'a> {
             .last()
     }
 
-    fn candidacy(
-        &self,
-        Campaign { node, term, at }: Campaign,
-        cause: Option<Claim>,
-        until: usize,
-    ) -> Scene {
+    fn candidacy(&self, campaign: Campaign, mut claims: Vec<Claim>, until: usize) -> Scene {
+        let Campaign { node, term, at } = campaign;
         let sent = after_sending(&self.points, at).min(until);
-        let mut requests = messages(&self.points[..=sent], |message| {
-            message.is_request(MessageKind::Vote) && message.term == term
+        let requests = messages(&self.points[at..=sent], |message| {
+            message.is_request(MessageKind::Vote) && (message.from, message.term) == (node, term)
         });
-        // A rival's earlier request is drawn only while it is on its way.
-        let arrives = |message: &Message| {
-            self.points[sent + 1..]
-                .iter()
-                .any(|point| point.is_of(message))
-        };
-        requests.retain(|(message, _)| message.from == node || arrives(message));
-        let asks = requests.iter().any(|(message, _)| message.from == node);
-        let claims = [
-            cause,
-            Some(Claim::Campaigns { node, term }),
-            asks.then_some(Claim::RequestsVotes { node, term }),
-        ];
-        self.scene(sent, claims.into_iter().flatten().collect(), requests)
+        claims.push(Claim::Campaigns { node, term });
+        claims.extend((!requests.is_empty()).then_some(Claim::RequestsVotes { node, term }));
+        self.scene(sent, claims, requests)
     }
 
     /// Whose votes have reached a candidate by this position, including its own.
     fn votes(&self, campaign: Campaign, until: usize) -> Vec<u64> {
-        let arrivals = self.points[campaign.at..=until]
-            .iter()
-            .filter_map(|point| point.arrival());
-        voters(campaign, arrivals)
+        let points = self.points[campaign.at..=until].iter().copied();
+        voters(campaign, points.filter_map(Point::arrival))
     }
 
     /// Who has voted for a candidate, whether or not the votes have arrived.
     fn votes_given(&self, campaign: Campaign) -> Vec<u64> {
-        voters(
-            campaign,
-            self.points[campaign.at..]
-                .iter()
-                .filter_map(|point| point.message()),
-        )
+        let points = self.points[campaign.at..].iter().copied();
+        voters(campaign, points.filter_map(Point::message))
     }
 
     fn responses(&self, term: u64, until: usize) -> Vec<(Message, Delivery)> {
         messages(&self.points[..=until], |message| {
-            message.term == term
-                && self
-                    .campaigns
-                    .iter()
-                    .any(|campaign| campaign.is_response(message))
+            let mut told = self.campaigns.iter();
+            told.any(|campaign| campaign.term == term && campaign.is_response(message))
         })
     }
 
@@ -290,8 +246,14 @@ impl<'a> Election<'a> {
         let Campaign { node, term, at } = campaign;
         let mut voters = self.votes_given(campaign);
         voters.retain(|voter| *voter != node);
-        let mut claims =
-            Vec::from_iter((!voters.is_empty()).then_some(Claim::Votes { voters, node, term }));
+        let since = self.points[self.campaigns[0].at..].iter();
+        let returns = since.filter(|point| {
+            matches!(point.what, What::Started | What::Paused)
+                && voters.contains(&point.node)
+                && point.state.is_some_and(|it| it.state == State::Running)
+        });
+        let mut claims = Vec::from_iter(returns.map(|point| Claim::Returns(point.node)));
+        claims.extend((!voters.is_empty()).then_some(Claim::Votes { voters, node, term }));
         let refusals = self.points[at..].iter().filter_map(|point| {
             point
                 .departure()

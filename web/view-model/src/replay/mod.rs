@@ -87,10 +87,9 @@ fn messages(points: &[&Point], wanted: impl Fn(&Message) -> bool) -> Vec<(Messag
 /// Leaves out the messages that passed a link before it was cut. On the map, they would seem to cross the cut.
 fn without_cut_links(history: &History, mut scenes: Vec<Scene>) -> Vec<Scene> {
     for scene in &mut scenes {
-        let is_cut = |message: &Message| history.is_cut((message.from, message.to), scene.at_ms);
-        scene
-            .messages
-            .retain(|(message, delivery)| *delivery == Delivery::Lost || !is_cut(message));
+        scene.messages.retain(|(message, delivery)| {
+            *delivery == Delivery::Lost || !history.is_cut((message.from, message.to), scene.at_ms)
+        });
     }
     scenes
 }

@@ -212,7 +212,7 @@ fn a_write_is_committed_when_a_majority_has_it() {
         words(&scenes)[1..3],
         [
             "Node 1 sends entry 5 to nodes 2 and 3.",
-            "Nodes 1 and 2 have it on their disks. 2 of 3 voters are a majority."
+            "The leader knows that nodes 1 and 2 have stored it. 2 of 3 voters are a majority."
         ]
     );
     let logs = at_each(&script, &scenes, |it| (it.last_index, it.commit));
@@ -263,7 +263,7 @@ fn an_election_begins_with_its_cause() {
         words(&scenes),
         [
             "Node 1, the leader, ends with its tab.",
-            "Node 2's election timeout ends.",
+            "Node 2 hears from no leader until its election timeout ends.",
             "Node 2 starts term 3 and votes for itself. It asks for votes.",
             "Node 3 votes for node 2.",
             "2 of 3 voters are a majority. Node 2 wins, and leads in term 3.",
@@ -413,7 +413,10 @@ fn a_term_that_has_a_leader_is_not_said_to_have_none() {
     let mut script = Script::new();
     script.campaign(3, 2);
     script.elect(3);
-    assert_eq!(claims(&script)[0], Claim::Campaigns { node: 2, term: 3 });
+    assert_eq!(
+        claims(&script)[..2],
+        [Claim::SkipsFrom(2), Claim::Campaigns { node: 2, term: 3 }]
+    );
 }
 
 #[test]
@@ -525,8 +528,22 @@ fn a_lost_entry_is_said_to_arrive_later() {
     script.receive(&entry);
     script.append(2, 5, 2);
     script.add(2, What::Stored, |it| it.stored = 5);
+    script.append(3, 5, 2);
+    script.add(3, What::Stored, |it| it.stored = 5);
+    script.receive(&Message {
+        from: 2,
+        to: 1,
+        agrees: Some(true),
+        ..entry
+    });
     script.add(1, What::Committed { first: 5 }, |it| it.commit = 5);
     let scenes = write::scenes(&script.history, 5);
+    // Node 3's response hasn't arrived.
+    assert!(
+        scenes[2]
+            .claims
+            .contains(&Claim::Stored { ids: vec![1, 2] })
+    );
     assert!(
         scenes[1]
             .words()

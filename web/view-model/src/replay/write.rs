@@ -56,9 +56,19 @@ impl<'a> Write<'a> {
             sent,
             committed,
         };
-        let stored = write.stored(committed);
-        (is_plain && sent < committed && stored.len() > 1 && write.quorum.is_majority(&stored))
-            .then_some(write)
+        let ids = write.confirmed();
+        let is_recorded = sent < committed && ids.len() > 1 && write.quorum.is_majority(&ids);
+        (is_plain && is_recorded).then_some(write)
+    }
+
+    /// The copies that the leader knows of when it commits. It doesn't wait for the others.
+    fn confirmed(&self) -> Vec<u64> {
+        let (leader, points) = (self.points[0].node, self.points[..self.committed].iter());
+        let arrivals = points.filter_map(|point| point.arrival());
+        let responses = arrivals.filter(|it| it.to == leader && it.entries.1 >= self.index);
+        let mut ids = self.stored(self.committed);
+        ids.retain(|id| *id == leader || responses.clone().any(|response| response.from == *id));
+        ids
     }
 
     /// The voters that have the entry on their disks by this position. An old leader can store another one at its index.
@@ -79,15 +89,8 @@ impl<'a> Write<'a> {
     }
 
     fn scenes(&self) -> Vec<Scene> {
-        let Self {
-            ref points,
-            index,
-            term,
-            sent,
-            committed,
-            ..
-        } = *self;
-        let node = points[0].node;
+        let (points, sent, committed) = (&self.points, self.sent, self.committed);
+        let (node, index, term) = (points[0].node, self.index, self.term);
         let is_append =
             |message: &Message| (message.kind, message.term) == (MessageKind::Append, term);
         let appends = messages(&points[..=sent], |message| {
@@ -101,7 +104,7 @@ impl<'a> Write<'a> {
             .iter()
             .filter(|(_, delivery)| *delivery == Delivery::Lost);
         let lost = Vec::from_iter(lost.map(|(message, _)| message.to));
-        let ids = self.stored(committed);
+        let ids = self.confirmed();
         let mut late = ids.clone();
         late.retain(|id| *id != node && (lost.contains(id) || !to.contains(id)));
         let lost = (!lost.is_empty()).then_some(Claim::MessageLost { to: lost });

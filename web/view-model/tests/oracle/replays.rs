@@ -103,6 +103,8 @@ impl Replay<'_> {
                 truth.sent_by(old, RaftKind::TimeoutNow, term - 1).any(|request| request.to == node) && ignores_leader(node, term, true),
             &Claim::Cause { node, term, cause: CampaignCause::Succession(old) } =>
                 truth.successions.contains(&(node, term)) && truth.ended.keys().any(|(dead, _)| *dead == old) && ignores_leader(node, term, true),
+            &Claim::SkipsFrom(term) => term < self.term && truth.facts.keys().any(|id| truth.was(*id, Role::Candidate, term)),
+            &Claim::Returns(node) => self.has_voted(node, self.leader, self.term),
             &Claim::Salvages { node, leader } => truth.salvages.contains(&(node, leader)),
             &Claim::PreVote { node, term } => truth.was(node, Role::PreCandidate, term - 1),
             &Claim::Campaigns { node, term } => (then(node).node.term, then(node).node.vote) == (term, node),
@@ -128,7 +130,10 @@ impl Replay<'_> {
                 (*node, *index) == (self.leader, self.index) && !to.is_empty() && to.iter().all(|id| self.was_sent(*id, false) || self.was_sent(*id, true)),
             Claim::MessageLost { to } => to.iter().all(|id| self.was_sent(*id, true)),
             Claim::SendsLater { to } => to.iter().all(|id| self.has_stored(*id)),
-            Claim::Stored { ids } => ids.iter().all(|id| self.is_stored(then(*id))),
+            Claim::Stored { ids } => ids.iter().all(|id| {
+                let mut matched = truth.reports(self.leader).flat_map(|leader| &leader.progress);
+                self.is_stored(then(*id)) && matched.any(|progress| progress.id == *id && progress.matched >= self.index)
+            }),
             Claim::Committed => then(self.leader).node.commit >= self.index,
             &Claim::Replies { node } => truth.replies.contains(&(node, self.index)),
             Claim::LearnCommit { ids } => ids.iter().all(|id| truth.reports(*id).any(|node| node.commit >= self.index)),
