@@ -224,7 +224,11 @@ const fate = (status) => {
   return leads(status, 1) ? "Node 1 stepped down, and had to win a new election." : "Node 1 stepped down.";
 };
 /** @param {Tabraft.Status} status */
-const fateAndTerm = (status) => `${answer(stays(status))} ${fate(status)} Node 3 was in term ${nodeOf(status, 3).term}.`;
+const fateAndTerm = (status) => {
+  const other = [2, 3].find((id) => leads(status, id));
+  const end = other ? `In the end, node ${other} led term ${nodeOf(status, other).term}.` : `Node 3 was in term ${nodeOf(status, 3).term}.`;
+  return `${answer(stays(status))} ${fate(status)} ${end}`;
+};
 const STAYS = "Will node 1 stay the leader?";
 
 // Each rule is judged by two runs that differ only in that rule.
@@ -235,7 +239,7 @@ export const preVote = scripted("1-1-1", {
   steps: [
     {
       title: "One broken link",
-      predict: "Node 1 still reaches a majority. Will it stay the leader?",
+      predict: "If a leader loses one of its two links, will it stay the leader?",
       page: "Node 1 wins term 2. The page cuts the link 1–3.",
       move: (script) => cutLeader(script, [3]),
       result: fateAndTerm,

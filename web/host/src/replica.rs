@@ -29,7 +29,7 @@ use model::activity::Activity;
 use model::change::Live;
 use model::event::Occurrence;
 use model::host::backlog::Backlog;
-use model::host::recorder::Recorder;
+use model::host::recorder::{Recorder, is_for};
 use model::host::snapshot_interval::stretched;
 use model::host::steps::Steps;
 use model::names::tab_name;
@@ -218,7 +218,9 @@ impl Replica {
         };
         let (mut node, mut recorder) = (self.0.node.borrow_mut(), self.0.recorder.borrow_mut());
         recorder.begin_turn(clock::unix_ms(), departure);
-        if let Input::Receive(Envelope { from, body, .. }) = &input {
+        if let Input::Receive(envelope @ Envelope { from, body, .. }) = &input
+            && is_for(&node, envelope)
+        {
             let (to, sent) = (Address::Node(node.id()), sent.unwrap_or_default().stamp);
             recorder.add_messages(What::Received, *from, to, body, sent);
         }

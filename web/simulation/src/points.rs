@@ -8,7 +8,7 @@ use tabraft::sim::loss::Loss;
 use tabraft::wire::{Address, Envelope, NodeId};
 
 use super::stage::Stage;
-use model::host::recorder::Recorder;
+use model::host::recorder::{Recorder, is_for};
 use model::message::{CLIENT, Message};
 use model::point::{Ending, Point, What};
 use model::protocol::TabMessage;
@@ -242,6 +242,16 @@ impl Stage {
     /// Records the end of a message's way, before its receiver handles it. A node that doesn't run gets nothing.
     pub(super) fn record_arrival(&mut self, event: &Happening, fate: fn(Message) -> What) {
         if !self.is_new() {
+            return;
+        }
+        if let Happening::Arrive {
+            to: Address::Node(id),
+            bytes,
+            ..
+        } = event
+            && let Some(node) = self.world.hosts.get(id).and_then(|host| host.node())
+            && Envelope::decode(bytes).is_ok_and(|envelope| !is_for(node, &envelope))
+        {
             return;
         }
         for message in arriving(event, self.has_heartbeats()) {

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use tabraft::node::facts::Response;
 use tabraft::node::{Event, Node, Refused, Rules};
-use tabraft::wire::{Address, Ask, Body, RaftMessage, Request};
+use tabraft::wire::{Address, Ask, Body, Envelope, RaftMessage, Request};
 
 use super::entry;
 use crate::message::{CLIENT, Message};
@@ -430,6 +430,11 @@ impl Recorder {
         };
         self.points.push(point);
     }
+}
+
+/// Whether an envelope is of the node's cluster. It drops others unread, so they are no arrivals.
+pub fn is_for(node: &Node, envelope: &Envelope) -> bool {
+    envelope.cluster == node.envelope(Body::Hello).cluster
 }
 
 fn state_of(node: &Node, state: State) -> NodeState {

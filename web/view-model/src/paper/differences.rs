@@ -37,7 +37,7 @@ impl Difference {
                 "Node {node} started an election at once. In the paper, it waits for its timeout."
             ),
             Self::Lease => format!(
-                "Node {node} ignored a candidate because it had a leader. Section 6 adds this rule to figure 2."
+                "Node {node} had a leader, so it ignored a request for a vote or pre-vote. Section 6 adds this rule to figure 2."
             ),
             Self::Salvage => format!(
                 "Node {node} read entries from the old leader's disk. In the paper, only messages carry entries."

@@ -4,6 +4,7 @@ use tabraft::node::{Reason, Refused};
 use tabraft::wire::RaftKind;
 
 use crate::history::History;
+use model::Role;
 use model::message::{Message, MessageKind};
 use model::point::What;
 
@@ -14,6 +15,8 @@ const SEARCHED: usize = 600;
 pub fn standing(history: &History, at_ms: f64) -> Vec<(u64, Refused)> {
     let (mut found, mut settled) = (Vec::new(), Vec::new());
     let mut is_latest = true;
+    let state = |id| history.points.lanes.at(id, at_ms)?.state;
+    let campaigns = |id| state(id).is_some_and(|(_, state)| state.role == Role::Candidate);
     for point in history.points.until(at_ms).take(SEARCHED) {
         is_latest &= !matches!(point.what, What::Became | What::Ended(_) | What::Event(_));
         let requests = [MessageKind::Vote, MessageKind::PreVote, MessageKind::Append];
@@ -27,12 +30,12 @@ pub fn standing(history: &History, at_ms: f64) -> Vec<(u64, Refused)> {
         );
         match point.what {
             _ if settled.contains(&point.node) => continue,
-            // This reason is about another node, too.
-            What::Refused(Refused {
-                reason: Reason::LeaderIsAlive(_),
-                ..
-            }) if !is_latest => {}
-            What::Refused(refused) => found.push((point.node, refused)),
+            // Some reasons are about another node, too.
+            What::Refused(refused) => match refused.reason {
+                Reason::LeaderIsAlive(_) if !is_latest => {}
+                Reason::VotedFor(_) | Reason::TermHasLeader(_) if !campaigns(refused.from) => {}
+                _ => found.push((point.node, refused)),
+            },
             What::Became | What::Appended { .. } | What::Ended(_) | What::Gap => {}
             _ => continue,
         }

@@ -128,7 +128,7 @@ impl Claim {
                 ),
             },
             Self::SkipsFrom(term) => format!("Earlier tries, from term {term} on, are left out."),
-            Self::Returns(node) => format!("Node {node} has come up meanwhile."),
+            Self::Returns(node) => format!("Node {node} comes up."),
             Self::Salvages { node, leader } => {
                 format!("Node {node} reads missing entries from node {leader}'s disk.")
             }

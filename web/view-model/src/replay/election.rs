@@ -86,7 +86,7 @@ impl<'a> Election<'a> {
         let (node, term) = (self.points[won].node, self.points[won].state?.term);
         let is_winner = |campaign: &&Campaign| (campaign.node, campaign.term) == (node, term);
         let winner = *self.campaigns.iter().rfind(is_winner)?;
-        let mut scenes = self.opening(self.campaigns[0]);
+        let mut scenes = Vec::new();
         for (n, &campaign) in self.campaigns.iter().enumerate() {
             let before = self.campaigns[..n].last();
             if let Some(failed) = before.filter(|before| before.term < campaign.term) {
@@ -95,58 +95,58 @@ impl<'a> Election<'a> {
                 let claims = Vec::from_iter(self.failure(failed.term));
                 scenes.push(self.scene(end, claims, self.responses(failed.term, end)));
             }
+            let mut claims = Vec::from_iter(self.cause(campaign));
+            if before.is_none_or(|before| before.term < campaign.term) {
+                scenes.extend(self.opening(campaign, std::mem::take(&mut claims)));
+            }
             // A rival can begin before this one's requests leave.
             let next = self.campaigns.get(n + 1).map_or(won, |next| next.at);
-            let cause = Vec::from_iter(before.and(self.cause(campaign)));
-            scenes.push(self.candidacy(campaign, cause, next - 1));
+            scenes.push(self.candidacy(campaign, claims, next - 1));
         }
         scenes.push(self.scene(won - 1, self.answers(winner), self.responses(term, won)));
         let mut claims = Vec::from_iter(majority(&self.quorum, &self.votes(winner, won)));
         claims.push(Claim::Wins { node, term });
         scenes.push(self.scene(won, claims, vec![]));
         scenes.retain(|scene| !scene.claims.is_empty());
+
         scenes.dedup_by(|later, earlier| later.at_ms <= earlier.at_ms);
+        for scene in self.returns(winner) {
+            scenes.insert(scenes.partition_point(|it| it.at_ms <= scene.at_ms), scene);
+        }
         Some(scenes)
     }
 
     fn scene(&self, at: usize, claims: Vec<Claim>, messages: Vec<(Message, Delivery)>) -> Scene {
         let begun = self.campaigns.iter().filter(|campaign| campaign.at <= at);
         Scene {
-            at_ms: self.points[at].at_ms,
-            claims,
             quorum: self.quorum.clone(),
             votes: begun
                 .map(|&campaign| (campaign.node, self.votes(campaign, at)))
                 .collect(),
-            write: None,
             messages,
+            ..Scene::new(self.points[at].at_ms, claims)
         }
     }
 
-    /// What led to the first campaign.
-    fn opening(&self, first: Campaign) -> Vec<Scene> {
-        let (Campaign { node, term, .. }, pre_vote) = (first, self.pre_vote(first));
-        let began_ms = self.points[pre_vote.unwrap_or(first.at)].at_ms.next_down();
-        let turn = self.points[first.at].turn;
-        let mut own = self
-            .points
-            .iter()
-            .filter(|point| point.node == node && point.turn <= turn);
-        let salvage = own.find_map(|point| match point.what {
-            What::Event(NodeEvent::Salvaged { leader }) => Some(Claim::Salvages { node, leader }),
-            _ => None,
-        });
-        let scene = |at_ms, claims| Scene {
-            at_ms,
-            claims,
-            ..Scene::default()
-        };
-        let loss = self.loss(node, began_ms);
-        let mut scenes = Vec::from_iter(loss.map(|(at_ms, claim)| scene(at_ms, vec![claim])));
-        let earliest = self.points.iter().find_map(|it| it.became(Role::Candidate));
-        let skipped = earliest.map(|state| state.term).filter(|from| *from < term);
-        let claims = [skipped.map(Claim::SkipsFrom), self.cause(first), salvage];
-        scenes.push(scene(began_ms, claims.into_iter().flatten().collect()));
+    /// What led to the first campaign of a term. `claims` has its cause.
+    fn opening(&self, campaign: Campaign, mut claims: Vec<Claim>) -> Vec<Scene> {
+        let (Campaign { node, term, at }, pre_vote) = (campaign, self.pre_vote(campaign));
+        let began_ms = self.points[pre_vote.unwrap_or(at)].at_ms.next_down();
+        let (mut scenes, turn) = (Vec::new(), self.points[at].turn);
+        if at == self.campaigns[0].at {
+            scenes.extend(self.loss(node, began_ms));
+            let earliest = self.points.iter().find_map(|it| it.became(Role::Candidate));
+            let skipped = earliest.map(|state| state.term).filter(|from| *from < term);
+            claims.splice(..0, skipped.map(Claim::SkipsFrom));
+            for point in self.points.iter().filter(|point| point.node == node) {
+                if let What::Event(NodeEvent::Salvaged { leader }) = point.what
+                    && point.turn <= turn
+                {
+                    claims.push(Claim::Salvages { node, leader });
+                }
+            }
+        }
+        scenes.push(Scene::new(began_ms, claims));
         if let Some(began) = pre_vote {
             let sent = after_sending(&self.points, began);
             let requests = messages(&self.points[began..=sent], |message| {
@@ -158,7 +158,7 @@ impl<'a> Election<'a> {
     }
 
     /// When and how a candidate lost the last leader, if that was before this moment.
-    fn loss(&self, candidate: u64, before_ms: f64) -> Option<(f64, Claim)> {
+    fn loss(&self, candidate: u64, before_ms: f64) -> Option<Scene> {
         let status_at = |at_ms| self.history.status_at(at_ms, "").unwrap_or_default();
         let is_cut = |node, at_ms| self.history.is_cut((node, candidate), at_ms);
         let paused = |at_ms| status_at(at_ms).ids(|node| node.state == State::Paused);
@@ -181,8 +181,21 @@ impl<'a> Election<'a> {
                 }
                 _ => return None,
             };
-            Some((at_ms, Claim::LeaderLost { node, how }))
+            Some(Scene::new(at_ms, vec![Claim::LeaderLost { node, how }]))
         })
+    }
+
+    /// When each of the winner's voters last came up, if that was during the election.
+    fn returns(&self, winner: Campaign) -> Vec<Scene> {
+        let scene = |id| {
+            let mut since = self.points[self.campaigns[0].at..].iter();
+            let point = since.rfind(|point| {
+                point.node == id && matches!(point.what, What::Started | What::Paused)
+            })?;
+            let runs = point.state?.state == State::Running;
+            runs.then(|| Scene::new(point.at_ms, vec![Claim::Returns(id)]))
+        };
+        Vec::from_iter(self.votes_given(winner).into_iter().filter_map(scene))
     }
 
     fn cause(&self, Campaign { node, term, at }: Campaign) -> Option<Claim> {
@@ -246,14 +259,8 @@ impl<'a> Election<'a> {
         let Campaign { node, term, at } = campaign;
         let mut voters = self.votes_given(campaign);
         voters.retain(|voter| *voter != node);
-        let since = self.points[self.campaigns[0].at..].iter();
-        let returns = since.filter(|point| {
-            matches!(point.what, What::Started | What::Paused)
-                && voters.contains(&point.node)
-                && point.state.is_some_and(|it| it.state == State::Running)
-        });
-        let mut claims = Vec::from_iter(returns.map(|point| Claim::Returns(point.node)));
-        claims.extend((!voters.is_empty()).then_some(Claim::Votes { voters, node, term }));
+        let votes = (!voters.is_empty()).then_some(Claim::Votes { voters, node, term });
+        let mut claims = Vec::from_iter(votes);
         let refusals = self.points[at..].iter().filter_map(|point| {
             point
                 .departure()

@@ -52,6 +52,14 @@ pub struct WriteProgress {
 }
 
 impl Scene {
+    fn new(at_ms: f64, claims: Vec<Claim>) -> Self {
+        Self {
+            at_ms,
+            claims,
+            ..Self::default()
+        }
+    }
+
     pub fn words(&self) -> String {
         Vec::from_iter(self.claims.iter().map(Claim::sentence)).join(" ")
     }

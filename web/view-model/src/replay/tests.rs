@@ -483,6 +483,7 @@ fn a_candidate_that_ends_before_its_requests_leave_asks_nobody() {
         scenes[0].words(),
         "Node 3 starts term 3 and votes for itself."
     );
+    assert_eq!(scenes[1].claims, [Claim::Returns(3)]);
 }
 
 #[test]
@@ -550,4 +551,25 @@ fn a_lost_entry_is_said_to_arrive_later() {
             .ends_with("It is lost on the way to node 2.")
     );
     assert!(scenes[2].words().starts_with("It reaches node 2 later."));
+}
+
+#[test]
+fn a_second_try_shows_its_pre_vote_and_ends_an_old_refusal() {
+    let mut script = Script::new();
+    script.campaign(2, 3);
+    let refused = Refused {
+        kind: tabraft::wire::RaftKind::RequestVote,
+        from: 2,
+        term: 3,
+        index: 4,
+        log_term: 2,
+        reason: Reason::VotedFor(1),
+    };
+    script.add(1, What::Refused(refused), |_| {});
+    let refused_ms = script.now_ms;
+    script.add(2, What::Became, |it| it.role = Role::Precandidate);
+    script.elect(4);
+    assert!(claims(&script).contains(&Claim::PreVote { node: 2, term: 4 }));
+    let count = |at_ms| crate::paper::refusals::standing(&script.history, at_ms).len();
+    assert_eq!([refused_ms, script.now_ms].map(count), [1, 0]);
 }

@@ -65,7 +65,8 @@ impl<'a> Write<'a> {
     fn confirmed(&self) -> Vec<u64> {
         let (leader, points) = (self.points[0].node, self.points[..self.committed].iter());
         let arrivals = points.filter_map(|point| point.arrival());
-        let responses = arrivals.filter(|it| it.to == leader && it.entries.1 >= self.index);
+        let responses = arrivals
+            .filter(|it| (it.to, it.term) == (leader, self.term) && it.entries.1 >= self.index);
         let mut ids = self.stored(self.committed);
         ids.retain(|id| *id == leader || responses.clone().any(|response| response.from == *id));
         ids

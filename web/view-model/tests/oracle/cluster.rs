@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use fastrand::Rng;
-use model::host::recorder::Recorder;
+use model::host::recorder::{Recorder, is_for};
 use model::message::CLIENT;
 use model::point::{Ending, Point, What};
 use model::report::status_of;
@@ -35,6 +35,7 @@ const TICKS_AT_ONCE: u32 = 6;
 struct Host {
     recorder: Recorder,
     origin_ms: f64,
+    is_asked: bool,
     heard: BTreeMap<u64, Turn>,
 }
 
@@ -169,6 +170,9 @@ impl Cluster {
                 ..
             } => {
                 let (host, envelope) = (self.hosts.get_mut(node)?, Envelope::decode(bytes).ok()?);
+                if !is_for(self.world.hosts[node].node()?, &envelope) {
+                    return None;
+                }
                 match (envelope.from, &envelope.body) {
                     (_, Body::Raft(messages)) => {
                         let last = self.truth.facts[node].len() - 1;
@@ -280,9 +284,10 @@ impl Cluster {
             self.truth
                 .successions
                 .extend(node.is_succeeding().then_some(now));
-            self.truth
-                .asked
-                .extend(matches!(self.strike, Some(Strike::Campaign(_))).then_some(now));
+            // A paused node gets the request later, after the messages that wait for it.
+            let was_asked = matches!(self.strike, Some(Strike::Campaign(_))) || host.is_asked;
+            host.is_asked = was_asked && state == State::Paused;
+            self.truth.asked.extend(was_asked.then_some(now));
             let own: Vec<_> = events.iter().filter(|(node, _)| *node == id).collect();
             for (_, event) in &own {
                 recorder.add_event(event);
@@ -378,6 +383,7 @@ impl Cluster {
                 Host {
                     recorder,
                     origin_ms,
+                    is_asked: false,
                     heard: BTreeMap::new(),
                 },
             );

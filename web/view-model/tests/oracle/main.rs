@@ -97,6 +97,11 @@ fn a_leader_that_resumes_is_not_said_to_be_paused() {
 }
 
 #[test]
+fn a_response_from_another_cluster_confirms_nothing() {
+    assert_eq!(check(2_171), Ok(()));
+}
+
+#[test]
 fn the_views_say_only_what_happened() {
     let number = |name| {
         env::var(name)

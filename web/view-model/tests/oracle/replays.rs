@@ -104,7 +104,7 @@ impl Replay<'_> {
             &Claim::Cause { node, term, cause: CampaignCause::Succession(old) } =>
                 truth.successions.contains(&(node, term)) && truth.ended.keys().any(|(dead, _)| *dead == old) && ignores_leader(node, term, true),
             &Claim::SkipsFrom(term) => term < self.term && truth.facts.keys().any(|id| truth.was(*id, Role::Candidate, term)),
-            &Claim::Returns(node) => self.has_voted(node, self.leader, self.term),
+            &Claim::Returns(node) => then(node).state == State::Running,
             &Claim::Salvages { node, leader } => truth.salvages.contains(&(node, leader)),
             &Claim::PreVote { node, term } => truth.was(node, Role::PreCandidate, term - 1),
             &Claim::Campaigns { node, term } => (then(node).node.term, then(node).node.vote) == (term, node),
