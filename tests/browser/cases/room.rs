@@ -26,7 +26,7 @@ async fn two_devices(case: &Case, room: &mut Room<'_>) -> Result<(Tab, Tab)> {
         .device(kind.unwrap_or(Kind::Chromium), &room.url().to_uppercase())
         .await?;
     phone
-        .until("!isSecureContext && the('room-me').textContent.includes('device B, a client')")
+        .until("!isSecureContext && /^[^0-9]* B[^a-z0-9][^0-9]*$/.test(the('room-me').textContent)")
         .await?;
     teacher.until("the('device-B')").await?;
     teacher.press("room-spread").await?;

@@ -111,9 +111,8 @@ impl Load {
     /// [`Load::forget_gap`] that began before the node was revived.
     pub async fn downtime_ms(&self, node: u64) -> Result<f64> {
         let look = "const { gaps, forgotAt } = harness.loads[args.name];
-            const words = `brought node ${args.node} back`;
             const events = await tabraft.events();
-            const back = events.find((it) => it.atMs >= forgotAt && it.text.includes(words));
+            const back = events.find((it) => it.atMs >= forgotAt && it.code === 'revived' && it.node === args.node);
             const until = back ? back.atMs - performance.timeOrigin : NaN;
             return Math.max(...gaps.filter((it) => it.at <= until).map((it) => it.ms))";
         let args = json!({ "name": self.name, "node": node });
