@@ -20,8 +20,13 @@ impl Facts<'_> {
         if let Some(leader) = self.leader() {
             return self.led_by(leader);
         }
-        if self.leaders().any(|leader| self.can_commit(leader)) {
-            return self.electing();
+        if let Some(leader) = self.leaders().find(|leader| self.can_commit(leader)) {
+            if self.running.iter().any(|node| node.term > leader.term) {
+                return self.electing();
+            }
+            // It has yet to apply a change of members, and reaches no majority of the new voters.
+            let claims = [vec![self.old_leader(leader)], self.absences()];
+            return Summary::new(Badge::Degraded, claims.concat());
         }
         let running = self.running_ids(|_| true);
         if !self.quorum.is_majority(&running) {

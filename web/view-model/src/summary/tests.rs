@@ -643,3 +643,11 @@ fn a_joint_configuration_needs_the_old_voters_too() {
         }
     );
 }
+
+#[test]
+fn a_leader_that_still_counts_the_old_voters_is_in_no_election() {
+    let mut status = with(cluster(4), &[(3, State::Stopped), (4, State::Stopped)]);
+    (status.nodes[0].applied, status.nodes[1].voters) = (1, vec![1, 2, 3]);
+    let text = "Node 2 can still commit in term 5. Nodes 3 and 4 are down.";
+    check(&status, &[], Badge::Degraded, text, None);
+}
