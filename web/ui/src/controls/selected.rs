@@ -55,13 +55,20 @@ impl Selection {
 }
 
 #[derive(Clone, Copy)]
-pub struct Selected(RwSignal<Option<Selection>>);
+pub struct Selected {
+    menu: RwSignal<Option<Selection>>,
+    /// The node whose memory and disk are shown. It stays open while menus come and go.
+    pub inside: RwSignal<Option<u64>>,
+}
 
 impl Selected {
     pub fn new() -> Self {
-        let selected = Self(RwSignal::new(None));
+        let selected = Self {
+            menu: RwSignal::new(None),
+            inside: RwSignal::new(None),
+        };
         window_event_listener(ev::click, move |event| {
-            let Some(it) = selected.0.get_untracked() else {
+            let Some(it) = selected.menu.get_untracked() else {
                 return;
             };
             let target = event
@@ -80,30 +87,30 @@ impl Selected {
     }
 
     pub fn get(self) -> Option<Selection> {
-        self.0.get()
+        self.menu.get()
     }
 
     pub fn is(self, it: Selection) -> bool {
-        self.0.get() == Some(it)
+        self.menu.get() == Some(it)
     }
 
     pub fn open(self, it: Selection) {
-        self.0.set(Some(it));
+        self.menu.set(Some(it));
     }
 
     pub fn toggle(self, it: Selection) {
-        let next = (self.0.get_untracked() != Some(it)).then_some(it);
-        self.0.set(next);
+        let next = (self.menu.get_untracked() != Some(it)).then_some(it);
+        self.menu.set(next);
     }
 
     /// Closes it without moving the focus.
     pub fn leave(self) {
-        self.0.set(None);
+        self.menu.set(None);
     }
 
     /// Closes it. If the focus was there, it returns to the button that opened it.
     pub fn close(self) {
-        let Some(it) = self.0.get_untracked() else {
+        let Some(it) = self.menu.get_untracked() else {
             return;
         };
         let focused = document().active_element();
@@ -127,7 +134,7 @@ pub struct Actions {
 
 impl Actions {
     pub fn run(self, action: impl Future<Output = Result<String, ApiError>> + 'static) {
-        let selected = self.selected.0;
+        let selected = self.selected.menu;
         let began = selected.get_untracked();
         self.inside.run(async move {
             let done = action.await;
