@@ -47,7 +47,7 @@ impl Deaths {
         }
         peers.page.updates.publish(Update::Died);
         // Revival decides whether this tab restarts the node.
-        peers.notify_revival(revival::Input::Died(id));
+        peers.notify_revival(revival::Input::Died);
         peers.on_state_changed();
     }
 

@@ -159,7 +159,9 @@ impl Control {
                 self.local.on_ended(id, Some(error));
             }
             WorkerEvent::Overslept { ms } => self.local.reopen(id, ms),
-            WorkerEvent::SpareTook => _ = self.reviver.handle(revival::Input::SpareTook(id)),
+            WorkerEvent::SpareTook(slot) => {
+                _ = self.reviver.handle(revival::Input::SpareTook(slot, id))
+            }
         }
     }
 }

@@ -47,7 +47,7 @@ impl Reviver {
                 cluster: &peers.state(),
                 settings: peers.page.settings.borrow().get(),
                 workers: &workers.list(),
-                spare: workers.spare_nodes().as_deref(),
+                spares: &workers.spare_nodes(),
                 disks: peers.backend.disks().as_deref(),
             },
             input,
@@ -77,7 +77,7 @@ impl Reviver {
             Output::SetSpareTimer { ms } => {
                 _ = Timeout::new(ms, || _ = self.handle(Input::SpareTimer)).forget()
             }
-            Output::KeepSpare(nodes) => {
+            Output::KeepSpare(slot, nodes) => {
                 // This tab's own nodes aren't read ahead. They are more likely to move than to die.
                 let order = |id| {
                     Some(Order {
@@ -85,14 +85,16 @@ impl Reviver {
                         read_ahead: !workers.has(id),
                     })
                 };
-                workers.keep_spare(nodes.into_iter().filter_map(order).collect());
+                workers.keep_spare(slot, nodes.into_iter().filter_map(order).collect());
             }
-            Output::EndSpare => workers.end_spare(),
-            Output::AdoptSpare(id) => {
+            Output::EndSpare(slot) => workers.end_spare(slot),
+            // The call is sent at once. If it fails, the election timeout remains.
+            Output::Campaign(id) => drop(workers.call(id, WorkerCall::Campaign)),
+            Output::AdoptSpare(slot, id) => {
                 // This only fails before the page has joined, and then there is no spare.
                 _ = local
                     .assignment(id)
-                    .map(|assignment| workers.adopt_spare(assignment));
+                    .map(|assignment| workers.adopt_spare(slot, assignment));
                 spawn_local(async move {
                     _ = self.handle(Input::Started(id, workers.started(id).await))
                 });

@@ -1,4 +1,4 @@
-//! The workers of this tab. Each hosts one node. `spare.rs` keeps one more ready for a revival.
+//! The workers of this tab. Each hosts one node. `spare.rs` keeps more ready for revivals.
 
 mod connection;
 mod spare;
@@ -13,7 +13,7 @@ use self::connection::Connection;
 pub use self::connection::load_program;
 use self::spare::Spare;
 use model::protocol::{Assignment, FromWorker, Reply, START_CALL, ToWorker, WorkerCall};
-use model::revival::Worker;
+use model::revival::{SPARES_MAX, Slot, Worker};
 use model::settings::Settings;
 use model::{ApiError, Code, FaultyLink};
 
@@ -30,9 +30,9 @@ pub enum WorkerEvent {
     Overslept {
         ms: f64,
     },
-    /// The spare worker has taken the node. Call [`Workers::adopt_spare`] or
+    /// A spare worker has taken the node. Call [`Workers::adopt_spare`] or
     /// [`Workers::end_spare`].
-    SpareTook,
+    SpareTook(Slot),
 }
 
 type Listener = Box<dyn Fn(u64, WorkerEvent)>;
@@ -40,7 +40,7 @@ type Listener = Box<dyn Fn(u64, WorkerEvent)>;
 #[derive(Default)]
 pub struct Workers {
     hosts: RefCell<BTreeMap<u64, Host>>,
-    spare: RefCell<Option<Spare>>,
+    spares: [RefCell<Option<Spare>>; SPARES_MAX],
     /// Set when no more workers may be started.
     is_closed: Cell<bool>,
     listener: OnceCell<Listener>,
@@ -240,7 +240,7 @@ impl Workers {
     /// Terminates all workers, and starts no more.
     pub fn close(&self) {
         self.is_closed.set(true);
-        self.end_spare();
+        (0..SPARES_MAX).for_each(|slot| self.end_spare(slot));
         self.hosts.take();
     }
 

@@ -1,49 +1,57 @@
-//! A worker that is kept ready to revive whichever node dies first. Its program is compiled, the
-//! databases are open and have been read, and it notices a death without this page. So a revival
-//! takes only as long as reading what was written last.
+//! Workers that are kept ready to revive nodes. Their program is compiled, the databases are open
+//! and have been read, and they notice a death without this page. So a revival takes only as long
+//! as reading what was written last.
 
 use super::connection::Connection;
 use super::{WorkerEvent, Workers};
 use model::protocol::{Assignment, FromWorker, Order, ToWorker};
+use model::revival::{Slot, Spares};
 
 pub(super) struct Spare {
     connection: Connection,
     /// The nodes that it should revive.
     orders: Vec<Order>,
-    /// Whether it is ready and has got them. If it has failed, it is never used.
-    stands_by: bool,
+    state: State,
+}
+
+#[derive(PartialEq)]
+enum State {
+    /// It gets its orders when it is ready, which is sooner than a new worker would be.
+    Starting,
+    StandingBy,
+    /// It is never used.
+    Failed,
 }
 
 impl Spare {
     fn send_orders(&mut self) {
-        self.stands_by = self
-            .connection
-            .send(&ToWorker::StandBy(self.orders.clone()))
-            .is_ok();
+        let orders = ToWorker::StandBy(self.orders.clone());
+        self.state = match self.connection.send(&orders) {
+            Ok(()) => State::StandingBy,
+            Err(_) => State::Failed,
+        };
+    }
+
+    fn nodes(&self) -> Vec<u64> {
+        let orders = self.orders.iter().filter(|_| self.state != State::Failed);
+        orders.map(|order| order.assignment.node).collect()
     }
 }
 
 impl Workers {
-    /// The nodes that the spare worker revives if their host dies. `None` if there is no spare.
-    pub fn spare_nodes(&self) -> Option<Vec<u64>> {
-        let spare = self.spare.borrow();
-        let orders = spare.as_ref()?.orders.iter();
-        let nodes = orders.map(|order| order.assignment.node);
-        Some(
-            nodes
-                .filter(|_| spare.as_ref().is_some_and(|spare| spare.stands_by))
-                .collect(),
-        )
+    pub fn spare_nodes(&self) -> Spares {
+        let slots = self.spares.each_ref();
+        slots.map(|spare| spare.borrow().as_ref().map(Spare::nodes))
     }
 
-    /// Gives the spare worker new orders, and starts it if there is none.
+    /// Gives a spare worker new orders, and starts it if there is none.
     #[inline(never)]
-    pub fn keep_spare(&'static self, orders: Vec<Order>) {
-        match &mut *self.spare.borrow_mut() {
+    pub fn keep_spare(&'static self, slot: Slot, orders: Vec<Order>) {
+        match &mut *self.spares[slot].borrow_mut() {
             Some(spare) if spare.orders == orders => {}
             Some(spare) => {
                 spare.orders = orders;
-                if spare.stands_by {
+                if spare.state == State::StandingBy {
                     spare.send_orders();
                 }
             }
@@ -51,36 +59,36 @@ impl Workers {
             // If this fails, a revival starts its own worker and reports the error.
             none => {
                 *none = Connection::spawn().ok().map(|mut connection| {
-                    connection.listen(|message| self.on_spare_message(message));
+                    connection.listen(move |message| self.on_spare_message(slot, message));
                     Spare {
                         connection,
                         orders,
-                        stands_by: false,
+                        state: State::Starting,
                     }
                 });
             }
         }
     }
 
-    fn on_spare_message(&self, message: FromWorker) {
+    fn on_spare_message(&self, slot: Slot, message: FromWorker) {
         if let FromWorker::Took(id) = message {
-            return self.emit(id, WorkerEvent::SpareTook);
+            return self.emit(id, WorkerEvent::SpareTook(slot));
         }
-        if let Some(spare) = &mut *self.spare.borrow_mut() {
+        if let Some(spare) = &mut *self.spares[slot].borrow_mut() {
             match message {
                 FromWorker::Ready { .. } => spare.send_orders(),
-                _ => spare.stands_by = false,
+                _ => spare.state = State::Failed,
             }
         }
     }
 
-    pub fn end_spare(&self) {
-        self.spare.take();
+    pub fn end_spare(&self, slot: Slot) {
+        self.spares[slot].take();
     }
 
-    /// Makes the spare worker the host of the node that it has taken.
-    pub fn adopt_spare(&'static self, assignment: Assignment) {
-        if let Some(spare) = self.spare.take() {
+    /// Makes a spare worker the host of the node that it has taken.
+    pub fn adopt_spare(&'static self, slot: Slot, assignment: Assignment) {
+        if let Some(spare) = self.spares[slot].take() {
             self.insert(spare.connection, assignment, false);
         }
     }

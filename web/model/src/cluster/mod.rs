@@ -262,6 +262,11 @@ impl ClusterState {
             .filter(|id| !self.is_running(*id))
     }
 
+    /// The last status that a node has sent.
+    pub(crate) fn report(&self, id: u64) -> Option<&NodeStatus> {
+        self.reports.get(&id).map(|report| &report.status)
+    }
+
     /// Why a node failed, if it hasn't been started since.
     pub fn failure(&self, id: u64) -> Option<&ApiError> {
         self.failed.get(&id).map(|(_, failure)| failure)

@@ -4,8 +4,10 @@
 //! **A dead node is revived.** A node that dies with its tab is gone until another tab hosts it,
 //! and one of two nodes is no majority. So with two voters, or with `revive=all`, every tab that
 //! hosts a node starts a dead one from its database, as if its machine had rebooted. A tab that was
-//! opened for a node also revives that one, a little later, if no other tab has. To be fast, each
-//! tab keeps a spare worker, which notices a death by itself. The node's lock decides who gets it.
+//! opened for a node also revives that one, a little later, if no other tab has. If no other node
+//! runs, any tab does, unless it has `host=none`. To be fast, tabs keep spare workers, which notice a
+//! death by themselves. The node's lock decides who gets it. If all voters have died, one of them
+//! campaigns as soon as they are back (`election.rs`).
 //!
 //! **A failed node is restarted.** Browsers sometimes close databases, and a disk may be full for a
 //! while. The node then ends, but its data is intact. The tab that hosted it starts it again after
@@ -14,12 +16,14 @@
 //! A node that was stopped on purpose stays stopped. One whose disk is lost must not come back.
 
 mod backoff;
+mod election;
 #[cfg(test)]
 mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use self::backoff::Backoff;
+use self::election::Election;
 use crate::cluster::ClusterState;
 use crate::event::Occurrence;
 use crate::settings::{Hosting, Revive, Settings};
@@ -28,8 +32,15 @@ use crate::{ApiError, Code, State};
 /// How long a node must be dead before a tab that didn't notice its death acts, in milliseconds.
 /// The tabs that did notice need the processor more, and have nearly always revived it by then.
 const DEAD_MS: f64 = 200.0;
-/// How long a starting node has the processor before a spare worker starts, in milliseconds.
+/// How long a node that has started has the processor before a spare worker starts, in milliseconds.
 const SPARE_AFTER_MS: u32 = 50;
+/// Two voters get a spare worker each. The nodes of any other cluster share one.
+pub const SPARES_MAX: usize = 2;
+
+/// Which of a tab's spare workers, from 0.
+pub type Slot = usize;
+/// The nodes that each spare worker would take. `None` if its slot is empty.
+pub type Spares = [Option<Vec<u64>>; SPARES_MAX];
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum Input {
@@ -37,12 +48,12 @@ pub enum Input {
     Changed,
     /// The browser has said which nodes run. While one doesn't, this happens several times a second.
     LocksQueried,
-    /// The browser has released the lock of this node's host.
-    Died(u64),
+    /// The browser has released the lock of a node's host.
+    Died,
     /// A worker of this tab has given up. The [`Tab`] doesn't show that yet.
     Failed(u64, Code),
-    /// The spare worker has taken this node's lock, and is starting it.
-    SpareTook(u64),
+    /// A spare worker has taken this node's lock, and is starting it.
+    SpareTook(Slot, u64),
     SpareTimer,
     /// The result of [`Output::Start`] or [`Output::AdoptSpare`].
     Started(u64, Result<(), ApiError>),
@@ -64,11 +75,13 @@ pub enum Output {
     SetSpareTimer {
         ms: u32,
     },
-    /// Tell the spare worker which nodes to take if their host dies. Start it if there is none.
-    KeepSpare(Vec<u64>),
-    EndSpare,
-    /// Make the spare worker this node's host.
-    AdoptSpare(u64),
+    /// Tell a spare worker which nodes to take if their host dies. Start it if there is none.
+    KeepSpare(Slot, Vec<u64>),
+    EndSpare(Slot),
+    /// Make a spare worker this node's host.
+    AdoptSpare(Slot, u64),
+    /// Make this node, which runs here, campaign without waiting for its election timeout.
+    Campaign(u64),
     /// Read the cluster's record again, once this node has had a moment with the disk.
     ReadRecord(u64),
     Report(u64, Occurrence),
@@ -80,10 +93,9 @@ pub struct Tab<'a> {
     pub now_ms: f64,
     pub cluster: &'a ClusterState,
     pub settings: &'a Settings,
-    /// This tab's workers, except for the spare one.
+    /// This tab's workers, except for the spare ones.
     pub workers: &'a [Worker],
-    /// The nodes that the spare worker would take, if there is one.
-    pub spare: Option<&'a [u64]>,
+    pub spares: &'a Spares,
     /// The nodes whose disks this tab can open. `None` for all. Only then can it have a spare.
     pub disks: Option<&'a [u64]>,
 }
@@ -106,35 +118,36 @@ pub struct Revival {
     /// The failed nodes that this tab will restart.
     failures: BTreeMap<u64, Backoff>,
     has_spare_timer: bool,
+    election: Election,
 }
 
 impl Revival {
     pub fn handle(&mut self, tab: &Tab, input: Input) -> Vec<Output> {
         let mut outputs = Vec::new();
         match input {
-            Input::Changed => outputs.extend(self.update_spare(tab)),
+            Input::Changed => {
+                outputs.extend(self.campaign(tab));
+                self.update_spares(tab, false, &mut outputs);
+            }
             Input::SpareTimer => {
                 self.has_spare_timer = false;
-                outputs.extend(
-                    tab.needs_spare()
-                        .then(|| Output::KeepSpare(tab.spare_nodes())),
-                );
+                self.update_spares(tab, true, &mut outputs);
             }
-            Input::Died(id) if tab.hosts_other_than(id) && !tab.spare_takes(id) => {
-                outputs.extend(self.revive(tab, id))
+            Input::Died => {
+                // A spare takes a dead node as soon as it gets the order, with the next `Changed`.
+                let is_due = |id: &u64| tab.revives_at_once(*id) && !tab.has_spare_for(*id);
+                let due = tab.cluster.dead().filter(is_due);
+                outputs.extend(due.filter_map(|id| self.revive(tab, id)));
             }
-            Input::Died(_) => {}
-            Input::SpareTook(id) if self.is_free(tab, id) && tab.should_revive(id) => {
+            // Another tab may have revived the other node meanwhile. That is no reason to end this one.
+            Input::SpareTook(slot, id) if self.is_free(tab, id) && tab.may_revive(id) => {
                 self.starting.insert(id, Occurrence::Revived);
-                outputs.push(Output::AdoptSpare(id));
+                outputs.push(Output::AdoptSpare(slot, id));
                 // Other nodes that have died were left to the same worker.
-                outputs.extend(
-                    tab.cluster
-                        .dead()
-                        .filter_map(|other| self.revive(tab, other)),
-                );
+                let left = tab.cluster.dead().filter(|id| tab.slot_of(*id) == slot);
+                outputs.extend(left.filter_map(|other| self.revive(tab, other)));
             }
-            Input::SpareTook(_) => outputs.push(Output::EndSpare),
+            Input::SpareTook(slot, _) => outputs.push(Output::EndSpare(slot)),
             Input::LocksQueried => {
                 self.revive_overdue(tab, &mut outputs);
                 if !self.failures.is_empty() {
@@ -149,15 +162,29 @@ impl Revival {
         outputs
     }
 
-    fn update_spare(&mut self, tab: &Tab) -> Option<Output> {
-        match (tab.needs_spare(), tab.spare) {
-            (true, Some(_)) => Some(Output::KeepSpare(tab.spare_nodes())),
-            (true, None) if !self.has_spare_timer => {
+    fn campaign(&mut self, tab: &Tab) -> Option<Output> {
+        if !tab.revives() || !tab.settings.live().succession {
+            self.election = Election::default();
+            return None;
+        }
+        // A node's first status may arrive before its worker takes calls.
+        if tab.is_starting() {
+            return None;
+        }
+        let id = self.election.next_candidate(tab.cluster)?;
+        tab.worker(id).map(|_| Output::Campaign(id))
+    }
+
+    fn update_spares(&mut self, tab: &Tab, has_waited: bool, outputs: &mut Vec<Output>) {
+        for (slot, spare) in tab.spares.iter().enumerate() {
+            if !tab.needs_spares() || slot >= tab.slots() {
+                outputs.extend(spare.as_ref().map(|_| Output::EndSpare(slot)));
+            } else if spare.is_some() || has_waited {
+                outputs.push(Output::KeepSpare(slot, tab.spare_nodes(slot)));
+            } else if !self.has_spare_timer && !tab.is_starting() {
                 self.has_spare_timer = true;
-                Some(Output::SetSpareTimer { ms: SPARE_AFTER_MS })
+                outputs.push(Output::SetSpareTimer { ms: SPARE_AFTER_MS });
             }
-            (false, Some(_)) => Some(Output::EndSpare),
-            (_, None) => None,
         }
     }
 
@@ -248,6 +275,26 @@ impl Tab<'_> {
         self.workers.iter().find(|worker| worker.node == id)
     }
 
+    /// Whether a worker is starting its node, as opposed to running it or waiting for its lock.
+    fn is_starting(&self) -> bool {
+        let waits = |id| self.cluster.waiting.contains_key(&id);
+        self.workers
+            .iter()
+            .any(|worker| !worker.runs && !waits(worker.node))
+    }
+
+    /// Whether this tab hosts nodes when no other tab does.
+    fn is_fallback(&self) -> bool {
+        self.disks.is_none() && self.settings.host != Hosting::None
+    }
+
+    /// Whether this tab hosts a node that has survived this one, or no tab does.
+    fn revives_at_once(&self, id: u64) -> bool {
+        let is_elsewhere = |other| other != id && self.worker(other).is_none();
+        self.hosts_other_than(id)
+            || (self.is_fallback() && !self.cluster.running().any(is_elsewhere))
+    }
+
     fn hosts_other_than(&self, id: u64) -> bool {
         self.workers
             .iter()
@@ -276,29 +323,60 @@ impl Tab<'_> {
     }
 
     fn should_revive(&self, id: u64) -> bool {
+        self.may_revive(id) && (self.revives_at_once(id) || self.was_opened_for(id))
+    }
+
+    fn may_revive(&self, id: u64) -> bool {
         let record = &self.cluster.record;
         // A node that is being added is started by the tab that adds it.
         let is_joining = record.joining.contains(&id) || record.unconfirmed.contains(&id);
         self.revives()
-            && (self.hosts_other_than(id) || self.was_opened_for(id))
+            && (self.hosts_other_than(id) || self.was_opened_for(id) || self.is_fallback())
             && self.disks.is_none_or(|disks| disks.contains(&id))
             && self.should_restart(id)
             && self.cluster.failure(id).is_none()
             && !is_joining
     }
 
-    fn needs_spare(&self) -> bool {
-        self.disks.is_none() && self.revives() && self.workers.iter().any(|worker| worker.runs)
+    fn needs_spares(&self) -> bool {
+        let hosts = || self.workers.iter().any(|worker| worker.runs);
+        let has_begun = || {
+            self.cluster
+                .running()
+                .chain(self.cluster.dead())
+                .next()
+                .is_some()
+        };
+        self.disks.is_none() && self.revives() && (hosts() || (self.is_fallback() && has_begun()))
+    }
+
+    fn slots(&self) -> usize {
+        match self.cluster.voters().len() {
+            SPARES_MAX => SPARES_MAX,
+            _ => 1,
+        }
+    }
+
+    fn slot_of(&self, id: u64) -> Slot {
+        let lower = self.cluster.voters().iter().filter(|voter| **voter < id);
+        lower.count() % self.slots()
+    }
+
+    fn has_spare_for(&self, id: u64) -> bool {
+        self.spares[self.slot_of(id)].is_some()
     }
 
     fn spare_takes(&self, id: u64) -> bool {
-        self.spare.is_some_and(|nodes| nodes.contains(&id))
+        self.spares
+            .iter()
+            .flatten()
+            .any(|nodes| nodes.contains(&id))
     }
 
     /// The nodes that have run and should keep running. Pinned ones are left out, because the page
     /// must start them as such.
     #[inline(never)]
-    fn spare_nodes(&self) -> Vec<u64> {
+    fn spare_nodes(&self, slot: Slot) -> Vec<u64> {
         let known: BTreeSet<u64> = self.cluster.running().chain(self.cluster.dead()).collect();
         let is_open = |id| {
             self.worker(id)
@@ -306,7 +384,7 @@ impl Tab<'_> {
         };
         known
             .into_iter()
-            .filter(|id| is_open(*id) && self.should_revive(*id))
+            .filter(|id| self.slot_of(*id) == slot && is_open(*id) && self.should_revive(*id))
             .collect()
     }
 }
