@@ -20,7 +20,7 @@ use thiserror::Error;
 use crate::crc32::crc32;
 
 const MAGIC: [u8; 4] = *b"TBRF";
-const HEADER: usize = 16;
+pub(crate) const HEADER: usize = 16;
 
 /// Offset of the version byte. Tests change it to create frames of other versions.
 pub const VERSION_OFFSET: usize = 5;

@@ -50,6 +50,8 @@ declare namespace Tabraft {
     heal(): Promise<void>;
     /** ° Makes a running node's disk slow or full, or fails its next `failNext` writes. Without `fault` it works again. */
     disk(id: number, fault?: Partial<DiskFault>): Promise<void>;
+    /** ° Reads the newest WAL records of a node and its snapshots, whether it runs or not. This changes nothing. */
+    readDisk(id: number, options?: DiskQuery): Promise<DiskPage>;
     /** ° Flips one bit in a node's database (`wal` and `last` by default). The node notices when it next reads its disk. */
     corrupt(id: number, options?: { what?: "wal" | "snapshot"; where?: "last" | "middle" }): Promise<void>;
     /** ° Deletes the data of a node that isn't running. */
@@ -135,6 +137,26 @@ declare namespace Tabraft {
   type Written = { index: number; term: number };
   type LinkFault = { delayMs: number; jitterMs: number; lossPct: number; duplicatePct: number };
   type DiskFault = { delayMs: number; full: boolean; failNext: number };
+  /** The last `limit` records (32, at most 256) below the number `before`, with their last 16 entries up to `toIndex`. */
+  type DiskQuery = { before?: number; limit?: number; toIndex?: number; skipPairs?: number };
+  /** Oldest first. `older` and `newer` count the other records. `damage` says why the node has refused to start. */
+  type DiskPage = {
+    epoch: number; records: RecordRow[]; older: number; newer: number; snapshots: SnapshotRow[];
+    damage: { seq: number | null; text: string } | null;
+  };
+  /** A row has either `content` or `damage`. */
+  type RecordRow = { seq: number; bytes: number; content: RecordContent | null; damage: string | null };
+  type SnapshotRow = { index: number; bytes: number; content: SnapshotContent | null; damage: string | null };
+  /** `firstIndex` and `lastIndex` are 0 without entries. Writes have a `key`, and puts a `value`, both cut after 24 characters. */
+  type RecordContent = {
+    fromSeq: number; hardState: { term: number; vote: number; commit: number }; hasLed: boolean; snapshot: number | null;
+    firstIndex: number; lastIndex: number; entries: { index: number; term: number; text: string; key: string | null; value: string | null }[];
+  };
+  /** It has the 12 pairs after `skipPairs`, in key order. A `value` is cut after 120 characters, and `bytes` is its whole length. */
+  type SnapshotContent = {
+    term: number; voters: number[]; outgoing: number[]; learners: number[];
+    data: { keys: number; pairs: { key: string; value: string; bytes: number }[] };
+  };
   type Restored = { cluster: string; url: string; index: number; keys: number };
   type Stored = { databases: string[]; stored: string[]; caches: string[] };
 

@@ -14,6 +14,7 @@ impl Node {
     /// their number from `left`. Returns whether any were applied.
     pub(super) fn apply(&mut self, left: &mut u64) -> bool {
         let before = self.applied;
+        self.note_recovered_state();
         while *left > 0
             && let Some(entry) = self.committed.pop_front()
         {
@@ -40,6 +41,7 @@ impl Node {
             };
             *left -= 1;
             self.applied = entry.index;
+            self.note_recovered_state();
             self.bytes_since_snapshot += log::cost(&entry);
             self.answer_waiter(entry.index, entry.term, applied);
             if changes_membership {
@@ -110,13 +112,23 @@ impl Node {
     /// in etcd's raftexample), or if they are larger than `snapshot_bytes`. Called after each batch
     /// of applied entries.
     pub(super) fn take_snapshot_if_due(&mut self) {
-        let limits = self.config.limits;
-        let since = self.applied.saturating_sub(self.disk.snapshot.0);
-        let too_large = self.bytes_since_snapshot > limits.snapshot_bytes;
-        if since <= limits.snapshot_entries && !too_large {
-            return;
+        if self
+            .snapshot_progress()
+            .iter()
+            .any(|(applied, limit)| applied > limit)
+        {
+            self.take_snapshot();
         }
-        self.take_snapshot();
+    }
+
+    /// How many entries and how many bytes were applied since the last snapshot, each with its limit.
+    pub fn snapshot_progress(&self) -> [(u64, u64); 2] {
+        let limits = self.config.limits;
+        let entries = self.applied.saturating_sub(self.disk.snapshot.0);
+        [
+            (entries, limits.snapshot_entries),
+            (self.bytes_since_snapshot, limits.snapshot_bytes),
+        ]
     }
 
     /// Takes a snapshot now, unless there is nothing new or one is already being written.

@@ -5,7 +5,7 @@ use raft::eraftpb::{Entry, EntryType};
 use super::admit::decode_changes;
 use super::{Node, log};
 use crate::kv::{Command, Op};
-use crate::wire::MemberChange;
+use crate::wire::{LogEntry, MemberChange};
 
 /// The state of one log index.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -57,6 +57,12 @@ impl Node {
             },
             None => Slot::Beyond { last: log.last() },
         }
+    }
+}
+
+impl From<LogEntry> for Content {
+    fn from(entry: LogEntry) -> Self {
+        content(&entry.into())
     }
 }
 

@@ -4,6 +4,7 @@
 
 use std::collections::VecDeque;
 
+use bytes::Bytes;
 use raft::StateRole;
 use serde::{Deserialize, Serialize};
 
@@ -13,6 +14,8 @@ use crate::wire::{LogEntry, NodeId, RaftKind, RaftMessage};
 
 /// How many responses a node remembers.
 const RESPONSES_MAX: usize = 64;
+/// How many pairs of its recovered state a node remembers.
+pub const RECOVERED_PAIRS_MAX: usize = 12;
 
 /// Why a node began an election, or the pre-vote before it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -103,7 +106,31 @@ pub struct Recovery {
     pub last_index: u64,
 }
 
+/// A node's memory when it had applied everything that its disk said was committed.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct RecoveredState {
+    pub first_index: u64,
+    pub keys: u64,
+    /// The first [`RECOVERED_PAIRS_MAX`] pairs, in key order.
+    pub pairs: Vec<(String, Bytes)>,
+}
+
+/// The entries that a node has taken from a dead leader's disk.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Salvage {
+    pub leader: NodeId,
+    /// The term that it led.
+    pub term: u64,
+    /// The first and the last index.
+    pub entries: (u64, u64),
+}
+
 pub(super) struct Facts {
+    pub salvage: Option<Salvage>,
+    pub installed_snapshot: Option<u64>,
+    recovered_state: Option<RecoveredState>,
     pub campaign_cause: Option<CampaignCause>,
     pub last_write: Option<DiskWrite>,
     recovery: Recovery,
@@ -113,6 +140,9 @@ pub(super) struct Facts {
 impl Facts {
     pub fn new(recovered: &Recovered) -> Self {
         Self {
+            salvage: None,
+            installed_snapshot: None,
+            recovered_state: None,
             campaign_cause: None,
             last_write: None,
             recovery: Recovery {
@@ -146,6 +176,43 @@ impl Node {
 
     pub fn recovery(&self) -> Recovery {
         self.facts.recovery
+    }
+
+    /// `None` until it has applied that far.
+    pub fn recovered_state(&self) -> Option<&RecoveredState> {
+        self.facts.recovered_state.as_ref()
+    }
+
+    pub(super) fn note_recovered_state(&mut self) {
+        if self.applied == self.facts.recovery.hard_state.commit
+            && self.facts.recovered_state.is_none()
+        {
+            self.facts.recovered_state = Some(RecoveredState {
+                first_index: self.log().first(),
+                keys: self.store.len() as u64,
+                pairs: self.store.scan("", RECOVERED_PAIRS_MAX),
+            });
+        }
+    }
+
+    /// The write that its host hasn't reported as durable yet.
+    pub fn write_in_progress(&self) -> Option<DiskWrite> {
+        Some(self.disk.in_flight.as_ref()?.write)
+    }
+
+    /// The index of the last snapshot that it has received from a leader since it started.
+    pub fn installed_snapshot(&self) -> Option<u64> {
+        self.facts.installed_snapshot
+    }
+
+    /// Its last salvage that added entries.
+    pub fn last_salvage(&self) -> Option<Salvage> {
+        self.facts.salvage
+    }
+
+    /// Whether it has been leader since it started.
+    pub fn has_led(&self) -> bool {
+        self.is_leader() || self.disk.led_term > self.facts.recovery.hard_state.term
     }
 
     /// The responses after the one with this number, oldest first. Only the last 64 are kept.

@@ -103,6 +103,7 @@ impl Node {
     /// Replaces the state machine with that of a leader's snapshot, which is durable now.
     fn install(&mut self, snapshot: Snapshot) {
         self.applied = snapshot.index;
+        self.facts.installed_snapshot = Some(snapshot.index);
         self.disk.membership_index = snapshot.index;
         self.store = snapshot.store;
         self.bytes_since_snapshot = 0;

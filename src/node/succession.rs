@@ -74,6 +74,13 @@ impl Node {
         };
         self.on_raft(leader, message);
         let entries = self.raw.raft.raft_log.last_index().saturating_sub(last);
+        if entries > 0 {
+            self.facts.salvage = Some(super::facts::Salvage {
+                leader,
+                term: tail.term,
+                entries: (last + 1, last + entries),
+            });
+        }
         self.emit(Event::Salvaged { leader, entries });
     }
 

@@ -142,6 +142,11 @@ impl Disk {
         self.writing.as_ref().map(|(_, batch)| batch.seq)
     }
 
+    /// The record that is being written.
+    pub fn record_in_flight(&self) -> Option<&[u8]> {
+        Some(&self.writing.as_ref()?.1.record)
+    }
+
     /// Whether a leader's snapshot is being written.
     pub fn installs(&self) -> bool {
         let batch = self.writing.as_ref().map(|(_, batch)| batch);

@@ -199,6 +199,7 @@ impl World {
             return;
         }
         if disk.full {
+            host.failed_record = disk.record_in_flight().map(|bytes| (seq, bytes.to_vec()));
             self.faults.count(Fault::FullDisk);
             self.crash_told(id, false, Notice::Soon);
             return;
@@ -230,6 +231,7 @@ impl World {
             }
             None => {
                 self.faults.count(Fault::WriteGivenUp);
+
                 self.crash(id, false);
             }
         }

@@ -5,6 +5,7 @@ use std::collections::VecDeque;
 use super::disk::{Completed, Disk};
 use super::ticks::Timer;
 use crate::node::{Input, Limits, Node};
+use crate::wal::Tables;
 use crate::wire::NodeId;
 
 /// Maximum number of inputs that wait for a paused node. A browser's queue is longer. Ticks are
@@ -32,6 +33,10 @@ pub struct Host {
     pub tab: u64,
     pub state: State,
     pub disk: Disk,
+    /// What was on the disk when the node last started.
+    pub tables_at_start: Tables,
+    /// The number and the bytes of the record that didn't fit on the disk, if the node has ended for that reason.
+    pub failed_record: Option<(u64, Vec<u8>)>,
     /// The limits with which the node last started.
     pub limits: Option<Limits>,
     /// Speed of its clock, in percent.
@@ -61,6 +66,8 @@ impl Host {
             tab: id,
             state: State::Down,
             disk,
+            tables_at_start: Tables::default(),
+            failed_record: None,
             limits: None,
             pace_pct: 100,
             clock_stopped: false,

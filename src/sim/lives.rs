@@ -104,6 +104,8 @@ impl World {
         {
             self.faults.count(Fault::OtherSettings);
         }
+        host.tables_at_start.clone_from(&host.disk.tables);
+        host.failed_record = None;
         let durable = host.disk.durable;
         match recover(&config, &mut host.disk.tables) {
             Ok(recovered) => self.begin_life(config, recovered, durable),

@@ -96,6 +96,41 @@ impl Snapshot {
     }
 }
 
+/// The beginning of an encoded snapshot. Reading it copies no pairs, however many there are.
+pub struct Preview<'a> {
+    pub index: u64,
+    pub term: u64,
+    pub membership: Membership,
+    pub keys: u64,
+    pairs: &'a [u8],
+}
+
+impl<'a> Preview<'a> {
+    /// Doesn't verify the checksum: [`frame::open`] does that. Never panics, whatever the bytes are.
+    pub fn new(bytes: &'a [u8]) -> Option<Self> {
+        type Fields = (ClusterId, u64, u64, Membership, u64);
+        let ((_, index, term, membership, keys), pairs) =
+            postcard::take_from_bytes::<Fields>(bytes.get(frame::HEADER..)?).ok()?;
+        Some(Self {
+            index,
+            term,
+            membership,
+            keys,
+            pairs,
+        })
+    }
+
+    /// The pairs, in key order.
+    pub fn pairs(&self) -> impl Iterator<Item = (&'a str, &'a [u8])> {
+        let mut rest = self.pairs;
+        (0..self.keys).map_while(move |_| {
+            let pair;
+            (pair, rest) = postcard::take_from_bytes(rest).ok()?;
+            Some(pair)
+        })
+    }
+}
+
 /// Encodes a snapshot of `store`. `at` is its index and term.
 pub fn encode(
     cluster: ClusterId,

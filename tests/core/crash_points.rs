@@ -1,7 +1,7 @@
 //! Crashes a node before and after every step of a run: each write, each message and each time
 //! it applies entries. The run has elections, membership changes, snapshots, an install, a salvage
 //! and successions. After each crash, the node restarts, must keep its promises, and the cluster
-//! must continue.
+//! must continue. The picture of the node's memory and disk must be true.
 
 use tabraft::node::{Event, Input, Limits};
 use tabraft::sim::agenda::Happening;
@@ -9,6 +9,7 @@ use tabraft::sim::fault::Fault;
 use tabraft::sim::{CrashPoint, Moment, Settings, World};
 use tabraft::wire::{MemberChange, NodeId};
 
+use crate::inside;
 use crate::steer::{COMBOS, Steered, origin, put, settings};
 
 fn run_settings(founders: u64, combo: (bool, bool)) -> Settings {
@@ -41,9 +42,18 @@ fn leader_dies_with_a_tail(cluster: &mut Steered) {
     cluster.world.start(leader);
 }
 
-fn three(settings: Settings, crash: Option<CrashPoint>) -> Steered {
-    let mut cluster = Steered::new(settings, 3);
+fn start(settings: Settings, founders: u64, crash: Option<CrashPoint>) -> Steered {
+    let mut cluster = Steered::new(settings, founders);
+    cluster.watcher = match &crash {
+        Some(crash) => Box::new(inside::watch_crash(crash.id)),
+        None => Box::new(inside::watch_all),
+    };
     cluster.world.crash_point = crash;
+    cluster
+}
+
+fn three(settings: Settings, crash: Option<CrashPoint>) -> Steered {
+    let mut cluster = start(settings, 3, crash);
     cluster.puts("a", 3);
     // Node 3 falls behind a snapshot and installs it.
     cluster.isolate(3);
@@ -65,8 +75,7 @@ fn three(settings: Settings, crash: Option<CrashPoint>) -> Steered {
 }
 
 fn two(settings: Settings, crash: Option<CrashPoint>) -> Steered {
-    let mut cluster = Steered::new(settings, 2);
-    cluster.world.crash_point = crash;
+    let mut cluster = start(settings, 2, crash);
     cluster.puts("a", 3);
     leader_dies_with_a_tail(&mut cluster);
     cluster.puts("b", 3);

@@ -11,6 +11,7 @@ mod edn;
 mod fuzz_corpus;
 mod hostile_bytes;
 mod imports;
+mod inside;
 mod journal;
 mod linear;
 mod mem_storage;

@@ -43,8 +43,12 @@ pub fn origin((succession, salvage): (bool, bool)) -> Origin {
     }
 }
 
+type Watcher = Box<dyn FnMut(&World)>;
+
 pub struct Steered {
     pub world: World,
+    /// Sees the world after each event.
+    pub watcher: Watcher,
     session: u64,
     seq: u64,
     request: u64,
@@ -64,6 +68,7 @@ impl Steered {
         }
         Self {
             world,
+            watcher: Box::new(|_| {}),
             session: 0,
             seq: 0,
             request: 0,
@@ -96,6 +101,7 @@ impl Steered {
                 self.picture()
             );
             self.world.step();
+            (self.watcher)(&self.world);
         }
         self.sound();
     }
@@ -103,7 +109,14 @@ impl Steered {
     /// Runs for this many virtual milliseconds.
     #[track_caller]
     pub fn run(&mut self, ms: u64) {
-        self.world.run(ms);
+        let end = self.world.agenda.now() + ms;
+        while self.world.agenda.next_at().is_some_and(|at| at <= end)
+            && self.world.is_sound().is_ok()
+        {
+            self.world.step();
+            (self.watcher)(&self.world);
+        }
+        self.world.run(end - self.world.agenda.now());
         self.sound();
     }
 

@@ -37,6 +37,7 @@ mod foreign_runs;
 mod guided;
 mod harness;
 mod idle;
+mod inside;
 mod judge;
 mod jumps;
 mod keyboard;
@@ -322,6 +323,7 @@ const GROUPS: &[&[Entry]] = &[
     slow_disks::CASES,
     calls::CASES,
     storage::CASES,
+    inside::CASES,
     static_hosts::CASES,
     people::CASES,
     etcd_versions::CASES,

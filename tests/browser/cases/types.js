@@ -51,6 +51,9 @@ async function useTabs(endpoints) {
     await tabraft.corrupt(id, { what: "wal", where: "last" });
     await tabraft.start(id).catch((/** @type {Tabraft.ApiError} */ error) => error.code);
   }
+  await tabraft.readDisk(1);
+  await tabraft.snapshot(3);
+  await tabraft.readDisk(3, { limit: 256, skipPairs: 0 });
   await tabraft.continueWithRest();
 }
 

@@ -6,6 +6,7 @@ use wasm_bindgen_futures::spawn_local;
 use super::replica::Replica;
 use super::to_page::reply;
 use model::host::{effect, entry};
+use model::inside::Memory;
 use model::protocol::{CommandResult, NodeCommand, WorkerCall};
 use model::{ApiError, Code};
 
@@ -68,6 +69,16 @@ impl Replica {
             }
             NodeCommand::Commands(first, last) => {
                 CommandResult::Commands(entry::commands(&self.0.node.borrow(), first, last))
+            }
+            NodeCommand::Memory(to_index) => {
+                let batch = self.0.writing.borrow().upgrade();
+                let record = batch.as_ref().map(|batch| &batch.record[..]);
+                CommandResult::Memory(Box::new(Memory::new(
+                    &self.0.node.borrow(),
+                    &self.0.disk_at_start,
+                    record,
+                    to_index,
+                )))
             }
             NodeCommand::Entry(index) => {
                 let (node, steps) = (self.0.node.borrow(), self.0.steps.borrow());

@@ -15,6 +15,7 @@ use super::to_page::send;
 use browser::clock;
 use browser::lock::{self, Held, LockError, Mode};
 use model::event::Occurrence;
+use model::inside::DiskPage;
 use model::names;
 use model::protocol::{Assignment, FromWorker};
 use model::{ApiError, Code};
@@ -39,8 +40,7 @@ pub async fn host(took: Took) -> Result<Replica, ApiError> {
         reader,
     } = took;
     let cluster = assignment.cluster.as_str();
-    let identity = u64::from_str_radix(&assignment.identity, 16)
-        .map_err(|_| ApiError::new(Code::Protocol, "The page sent an invalid cluster identity."))?;
+    let identity = parse_identity(&assignment.identity)?;
     let inbox = Inbox::open(cluster, assignment.node).map_err(no_channel)?;
     // Successors and tabs that revive nodes wait for the other two locks. This host steals them, because any
     // host or successor that still holds one is out of date.
@@ -51,6 +51,7 @@ pub async fn host(took: Took) -> Result<Replica, ApiError> {
         recovered,
         what,
         disk,
+        page,
     } = found;
     let config = Config {
         cluster: identity,
@@ -74,9 +75,14 @@ pub async fn host(took: Took) -> Result<Replica, ApiError> {
     let net = Net::new(cluster, assignment.node, inbox.links());
     net.set_faults(&assignment.faults);
     let locks = [lock].into_iter().chain(life_locks).collect();
-    let replica = Replica::new(&assignment, node, disk, net, publisher);
+    let replica = Replica::new(&assignment, node, disk, page, net, publisher);
     replica.begin_life(inbox, locks)?;
     Ok(replica)
+}
+
+pub fn parse_identity(digits: &str) -> Result<u64, ApiError> {
+    u64::from_str_radix(digits, 16)
+        .map_err(|_| ApiError::new(Code::Protocol, "The page sent an invalid cluster identity."))
 }
 
 /// What was found on a disk when it was taken over.
@@ -85,6 +91,7 @@ struct Found {
     /// What was read, and how long that took.
     what: Occurrence,
     disk: Disk,
+    page: DiskPage,
 }
 
 /// Takes over the disk. If its newest snapshot is damaged, tries an older one.
@@ -116,6 +123,7 @@ async fn find(
     };
     let bytes = |rows: &[(u64, Vec<u8>)]| rows.iter().map(|(_, it)| it.len()).sum::<usize>();
     Ok(Found {
+        page: DiskPage::at_start(&tables, recovered.snapshot.0),
         what: Occurrence::Recovered {
             records: tables.records.len() as u64,
             entries: recovered.entries.len() as u64,

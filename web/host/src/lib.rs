@@ -13,6 +13,7 @@
 //! - [`net`]: sends envelopes, with link faults
 //! - `links`: the channels between nodes
 //! - [`publisher`]: publishes status and events to all tabs; [`to_page`]: sends messages to the page
+//! - [`read_disk`]: reads a disk for display, instead of hosting a node
 //! - [`failure`]: why a node can't run
 
 mod commands;
@@ -22,6 +23,7 @@ mod inbox;
 mod links;
 mod net;
 mod publisher;
+mod read_disk;
 mod replica;
 mod sleep;
 mod spare;

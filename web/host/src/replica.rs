@@ -1,7 +1,7 @@
 //! Runs one node in its worker, with its lock, database, inbox and timer.
 
 use std::cell::{Cell, RefCell};
-use std::rc::Rc;
+use std::rc::{Rc, Weak};
 
 use futures_channel::oneshot;
 use futures_util::future::select_all;
@@ -32,6 +32,7 @@ use model::host::backlog::Backlog;
 use model::host::recorder::{Recorder, is_for};
 use model::host::snapshot_interval::stretched;
 use model::host::steps::Steps;
+use model::inside::{DiskPage, RecordRow};
 use model::names::tab_name;
 use model::point::{Ending, What};
 use model::protocol::{Assignment, FromWorker};
@@ -52,6 +53,9 @@ pub(super) struct Host {
     pub(super) settings: Cell<Live>,
     pub(super) node: RefCell<Node>,
     pub(super) disk: Disk,
+    pub(super) disk_at_start: DiskPage,
+    /// The batch that is being written.
+    pub(super) writing: RefCell<Weak<WriteBatch>>,
     pub(super) net: Net,
     publisher: RefCell<Publisher>,
     pub(super) steps: RefCell<Steps>,
@@ -102,6 +106,7 @@ impl Replica {
         assignment: &Assignment,
         node: Node,
         disk: Disk,
+        disk_at_start: DiskPage,
         net: Net,
         publisher: Publisher,
     ) -> Self {
@@ -112,6 +117,8 @@ impl Replica {
             settings: Cell::new(assignment.live),
             node: RefCell::new(node),
             disk,
+            disk_at_start,
+            writing: RefCell::default(),
             net,
             publisher: RefCell::new(publisher),
             steps: RefCell::default(),
@@ -371,7 +378,8 @@ impl Replica {
     }
 
     fn persist(&self, batch: WriteBatch) {
-        let me = self.clone();
+        let (me, batch) = (self.clone(), Rc::new(batch));
+        self.0.writing.replace(Rc::downgrade(&batch));
         self.0.writing_since_ms.set(Some(clock::ticking_ms()));
         spawn_local(async move {
             let written = me.0.disk.write(&batch).await;
@@ -402,8 +410,17 @@ impl Replica {
         self.publish_points();
     }
 
-    fn fail(&self, failure: ApiError) {
+    fn fail(&self, mut failure: ApiError) {
         if self.end() {
+            // After other failures, the write may still succeed.
+            if matches!(
+                failure.code,
+                Code::StorageFull | Code::StorageError | Code::LostEpoch
+            ) {
+                let batch = self.0.writing.borrow().upgrade();
+                failure.record =
+                    batch.map(|batch| Box::new(RecordRow::decode(batch.seq, &batch.record, None)));
+            }
             self.0.disk.close();
             send(&FromWorker::Failed(failure));
         }

@@ -40,6 +40,13 @@ pub fn run() {
                 let slot = slot.clone();
                 spawn_local(async move { begin(*assignment, &slot).await });
             }
+            Ok(ToWorker::ReadDisk(request)) => spawn_local(async move {
+                let page = super::read_disk::read(request).await;
+                reply(
+                    START_CALL,
+                    page.map(|page| CommandResult::Disk(Box::new(page))),
+                );
+            }),
             Ok(ToWorker::Call(id, call)) => {
                 if let Some(replica) = &*slot.borrow() {
                     replica.handle(id, call);

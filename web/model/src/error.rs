@@ -4,11 +4,12 @@ use serde::{Deserialize, Serialize};
 use tabraft::kv::Refusal;
 
 use crate::Code;
+use crate::inside::RecordRow;
 
 /// An error of the console API, with a `code` for programs and a sentence for users.
-/// Workers and tabs send it as a pair of the two.
+/// Workers and tabs send only these and `record`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(from = "(Code, String)", into = "(Code, String)")]
+#[serde(from = "Sent", into = "Sent")]
 pub struct ApiError {
     pub code: Code,
     pub message: String,
@@ -16,6 +17,8 @@ pub struct ApiError {
     pub node: Option<u64>,
     /// What to say instead of `message` once the cluster has changed. It gives no advice.
     pub past: Option<String>,
+    /// The record that a disk has refused with this error.
+    pub record: Option<Box<RecordRow>>,
 }
 
 impl ApiError {
@@ -25,6 +28,7 @@ impl ApiError {
             message: message.into(),
             node: None,
             past: None,
+            record: None,
         }
     }
 
@@ -132,15 +136,21 @@ impl ApiError {
     }
 }
 
-impl From<(Code, String)> for ApiError {
-    fn from((code, message): (Code, String)) -> Self {
-        Self::new(code, message)
+#[derive(Serialize, Deserialize)]
+struct Sent(Code, String, #[serde(default)] Option<Box<RecordRow>>);
+
+impl From<Sent> for ApiError {
+    fn from(Sent(code, message, record): Sent) -> Self {
+        Self {
+            record,
+            ..Self::new(code, message)
+        }
     }
 }
 
-impl From<ApiError> for (Code, String) {
+impl From<ApiError> for Sent {
     fn from(error: ApiError) -> Self {
-        (error.code, error.message)
+        Self(error.code, error.message, error.record)
     }
 }
 

@@ -19,6 +19,7 @@
 //!
 //! - [`cluster`]: which nodes run, who leads, and why a call can't succeed
 //! - [`status`]: the cluster and its nodes; [`entry`]: one entry of their logs
+//! - [`inside`]: what a node has in memory and on disk
 //! - [`event`]: what has happened; [`activity`]: what a node does from moment to moment
 //! - [`calls`]: reads and writes; [`error`] and [`code`]: why they and other calls fail
 //! - [`faults`]: faults of links and disks; [`speed`]: speed tests; [`files`]: restored backups
@@ -48,6 +49,7 @@ pub mod event;
 pub mod faults;
 pub mod files;
 pub mod host;
+pub mod inside;
 pub mod load;
 pub mod logs;
 pub mod membership;

@@ -13,6 +13,7 @@ use crate::command::CommandAt;
 use crate::entry::EntryAt;
 use crate::event::Occurrence;
 use crate::faults::{DiskFault, FaultyLink};
+use crate::inside::{DiskPage, DiskQuery, Memory};
 use crate::merged::{Configured, Links};
 use crate::names::TabId;
 use crate::point::Point;
@@ -65,6 +66,8 @@ pub enum NodeCommand {
     NewestKeys,
     /// Return the commands of the entries from one index to another.
     Commands(u64, u64),
+    /// Return what it has in memory, with the last entries up to an index or to the end of its log.
+    Memory(Option<u64>),
 }
 
 /// The result of a [`NodeCommand`].
@@ -75,6 +78,8 @@ pub enum CommandResult {
     Entry(Box<EntryAt>),
     Keys(Vec<String>),
     Commands(Vec<CommandAt>),
+    Memory(Box<Memory>),
+    Disk(Box<DiskPage>),
 }
 
 /// The result of a call, from a worker or from another tab.
@@ -85,12 +90,23 @@ pub type Reply = Result<CommandResult, ApiError>;
 pub const START_CALL: u64 = 0;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct DiskRequest {
+    pub cluster: String,
+    /// The cluster's identity, as 16 hex digits.
+    pub identity: String,
+    pub node: u64,
+    pub query: DiskQuery,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum ToWorker {
     Host(Box<Assignment>),
     /// Host whichever of these nodes loses its host first. Replaces the previous list.
     StandBy(Vec<Order>),
     /// Answered with the [`FromWorker::Reply`] that has the same number.
     Call(u64, WorkerCall),
+    /// For a worker without a node. Answered with one [`FromWorker::Reply`].
+    ReadDisk(DiskRequest),
 }
 
 /// What a page can ask of a worker whose node runs.
@@ -204,4 +220,6 @@ pub enum Action {
     /// Answered once the worker knows all links and settings that were announced before.
     Sync,
     Do(NodeCommand),
+    /// Only for a simulated cluster: other disks are read by the page that wants to see them.
+    ReadDisk(DiskQuery),
 }

@@ -12,8 +12,10 @@ use super::recording::Act;
 use super::stage::{ONLY_MOVES, Stage};
 use model::event::Occurrence;
 use model::host::{effect, entry};
+use model::inside::{DiskPage, Memory};
 use model::names::TabId;
 use model::protocol::{Action, CommandResult, NodeCommand, Reply, TabMessage};
+use model::simulated::IDENTITY;
 use model::{ApiError, Code, DiskFault};
 
 /// A call that waits for its answer.
@@ -41,8 +43,12 @@ impl Stage {
         if !matches!(
             action,
             Action::Sync
+                | Action::ReadDisk(_)
                 | Action::Do(
-                    NodeCommand::Entry(_) | NodeCommand::NewestKeys | NodeCommand::Commands(..)
+                    NodeCommand::Memory(_)
+                        | NodeCommand::Entry(_)
+                        | NodeCommand::NewestKeys
+                        | NodeCommand::Commands(..)
                 )
         ) {
             if self.game.is_some() {
@@ -78,7 +84,7 @@ impl Stage {
     fn refusal(&self, id: NodeId, action: Action) -> Option<Reply> {
         match (self.running().contains(&id), action) {
             (true, Action::Start) => Some(Err(ApiError::already_running(id))),
-            (true, _) | (false, Action::Start) => None,
+            (true, _) | (false, Action::Start | Action::ReadDisk(_)) => None,
             (false, _) => Some(Err(ApiError::not_running(id))),
         }
     }
@@ -125,6 +131,12 @@ impl Stage {
             Action::Resume => {
                 self.postponed.resumes.remove(&id);
                 self.resume_node(id);
+            }
+            Action::ReadDisk(query) => {
+                let page = self.world.hosts.get(&id).map(|host| {
+                    DiskPage::from_tables(IDENTITY, id, host.life(), &host.disk.tables, query)
+                });
+                return Ok(CommandResult::Disk(Box::new(page.unwrap_or_default())));
             }
             // The page has already said everything, and commands are carried out elsewhere.
             Action::Sync | Action::Do(_) => {}
@@ -181,6 +193,16 @@ impl Stage {
             NodeCommand::Snapshot => {}
             NodeCommand::Transfer(to) => self.world.input(id, Input::TransferLeader(Some(to))),
             NodeCommand::Disk(fault) => self.set_disk(id, fault),
+            NodeCommand::Memory(to_index) => {
+                let memory = self
+                    .world
+                    .hosts
+                    .get(&id)
+                    .and_then(|host| Memory::of_simulated(host, to_index));
+                return Ok(CommandResult::Memory(Box::new(
+                    memory.ok_or_else(|| ApiError::not_running(id))?,
+                )));
+            }
             NodeCommand::Entry(_) | NodeCommand::NewestKeys | NodeCommand::Commands(..) => {
                 let node = self.world.hosts.get(&id).and_then(Host::node);
                 let Some(node) = node else {

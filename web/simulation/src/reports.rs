@@ -10,6 +10,7 @@ use super::stage::Stage;
 use crate::port;
 use model::activity::Activity;
 use model::event::Occurrence;
+use model::inside::RecordRow;
 use model::names;
 use model::protocol::{TAB_PROTOCOL, TabEnvelope, TabMessage};
 use model::report::status_of;
@@ -206,5 +207,12 @@ pub fn status(host: &Host, stamp: Stamp) -> Option<(NodeStatus, AsOf)> {
 fn problem_of(host: &Host) -> Option<ApiError> {
     let sentence = "Its disk is full, so it stopped.";
     let is_full = host.disk.full;
-    is_full.then(|| ApiError::new(Code::StorageFull, sentence))
+    let record = host
+        .failed_record
+        .as_ref()
+        .map(|(seq, bytes)| Box::new(RecordRow::decode(*seq, bytes, None)));
+    is_full.then(|| ApiError {
+        record,
+        ..ApiError::new(Code::StorageFull, sentence)
+    })
 }

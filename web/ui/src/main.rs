@@ -6,7 +6,8 @@
 //! - [`replay`]: slow motion. The [`guide`] has a small state of its own.
 //!
 //! Each panel has a module. [`bar`] describes the cluster in a sentence. [`map`], [`logs`] and
-//! [`diagram`] draw it, with more [`details`] on request. Beside them are the guide,
+//! [`diagram`] draw it, with more [`details`] on request, and [`inside`] one node's memory and disk.
+//! Beside them are the guide,
 //! [`write`](mod@write) and [`keys`], and below them the bar of [`timeline`]. [`tools`] has everything
 //! else: [`nodes`], [`load`], [`settings`], [`files`], the [`room`], and so on. [`parts`] has what
 //! several panels use.
@@ -21,6 +22,7 @@ mod details;
 mod diagram;
 mod files;
 mod guide;
+mod inside;
 mod keys;
 mod live;
 mod load;
@@ -55,6 +57,7 @@ use self::files::open::open_dropped;
 use self::files::reset::ResetScreen;
 use self::guide::library::LibraryButton;
 use self::guide::{Guide, GuideState, pointer};
+use self::inside::Inside;
 use self::keys::recent::RecentKeys;
 use self::live::{Client, Live, Reports, updates};
 use self::logs::Logs;
@@ -182,12 +185,14 @@ fn App(client: Client) -> impl IntoView {
         {room.map(|room| view! { <RoomBar shown room tools /> })}
         <RunBar player />
         <main class="lab" class:machines=!capabilities.control class:foreign=shown.foreign class:saved=shown.viewing class:puzzle=shown.is_puzzle class:paper-rules=shown.is_paper class:projector=is_for_projector class:messages=has_diagram
+            class:inside-open=move || selected.inside.get().is_some()
             on:pointerover=move |event| {
                 if program::is_whole() {
                     mark_node(&event);
                 }
             }>
             <Map shown controls replay selected details marked />
+            <Inside client shown controls open=selected.inside />
             {capabilities.logs.then(|| view! {
                 <Logs shown selection named=guide.entry labels=guide.labels details marked>
                     <button class="quiet swap-view" type="button" data-testid="show-diagram" aria-controls="diagram"

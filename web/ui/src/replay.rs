@@ -125,6 +125,12 @@ impl Replay {
                 replay.show_present();
             }
         });
+        Effect::new(move |_| {
+            // Only the present has a disk to look into.
+            if selected.inside.get().is_some() {
+                untrack(|| replay.show_present());
+            }
+        });
         // What changes now is what people want to see.
         let present = Memo::new(move |_| {
             live.status.with(|status| {
@@ -275,6 +281,7 @@ impl Replay {
             && !live.busy.get_untracked()
             && !self.guide.asks.get_untracked()
             && !self.tools.get_untracked()
+            && self.selected.inside.get_untracked().is_none()
             && !document().hidden();
         // If the cluster has failed in the meantime, that is what people must see.
         let works = live.status.with_untracked(|status| {

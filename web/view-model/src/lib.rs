@@ -10,6 +10,7 @@
 pub mod diagram;
 pub mod guide;
 pub mod history;
+pub mod inside;
 pub mod keys;
 pub mod linearizability;
 pub mod load;

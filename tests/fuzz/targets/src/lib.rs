@@ -112,7 +112,15 @@ pub fn wal(data: &[u8]) {
 pub fn snapshot(data: &[u8]) {
     // This almost always fails because of the checksum. Success is not an error, though.
     drop(Snapshot::decode(data));
-    if let Ok(snapshot) = Snapshot::decode(&sealed(Kind::Snapshot, data)) {
+    let bytes = sealed(Kind::Snapshot, data);
+    let preview = wal::snapshot::Preview::new(&bytes).map(|preview| {
+        (
+            preview.index,
+            std::collections::BTreeMap::from_iter(preview.pairs()).len(),
+        )
+    });
+    if let Ok(snapshot) = Snapshot::decode(&bytes) {
+        assert_eq!(preview, Some((snapshot.index, snapshot.store.len())));
         assert_eq!(Snapshot::decode(&snapshot.encode()), Ok(snapshot));
     }
 }

@@ -56,6 +56,10 @@ pub fn install(api: &Api) {
         let id = args.node(0, "id")?;
         done(me.disks.set_fault(id, args.disk_fault(1)?).await)
     });
+    api.add_for_nodes("readDisk", |me, args| async move {
+        let id = args.node(0, "id")?;
+        plain(&me.disks.read(id, args.disk_query(1)?).await?)
+    });
     api.add_for_nodes("wipe", |me, args| async move {
         done(me.members.wipe(args.node(0, "id")?).await)
     });

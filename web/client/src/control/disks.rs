@@ -1,20 +1,65 @@
-//! Makes disks slow, full or faulty, and damages them.
+//! Reads disks, makes them slow, full or faulty, and damages them.
 
 use super::nodes::Nodes;
 use super::peers::Peers;
 use crate::tabs::CALL_TIMEOUT_MS;
+use crate::workers::reader::Reader;
+use browser::clock::within;
 use model::event::Occurrence;
-use model::protocol::NodeCommand;
-use model::{ApiError, DiskFault, Place, Stored};
+use model::inside::{DiskPage, DiskQuery, RecordRow};
+use model::protocol::{Action, CommandResult, DiskRequest, NodeCommand};
+use model::{ApiError, Code, DiskFault, Place, Stored};
 use storage::disk;
+
+/// How long a read may take, with the wait for earlier ones, in milliseconds.
+const READ_TIMEOUT_MS: u32 = 30_000;
 
 #[derive(Clone, Copy)]
 pub struct Disks {
     pub(super) peers: &'static Peers,
     pub(super) nodes: &'static Nodes,
+    pub(crate) reader: &'static Reader,
 }
 
 impl Disks {
+    /// Reads a page of a node's disk, whether it runs or not. This changes nothing.
+    pub async fn read(self, id: u64, mut query: DiskQuery) -> Result<DiskPage, ApiError> {
+        let peers = self.peers;
+        let connection = peers.connected().await?;
+        peers.state().check_listed(id)?;
+        // No host waits while such a disk is read as a whole.
+        query.finds_damage = query.skip_pairs.is_some()
+            && peers.state().node(id).problem_code == Some(Code::Damaged);
+        let result = if peers.page.capabilities.time {
+            connection.tabs.call(id, Action::ReadDisk(query)).await?
+        } else if peers.backend.has_disk(id) {
+            let request = DiskRequest {
+                cluster: peers.page.name.clone(),
+                identity: format!("{:016x}", connection.identity),
+                node: id,
+                query,
+            };
+            let late = || ApiError::new(Code::Timeout, format!("Node {id}'s disk did not answer."));
+            within(self.reader.read(request), READ_TIMEOUT_MS)
+                .await
+                .ok_or_else(late)??
+        } else {
+            return Err(ApiError::new(
+                Code::Unsupported,
+                format!("Node {id}'s disk is on another device."),
+            ));
+        };
+        match result {
+            CommandResult::Disk(page) => Ok(*page),
+            _ => Err(ApiError::wrong_answer()),
+        }
+    }
+
+    /// The record that a node's disk has refused, if the node is down for that reason.
+    pub fn failed_write(self, id: u64) -> Option<RecordRow> {
+        self.peers.state().failure(id)?.record.as_deref().cloned()
+    }
+
     /// Sets the faults of a running node's disk. `DiskFault::default()` makes it work again.
     pub async fn set_fault(self, id: u64, fault: DiskFault) -> Result<(), ApiError> {
         self.nodes

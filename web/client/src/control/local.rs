@@ -163,6 +163,7 @@ impl LocalNodes {
                 }
             }
             Action::Sync => self.update(id).await?,
+            Action::ReadDisk(_) => return Err(ApiError::wrong_answer()),
         }
         Ok(CommandResult::Nothing)
     }

@@ -89,7 +89,11 @@ impl Control {
             nodes,
             members,
             links: Links { peers, nodes },
-            disks: Disks { peers, nodes },
+            disks: Disks {
+                peers,
+                nodes,
+                reader: leak(Default::default()),
+            },
             snapshots: Snapshots {
                 peers,
                 nodes,

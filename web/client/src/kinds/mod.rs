@@ -72,8 +72,10 @@ pub trait ClusterKind {
 
     /// Ends everything that it runs in this page.
     fn end(&self) {
-        self.control()
-            .inspect(|control| control.local.workers.close());
+        self.control().inspect(|control| {
+            control.local.workers.close();
+            control.disks.reader.close();
+        });
     }
 }
 

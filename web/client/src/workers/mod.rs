@@ -1,6 +1,7 @@
 //! The workers of this tab. Each hosts one node. `spare.rs` keeps more ready for revivals.
 
 mod connection;
+pub mod reader;
 mod spare;
 
 use std::cell::{Cell, OnceCell, RefCell};

@@ -54,7 +54,7 @@ pub fn commands(node: &Node, first: u64, last: u64) -> Vec<CommandAt> {
 }
 
 /// A command for a cell of the logs.
-fn brief(content: &Content, skipped: Option<Skipped>) -> Command {
+pub(crate) fn brief(content: &Content, skipped: Option<Skipped>) -> Command {
     let text = |bytes: &[u8]| {
         shortened(
             &String::from_utf8_lossy(&bytes[..bytes.len().min(4 * BRIEF_MAX + 4)]),
@@ -189,7 +189,7 @@ fn quoted(bytes: &[u8]) -> String {
 }
 
 /// A text of at most [`TOLD_MAX`] characters and an ellipsis, and whether it was cut.
-fn beginning(bytes: &[u8]) -> (String, bool) {
+pub(crate) fn beginning(bytes: &[u8]) -> (String, bool) {
     // A character has at most four bytes.
     let text = String::from_utf8_lossy(&bytes[..bytes.len().min(4 * TOLD_MAX + 4)]);
     match text.char_indices().nth(TOLD_MAX) {

@@ -17,10 +17,11 @@ use tabraft::wal::Tables;
 use tabraft::wire::ClusterId;
 use wasm_bindgen::JsValue;
 
-use super::read_ahead::Known;
+use super::read_ahead::{Known, Stamp};
 use super::rows::{self, Row, Snapshots, bytes_of, key, whole};
-use super::{DiskError, SNAPSHOTS, WAL, existing};
+use super::{DiskError, OWNER, SNAPSHOTS, WAL, existing};
 use crate::idb::{self, Connection};
+use model::inside::{DiskPage, DiskQuery, PAGE_BYTES, SnapshotRow};
 
 /// The end of a node's log.
 #[derive(Debug)]
@@ -134,6 +135,36 @@ impl DiskReader {
         Ok(tail)
     }
 
+    /// Reads some records for display, and the indices of the snapshots.
+    ///
+    /// # Errors
+    /// The browser's.
+    pub async fn page(&self, query: DiskQuery) -> Result<(Stamp, DiskPage), DiskError> {
+        let transaction = self.connection.read([WAL, SNAPSHOTS, OWNER])?;
+        let wal = transaction.object_store(WAL)?;
+        let stamp = Stamp::read(&transaction).await?;
+        let snapshots = all_keys(&transaction.object_store(SNAPSHOTS)?).await?;
+        let keys = all_keys(&wal).await?;
+        // One at a time, because nothing tells the size of a row before it is read.
+        let (mut rows, mut bytes) = (Vec::new(), 0);
+        for &seq in keys[query.select(&keys)].iter().rev() {
+            let value = wal.get::<JsValue, f64, _>(key(seq)).primitive()?.await?;
+            let row = value.map(bytes_of).unwrap_or_default();
+            bytes += row.len();
+            rows.insert(0, (seq, row));
+            if bytes >= PAGE_BYTES {
+                break;
+            }
+        }
+        idb::commit(transaction).await?;
+        let page = DiskPage {
+            epoch: stamp.epoch,
+            snapshots: snapshots.into_iter().map(SnapshotRow::unread).collect(),
+            ..DiskPage::from_rows(&keys, &rows, query)
+        };
+        Ok((stamp, page))
+    }
+
     /// Reads the snapshot at an index, as bytes.
     ///
     /// # Errors
@@ -187,6 +218,11 @@ pub async fn tables_of(connection: &Connection) -> Result<Tables, DiskError> {
     .await?;
     idb::commit(transaction).await?;
     Ok(tables)
+}
+
+async fn all_keys(store: &ObjectStore<'_>) -> Result<Vec<u64>, DiskError> {
+    let keys = store.get_all_keys::<f64>().primitive()?.await?;
+    keys.map(|key| whole(key?)).collect()
 }
 
 async fn last_key(store: &ObjectStore<'_>) -> Result<Option<u64>, DiskError> {

@@ -104,6 +104,14 @@ pub fn RowVerbs(node: NodeControls, action: ActionStatus) -> impl IntoView {
         .collect_view()
 }
 
+/// The buttons above a node's memory and disk.
+#[component]
+pub fn InsideVerbs(node: NodeControls, action: ActionStatus) -> impl IntoView {
+    let asked = Asked::new(None);
+    [Verb::Snapshot, Verb::Crash, Verb::Start]
+        .map(|verb| view! { <VerbButton node action asked verb /> })
+}
+
 /// The button that solves a node's problem, if there is one.
 #[component]
 pub fn Remedy(node: NodeControls) -> impl IntoView {

@@ -4,6 +4,7 @@ use js_sys::Array;
 use wasm_bindgen::JsCast;
 
 use super::{Arguments, Options, WHOLE_MAX, whole};
+use model::inside::{DiskQuery, RECORDS_MAX};
 use model::settings::{Setting, Values};
 use model::{ApiError, Change, DiskFault, LinkFault};
 
@@ -14,6 +15,27 @@ impl Arguments {
             delay_ms: self.number(at, "delayMs", 60_000.0)?,
             fail_next: self.whole(at, "failNext", 0.0, 1e6)?.unwrap_or(0.0) as u32,
             full: self.flag(at, "full")?.unwrap_or(false),
+        })
+    }
+
+    pub fn disk_query(&self, at: u32) -> Result<DiskQuery, ApiError> {
+        self.check_names(at, &["before", "limit", "toIndex", "skipPairs"])?;
+        let default = DiskQuery::default();
+        Ok(DiskQuery {
+            before: self
+                .whole(at, "before", 0.0, WHOLE_MAX)?
+                .map(|seq| seq as u64),
+            limit: self
+                .whole(at, "limit", 1.0, RECORDS_MAX.into())?
+                .map_or(default.limit, |limit| limit as u32),
+            to_index: self
+                .whole(at, "toIndex", 0.0, WHOLE_MAX)?
+                .map(|index| index as u64),
+            skip_pairs: Some(
+                self.whole(at, "skipPairs", 0.0, u32::MAX.into())?
+                    .unwrap_or(0.0) as u32,
+            ),
+            ..default
         })
     }
 

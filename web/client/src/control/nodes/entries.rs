@@ -4,6 +4,7 @@ use futures_util::future::join_all;
 
 use super::Nodes;
 use model::command::CommandAt;
+use model::inside::Memory;
 use model::protocol::{CommandResult, NodeCommand};
 use model::{ApiError, EntryAt, State, Step};
 
@@ -64,6 +65,20 @@ impl Nodes {
             .await?
         {
             CommandResult::Commands(commands) => Ok(commands),
+            _ => Err(ApiError::wrong_answer()),
+        }
+    }
+
+    /// What a node has in memory, with its last entries up to an index.
+    ///
+    /// # Errors
+    /// The node doesn't run, or doesn't answer.
+    pub async fn memory(&self, id: u64, to_index: Option<u64>) -> Result<Memory, ApiError> {
+        match self
+            .command(id, NodeCommand::Memory(to_index), ENTRY_TIMEOUT_MS)
+            .await?
+        {
+            CommandResult::Memory(memory) => Ok(*memory),
             _ => Err(ApiError::wrong_answer()),
         }
     }

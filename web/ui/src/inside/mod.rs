@@ -1,0 +1,287 @@
+//! Inside a node: its [`memory`] above its [`disk`], and the steps of its [`recovery`].
+//!
+//! The [`reader`] gets both for the [`position`] that a person has chosen. [`view_model::inside`] makes
+//! the picture, and [`row`](mod@row) draws its rows.
+
+mod disk;
+mod memory;
+mod position;
+mod reader;
+mod recovery;
+mod row;
+
+use leptos::html;
+use leptos::prelude::*;
+
+use self::disk::Disk;
+use self::memory::Memory;
+use self::position::{Position, ROWS_MAX};
+use self::reader::Reader;
+use self::recovery::Recovery;
+use self::row::{columns, row};
+use crate::controls::Controls;
+use crate::controls::verb_button::InsideVerbs;
+use crate::live::Client;
+use crate::parts::action::{ActionMessage, ActionStatus};
+use crate::parts::focus::focus_first;
+use crate::parts::input::on_escape;
+use crate::parts::size::size_of;
+use crate::shown::Shown;
+use crate::signal::set_if_changed;
+use client::page::files;
+use model::Code;
+use view_model::inside::memory::why_empty;
+use view_model::inside::recovery::Step;
+use view_model::inside::{Picture, Viewport, recorded};
+use view_model::text::figures::grouped;
+use view_model::text::node_names::name;
+
+/// Experiments send this to the window. Its `detail` is a node's id, or 0 to close the panel, and the
+/// number of a step of the recovery, or 0.
+const SHOW: &str = "tabraftinside";
+/// As in `inside.css`: the height of a record, and the width of all columns that aren't indices.
+const ROW_HEIGHT: f64 = 25.0;
+const LABELS_WIDTH: f64 = 270.0;
+
+/// The panel and its stylesheet are loaded when it is first opened.
+#[component]
+pub fn Inside(
+    client: Client,
+    shown: Shown,
+    controls: Controls,
+    open: RwSignal<Option<u64>>,
+) -> impl IntoView {
+    let requested = RwSignal::new(None);
+    window_event_listener_untyped(SHOW, move |event| {
+        let detail = js_sys::Reflect::get(&event, &"detail".into()).unwrap_or_default();
+        let number = |at| {
+            js_sys::Reflect::get_u32(&detail, at)
+                .ok()
+                .and_then(|it| it.as_f64())
+                .unwrap_or(0.0) as u64
+        };
+        requested.set(Step::ALL.get((number(1) as usize).wrapping_sub(1)).copied());
+        set_if_changed(open, Some(number(0)).filter(|id| *id > 0));
+    });
+    let was_opened = Memo::new(move |was| was == Some(&true) || open.get().is_some());
+    let has_styles = RwSignal::new(false);
+    move || {
+        was_opened.get().then(|| view! {
+            <link rel="stylesheet" href=files::address("inside.css") on:load=move |_| has_styles.set(true) on:error=move |_| has_styles.set(true) />
+            <Show when=move || has_styles.get()><Panel client shown controls open requested /></Show>
+        }.into_any())
+    }
+}
+
+#[component]
+fn Panel(
+    client: Client,
+    shown: Shown,
+    controls: Controls,
+    open: RwSignal<Option<u64>>,
+    requested: RwSignal<Option<Step>>,
+) -> impl IntoView {
+    let node = Memo::new(move |_| {
+        open.get()
+            .and_then(|id| shown.status(|status| status.node(id).cloned()))
+    });
+    let is_past = Memo::new(move |_| shown.is_past());
+    let position = Position::default();
+    let reader = Reader::new(client, shown, node, Memo::new(move |_| position.query()));
+    let reading = Memo::new(move |_| match &*node.read() {
+        Some(node) if is_past.get() => recorded::reading(node, position.to_index.get(), |index| {
+            shown.command(node, index)
+        }),
+        Some(node) => reader.get(node),
+        None => Default::default(),
+    });
+    follow_node(shown, node, position, open, requested);
+    let step = Memo::new(move |_| {
+        position.step.get().filter(|_| {
+            reading
+                .read()
+                .memory
+                .as_ref()
+                .is_some_and(|memory| memory.start.is_some())
+        })
+    });
+    let records = NodeRef::<html::Div>::new();
+    let size = size_of(records);
+    let picture = Memo::new(move |_| {
+        let (width, height) = size.get();
+        let viewport = Viewport {
+            step: step.get(),
+            to_index: position.to_index.get(),
+            before: position.before.get(),
+            width: width - LABELS_WIDTH,
+            rows: ((height / ROW_HEIGHT) as usize).min(ROWS_MAX as usize),
+        };
+        Picture::new(&reading.read(), viewport)
+    });
+    let no_memory = Memo::new(move |_| match (&*node.read(), reader.memory_error.get()) {
+        (Some(node), _) if !node.is_hosted() => {
+            ("Empty.", why_empty(node, shown.ending(node.id)).to_owned())
+        }
+        _ if is_past.get() => ("", "Not recorded.".to_owned()),
+        (_, error) => (
+            "",
+            error.map_or("Reading…".to_owned(), |error| error.message),
+        ),
+    });
+    let no_records = Memo::new(
+        move |_| match (&reading.read().disk, reader.disk_error.get()) {
+            _ if is_past.get() => {
+                "The page doesn't record a disk's contents. Return to the present to see them."
+                    .to_owned()
+            }
+            (Some(disk), _) if disk.newer > 0 => "These records were deleted.".to_owned(),
+            (Some(_), _) => "The disk has no records.".to_owned(),
+            (None, error) => error.map_or("Reading…".to_owned(), |error| error.message),
+        },
+    );
+    let old_epoch = Memo::new(move |_| {
+        let (node, picture) = (node.get()?, picture.read());
+        let has_lost = picture.memory.is_some() || node.problem_code == Some(Code::LostEpoch);
+        (has_lost && (1..picture.disk_epoch?).contains(&node.epoch)).then_some(node.epoch)
+    });
+    let dead_leader = Memo::new(move |_| picture.read().dead_leader.clone());
+    let dead_leader = move || {
+        let (id, rows) = dead_leader.get()?;
+        Some(view! {
+            <div class="band other" data-testid="dead-leader" data-id=id>
+                <div class="title"><h3>{format!("Disk of node {}", name(id))}</h3><p>"the old leader, which is down"</p></div>
+                {rows.into_iter().map(row).collect_view()}
+            </div>
+        })
+    };
+    let close = move || {
+        let id = open.get_untracked().unwrap_or(0);
+        open.set(None);
+        // The map is drawn again in its new size.
+        set_timeout(
+            move || _ = focus_first(&format!("[data-testid=inside-{id}]")),
+            std::time::Duration::from_millis(100),
+        );
+    };
+    let (action, axis) = (
+        ActionStatus::passing().until_any_action(),
+        Memo::new(move |_| picture.read().axis),
+    );
+    let arrows = Memo::new(move |_| picture.read().arrows.clone());
+    let place = if shown.capabilities.time {
+        "simulated"
+    } else {
+        "IndexedDB"
+    };
+    let is_replay = move || step.get().is_some() && position.is_replay();
+    view! {
+        <section class="inside" aria-labelledby="inside-title" data-testid="inside" data-id=open hidden=move || open.get().is_none()
+            class:replay=is_replay data-step=move || step.get().map(|step| format!("{step:?}")) on:keydown=on_escape(close)>
+            <div class="head">
+                <h2 id="inside-title" tabindex="-1">
+                    {move || open.get().map(|id| format!("Inside node {}", name(id)))}
+                    <span class="warn">{move || is_replay().then_some(" during its start")}</span>
+                </h2>
+                <p class="hint wide" hidden=move || is_past.get() || !shown.is_sampled()>"Busy: memory was read after the disk"</p>
+                <ActionMessage action hook="inside-told" />
+                {move || open.get().map(|id| view! { <InsideVerbs node=controls.node(id) action /> })}
+                <button class="quiet" type="button" aria-label="Close" data-testid="inside-close" on:click=move |_| close()>"×"</button>
+            </div>
+            <div class="bands" style=("--columns", move || axis.get().columns().to_string())
+                class:has-earlier={move || axis.get().from > 1} class:has-later=move || axis.with(|axis| axis.to < axis.last)>
+                <Indices picture position />
+                {dead_leader}
+                <Memory picture absence=no_memory is_past />
+                <div class="arrows" data-testid="arrows">{move || row(arrows.get())}</div>
+                <Disk picture position place absence=no_records old_epoch records />
+            </div>
+            <Recovery reading position />
+        </section>
+    }
+}
+
+/// Returns to the present when something new happens to the node, and closes the panel when the node is gone.
+fn follow_node(
+    shown: Shown,
+    node: Memo<Option<model::NodeStatus>>,
+    position: Position,
+    open: RwSignal<Option<u64>>,
+    requested: RwSignal<Option<Step>>,
+) {
+    let subject = Memo::new(move |_| node.read().as_ref().map(|node| (node.id, node.is_hosted())));
+    Effect::new(move |before: Option<Option<(u64, bool)>>| {
+        let now = subject.get();
+        requested.track();
+        let step = requested.write_untracked().take();
+        // An experiment can learn of a start before the page draws it.
+        let has_started = before.flatten().map(|(id, was_hosted)| (id, !was_hosted)) == now
+            && now.is_some_and(|now| now.1);
+        if step.is_some() || !has_started {
+            position.show_step(step);
+        }
+        now
+    });
+    if let Some(viewing) = use_context::<crate::parts::action::Viewing>() {
+        Effect::new(move |is_later: Option<()>| {
+            viewing.acted.track();
+            if is_later.is_some() {
+                position.show_step(None);
+            }
+        });
+    }
+    Effect::new(move |_| {
+        if open.get().is_some()
+            && (subject.get().is_none() && !shown.is_past() || shown.foreign.get())
+        {
+            open.set(None);
+        }
+    });
+    Effect::new(move |_| {
+        // The button that opened it is gone, because the map is drawn again.
+        if open.get().is_some() {
+            request_animation_frame(|| {
+                let is_on_map = document()
+                    .active_element()
+                    .is_none_or(|it| it.matches("body, .map *").unwrap_or(true));
+                if is_on_map {
+                    focus_first("#inside-title");
+                }
+            });
+        }
+    });
+}
+
+/// The heading of all rows, with the buttons that move the axis.
+#[component]
+fn Indices(picture: Memo<Picture>, position: Position) -> impl IntoView {
+    let axis = Memo::new(move |_| picture.read().axis);
+    let indices = move || {
+        let axis = axis.get();
+        let index = |index| view! { <span style:grid-column=columns((axis.column(index), axis.column(index)))>{grouped(index)}</span> };
+        (axis.from..=axis.to).map(index).collect_view()
+    };
+    let earlier = move |_| {
+        position.to_index.set(axis.with_untracked(|axis| {
+            Some(axis.from.max(axis.columns())).filter(|to| *to < axis.last)
+        }))
+    };
+    let later =
+        move |_| {
+            position.to_index.set(axis.with_untracked(|axis| {
+                Some(axis.to + axis.columns() - 1).filter(|to| *to < axis.last)
+            }))
+        };
+    view! {
+        <div class="line axis">
+            <span class="name">
+                <button class="quiet" type="button" aria-label="Earlier indices" data-testid="earlier-indices" on:click=earlier
+                    aria-disabled=move || (axis.get().from <= 1).then_some("true")>"‹"</button>
+                <span class="wide">"index"</span>
+                <button class="quiet" type="button" aria-label="Later indices" data-testid="later-indices" on:click=later
+                    aria-disabled=move || axis.with(|axis| axis.last <= axis.to).then_some("true")>"›"</button>
+            </span>
+            <span class="number term">"term"</span><span class="number vote">"vote"</span><span class="number commit">"commit"</span>
+            {indices}
+        </div>
+    }
+}
