@@ -11,7 +11,7 @@ use std::cell::Cell;
 /// The edition of this build.
 pub const CURRENT: u8 = 5;
 
-/// What an edition has changed in this crate. Edition 5 differs only in the page's simulation, where
+/// What an edition has changed in this crate. Edition 5 also differs in the page's simulation, where
 /// messages survive their sender.
 #[derive(Clone, Copy)]
 pub(crate) enum Change {
@@ -39,6 +39,8 @@ pub(crate) enum Change {
     HandoverSkipsSilent,
     /// Without pre-vote, a node tells its term to a candidate that it doesn't know as a voter.
     NewVoterLearnsTerm,
+    /// A node that starts leaves the entries that it had compacted on its disk.
+    CompactsAtStart,
 }
 
 thread_local! {
@@ -63,6 +65,7 @@ pub fn get() -> u8 {
 /// Whether this thread repeats a run from before a change.
 pub(crate) fn replays_without(change: Change) -> bool {
     match change {
+        Change::CompactsAtStart => get() < 5,
         Change::LateNews
         | Change::IdleNodes
         | Change::HandoverSkipsSilent

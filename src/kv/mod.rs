@@ -10,6 +10,7 @@
 //! order.
 
 pub mod command;
+mod last_written;
 pub mod session;
 pub mod store;
 pub mod tally;

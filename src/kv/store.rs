@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use super::command::{Command, Op, Outcome, Refusal};
+use super::last_written::LastWritten;
 use super::session::{Admission, Sessions};
 use crate::planted::{self, Bug};
 
@@ -32,6 +33,7 @@ pub struct Store {
     /// Hash chain over all applied commands. It differs between nodes that applied different
     /// commands, or the same ones in a different order, even if their pairs are equal.
     history_digest: u64,
+    last_written: LastWritten,
 }
 
 /// The state machine as stored in a snapshot.
@@ -90,6 +92,7 @@ impl Store {
         }
         match op {
             Op::Put { key, value } => {
+                self.last_written.add(&key);
                 self.insert(key, value);
                 Outcome::Put
             }
@@ -111,6 +114,7 @@ impl Store {
             } => {
                 let swap = self.pairs.get(&key) == expected.as_ref();
                 if swap {
+                    self.last_written.add(&key);
                     self.insert(key, value);
                 }
                 Outcome::Swapped(swap)
@@ -149,6 +153,16 @@ impl Store {
             .take(limit)
             .map(|(key, value)| (key.clone(), value.clone()))
             .collect()
+    }
+
+    /// All pairs. The last few that were written since the store was restored come first, newest
+    /// first. The others follow in key order.
+    pub fn last_written_first(&self) -> impl Iterator<Item = (&String, &Bytes)> {
+        let last = self.last_written.keys();
+        let others = self.pairs.iter().filter(|(key, _)| !last.contains(key));
+        last.iter()
+            .filter_map(|key| self.pairs.get_key_value(key))
+            .chain(others)
     }
 
     /// Number of keys.
@@ -302,6 +316,19 @@ mod tests {
         assert_eq!(sizes, [5, 7, 11, 11, 5, 3, 3]);
         let restored = Store::restore(log.store.image());
         assert_eq!(restored.expect("the digest matches"), log.store);
+    }
+
+    #[test]
+    fn only_a_write_with_an_effect_moves_its_key_to_the_front() {
+        let mut log = Log::new();
+        for (seq, key) in (1..).zip(["b", "a", "c", "d", "e", "f", "d"]) {
+            log.write(seq, 1, put(key, "1"));
+        }
+        log.write(1, 1, put("b", "1"));
+        log.write(8, 1, cas("a", None, "2"));
+        log.write(9, 1, Op::Delete { key: "f".into() });
+        let keys = log.store.last_written_first().map(|(key, _)| key.as_str());
+        assert_eq!(String::from_iter(keys), "decab");
     }
 
     #[test]

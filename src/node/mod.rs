@@ -270,7 +270,12 @@ impl Node {
             .iter()
             .filter(|it| (snapshot + 1..=applied).contains(&it.index));
         let bytes_since_snapshot = since.map(log::cost).sum();
-        let log = Log::new(base, entries, state);
+        let mut log = Log::new(base, entries, state);
+        // The disk also has the entries since the older snapshot, in case the newer one is damaged.
+        if !edition::replays_without(Change::CompactsAtStart) {
+            let limits = config.limits;
+            log.compact(snapshot, limits.catchup_entries, limits.snapshot_bytes);
+        }
         let raft_config = RaftConfig {
             id: config.id,
             election_tick: ELECTION_TICKS,

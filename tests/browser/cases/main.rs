@@ -16,6 +16,7 @@ mod basics;
 mod builds;
 mod by_hand;
 mod calls;
+mod cards;
 mod close_tab;
 mod deaths;
 mod diagram;
@@ -205,6 +206,9 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM of ALL, diagram::diagram_of_a_simulation),
     entry!(NONE of CHROMIUM, close_tab::animation),
     entry!(CHROMIUM, one_time::replay_only_if_wanted),
+    entry!(CHROMIUM, cards::data_on_the_cards),
+    entry!(CHROMIUM, cards::cards_open_the_inside),
+    entry!(CHROMIUM, cards::a_damaged_log_is_not_drawn),
     entry!(CHROMIUM, map::nothing_is_covered),
     entry!(CHROMIUM of BOTH, map::picture_of_the_screen),
     entry!(CHROMIUM, map::replay_of_an_election),

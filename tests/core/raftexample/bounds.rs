@@ -253,3 +253,26 @@ fn recovery_works_without_a_damaged_newest_snapshot() {
     cluster.put("and", "on");
     cluster.all_is_there();
 }
+
+#[test]
+fn compacted_entries_stay_on_the_disk_after_a_restart() {
+    let mut settings = settings(1);
+    (
+        settings.limits.snapshot_entries,
+        settings.limits.catchup_entries,
+    ) = (5, 2);
+    let mut cluster = Steered::led(settings, 3);
+    for round in 0..15 {
+        cluster.put("x", &round.to_string());
+        cluster.run(500);
+        let before = cluster.node(3).report();
+        cluster.world.crash(3, true);
+        cluster.world.start(3);
+        let after = cluster.node(3).report();
+        assert_eq!(
+            (after.first_index, after.wal_records),
+            (before.first_index, before.wal_records)
+        );
+    }
+    assert!(cluster.node(3).log().first() > 10);
+}

@@ -152,7 +152,7 @@ impl Publisher {
             status.as_of = as_of;
         }
         let as_of = status.as_of;
-        let news = Some((status.clone(), activity));
+        let news = Some((status.clone(), activity.clone()));
         if audience == Audience::All || news != self.sent {
             self.sent = news;
             self.send(

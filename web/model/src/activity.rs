@@ -1,20 +1,22 @@
-//! What a node reports beside its status, because it isn't saved: its election timer, and the size
-//! of its data.
+//! What a node reports beside its status, because scripts don't get it: its election timer, and the size
+//! and a preview of its data.
 
 use serde::{Deserialize, Serialize};
 use tabraft::node::{Election, Node};
 
 use crate::Role;
+use crate::preview::Preview;
 
 /// After at most this many ticks, a follower of a leader that works hears from it. An idle leader
 /// sends a heartbeat every four ticks.
 const HEARD_TICKS: u32 = 5;
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Activity {
     pub election: Election,
     /// The total length of its keys and values.
     pub data_bytes: u64,
+    pub preview: Preview,
 }
 
 /// A node's election timer and votes, with the term and the role that they belong to.
@@ -36,6 +38,7 @@ impl Activity {
         Self {
             election,
             data_bytes: node.data_bytes(),
+            preview: Preview::new(node.store()),
         }
     }
 }

@@ -4,6 +4,17 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+use crate::message::shortened;
+
+/// The most characters of a key or a value in a cell of the logs or on a card.
+pub const BRIEF_MAX: usize = 24;
+
+/// The beginning of a key or a value.
+pub fn brief_text(bytes: &[u8]) -> String {
+    let beginning = &bytes[..bytes.len().min(4 * BRIEF_MAX + 4)];
+    shortened(&String::from_utf8_lossy(beginning), BRIEF_MAX)
+}
+
 /// An entry's index, term and command. Index and term identify an entry in all logs.
 pub type CommandAt = (u64, u64, Command);
 

@@ -58,6 +58,7 @@ pub mod message;
 pub mod names;
 mod packed_points;
 pub mod point;
+pub mod preview;
 pub mod protocol;
 pub mod puzzle;
 pub mod refusal;

@@ -12,6 +12,7 @@ use tabraft::wire::RaftKind;
 
 use crate::command::CommandAt;
 use crate::message::Message;
+use crate::preview::Preview;
 use crate::turn::{Cause, Stamp, Turn};
 use crate::{FaultyLink, NodeStatus, Role, State};
 
@@ -39,6 +40,8 @@ pub struct Point {
     pub checkpoint: Option<Arc<NodeStatus>>,
     /// Older runs, etcd and other Rafts have none.
     pub detail: Option<Box<Detail>>,
+    /// The node's data, if that has changed. The history takes it out, and keeps it once for all nodes.
+    pub preview: Option<Arc<Preview>>,
     /// Whether it is hidden with the heartbeats: it confirms a read that the page made only to draw
     /// itself, or it repeats the faulty links or a failed election. The record sets this.
     #[serde(skip)]
@@ -165,6 +168,7 @@ impl Point {
             state: None,
             checkpoint: None,
             detail: None,
+            preview: None,
             is_routine: false,
         }
     }

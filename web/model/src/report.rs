@@ -47,6 +47,7 @@ pub fn status_of(report: &Report, state: State, epoch: u64) -> NodeStatus {
         removed: false,
         on_device: false,
         as_of: AsOf::default(),
+        preview: None,
     }
 }
 

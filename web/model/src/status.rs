@@ -1,9 +1,12 @@
 //! The last known state of a cluster and its nodes.
 
+use std::sync::Arc;
+
 use serde::{Deserialize, Serialize};
 use tabraft::wire::Quorum;
 
 use crate::Code;
+use crate::preview::Preview;
 use crate::turn::AsOf;
 
 /// The state of a node's host, independent of its Raft role.
@@ -92,6 +95,9 @@ pub struct NodeStatus {
     /// Scripts don't get this, so it is sent and saved beside the status.
     #[serde(skip)]
     pub as_of: AsOf,
+    /// The last preview that came beside a status. It may be of an earlier state.
+    #[serde(skip)]
+    pub preview: Option<Arc<Preview>>,
 }
 
 /// What a leader knows about a member's log (raft-rs's `Progress`).
@@ -139,6 +145,7 @@ impl NodeStatus {
             removed: false,
             on_device: false,
             as_of: AsOf::default(),
+            preview: None,
         }
     }
 
@@ -169,6 +176,10 @@ impl NodeStatus {
     /// Whether a worker hosts it.
     pub fn is_hosted(&self) -> bool {
         matches!(self.state, State::Running | State::Paused)
+    }
+
+    pub fn set_preview(&mut self, preview: Preview) {
+        self.preview = preview.is_within_limits().then(|| preview.into());
     }
 
     pub fn set_problem(&mut self, code: Code, sentence: String) {

@@ -100,6 +100,9 @@ pub struct AsOf {
     /// Whether the node may have later entries that it hasn't reported. Only the record can tell.
     #[serde(skip)]
     pub may_have_more: bool,
+    /// Whether the node doesn't run, and its disk was damaged since it last started. Only the record can tell.
+    #[serde(skip)]
+    pub is_damaged: bool,
 }
 
 #[test]

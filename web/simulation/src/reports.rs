@@ -177,7 +177,7 @@ impl Stage {
             };
             let news = (status.clone(), Activity::new(node));
             if self.reports.statuses.get(&host.id) != Some(&news) {
-                messages.push(TabMessage::Status(Box::new(status), news.1, as_of));
+                messages.push(TabMessage::Status(Box::new(status), news.1.clone(), as_of));
                 self.reports.statuses.insert(host.id, news);
             }
         }

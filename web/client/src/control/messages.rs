@@ -44,6 +44,7 @@ impl Control {
             }
             TabMessage::Status(mut status, activity, as_of) => {
                 status.as_of = as_of;
+                status.set_preview(activity.preview);
                 let id = status.id;
                 let timer = Timer {
                     term: status.term,

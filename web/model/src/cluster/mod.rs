@@ -133,6 +133,7 @@ impl ClusterState {
         answer.as_of = last.as_of;
         let appended = answer.last_index.saturating_sub(last.last_index);
         answer.as_of.unstored = last.as_of.unstored.saturating_add(appended);
+        answer.preview = last.preview.filter(|_| last.epoch == answer.epoch);
         Some(answer)
     }
 

@@ -8,13 +8,11 @@ use tabraft::wire::MemberChange;
 use super::effect::skipped;
 use super::steps::Steps;
 use crate::EntryAt;
-use crate::command::{Command, CommandAt, Skipped, Write};
-use crate::message::shortened;
+use crate::command::{Command, CommandAt, Skipped, Write, brief_text};
 
 /// The most characters of a key or value to show. A value can have a million.
 const TOLD_MAX: usize = 120;
-/// The same in the cell of a log, and the most cells that are asked for at once.
-const BRIEF_MAX: usize = 24;
+/// The most cells of a log that are asked for at once.
 const COMMANDS_MAX: usize = 32;
 
 pub fn told(node: &Node, steps: &Steps, index: u64) -> EntryAt {
@@ -55,25 +53,19 @@ pub fn commands(node: &Node, first: u64, last: u64) -> Vec<CommandAt> {
 
 /// A command for a cell of the logs.
 pub(crate) fn brief(content: &Content, skipped: Option<Skipped>) -> Command {
-    let text = |bytes: &[u8]| {
-        shortened(
-            &String::from_utf8_lossy(&bytes[..bytes.len().min(4 * BRIEF_MAX + 4)]),
-            BRIEF_MAX,
-        )
-    };
     match content {
         Content::Empty => Command::NoOp,
         Content::Open => Command::OpenSession,
         Content::Write { op, .. } => Command::Write {
-            key: text(op.key().as_bytes()),
+            key: brief_text(op.key().as_bytes()),
             write: match op {
-                Op::Put { value, .. } => Write::Put(text(value)),
+                Op::Put { value, .. } => Write::Put(brief_text(value)),
                 Op::Delete { .. } => Write::Delete,
                 Op::Cas {
                     expected, value, ..
                 } => Write::Cas {
-                    expected: expected.as_deref().map(text),
-                    value: text(value),
+                    expected: expected.as_deref().map(brief_text),
+                    value: brief_text(value),
                 },
             },
             skipped,

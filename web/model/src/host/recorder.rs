@@ -13,6 +13,7 @@ use tabraft::wire::{Address, Ask, Body, Envelope, RaftMessage, Request};
 use super::entry;
 use crate::message::{CLIENT, Message};
 use crate::point::{Detail, Ending, NodeEvent, NodeState, Point, What};
+use crate::preview::Preview;
 use crate::report::{role_of, status_of};
 use crate::turn::{AsOf, Cause, Stamp, Turn};
 use crate::{NodeStatus, Role, State};
@@ -53,6 +54,8 @@ pub struct Recorder {
     causes: Vec<Cause>,
     state: Option<NodeState>,
     checkpoint: Option<Arc<NodeStatus>>,
+    /// The digest of the last preview.
+    previewed: Option<u64>,
     points: Vec<Point>,
     /// The time of this turn on the host's clock, and the part of [`BURST`] that is used.
     now_ms: f64,
@@ -130,6 +133,7 @@ impl Recorder {
         let (seen, is_first) = (self.refusal, self.state.is_none());
         self.rules = node.rules();
         self.add_changes(node, state, has_stored);
+        self.add_preview(node);
         for response in node.responses_after(self.response) {
             self.response = response.number;
             self.unsent.extend((!is_first).then_some(response));
@@ -259,6 +263,18 @@ impl Recorder {
         status.tab.clone_from(&self.tab);
         self.checkpoint = Some(Arc::new(status));
         self.points[point].checkpoint.clone_from(&self.checkpoint);
+    }
+
+    /// Adds the node's data to the last point, if it has changed.
+    fn add_preview(&mut self, node: &Node) {
+        let digest = Some(node.store().digest());
+        if self.busy_ms.is_none()
+            && self.previewed != digest
+            && let Some(last) = self.points.last_mut()
+        {
+            last.preview = Some(Preview::new(node.store()).into());
+            self.previewed = digest;
+        }
     }
 
     /// Records the messages of an envelope. `fate` is [`What::Sent`], [`What::Received`] or
@@ -395,6 +411,7 @@ impl Recorder {
             (Some(_), Some(state)) => {
                 self.end_gap(state);
                 self.add_checkpoint(node, state.state, self.points.len() - 1);
+                self.add_preview(node);
             }
             _ => self.add(What::Changed, None),
         }

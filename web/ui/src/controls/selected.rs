@@ -103,6 +103,12 @@ impl Selected {
         self.menu.set(next);
     }
 
+    /// Opens the inside of a node, in place of a menu.
+    pub fn look_inside(self, id: u64) {
+        self.close();
+        self.inside.set(Some(id));
+    }
+
     /// Closes it without moving the focus.
     pub fn leave(self) {
         self.menu.set(None);

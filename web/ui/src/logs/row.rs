@@ -1,5 +1,7 @@
 //! A row: the parts of one node's log, how far it has applied, and what the leader knows about it.
 
+use std::ops::Range;
+
 use leptos::prelude::*;
 
 use super::first_entry::add_first_entry;
@@ -10,7 +12,9 @@ use model::command::Command;
 use model::refusal::deciding_index;
 use model::{NodeStatus, Progress, State};
 use view_model::history::commands::cell_text;
-use view_model::logs::segments::{LOOKS, Segment, SegmentKind, known_words, segments, words};
+use view_model::logs::segments::{
+    LOOKS, Segment, SegmentKind, damage_words, known_words, segments, words,
+};
 use view_model::logs::window::Window;
 use view_model::nodes::log_range::is_log_unknown;
 use view_model::nodes::progress;
@@ -46,7 +50,7 @@ pub fn Row(
     });
     let parts = Memo::new(move |_| {
         let (window, node) = (window.get(), node.get());
-        if node.has_lost_its_disk() {
+        if damage_words(&node).is_some() {
             return Vec::new();
         }
 
@@ -67,7 +71,12 @@ pub fn Row(
         Some(view! { <i class=class style:left=format!("{place:.3}%")></i> })
     };
     let after = |index: u64| (index > 0).then(|| index.saturating_add(1));
-    let applied = move || mark("applied", after(node.with(|n| n.applied)));
+    let applied = move || {
+        mark(
+            "applied",
+            after(node.with(|n| n.applied)).filter(|_| node.with(damage_words).is_none()),
+        )
+    };
     let matched = move || mark("match", known.get().and_then(|p| after(p.matched)));
     let next = move || mark("next", known.get().map(|p| p.next));
     let decided = move || {
@@ -83,7 +92,7 @@ pub fn Row(
         // If the log ends before the window, an empty row would look like an empty log.
         let is_behind = (1..window.from).contains(&node.last_index);
         let words = match (is_behind, node.as_of.may_have_more) {
-            _ if node.has_lost_its_disk() => return None,
+            _ if damage_words(&node).is_some() => return None,
             (true, true) => format!("has up to {}, may have more", grouped(node.last_index)),
             (true, false) => format!("has up to {}", grouped(node.last_index)),
             (false, true) => "may have more".to_owned(),
@@ -116,9 +125,9 @@ pub fn Row(
         <li class:gone=gone data-node=id data-testid=format!("log-{id}") data-claims=move || node.with(claims)>
             <span class="name"><span class="unseen">"node "</span>{short_id(id)}{label}</span>
             <div class="track" aria-hidden="true" translate="no">
-                {move || parts.get().into_iter().map(draw).collect_view()}
+                {move || draw_all(parts.get())}
                 {move || is_unknown.get().then(|| view! { <span class="unread">{why_unknown}</span> })}
-                {move || node.read().has_lost_its_disk().then(|| view! { <span class="unread">"its disk can't be used"</span> })}
+                {move || node.with(damage_words).map(|words| view! { <span class="unread damaged">{words}</span> })}
                 {remark} {decided} {applied}
                 {matched}
                 {next}
@@ -137,7 +146,7 @@ type Part = (Segment, Option<Command>);
 fn cells(node: &NodeStatus, window: Window, command: impl Fn(u64) -> Option<Command>) -> Vec<Part> {
     let folded = segments(node, window)
         .into_iter()
-        .filter(|it| matches!(it.kind, SegmentKind::Folded { .. }));
+        .filter(|it| matches!(it.kind, SegmentKind::Snapshot { .. }));
     let entries = (window.from.max(node.first_index)..=window.to).filter_map(|index| {
         let (from, to) = (index, index);
         let mut entry = segments(node, Window { from, to }).pop()?;
@@ -147,17 +156,42 @@ fn cells(node: &NodeStatus, window: Window, command: impl Fn(u64) -> Option<Comm
     folded.map(|it| (it, None)).chain(entries).collect()
 }
 
-fn draw((segment, command): Part) -> impl IntoView {
+fn draw_all(parts: Vec<Part>) -> impl IntoView {
+    let kept = match &parts[..] {
+        [(first, _), (next, _), ..] if matches!(first.kind, SegmentKind::Snapshot { .. }) => {
+            next.left..first.left + first.width
+        }
+        _ => 0.0..0.0,
+    };
+    parts
+        .into_iter()
+        .map(|part| draw(part, &kept))
+        .collect_view()
+}
+
+/// `kept` is where entries lie within the snapshot, in percent of the row.
+fn draw((segment, command): Part, kept: &Range<f64>) -> impl IntoView + use<> {
     let Segment {
         left, width, kind, ..
     } = segment;
+    let is_kept = segment.entries == 1 && kept.contains(&(left + width / 2.0));
     // Set one by one, because the page's security policy forbids style attributes.
     let (left, width) = (format!("{left:.3}%"), format!("{width:.3}%"));
     let (term, class, title) = match kind {
-        SegmentKind::Folded { snapshot } => {
-            let title = format!("Compacted into the snapshot at {}", grouped(snapshot));
-            return view! { <b class="folded" title=title style:left=left style:width=width><span>"snapshot"</span></b> }.into_any();
+        SegmentKind::Snapshot { index } => {
+            let end = format!("up to {}", grouped(index));
+            let covered = format!("{:.3}%", (kept.end - kept.start).max(0.0));
+            return view! {
+                <b class="folded" title=format!("Snapshot {end}") style:left=left style:width=width style:padding-right=covered>
+                    <span>"snapshot"</span><span>{(index > 1).then_some(end.clone())}</span>
+                </b>
+            }.into_any();
         }
+        SegmentKind::Committed { term } if is_kept => (
+            term,
+            "committed kept",
+            "in the snapshot, and kept for slow followers",
+        ),
         SegmentKind::Committed { term } => (term, "committed", "committed"),
         SegmentKind::Uncommitted { term } => (term, "open", "not known to be committed"),
     };
@@ -177,6 +211,9 @@ fn draw((segment, command): Part) -> impl IntoView {
 }
 
 fn claims(node: &NodeStatus) -> Option<String> {
+    if damage_words(node).is_some() {
+        return Some("damaged".to_owned());
+    }
     let NodeStatus {
         first_index,
         last_index,

@@ -67,7 +67,8 @@ impl Drag {
         let place = ring
             .sides
             .iter()
-            .rposition(|side| side.area.left <= x.max(0.0))?;
+            .rposition(|side| side.area.left <= x)
+            .unwrap_or(0);
         let nodes = &ring.sides[place].nodes;
         (!nodes.contains(&id)).then(|| (place, nodes.clone()))
     }

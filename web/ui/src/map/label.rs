@@ -1,4 +1,4 @@
-//! A node's card on the map, with its role, its term and its vote.
+//! A node's card on the map, with its role, its term, its vote and its data.
 
 use leptos::prelude::*;
 use tabraft::node::{Reason, Refused};
@@ -10,8 +10,10 @@ use crate::shown::marked::Marked;
 use model::State;
 use view_model::map::frames::Frame;
 use view_model::map::ring::Ring;
+use view_model::map::strip::Strip;
 use view_model::nodes::look::Look;
 use view_model::nodes::vote::is_undecided;
+use view_model::text::bidi::isolated;
 use view_model::text::figures::short_id;
 
 #[component]
@@ -25,7 +27,7 @@ pub fn NodeLabel(
 ) -> impl IntoView {
     let node = shown.node(id, follows);
     let look = Memo::new(move |_| node.with(Look::from_node));
-    let (body, radius) = ring.with_value(|it| (it.body(id), it.card.radius));
+    let (body, card) = ring.with_value(|it| (it.body(id), it.card));
     // Then its card is a part of its tab's frame.
     let is_alone = Memo::new(move |_| frames.read().iter().any(|it| it.nodes == [id]));
     let reason = Memo::new(move |_| marked.of(id).map(|refused| refused.reason));
@@ -58,7 +60,7 @@ pub fn NodeLabel(
             (_, term) => format!("term {term}"),
         })
     });
-    let is_large = ring.read_value().card.class == "large";
+    let is_large = ring.read_value().card.is_large();
     let vote = Memo::new(move |_| {
         let node = node.read();
         if node.vote == 0 || !node.is_hosted() {
@@ -74,12 +76,27 @@ pub fn NodeLabel(
         (is_election || vote_decided() || shown.is_puzzle)
             .then(|| format!("t{}, voted {candidate}", node.term))
     });
+    let strip = Memo::new(move |_| {
+        let data = shown.data(&node.read())?;
+        Some(Strip::new(&data, card.letters()))
+    });
+    let data = move || match strip.get() {
+        Some(strip) if strip.text.is_empty() => "no keys".to_owned(),
+        Some(strip) => isolated(&strip.text),
+        None => String::new(),
+    };
+    let more = move || strip.get().unwrap_or_default().more;
     view! {
         <div class=move || format!("{}{}", look.get().class(), if is_alone.get() { " alone" } else { "" }) data-node=id data-term=move || node.read().term style:left=rem(body.left) style:top=rem(body.top)
-            style:width=rem(body.right - body.left) style:height=rem(body.bottom - body.top) style=("--radius-of-node", rem(radius))>
+            style:width=rem(body.right - body.left) style:height=rem(body.bottom - body.top) style=("--radius-of-node", rem(card.radius))
+            style=("--strip", rem(card.strip))>
             <p class="word" data-testid=format!("map-role-{id}")>{move || short_word(shown, id, look.get())}</p>
             <p class="term" data-testid=format!("map-term-{id}") class:decided=term_decided>{below}</p>
             <p class="voted" class:decided=vote_decided data-testid=format!("map-vote-{id}")>{vote}</p>
+            <p class="strip" class:none=move || strip.get().unwrap_or_default().text.is_empty() hidden=card.strip == 0.0 id=format!("map-data-{id}")>
+                <span data-testid=format!("map-data-{id}")>{data}</span>
+                <span data-testid=format!("map-more-{id}")>{more}</span>
+            </p>
         </div>
     }
 }

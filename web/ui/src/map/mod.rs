@@ -2,8 +2,9 @@
 //!
 //! [`frames`] draws the tabs, [`node`] a node and [`label`] its words. [`links`] draws the links and
 //! [`messages`] what travels there, or [`in_flight`] the messages of a simulated cluster. A click
-//! on a node or a link opens its [`menu`], with the paper's [`fields`]. People [`drag`] nodes to make [`walls`].
+//! on a node's [`buttons`] or a link opens its [`menu`], with the paper's [`fields`]. People [`drag`] nodes to make [`walls`].
 
+mod buttons;
 mod drag;
 mod fields;
 mod frames;
@@ -19,6 +20,7 @@ mod walls;
 use leptos::html;
 use leptos::prelude::*;
 
+use self::buttons::NodeButtons;
 use self::frames::Frames;
 use self::in_flight::InFlight;
 use self::label::NodeLabel;
@@ -26,7 +28,7 @@ use self::links::Links;
 use self::menu::Menu;
 use self::messages::Messages;
 use self::moves::NodeMoves;
-use self::node::{MapNode, NodeButtons};
+use self::node::MapNode;
 use self::walls::Walls;
 use crate::controls::Controls;
 use crate::controls::add_nodes::AddNode;
@@ -46,6 +48,7 @@ use view_model::map::frames::frames;
 use view_model::map::sides::{move_side, sides};
 use view_model::map::walls::layout;
 use view_model::map::whereabouts::own_tab;
+use view_model::map::{card, row};
 
 #[component]
 pub fn Map(
@@ -76,6 +79,7 @@ pub fn Map(
                     .filter(|_| !sides.read().is_empty()),
             })
     });
+    let is_row = Memo::new(move |_| selected.inside.get().is_some() && shown.has_inside());
     // The geometry depends only on the membership, the partition and the size. Everything else updates by itself.
     let ring = move || {
         let size = Some(size.get()).filter(|(width, _)| *width > 0.0)?;
@@ -83,7 +87,13 @@ pub fn Map(
         if let Some((id, place)) = dropped.get_value() {
             move_side(&mut sides, id, place);
         }
-        let geometry = layout(&sides, size);
+        // A row has no room for links and messages.
+        let has_links = !is_row.get();
+        let geometry = match (has_links, shown.has_data()) {
+            (false, _) => row::layout(&sides, size),
+            (true, true) => layout(&sides, size, card::WITH_DATA),
+            (true, false) => layout(&sides, size, card::WITHOUT_DATA),
+        };
         let class = format!(
             "ring {}{}",
             geometry.card.class,
@@ -106,7 +116,7 @@ pub fn Map(
         let view_box = format!("0 0 {} {}", size.0, size.1);
         Some(view! {
             <div class=class>
-                <svg viewBox=view_box.clone() translate="no" aria-hidden="true">{is_split.then(|| view! { <Walls shown ring /> })}<Links shown ring /></svg>
+                <svg viewBox=view_box.clone() translate="no" aria-hidden="true">{is_split.then(|| view! { <Walls shown ring has_words=has_links /> })}{has_links.then(|| view! { <Links shown ring /> })}</svg>
                 <Frames shown controls all=frames action />
                 <div class="labels" aria-hidden="true" translate="no">
                     {ids.iter().map(|&id| view! { <NodeLabel shown id ring frames follows marked /> }).collect_view()}
@@ -114,15 +124,15 @@ pub fn Map(
                 <svg viewBox=view_box translate="no" aria-hidden="true">
                     {ids.iter().map(|&id| view! { <MapNode shown id ring follows /> }).collect_view()}
                 </svg>
-                {shown.capabilities.control.then(|| view! {
+                {(shown.capabilities.control && has_links).then(|| view! {
                     <div hidden=move || shown.viewing.get() || shown.is_puzzle>
                         <Later><LinkButtons controls links=ring.read_value().links() action selected /></Later>
-                        <NodeButtons shown controls ring selected action dropped />
                     </div>
                 })}
+                {shown.has_inside().then(|| view! { <NodeButtons shown controls ring selected action dropped /> })}
                 {shown.is_puzzle.then(|| view! { <NodeMoves shown controls ring /> })}
-                <Later or=move || shown.is_past()><Messages shown ring follows selected /></Later>
-                {shown.capabilities.time.then(|| view! { <InFlight shown controls ring selected /> })}
+                {has_links.then(|| view! { <Later or=move || shown.is_past()><Messages shown ring follows selected /></Later> })}
+                {(shown.capabilities.time && has_links).then(|| view! { <InFlight shown controls ring selected /> })}
             </div>
         })
     };

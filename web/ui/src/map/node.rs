@@ -1,22 +1,15 @@
-//! A node on the map: its shape, its election timer, the votes it has got, and the button that opens its menu.
+//! A node on the map: its shape, its election timer and the votes it has got.
 //! [`label`](super::label) says the rest.
 
 use leptos::prelude::*;
 use tabraft::node::ELECTION_TICKS;
 
-use super::drag::{Drag, Dropped};
-use crate::controls::Controls;
-use crate::controls::selected::{Selected, Selection};
-use crate::nodes::role::word;
-use crate::parts::action::ActionStatus;
 use crate::parts::look::shape;
-use crate::parts::size::rem;
 use crate::shown::Shown;
 use model::{NodeStatus, Role, State};
 use view_model::map::ring::Ring;
 use view_model::nodes::look::Look;
 use view_model::text::figures::short_id;
-use view_model::text::node_names::name;
 
 /// The longest election timeout, which fills the whole circle.
 const LONGEST_TICKS: u32 = 2 * ELECTION_TICKS as u32;
@@ -129,54 +122,4 @@ fn dots(votes: Votes) -> impl IntoView {
         view! { <circle class=class r=format!("{radius:.1}") cx=format!("{x:.1}") cy="13"></circle> }
     };
     (0..votes.all).map(dot).collect_view()
-}
-
-/// A button over each node that opens its menu. It can be dragged, too.
-#[component]
-pub fn NodeButtons(
-    shown: Shown,
-    ring: StoredValue<Ring>,
-    selected: Selected,
-    controls: Controls,
-    action: ActionStatus,
-    dropped: Dropped,
-) -> impl IntoView {
-    let ids = Vec::from_iter(ring.read_value().ids());
-    let buttons = ids.into_iter().map(|id| {
-        let (body, drag) = (ring.read_value().body(id), Drag::default());
-        let target = move || drag.target(&ring.read_value(), id);
-        let release = move |_| {
-            let side = untrack(target);
-            drag.end();
-            if let Some((place, side)) = side {
-                // The others were on that side before, so the past has it in the same place.
-                dropped.set_value(Some((side.first().copied().unwrap_or(id), place)));
-                action.run(controls.join_side(id, side));
-            }
-        };
-        let words = move || {
-            let look = shown.status(|s| s.nodes.iter().find(|n| n.id == id).map(Look::from_node));
-            let word = look.map_or("", |look| word(shown, id, look));
-            format!("Node {}, {word}: open its menu", name(id))
-        };
-        view! {
-            <button type="button" aria-label=words aria-haspopup="dialog"
-                aria-expanded=move || selected.is(Selection::Node(id)).to_string()
-                style:left=rem(body.left) style:top=rem(body.top)
-                style:width=rem(body.right - body.left) style:height=rem(body.bottom - body.top)
-                data-node=id data-testid=format!("map-open-{id}")
-                class:dragged=move || drag.offset().is_some() style:translate=move || drag.offset()
-                data-drop=move || target().map(|(_, side)| if side.is_empty() { "Cut off" } else { "Join" })
-                on:pointerdown:target=move |event| {
-                    // It fails only if the pointer is gone.
-                    _ = event.target().set_pointer_capture(event.pointer_id());
-                    drag.press(&event);
-                }
-                on:pointermove=move |event| drag.follow(&event) on:pointerup=release on:pointercancel=move |_| drag.end()
-                on:click=move |event| if event.detail() == 0 || !drag.has_moved() { selected.toggle(Selection::Node(id)) }></button>
-        }
-    });
-    view! {
-        <div class="node-buttons">{buttons.collect_view()}</div>
-    }
 }

@@ -23,6 +23,7 @@ use client::state::capabilities::Capabilities;
 use model::command::Command;
 use model::message::Message;
 use model::point::{Ending, What};
+use model::preview::Preview;
 use model::settings::Settings;
 use model::simulated::{Coming, Moment};
 use model::{FaultyLink, NodeStatus, Status};
@@ -385,6 +386,29 @@ impl Shown {
                 .map(|it| Command::Text(brief(&it))),
             None => self.history(|history| history.commands.get(node, index)),
         }
+    }
+
+    /// Whether the nodes are tabraft's own, which report their data.
+    pub fn has_data(self) -> bool {
+        self.capabilities.control && !self.foreign.get()
+    }
+
+    /// Whether people can open the inside of a node.
+    pub fn has_inside(self) -> bool {
+        self.has_data() && !self.is_puzzle
+    }
+
+    /// The data in a node's memory, if it runs and that is known.
+    pub fn data(self, node: &NodeStatus) -> Option<Arc<Preview>> {
+        self.track_points();
+        // A busy node's answer to `status()` has no preview. In the present, its last one stays until the next.
+        let last = || {
+            node.preview
+                .clone()
+                .filter(|_| node.is_hosted() && !self.is_past())
+        };
+        self.history(|history| history.previews.get(node))
+            .or_else(last)
     }
 
     /// Says which entries are in view, if there is room for their commands.

@@ -119,6 +119,15 @@ pub fn label(point: &Point, entry: Option<(u64, u64)>, replaces: bool) -> Option
     if point.is_salvage() {
         return Some((0, "from the leader's disk".to_owned()));
     }
+    match point.what {
+        What::Event(NodeEvent::SnapshotTaken { index }) => {
+            return Some((1, format!("snapshot at {index}")));
+        }
+        What::Event(NodeEvent::SnapshotInstalled { .. }) => {
+            return Some((2, "snapshot installed".to_owned()));
+        }
+        _ => {}
+    }
     if point.refuses_heartbeat() {
         return Some((4, "old heartbeat".to_owned()));
     }

@@ -28,6 +28,8 @@ pub enum MarkKind {
     Contradiction,
     TabClosed,
     TabReloaded,
+    /// A bit on its disk was flipped.
+    Damaged,
 }
 
 impl MarkKind {
@@ -41,7 +43,7 @@ impl MarkKind {
             Self::Links => "links",
             Self::Stopped => "stopped",
             Self::Crashed | Self::TabClosed => "crashed",
-            Self::Failed => "failed",
+            Self::Failed | Self::Damaged => "failed",
             Self::Contradiction => "contradiction",
         }
     }
@@ -57,6 +59,7 @@ impl MarkKind {
             Self::Stopped => "M-3.5-3.5H3.5V3.5H-3.5Z",
             Self::Crashed | Self::TabClosed => "M-4-4 4 4M-4 4 4-4",
             Self::Failed => "M0-4.5 4.5 4H-4.5Z",
+            Self::Damaged => "M1-5-4 1H0L-1 5 4-1H0Z",
             Self::Contradiction => "M0-5V1M0 4.2V4.8",
         }
     }
@@ -179,6 +182,7 @@ impl Mark {
             ("tab-closed", _) => MarkKind::TabClosed,
             ("tab-reloaded", _) => MarkKind::TabReloaded,
             ("failed", _) => MarkKind::Failed,
+            ("corrupted", _) => MarkKind::Damaged,
             (_, "snapshot") => MarkKind::Snapshot,
             (_, "conf") => MarkKind::Conf,
             (_, "link") => MarkKind::Links,

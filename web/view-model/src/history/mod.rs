@@ -15,6 +15,7 @@ pub mod marks;
 pub mod moment;
 pub mod pace;
 pub mod points;
+pub mod previews;
 pub mod rates;
 pub mod readings;
 
@@ -24,6 +25,7 @@ use std::sync::Arc;
 use self::commands::KnownCommands;
 use self::marks::Marks;
 use self::points::Points;
+use self::previews::Previews;
 use self::rates::Rates;
 use self::readings::Readings;
 use model::Event;
@@ -108,6 +110,7 @@ pub struct History {
     pub(crate) samples: VecDeque<Sample>,
     pub points: Points,
     pub commands: KnownCommands,
+    pub previews: Previews,
     pub rates: Rates,
     /// The marks that come from events. [`History::all_marks`] adds those of the points.
     pub marks: Marks,
@@ -146,6 +149,9 @@ impl History {
             nodes = Some(status.nodes.iter().map(share).collect());
             links = (*last.faults == *faults).then(|| last.faults.clone());
         }
+        for preview in status.nodes.iter().flat_map(|node| &node.preview) {
+            self.previews.add(preview);
+        }
         if self.samples.len() >= SAMPLES_MAX {
             self.thin();
         }
@@ -166,6 +172,9 @@ impl History {
         for point in &mut points {
             if let What::Appended { commands, .. } = &mut point.what {
                 self.commands.add(std::mem::take(commands));
+            }
+            if let Some(preview) = point.preview.take() {
+                self.previews.add(&preview);
             }
             // This page may know the node's last epoch only from another tab's record.
             if point.what == What::Wiped && point.turn.epoch == 0 {

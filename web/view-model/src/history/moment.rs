@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use super::History;
 use super::lanes::Known;
+use super::marks::{Mark, MarkKind};
 use super::readings::Then;
 use crate::nodes::log_range::is_log_unknown;
 use model::point::{Ending, NodeState, Point, What};
@@ -47,6 +48,7 @@ impl History {
         }
         for node in &mut status.nodes {
             *node = self.node_at(node, at_ms);
+            node.as_of.is_damaged = self.is_damaged(node, at_ms);
         }
         for at in 0..status.nodes.len() {
             status.nodes[at].as_of.may_have_more =
@@ -74,6 +76,36 @@ impl History {
         status.leader = leader.map_or(0, |node| node.id);
         status.term = status.nodes.iter().map(|node| node.term).max().unwrap_or(0);
         status
+    }
+
+    /// A status names damage only from a failed start until the node is removed.
+    fn is_damaged(&self, node: &NodeStatus, at_ms: f64) -> bool {
+        if node.is_hosted() || is_log_unknown(node) {
+            return false;
+        }
+        let damages = |mark: &Mark| {
+            (mark.node, mark.kind) == (node.id, MarkKind::Damaged)
+                && mark.at_ms <= at_ms
+                && self
+                    .points
+                    .lanes
+                    .at(node.id, mark.at_ms)
+                    .is_some_and(|then| then.position.epoch >= node.epoch)
+        };
+        let earlier = self
+            .samples
+            .iter()
+            .rev()
+            .skip_while(|sample| sample.at_ms > at_ms);
+        let since_end = earlier.map_while(|sample| {
+            sample
+                .node(node.id)
+                .filter(|then| !then.is_hosted() && then.epoch >= node.epoch)
+        });
+        self.marks.iter().any(damages)
+            || since_end
+                .chain([node])
+                .any(|then| then.problem_code == Some(model::Code::Damaged))
     }
 
     /// Whether a node may have got entries after its last report: before its end, or during a gap. A simulation reports everything.

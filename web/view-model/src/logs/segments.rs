@@ -22,9 +22,9 @@ pub struct Segment {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SegmentKind {
-    /// No longer in the log, but in the snapshot.
-    Folded {
-        snapshot: u64,
+    /// All that the snapshot covers. The last of these entries may still be in the log, for slow followers.
+    Snapshot {
+        index: u64,
     },
     Committed {
         term: u64,
@@ -47,9 +47,10 @@ pub fn segments(node: &NodeStatus, window: Window) -> Vec<Segment> {
             });
         }
     };
-    let snapshot = node.snapshot_index;
-    if node.first_index > 1 {
-        add(1, node.first_index - 1, SegmentKind::Folded { snapshot });
+    // A leader's snapshot replaces the log before it is stored.
+    let index = node.snapshot_index.max(node.first_index.saturating_sub(1));
+    if node.first_index > 1 || index > 1 {
+        add(1, index, SegmentKind::Snapshot { index });
     }
     let later = node.terms.iter().skip(1);
     let ends = later.map(|(begins, _)| begins.saturating_sub(1));
@@ -70,10 +71,22 @@ pub fn segments(node: &NodeStatus, window: Window) -> Vec<Segment> {
     segments
 }
 
+/// What stands in the row in place of entries that may no longer be on the disk.
+pub fn damage_words(node: &NodeStatus) -> Option<&'static str> {
+    if node.as_of.is_damaged {
+        Some("its disk was damaged")
+    } else {
+        node.has_lost_its_disk().then_some("its disk can't be used")
+    }
+}
+
 /// Describes the row.
 pub fn words(node: &NodeStatus) -> String {
     if is_log_unknown(node) {
         return "Nothing is known about its log.".to_owned();
+    }
+    if let Some(words) = damage_words(node) {
+        return format!("Its log is not shown: {words}.");
     }
     if node.last_index < node.first_index || node.last_index == 0 {
         return match node.snapshot_index {
@@ -143,7 +156,7 @@ pub fn column_words(nodes: &[NodeStatus], index: u64) -> String {
     let mut groups = Vec::<(String, Vec<u64>)>::new();
     for node in nodes
         .iter()
-        .filter(|it| !is_log_unknown(it) && !it.has_lost_its_disk())
+        .filter(|it| !is_log_unknown(it) && damage_words(it).is_none())
     {
         let words = entry_words(node, index);
         match groups.iter_mut().find(|(other, _)| *other == words) {
@@ -183,7 +196,7 @@ mod tests {
             .map(|s| (s.left, s.width, s.entries, s.kind))
             .collect();
         let wanted = [
-            (0.0, 10.0, 10, SegmentKind::Folded { snapshot: 10 }),
+            (0.0, 10.0, 10, SegmentKind::Snapshot { index: 10 }),
             (10.0, 20.0, 20, SegmentKind::Committed { term: 2 }),
             (30.0, 20.0, 20, SegmentKind::Committed { term: 3 }),
             (50.0, 5.0, 5, SegmentKind::Committed { term: 7 }),
@@ -204,6 +217,17 @@ mod tests {
             let drawn = odd.iter().flat_map(|n| segments(n, window));
             assert!(drawn.count() < 9);
         }
+    }
+
+    #[test]
+    fn a_snapshot_ends_at_its_index_and_covers_the_kept_entries() {
+        let node = NodeStatus {
+            snapshot_index: 7,
+            ..node(6, 8, 8, &[(6, 2)])
+        };
+        let parts = segments(&node, Window { from: 1, to: 10 });
+        assert_eq!(parts[0].kind, SegmentKind::Snapshot { index: 7 });
+        assert_eq!((parts[0].entries, parts[1].left), (7, 50.0));
     }
 
     #[test]

@@ -319,7 +319,11 @@ fn an_append_that_the_log_has_left_behind_no_longer_fits() {
 #[test]
 fn a_label_at_a_wall_covers_no_node() {
     use super::walls::{layout, reach};
-    let ring = layout(&[vec![1, 2], vec![3, 4, 5]], (928.0, 270.0));
+    let ring = layout(
+        &[vec![1, 2], vec![3, 4, 5]],
+        (928.0, 270.0),
+        super::card::WITH_DATA,
+    );
     for from in 3..=5 {
         let message =
             crate::replay::tests::message(from, 2, MessageKind::Vote, None, "vote for me?");
@@ -342,7 +346,11 @@ fn a_label_at_a_wall_covers_no_node() {
 
 #[test]
 fn a_message_from_before_a_wall_names_its_ends() {
-    let ring = super::walls::layout(&[vec![1, 3, 5], vec![2, 4]], (928.0, 270.0));
+    let ring = super::walls::layout(
+        &[vec![1, 3, 5], vec![2, 4]],
+        (928.0, 270.0),
+        super::card::WITH_DATA,
+    );
     let is_named = |to| {
         let message = crate::replay::tests::message(5, to, MessageKind::Vote, Some(true), "yes");
         let flight = Flight {

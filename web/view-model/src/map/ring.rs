@@ -4,12 +4,17 @@
 
 use std::f64::consts::TAU;
 
+use super::card::{Card, HUGE, SMALL, TINY};
+
 /// How many points of the ellipse are tried as places.
 const STEPS: usize = 360;
 /// The room around a card, as a part of its size.
 const APART: f64 = 1.12;
 /// The ellipse is at most this wide for three nodes, and this much wider for each further one.
 const WIDTH_MAX: (f64, f64) = (560.0, 130.0);
+/// The largest cards need a map of this height, and get an ellipse that is this much larger.
+const HUGE_HEIGHT_MIN: f64 = 370.0;
+const HUGE_SCALE: f64 = 1.35;
 /// The room for the frames of tabs.
 pub(super) const MARGIN: f64 = 6.0;
 
@@ -61,42 +66,6 @@ impl Area {
     }
 }
 
-/// The size of the cards.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Card {
-    /// For the stylesheet.
-    pub class: &'static str,
-    pub width: f64,
-    /// With the name of the tab, which is `header` high.
-    pub height: f64,
-    pub header: f64,
-    /// Of the node's circle.
-    pub radius: f64,
-    /// Whether its words are beside the circle. Otherwise, one is below it, or none.
-    pub is_wide: bool,
-}
-
-const fn card(class: &'static str, size: [f64; 4], is_wide: bool) -> Card {
-    let [width, height, header, radius] = size;
-    Card {
-        class,
-        width,
-        height,
-        header,
-        radius,
-        is_wide,
-    }
-}
-
-/// The largest first.
-pub(super) const CARDS: [Card; 5] = [
-    card("large", [168.0, 86.0, 24.0, 21.0], true),
-    card("medium", [124.0, 66.0, 24.0, 15.0], true),
-    card("low", [112.0, 50.0, 16.0, 12.0], true),
-    card("small", [66.0, 54.0, 14.0, 11.0], false),
-    card("tiny", [28.0, 28.0, 0.0, 12.0], false),
-];
-
 /// The places of the nodes on a map.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Ring {
@@ -117,8 +86,13 @@ pub struct Side {
 }
 
 impl Ring {
+    #[cfg(test)]
+    pub fn new(ids: &[u64], size: (f64, f64)) -> Self {
+        Self::with_cards(ids, size, super::card::WITH_DATA)
+    }
+
     /// One node is in the middle, two are side by side, and more go clockwise from the top.
-    pub fn new(ids: &[u64], (width, height): (f64, f64)) -> Self {
+    pub fn with_cards(ids: &[u64], (width, height): (f64, f64), cards: &[Card]) -> Self {
         let with = |card: Card, places: fn(usize, Card, f64, f64) -> Vec<Point>| {
             let nodes = ids
                 .iter()
@@ -133,9 +107,8 @@ impl Ring {
                 sides: Vec::new(),
             }
         };
-        let [worded @ .., tiny] = CARDS;
-        let rings = worded.into_iter().map(|card| with(card, on_ellipse));
-        let rows = std::iter::once_with(|| with(worded[worded.len() - 1], in_two_rows));
+        let rings = cards.iter().map(|card| with(*card, on_ellipse));
+        let rows = std::iter::once_with(|| with(SMALL, in_two_rows));
         let clear = rings
             .clone()
             .filter(|ring| ring.card.is_wide && !ring.hides_a_link());
@@ -143,7 +116,7 @@ impl Ring {
             .chain(rings)
             .chain(rows)
             .find(Self::has_room)
-            .unwrap_or_else(|| with(tiny, on_ellipse))
+            .unwrap_or_else(|| with(TINY, on_ellipse))
     }
 
     /// A link that passes behind a card looks like two links of that node.
@@ -163,7 +136,8 @@ impl Ring {
             (a.x - b.x).abs() >= width + between || (a.y - b.y).abs() >= height + 4.0
         };
         let places = || self.nodes.iter().map(|(_, at)| *at);
-        let fits = height + 2.0 * MARGIN <= self.height;
+        let fits = height + 2.0 * MARGIN <= self.height
+            && (self.card != HUGE || self.height >= HUGE_HEIGHT_MIN);
         fits && places()
             .enumerate()
             .all(|(n, a)| places().take(n).all(|b| is_apart(a, b)))
@@ -199,7 +173,7 @@ impl Ring {
         match (self.card.is_wide, header > 0.0) {
             (true, _) => Point {
                 x: body.left + radius * 1.45,
-                y: body.middle().y,
+                y: body.middle().y - self.card.strip / 2.0,
             },
             (false, true) => Point {
                 x: body.middle().x,
@@ -282,7 +256,8 @@ pub(super) fn in_two_rows(count: usize, card: Card, width: f64, height: f64) -> 
 
 /// Spreads cards evenly over an ellipse. Distances count in cards, which are wider than high.
 pub(super) fn on_ellipse(count: usize, card: Card, width: f64, height: f64) -> Vec<Point> {
-    let widest = WIDTH_MAX.0 + WIDTH_MAX.1 * count.saturating_sub(3) as f64;
+    let scale = if card == HUGE { HUGE_SCALE } else { 1.0 };
+    let widest = scale * (WIDTH_MAX.0 + WIDTH_MAX.1 * count.saturating_sub(3) as f64);
     let (wide, high) = (
         width.min(widest) - card.width - 2.0 * MARGIN,
         height.min(widest * 0.6) - card.height - 2.0 * MARGIN,
@@ -408,12 +383,13 @@ impl Link {
 pub(super) mod tests {
     use super::*;
 
-    /// The map of a phone, a tablet, a laptop and a large screen.
-    pub const SIZES: [(f64, f64); 4] = [
+    /// The map of a phone, a tablet, a laptop and two large screens.
+    pub const SIZES: [(f64, f64); 5] = [
         (374.0, 168.0),
         (660.0, 240.0),
         (900.0, 250.0),
         (1_000.0, 330.0),
+        (1_400.0, 480.0),
     ];
 
     #[test]

@@ -1,6 +1,7 @@
 //! Where the nodes are during a partition: the sides are next to each other, with walls between them.
 
-use super::ring::{Area, CARDS, Card, MARGIN, Point, Ring, Side, in_two_rows, on_ellipse};
+use super::card::{Card, SMALL, TINY};
+use super::ring::{Area, MARGIN, Point, Ring, Side, in_two_rows, on_ellipse};
 
 /// The room for a wall, and for the words below a side.
 pub const WALL: f64 = 18.0;
@@ -22,12 +23,11 @@ pub fn reach(ring: &Ring, from: u64, to: u64) -> f64 {
 }
 
 /// The map for the [sides](super::sides::sides) of a network.
-pub fn layout(sides: &[Vec<u64>], size: (f64, f64)) -> Ring {
+pub fn layout(sides: &[Vec<u64>], size: (f64, f64), cards: &[Card]) -> Ring {
     if sides.len() < 2 {
-        return Ring::new(&sides.concat(), size);
+        return Ring::with_cards(&sides.concat(), size, cards);
     }
-    let [.., small, tiny] = CARDS;
-    let rings = CARDS[..4]
+    let rings = cards
         .iter()
         .map(|card| with_card(sides, size, *card, on_ellipse));
     let clear = rings
@@ -42,9 +42,9 @@ pub fn layout(sides: &[Vec<u64>], size: (f64, f64)) -> Ring {
     };
     clear
         .chain(rings)
-        .chain([with_card(sides, size, small, in_two_rows)])
+        .chain([with_card(sides, size, SMALL, in_two_rows)])
         .find(fits)
-        .unwrap_or_else(|| with_card(sides, size, tiny, in_two_rows))
+        .unwrap_or_else(|| with_card(sides, size, TINY, in_two_rows))
 }
 
 fn with_card(sides: &[Vec<u64>], (width, height): (f64, f64), card: Card, places: Places) -> Ring {
@@ -96,6 +96,7 @@ fn each_node_is_on_its_side_and_no_link_crosses_a_wall() {
                 let ring = layout(
                     &Vec::from_iter(ids.chunks(per_side).map(<[u64]>::to_vec)),
                     size,
+                    super::card::WITH_DATA,
                 );
                 for id in ring.ids() {
                     assert!(
@@ -128,7 +129,11 @@ fn each_node_is_on_its_side_and_no_link_crosses_a_wall() {
 
 #[test]
 fn a_message_gets_as_far_as_the_wall() {
-    let ring = layout(&[vec![1], vec![2, 3, 4, 5]], (900.0, 300.0));
+    let ring = layout(
+        &[vec![1], vec![2, 3, 4, 5]],
+        (900.0, 300.0),
+        super::card::WITH_DATA,
+    );
     let end = ring.link(1, 3).at(reach(&ring, 1, 3));
     assert!((end.x - ring.sides[0].area.right).abs() < 0.1);
     assert_eq!(reach(&ring, 2, 3), 1.0);

@@ -1,7 +1,7 @@
 //! Saves what a page has seen as a file, to look at it again later.
 //!
-//! The file is a frame of kind 5 that contains an [`Image`], the points, the known commands, and
-//! the place of each status in the record, in postcard's encoding. Statuses and
+//! The file is a frame of kind 5 that contains an [`Image`], the points, the known commands,
+//! the place of each status in the record, and the previews, in postcard's encoding. Statuses and
 //! sets of faulty links that several samples share are saved once, and samples refer to them by
 //! index. The types of [`model`] in it are part of the format. If you change one of them,
 //! raise the version of the kind in `src/frame.rs` (a test here reminds you), and keep the old type
@@ -37,10 +37,12 @@ use crate::history::commands::{COMMANDS_MAX, KnownCommands};
 use crate::history::events::EVENTS_MAX;
 use crate::history::marks::{MARKS_MAX, Mark, Marks};
 use crate::history::points::{POINTS_MAX, Points};
+use crate::history::previews::{PREVIEWS_MAX, Previews};
 use crate::history::rates::{RATES_MAX, Rate, Rates};
 use crate::history::{History, SAMPLES_MAX, Sample};
 use model::command::CommandAt;
 use model::point::{Point, What};
+use model::preview::Preview;
 use model::turn::{AsOf, Stamp};
 use model::{Event, FaultyLink, NodeStatus};
 
@@ -148,7 +150,13 @@ pub fn encode<'a>(
     commands.retain(is_command);
     frame::encode(
         Kind::Run,
-        &(image, points.collect::<Vec<_>>(), commands, places),
+        &(
+            image,
+            points.collect::<Vec<_>>(),
+            commands,
+            places,
+            Vec::from_iter(history.previews.iter()),
+        ),
     )
 }
 
@@ -173,6 +181,7 @@ impl Run {
     /// # Errors
     /// What is wrong with the frame, or `Contents` if its contents can't be a run.
     pub fn decode(bytes: &[u8]) -> Result<Self, FrameError> {
+        let mut previews = Vec::<Arc<Preview>>::new();
         let alone = |image| (image, Vec::new(), Vec::new(), Vec::new());
         let (mut image, points, commands, places): Payload = match bytes.get(VERSION_OFFSET) {
             Some(&VERSION_2) => alone(frame::decode::<Image<NodeV2>>(Kind::Run, bytes)?.upgrade()),
@@ -198,13 +207,18 @@ impl Run {
                 let points = points.into_iter().map(Point::from).collect();
                 (image.upgrade(), points, commands, places)
             }
-            _ => frame::decode(Kind::Run, bytes)?,
+            _ => {
+                let payload;
+                (payload, previews) = frame::decode(Kind::Run, bytes)?;
+                payload
+            }
         };
         for (node, as_of) in image.nodes.iter_mut().zip(places) {
             node.as_of = as_of;
         }
         let is_sound = points.len() <= POINTS_MAX
             && commands.len() <= COMMANDS_MAX
+            && previews.len() <= PREVIEWS_MAX
             && points.iter().all(is_point)
             && commands.iter().all(is_command);
         let mut run = image
@@ -222,6 +236,9 @@ impl Run {
             old_points::upgrade(&mut run.history);
         }
         run.history.commands.add(commands);
+        for preview in &previews {
+            run.history.previews.add(preview);
+        }
         Ok(run)
     }
 
@@ -291,6 +308,7 @@ impl Image {
                 infers_points: false,
                 points: Points::default(),
                 commands: KnownCommands::default(),
+                previews: Previews::default(),
                 samples: samples.collect::<Option<_>>()?,
                 rates: Rates(self.rates.into()),
                 marks: Marks(self.marks.into()),
@@ -370,7 +388,10 @@ fn is_point(point: &Point) -> bool {
         _ => point.message().map_or("", |message| &message.label),
     };
     let is_own = |status: &Arc<NodeStatus>| status.id == point.node && is_status(status);
-    point.turn.stamp < Stamp::MAX && is_text(text) && point.checkpoint.as_ref().is_none_or(is_own)
+    point.turn.stamp < Stamp::MAX
+        && point.preview.is_none()
+        && is_text(text)
+        && point.checkpoint.as_ref().is_none_or(is_own)
 }
 
 fn is_command((_, _, command): &CommandAt) -> bool {

@@ -67,6 +67,8 @@ struct Fields {
     on_device: bool,
     #[serde(skip)]
     as_of: model::turn::AsOf,
+    #[serde(skip)]
+    preview: Option<std::sync::Arc<model::preview::Preview>>,
 }
 
 impl From<NodeV2> for NodeStatus {

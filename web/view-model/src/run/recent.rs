@@ -7,9 +7,10 @@ use super::{About, Run};
 use crate::history::{History, SAMPLES_MAX, Sample};
 use model::Event;
 
-/// The most points and samples that a new tab gets.
+/// The most points, samples and previews that a new tab gets.
 const POINTS_MAX: usize = 3_000;
 const SHARED_SAMPLES_MAX: usize = 200;
+const SHARED_PREVIEWS_MAX: usize = 512;
 
 pub fn encode<'a>(history: &History, events: impl Iterator<Item = &'a Event>) -> Vec<u8> {
     let too_old = history.points.iter().nth_back(POINTS_MAX);
@@ -43,6 +44,9 @@ pub fn encode<'a>(history: &History, events: impl Iterator<Item = &'a Event>) ->
             .cloned(),
     );
     recent.commands.add(history.commands.list());
+    recent
+        .previews
+        .add_newest(&history.previews, SHARED_PREVIEWS_MAX);
     super::encode(
         About::default(),
         &recent,
@@ -104,6 +108,9 @@ pub fn merge(history: &mut History, bytes: &[u8]) -> Vec<Event> {
         history.marks.add(mark);
     }
     history.commands.add(other.commands.list());
+    history
+        .previews
+        .add_newest(&other.previews, SHARED_PREVIEWS_MAX);
     let events = events.into_iter().filter(|event| event.at_ms < began_ms);
     events.map(Arc::unwrap_or_clone).collect()
 }

@@ -56,6 +56,23 @@ fn has_true_details(shown: &NodeStatus, fact: &Fact) -> bool {
             == (real.first_index, &real.terms, real.keys)
 }
 
+/// Whether the card of a node shows only pairs that it has, and counts the others.
+fn has_true_data(history: &History, shown: &NodeStatus, fact: &Fact) -> bool {
+    let is_text_of = |text: &str, real: &[u8]| {
+        let real = String::from_utf8_lossy(real);
+        text.strip_suffix('…')
+            .map_or(real == text, |beginning| real.starts_with(beginning))
+    };
+    let is_real = |(key, value): &(String, String)| {
+        fact.pairs
+            .iter()
+            .any(|real| is_text_of(key, real.0.as_bytes()) && is_text_of(value, real.1))
+    };
+    history.previews.get(shown).is_none_or(|data| {
+        shown.is_hosted() && data.keys == fact.pairs.len() as u64 && data.pairs.iter().all(is_real)
+    })
+}
+
 /// While reports are on their way, the present may lag. But it shows only what has been true.
 pub fn check_present(truth: &Truth, page: &Page) -> Result<(), String> {
     for shown in page
@@ -66,7 +83,7 @@ pub fn check_present(truth: &Truth, page: &Page) -> Result<(), String> {
     {
         let mut facts = truth.facts[&shown.id].iter().rev();
         ensure!(
-            facts.any(|fact| is_true(shown, fact)),
+            facts.any(|fact| is_true(shown, fact) && has_true_data(&page.history, shown, fact)),
             "the present shows what never was: {shown:?}"
         );
         let has_ended = truth.ended.contains_key(&(shown.id, shown.epoch));
@@ -94,8 +111,12 @@ pub fn check_settled(truth: &Truth, page: &Page) -> Result<(), String> {
                 "node {id} has ended, but is shown as running"
             );
         } else {
-            let is_right =
-                shown.is_some_and(|shown| is_true(shown, last) && has_true_details(shown, last));
+            let is_right = shown.is_some_and(|shown| {
+                is_true(shown, last)
+                    && has_true_details(shown, last)
+                    && page.history.previews.get(shown).is_some()
+                    && has_true_data(&page.history, shown, last)
+            });
             ensure!(is_right, "in the end, {last:?} is shown as {shown:?}");
         }
     }
@@ -114,10 +135,13 @@ struct Lane {
     last: Option<Turn>,
     later: VecDeque<Turn>,
     is_gap: bool,
+    /// Whether the page has got all points so far.
+    has_start: bool,
 }
 
-/// Goes through the record, and checks the moment after each turn that has changed a node.
-pub fn check_past(truth: &Truth, history: &History) -> Result<(), String> {
+/// Goes through the record, and checks the moment after each turn that has changed a node. `is_whole` says
+/// that the page was open from the beginning.
+pub fn check_past(truth: &Truth, history: &History, is_whole: bool) -> Result<(), String> {
     let points: Vec<&Point> = history.points.iter().collect();
     let is_own = |point: &Point| point.node != CLIENT && !point.is_end();
     let mut lanes = BTreeMap::<u64, Lane>::new();
@@ -136,6 +160,7 @@ pub fn check_past(truth: &Truth, history: &History) -> Result<(), String> {
                 "a node goes back in time: {point:?}"
             );
             lane.last = lane.later.pop_front();
+            lane.has_start |= is_whole && point.what == What::Started;
             lane.is_gap = point.what == What::Gap;
         }
         check_detail(truth, point)?;
@@ -211,7 +236,16 @@ fn check_moment(
         let Some(fact) = facts.iter().find(|fact| is_true(shown, fact)) else {
             return Err(format!("{:?} is shown as {shown:?}", facts.first()));
         };
+        let data = history.previews.get(shown);
+        ensure!(
+            has_true_data(history, shown, fact),
+            "the card of {fact:?} shows {data:?}"
+        );
         if goes_on && !lane.is_gap {
+            ensure!(
+                data.is_some() || !lane.has_start,
+                "without a gap, the card of {shown:?} has no data"
+            );
             let missed = facts.iter().find(|fact| {
                 !is_true(shown, fact) || !(is_log_unknown(shown) || has_true_details(shown, fact))
             });

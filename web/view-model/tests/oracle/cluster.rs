@@ -7,6 +7,7 @@ use fastrand::Rng;
 use model::host::recorder::{Recorder, is_for};
 use model::message::CLIENT;
 use model::point::{Ending, Point, What};
+use model::preview::Preview;
 use model::report::status_of;
 use model::turn::{Cause, Turn};
 use model::{FaultyLink, LinkFault, NodeStatus, State};
@@ -298,6 +299,7 @@ impl Cluster {
                         .extend((entries > 0).then_some((id, leader)));
                 }
             }
+            let store = node.store();
             let (facts, node) = (self.truth.facts.entry(id).or_default(), node.report());
             let durable = real.disk.durable.last_index;
             if facts.last().is_none_or(|last| {
@@ -307,6 +309,11 @@ impl Cluster {
                     turn,
                     state,
                     node,
+                    pairs: store
+                        .scan("", usize::MAX)
+                        .into_iter()
+                        .map(|(key, value)| (key, value.into()))
+                        .collect(),
                     durable,
                     heard: host.heard.clone(),
                 });
@@ -423,6 +430,9 @@ impl Cluster {
         let fact = self.truth.facts[&id].last().expect("it has started");
         let status = NodeStatus {
             as_of,
+            preview: self.world.hosts[&id]
+                .node()
+                .map(|node| Preview::new(node.store()).into()),
             ..status_of(&fact.node, fact.state, as_of.turn.epoch)
         };
         for report in [Report::Points(points), Report::Status(Box::new(status))] {

@@ -62,7 +62,7 @@ fn check_with(seed: u64, is_paper: bool) -> Result<(), String> {
         1 => &cluster.pages[1].history,
         _ => &cluster.pages[0].history,
     };
-    claims::check_past(&cluster.truth, history)?;
+    claims::check_past(&cluster.truth, history, seed % 4 != 1)?;
     drawing::check(history, &mut cluster.rng)
 }
 

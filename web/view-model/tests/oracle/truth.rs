@@ -13,6 +13,7 @@ pub struct Fact {
     pub turn: Turn,
     pub state: State,
     pub node: Report,
+    pub pairs: BTreeMap<String, Vec<u8>>,
     /// The last index on its disk.
     pub durable: u64,
     /// The last turn of each other node from which it has got a message.

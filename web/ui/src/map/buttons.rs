@@ -1,0 +1,86 @@
+//! The buttons over a node's card. One opens its menu, and the one over its data opens its inside. Both can be dragged.
+
+use leptos::prelude::*;
+use leptos::web_sys::{Element, MouseEvent, PointerEvent};
+
+use super::drag::{Drag, Dropped};
+use crate::controls::Controls;
+use crate::controls::selected::{Selected, Selection};
+use crate::nodes::role::word;
+use crate::parts::action::ActionStatus;
+use crate::parts::size::rem;
+use crate::shown::Shown;
+use view_model::map::ring::Ring;
+use view_model::nodes::look::Look;
+use view_model::text::node_names::name;
+
+#[component]
+pub fn NodeButtons(
+    shown: Shown,
+    ring: StoredValue<Ring>,
+    selected: Selected,
+    controls: Controls,
+    action: ActionStatus,
+    dropped: Dropped,
+) -> impl IntoView {
+    let ids = Vec::from_iter(ring.read_value().ids());
+    let buttons = ids.into_iter().map(|id| {
+        let (body, drag) = (ring.read_value().body(id), Drag::default());
+        let target = move || drag.target(&ring.read_value(), id);
+        let release = move |_| {
+            let side = untrack(target);
+            drag.end();
+            if let Some((place, side)) = side {
+                // The others were on that side before, so the past has it in the same place.
+                dropped.set_value(Some((side.first().copied().unwrap_or(id), place)));
+                action.run(controls.join_side(id, side));
+            }
+        };
+        let grab = move |event: PointerEvent| {
+            if !shown.viewing.get_untracked() {
+                // It fails only if the pointer is gone.
+                _ = event_target::<Element>(&event).set_pointer_capture(event.pointer_id());
+                drag.press(&event);
+            }
+        };
+        let is_open = move || selected.inside.get() == Some(id);
+        let switches = move || selected.inside.get().is_some_and(|open| open != id);
+        let press = move |event: MouseEvent, looks_inside: bool| {
+            if event.detail() > 0 && drag.has_moved() {
+                return;
+            }
+            if looks_inside {
+                selected.look_inside(id);
+            } else if !shown.viewing.get_untracked() {
+                selected.toggle(Selection::Node(id));
+            }
+        };
+        let words = move |looks_inside: bool| {
+            let look = shown.status(|status| status.node(id).map(Look::from_node));
+            let word = look.map_or("", |look| word(shown, id, look));
+            let does = if looks_inside { "look inside" } else { "open its menu" };
+            format!("Node {}, {word}: {does}", name(id))
+        };
+        let (strip, below) = ring.with_value(|ring| (ring.card.strip, ring.height - body.bottom));
+        view! {
+            <div class:open=is_open data-node=id style:left=rem(body.left) style:top=rem(body.top)
+                style:width=rem(body.right - body.left) style:height=rem(body.bottom - body.top)
+                style=("--strip", rem(strip)) style=("--below", rem(below))
+                on:pointerdown=grab on:pointermove=move |event| drag.follow(&event) on:pointerup=release on:pointercancel=move |_| drag.end()>
+                <button type="button" aria-label=move || words(switches()) aria-haspopup=move || (!switches()).then_some("dialog")
+                    aria-expanded=move || selected.is(Selection::Node(id)).to_string()
+                    hidden=move || shown.viewing.get() && !switches() data-node=id data-testid=format!("map-open-{id}")
+                    class:dragged=move || drag.offset().is_some() style:translate=move || drag.offset()
+                    data-drop=move || target().map(|(_, side)| if side.is_empty() { "Cut off" } else { "Join" })
+                    on:click=move |event| press(event, untrack(switches))></button>
+                {(strip > 0.0).then(|| view! {
+                    <button class="look" type="button" aria-label=move || words(!is_open()) aria-describedby=format!("map-data-{id}")
+                        data-testid=format!("inside-{id}") on:click=move |event| press(event, !untrack(is_open))></button>
+                })}
+            </div>
+        }
+    });
+    view! {
+        <div class="node-buttons">{buttons.collect_view()}</div>
+    }
+}
