@@ -236,10 +236,10 @@ declare namespace Tabraft {
     /** Adds an experiment, or replaces the one with the same id. */
     add(experiment: Experiment): void;
     /** Ends the running experiment, runs this one and returns its outcome. Rejects with `Moved` if another tab takes over. */
-    run(id: string, byItself?: boolean, tell?: Tell, paced?: boolean): Promise<Finding[]>;
+    run(id: string, byItself?: boolean | Options, tell?: Tell, paced?: boolean): Promise<Finding[]>;
     /** What keeps an experiment from starting, or nothing. Waits up to `patienceMs` for it to go away. */
     obstacle(id: string, patienceMs?: number): Promise<Obstacle | undefined>;
-    /** The id of the portable experiment that this tab should continue now, with a paced `run`. */
+    /** The id of the experiment that this tab should continue or start now, with a paced `run`. */
     waiting(): string | undefined;
     /** The id of the portable experiment that is under way in any tab of the cluster. */
     ongoing(): string | undefined;
@@ -262,25 +262,29 @@ declare namespace Tabraft {
     portable?: boolean; scripted?: boolean; labels?: string[]; steps: Step[]; outcome(lab: Lab): Awaitable<Finding[]>; after?(lab: Lab): unknown;
   };
   type Step = {
-    ask?: string; act?(lab: Lab, how: How): unknown; page?: string; look?(lab: Lab, notify?: Notify): Awaitable<string>; before?(lab: Lab): unknown;
+    ask?: string; act?(lab: Lab, how: How): unknown; page?: string; look?(lab: Lab, notify?: Notify, how?: Stoppable): Awaitable<string>; before?(lab: Lab): unknown;
     seen?(lab: Lab, status: Status): Awaitable<string | Nothing>; wait?(lab: Lab, status: Status): string | Nothing;
     broken?(lab: Lab, status: Status): Awaitable<string | Nothing>; title?: string; predict?: string; terms?: string[];
     why?: string | ((lab: Lab) => string); at?: string | ((lab: Lab, status: Status) => string);
-    entry?(lab: Lab): number; button?: string; goesOn?: boolean; needs?: Need[]; notice?(lab: Lab): Awaitable<string>;
+    entry?(lab: Lab): number; button?: string; goesOn?: boolean; stoppable?: boolean; needs?: Need[]; notice?(lab: Lab): Awaitable<string>;
   };
   type Notify = (warning: string) => void;
   type Need = (lab: Lab, status: Status) => Awaitable<Lack | Nothing>;
   type Lack = { words: string; at?: string; repair?(): unknown; passes?: boolean; back?: number | true };
   /** Whether no person takes part in a run, and whether it goes on in another tab if this one ends. */
-  type How = { byItself: boolean; canMove: boolean };
-  type Finding = { theory: string; seen: string; holds: boolean };
+  type How = { byItself: boolean; canMove: boolean; options: Options };
+  /** What a script passes to `run` for one experiment, such as `{ deaths: 10 }`. The run then needs no person. */
+  type Options = Record<string, any>;
+  /** `isStopped` throws if another tab has taken the run over. */
+  type Stoppable = How & { isStopped(): boolean };
+  type Finding = { theory: string; seen: string; holds: boolean; figures?: Record<string, any> };
   type Tell = (step: number, state: "now" | "done", sentence: string, more?: string, details?: Details) => void;
   /** Why the run went back; whether the sentence is about a need; when a step was done, if that was in another tab; its `entry`. */
   type Details = { notice?: string; isDetour?: boolean; atMs?: number; entry?: number };
   type Obstacle = { words: string; help: string; node?: number; isFinal?: boolean };
   type Listed = {
     id: string; title: string; about: string; link: string; basic: boolean; elsewhere: boolean; portable: boolean; scripted: boolean;
-    labels: string[];
+    labels: string[]; stoppable: boolean;
     steps: { taker: "person" | "page" | "nobody"; words: string; title: string; predict: string; terms: string[]; button: string }[];
   };
   type Awaitable<T> = T | Promise<T>;

@@ -47,6 +47,9 @@ export const hasTabs = () => !isSimulated() && !parameter("room");
 /** Whether portable experiments can move to and from this page. */
 export const canMove = () => hasTabs() && parameter("view") !== "none";
 
+/** Calls `then` as soon as `tabraft` exists. @param {() => unknown} then */
+export const whenLoaded = (then) => (globalThis.tabraft ? then() : addEventListener("tabraft", then, { once: true }));
+
 /** Another tab has taken the experiment over. */
 export class Moved extends Error {
   name = "Moved";
@@ -253,6 +256,5 @@ export const watch = (restore) => {
     look();
   };
   // The page itself says why it isn't ready.
-  const tryToBegin = () => begin().catch(() => {});
-  globalThis.tabraft ? tryToBegin() : addEventListener("tabraft", tryToBegin, { once: true });
+  whenLoaded(() => begin().catch(() => {}));
 };

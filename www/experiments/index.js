@@ -7,8 +7,9 @@
 import { compaction, aWrite, farBehind, salvage } from "./log.js";
 import { damagedLog, fullDisk, twoNodes } from "./disks.js";
 import { firstElection, leaderCrash, pausedLeader, staleLeader } from "./elections.js";
+import { endurance } from "./endurance.js";
 import { sameId } from "./hosts.js";
-import { alone, busyWith, canMove, canTake, cutShort, hasTabs, isBusy, mend, ongoing, waiting, watch } from "./changes.js";
+import { alone, busyWith, canMove, canTake, cutShort, hasTabs, isBusy, mend, ongoing, waiting, watch, whenLoaded } from "./changes.js";
 import { Guidance, Lab, OWN, isSimulated, obstacle, play, restoreWithDisks } from "./lab.js";
 import { lostQuorum, members } from "./members.js";
 import { figure7, figure8, preVote, splitVote } from "./paper.js";
@@ -28,6 +29,7 @@ const more = [
   farBehind,
   salvage,
   twoNodes,
+  endurance,
   sameId,
   fullDisk,
   damagedLog,
@@ -52,12 +54,12 @@ const engineOf = ({ real, speed }) => {
 };
 
 /** Who takes a step: a person, the page in their place, or nobody, if the step only looks. */
-const taker = ({ act, page }) => (act ? "person" : page ? "page" : "nobody");
+const taker = ({ act, page, stoppable }) => (act || stoppable ? "person" : page ? "page" : "nobody");
 
 /** The fields of an experiment and of its steps. A misspelt one of the first list would change what happens. */
 const FIELDS = {
   experiment: [["id", "title", "about", "nodes", "orMore", "query", "destroys", "real", "speed", "steps", "outcome", "after", "settings"], ["salvages", "portable", "scripted", "labels"]],
-  step: [["ask", "act", "seen", "page", "look", "broken"], ["wait", "before", "title", "predict", "why", "terms", "at", "button", "goesOn", "needs", "notice", "entry"]],
+  step: [["ask", "act", "seen", "page", "look", "broken"], ["wait", "before", "title", "predict", "why", "terms", "at", "button", "goesOn", "needs", "notice", "entry", "stoppable"]],
 };
 
 /** How many letters must be added, removed or changed to turn one word into the other. */
@@ -87,6 +89,8 @@ const heed = (what, given) => {
 
 let running;
 let isScripted;
+/** The id of the experiment that this tab was opened to start, until it runs. */
+let requested;
 let ended = Promise.resolve();
 
 const restore = () => restoreWithDisks(new Lab(new AbortController().signal));
@@ -109,6 +113,7 @@ globalThis.tabraftExperiments = {
         isMisplaced({ real, speed }) || (destroys && !(new URLSearchParams(location.search).get("cluster") ?? "").startsWith(OWN)),
       portable,
       scripted,
+      stoppable: steps.some((step) => step.stoppable),
       labels,
       steps: steps.map((step) => ({
         taker: taker(step),
@@ -116,7 +121,7 @@ globalThis.tabraftExperiments = {
         title: step.title ?? "",
         predict: step.predict ?? "",
         terms: step.terms ?? [],
-        button: step.button ?? "",
+        button: step.button ?? (step.stoppable ? "Stop" : ""),
       })),
     })),
 
@@ -144,9 +149,11 @@ globalThis.tabraftExperiments = {
   run: async (id, byItself = true, tell = () => {}, paced = false) => {
     const experiment = tabraftExperiments.of(id);
     if (!experiment) throw new Error(`There is no experiment ${id}. Choose one of these: ${library.map((it) => it.id).join(", ")}.`);
+    const options = typeof byItself === "object" && byItself ? byItself : {};
+    requested = undefined;
     running?.stop();
     const mine = (running = new Guidance());
-    const how = { byItself, paced, canMove: Boolean(experiment.portable && paced && !byItself && canMove()) };
+    const how = { byItself: Boolean(byItself), options, paced, canMove: Boolean(experiment.portable && paced && !byItself && canMove()) };
     const tab = { takes: how.canMove ? id : undefined, stop: () => mine.stop(), restore };
     const variant = (!isSimulated() && FOR_REAL_NODES.get(experiment)) || (() => experiment);
     isScripted = experiment.scripted;
@@ -170,8 +177,8 @@ globalThis.tabraftExperiments = {
     return obstacle(experiment, patienceMs);
   },
 
-  /** The id of the portable experiment that this tab should continue now. The event `tabraftexperiments` tells of changes. */
-  waiting,
+  /** The id of the experiment that this tab should continue or start now. The event `tabraftexperiments` tells of changes. */
+  waiting: () => waiting() ?? requested,
 
   ongoing,
 
@@ -196,5 +203,18 @@ globalThis.tabraftExperiments = {
     letTimePass();
   },
 };
+
+/** With `#start`, the experiment in the address starts without a press, but only once, and only in a cluster of its own. */
+const startIfRequested = async () => {
+  const id = new URLSearchParams(location.search).get("experiment");
+  history.replaceState(history.state, "", location.pathname + location.search);
+  const { cluster } = await new Lab(new AbortController().signal).settled();
+  if (running || !cluster.startsWith(`${OWN}${id}-`)) return;
+  requested = id;
+  dispatchEvent(new Event("tabraftexperiments"));
+};
+
+// If the cluster doesn't work, the guide says why.
+if (location.hash === "#start") whenLoaded(() => startIfRequested().catch(() => {}));
 watch(restore);
 dispatchEvent(new Event("tabraftexperiments"));

@@ -28,6 +28,9 @@
 //                                       and why; `look` does it and returns a sentence. The guide shows a warning if
 //                                       `notice(lab)` (optional) returns one while the step waits, or if `look` calls
 //                                       its second argument with one
+//                  { page, stoppable: true, look(lab, notify, how) }
+//                                       the page begins at once, and works until it is done or `how.isStopped()`. Stop
+//                                       and End lead to the next step. `how.options` are those of `run`
 //                  { look(lab) }        the page only looks, and returns a sentence
 //                  `before(lab)` of any step runs first, and must change nothing
 //                  `needs` of any step is a list of functions of `lab` and `status`; needs.js has the usual ones. They are
@@ -49,7 +52,8 @@
 //                  terms     words of Raft that matter here, as in the page's list of terms: ["term", "majority"]
 //                  at        what the step refers to, to highlight it: test ids, separated by spaces ("put", "entry-5" or
 //                            "node-2 crash-2"), or a function of `lab` and `status` that returns them
-//   outcome(lab) rows of { theory, seen, holds }: what should be true, what happened, and whether they agree
+//   outcome(lab) rows of { theory, seen, holds }: what should be true, what happened, and whether they agree.
+//                A row may have `figures` for scripts
 //   after(lab)   restores what the experiment changed, however it ended
 
 import { hasTabs, isSimulated } from "./changes.js";

@@ -125,7 +125,7 @@ export const run = async (experiment, how, report, guidance, turn) => {
     for (let setbacks = 0; done.length < experiment.steps.length; ) {
       const n = done.length;
       try {
-        await complete(n, (await new Attempt({ experiment, lab, how, guidance, progress, tell }, n).take()) ?? "");
+        await complete(n, (await new Attempt({ experiment, lab, how, guidance, progress, tell, stay }, n).take()) ?? "");
       } catch (error) {
         if (!experiment.steps[n].needs || !isSetback(error) || (how.byItself && ++setbacks > SETBACKS_MAX)) throw error;
         const back = error instanceof Astray ? error.back : undefined;

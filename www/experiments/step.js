@@ -17,6 +17,7 @@ const BUSY = "Working…";
  * @property {import("./lab.js").Guidance} guidance
  * @property {{ hasBegun: boolean, notice: string }} progress
  * @property {Tabraft.Tell} tell
+ * @property {() => void} stay Throws `Moved` if another tab has taken over.
  */
 
 export class Attempt {
@@ -50,7 +51,7 @@ export class Attempt {
       if (!progress.hasBegun) await step.before?.(lab);
       progress.hasBegun = true;
       await lab.keep();
-      return await (step.look ? this.#byPage() : this.#byPerson());
+      return await (step.stoppable ? this.#untilStopped() : step.look ? this.#byPage() : this.#byPerson());
     } finally {
       guards.delete(lab);
       guidance.onHelp = undefined;
@@ -103,6 +104,22 @@ export class Attempt {
         guidance.wantsHelp = false;
       }
     }
+  }
+
+  /** Stopping ends only this step, so that the later ones can evaluate it. */
+  async #untilStopped() {
+    const { lab, how, guidance, progress, stay } = this.#run;
+    lab.goOn();
+    /** @type {Tabraft.Notify} */
+    const notify = (words) => {
+      progress.notice = words;
+      this.#say("");
+    };
+    const isStopped = () => {
+      stay();
+      return guidance.wantsHelp || guidance.signal.aborted;
+    };
+    return this.#step.look?.(lab, notify, { ...how, isStopped });
   }
 
   async #byPage() {

@@ -53,11 +53,11 @@ pub async fn experiments_for_real_nodes(case: &Case) -> Result<()> {
 const RUN: &str = "
     const rules = async () => (await tabraft.settings()).rules;
     const during = [];
-    const rows = await tabraftExperiments.run(args, true, (_, state) => state === 'done' && during.push(rules()));
+    const rows = await tabraftExperiments.run(args, args === 'endurance' ? { deaths: 3 } : true, (_, state) => state === 'done' && during.push(rules()));
     return [rows.filter((it) => !it.holds), await during[0], await rules()]";
 
 async fn run_with_paper_rules(tab: &Tab, id: &str) -> Result<()> {
-    let needs_production = ["e4-and-e5", "two-nodes"].contains(&id);
+    let needs_production = ["e4-and-e5", "two-nodes", "endurance"].contains(&id);
     let during = if needs_production {
         "production"
     } else {

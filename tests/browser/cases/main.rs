@@ -22,6 +22,7 @@ mod deaths;
 mod diagram;
 mod differences;
 mod disks;
+mod endurance;
 mod entry;
 mod etcd;
 mod etcd_load;
@@ -186,6 +187,8 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, astray::script_begins_again),
     entry!(CHROMIUM, astray::simulated_tools_are_honest),
     entry!(CHROMIUM of BOTH, astray::experiment_cut_short),
+    entry!(CHROMIUM, endurance::endurance_by_hand),
+    entry!(CHROMIUM of ALL, endurance::endurance_reports_losses),
     entry!(CHROMIUM, experiments::experiments_of_ones_own),
     entry!(CHROMIUM, experiments::experiments_keep_the_rules),
     entry!(CHROMIUM, experiments::experiments_with_paper_rules).slow(),
@@ -317,6 +320,8 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, long_run::two_long_run)
         .alone()
         .slow(),
+    // It measures waits.
+    entry!(CHROMIUM, endurance::endurance_long).alone().slow(),
     // It measures memory under a load that needs the whole processor.
     entry!(CHROMIUM, sustained::sustained).alone().slow(),
 ];

@@ -32,7 +32,7 @@ async function useTabs(endpoints) {
     about: "It takes some time.",
     nodes: 3,
     steps: [{ page: "The page writes.", look: async (lab) => `It took ${(lab.took = await record("Lab", lab).writes("k"))} ms.` }],
-    outcome: (lab) => [{ theory: "It takes time.", seen: `${lab.took} ms.`, holds: lab.took > 0 }],
+    outcome: (lab) => [{ theory: "It takes time.", seen: `${lab.took} ms.`, holds: lab.took > 0, figures: { ms: lab.took } }],
   });
   await tabraftExperiments.run("write");
   /** @type {Tabraft.Lack} */

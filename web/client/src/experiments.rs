@@ -62,6 +62,8 @@ pub struct Experiment {
     pub portable: bool,
     /// Whether the page moves simulated time itself.
     pub scripted: bool,
+    /// Whether it needs no person, and works until it is done or stopped.
+    pub stoppable: bool,
     /// What a figure of the paper calls the nodes, from node 1 on.
     pub labels: Vec<String>,
     pub steps: Vec<Step>,
@@ -209,7 +211,7 @@ pub fn cut_short() -> Option<String> {
     cut_short_it().ok().flatten()
 }
 
-/// The experiment that another tab has begun, and that this one should continue.
+/// The experiment that this tab should run now: another tab has begun it, or has opened this one for it.
 pub fn waiting() -> Option<String> {
     waiting_it().ok().flatten()
 }

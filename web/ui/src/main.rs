@@ -205,6 +205,8 @@ fn App(client: Client) -> impl IntoView {
             <Later or=move || capabilities.time || shown.viewing.get() || has_diagram.get() || details.get() until=EmptyDiagram>
                 <Diagram player client selection selected details />
             </Later>
+            // An experiment's script may draw here.
+            <div id="experiment-view" hidden></div>
             <div class="column">
                 <Show when=move || shown.foreign.get()><Findings player selection /></Show>
                 <Show when=move || virtual_time.with(|moment| moment.game.is_some())><PuzzlePanel client virtual_time /></Show>

@@ -280,6 +280,7 @@ impl Replay {
         let is_free = untrack(|| !self.player.shown.is_past() && self.selected.get().is_none())
             && !live.busy.get_untracked()
             && !self.guide.asks.get_untracked()
+            && !self.guide.skips_replays.get_untracked()
             && !self.tools.get_untracked()
             && self.selected.inside.get_untracked().is_none()
             && !document().hidden();

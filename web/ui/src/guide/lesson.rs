@@ -84,6 +84,7 @@ pub fn Lesson(
     Effect::new(move |_| {
         let asks = matches!(phase.get(), Phase::Asks | Phase::Announces);
         guide.asks.set(asks);
+        guide.skips_replays.set(it.stoppable);
         guide.step.set(at());
         set_if_changed(guide.runs, runs.get());
         let labels = runs
@@ -97,6 +98,7 @@ pub fn Lesson(
     });
     on_cleanup(move || {
         guide.asks.set(false);
+        guide.skips_replays.set(false);
         guide.pointed.set(String::new());
         guide.entry.set(None);
         guide.labels.set(Vec::new());
@@ -119,7 +121,8 @@ pub fn Lesson(
         } else {
             ""
         };
-        format!("{}{rules}", trial.experiment.read_value().link)
+        let start = if it.stoppable { "#start" } else { "" };
+        format!("{}{rules}{start}", trial.experiment.read_value().link)
     };
     let about = it.about.clone();
     let steps = it.steps.iter().cloned().enumerate();
@@ -322,6 +325,7 @@ fn Buttons(
     });
     // Browsers open only one tab for each press.
     let opens_tabs = trial.experiment.read_value().portable;
+    let is_stoppable = trial.experiment.read_value().stoppable;
     let runs = move || !matches!(phase.get(), Phase::Idle | Phase::Over);
     let may_not = move || trial.action.is_refused() || trial.is_checking.get();
     let is_free = move || obstacle.with(Option::is_none);
@@ -396,14 +400,18 @@ fn Buttons(
         Phase::Announces | Phase::Explains => true,
     };
     let other = move |_| match phase.get_untracked() {
-        Phase::Idle | Phase::Over => trial.begin(false),
+        Phase::Idle | Phase::Over => trial.begin(is_stoppable),
         Phase::Asks | Phase::Works if !untrack(other_is_off) => trial.help(),
         Phase::Asks | Phase::Works | Phase::Announces | Phase::Explains => {}
     };
     let must_move = |it: &Option<Obstacle>| it.as_ref().is_some_and(|it| it.help == Help::Move);
+    let other_is_hidden = move || match is_stoppable {
+        true => phase.get() != Phase::Over,
+        false => phase.get() == Phase::Idle && obstacle.with(must_move) || opens_tabs && !runs(),
+    };
     view! {
         <div class="acts">
-            <button type="button" data-testid="step-before" hidden=move || !runs()
+            <button type="button" data-testid="step-before" hidden=move || !runs() || is_stoppable
                 aria-disabled=move || (trial.shown() == 0).then_some("true")
                 title="Shows the step before" on:click=move |_| trial.back()>
                 "Back"
@@ -413,7 +421,7 @@ fn Buttons(
                 {label}
             </button>
             <button type="button" data-testid=other_hook on:click=other
-                hidden=move || phase.get() == Phase::Idle && obstacle.with(must_move) || opens_tabs && !runs()
+                hidden=other_is_hidden
                 aria-disabled=move || other_is_off().then_some("true")>
                 {other_label}
             </button>

@@ -1,0 +1,30 @@
+// Two nodes die again and again. Every visit loads this file, so it has only what the list of experiments needs.
+
+import { restore } from "./lab.js";
+import { PRODUCTION } from "./needs.js";
+
+/** The query has the build number. @returns {Promise<typeof import("./endurance_run.js")>} */
+const load = () => import(`./endurance_run.js${new URL(import.meta.url).search}`);
+
+/** @type {Tabraft.Experiment} */
+export const endurance = {
+  id: "endurance",
+  title: "Two nodes, a hundred deaths",
+  about: "The page writes while it kills the leader, the follower or both. Is an acknowledged write ever lost? This uses production rules.",
+  nodes: 2,
+  real: true,
+  portable: true,
+  settings: /** @type {Partial<Tabraft.LiveSettings>} */ ({ ...PRODUCTION, revive: "auto", snapshotEntries: 250, catchupEntries: 50 }),
+  steps: [
+    {
+      title: "Write and kill",
+      page: "A tab restarts each dead node from its disk. That isn't part of Raft: it needs storage that the nodes share. Two ordinary servers stop when one fails.",
+      stoppable: true,
+      goesOn: true,
+      look: async (lab, notify, how) => (await load()).writeAndKill(endurance, lab, /** @type {Tabraft.Notify} */ (notify), /** @type {Tabraft.Stoppable} */ (how)),
+    },
+    { title: "Read every write back", goesOn: true, look: async (lab) => (await load()).readEverything(lab) },
+  ],
+  outcome: async (lab) => (await load()).outcome(lab),
+  after: restore,
+};
