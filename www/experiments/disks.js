@@ -1,13 +1,18 @@
 // Disks: full, damaged, and shared by two nodes.
 
-import { addVoter, crashLeader, ending, hasHad, lastEvent, list, logEnd, put, putAfter, settings, start, stopFollower } from "./hands.js";
+import {
+  MAY_BE_DOWN, SHORT_LOG, allStored, chooseFollower, diskOf, diskUntouched, recovery, showFollower, startFollower,
+} from "./follower.js";
+import { addVoter, crashLeader, ending, hasHad, lastEvent, list, put, settings, start } from "./hands.js";
+import { showInside } from "./inside.js";
 import { nothingLost, readKey } from "./keys.js";
-import { followersOf, leaderOf, membersOf, ms, nodeOf, restore, restoreWithDisks } from "./lab.js";
-import { PRODUCTION, aLeader, diskEvent, notRestarted, settingsAre, working } from "./needs.js";
+import { Astray, caughtUp, hasEnded, leaderOf, ms, nodeOf, restore, restoreWithDisks } from "./lab.js";
+import { HEALTHY, PRODUCTION, aLeader, diskEvent, ended, notRestarted, settingsAre, working } from "./needs.js";
+import { pairs, readBack, write } from "./writes.js";
 
 const isOutOfRoom = ({ state, problemCode }) => state === "failed" && problemCode === "STORAGE_FULL";
 
-const staysFull = async ({ victim: { id, epoch } }, status) => {
+const staysFull = async ({ node: { id, epoch } }, status) => {
   const node = nodeOf(status, id);
   const isFull = isOutOfRoom(node) || (node.epoch === epoch && (await diskEvent(id))?.code === "disk-full");
   return !isFull && { words: `The disk of node ${id} got room again.`, back: 0 };
@@ -24,51 +29,42 @@ export const fullDisk = {
       title: "Fill a disk",
       // The node fails at once if it still has something to store.
       needs: [...working({ down: (_, node) => isOutOfRoom(node) }), aLeader],
-      ask: "Click a follower, then press More and Full disk.",
-      at: (_, status) => {
-        const [follower] = followersOf(status);
-        return follower ? `more-${follower.id} full-disk-${follower.id}` : "";
-      },
-      before: async (lab) => {
-        lab.since = await lastEvent();
-      },
-      act: async (lab) => tabraft.disk(followersOf(await lab.status())[0].id, { full: true }),
-      seen: async (lab, status) => {
-        for (const { id, epoch } of membersOf(status)) {
-          lab.victim = { id, epoch };
-          if (await hasHad(lab, id, ["disk-full"])) return `The disk of node ${id} was filled.`;
-        }
-      },
+      page: "The page looks inside a follower, writes two keys, and then fills its disk.",
       why: "It notices when it has something to store.",
+      look: async (lab) => {
+        const note = await chooseFollower(lab);
+        const { id } = lab.node;
+        const writes = await write(lab, "x=1 y=2");
+        await allStored(lab);
+        await tabraft.disk(id, { full: true });
+        await lab.until("the disk is not full", () => hasHad(lab, id, ["disk-full"]));
+        return `${note}Node ${id} stored ${pairs(writes)}. Then its disk was full.`;
+      },
     },
     {
       title: "Write a key",
-      needs: [...working({ down: ({ victim }, node) => node.id === victim.id && isOutOfRoom(node) }), staysFull],
+      needs: [...working({ down: (lab, node) => node.id === lab.node.id && isOutOfRoom(node) }), staysFull],
       predict: "Can the cluster still commit a write?",
-      ask: "Press Put.",
-      at: "put",
-      entry: ({ wrote }) => wrote.index,
-      why: "The other nodes were a majority.",
+      page: "The page writes once more.",
+      at: "records",
+      why: "A node must not acknowledge what it hasn't stored. The other nodes were a majority.",
       terms: ["majority"],
-      before: async (lab) => {
-        lab.from = await logEnd(lab);
-        lab.wrote = undefined;
-      },
-      act: (lab) => lab.refusal(tabraft.put("experiment/full", "1")),
-      seen: async (lab, status) => {
-        lab.wrote ??= await putAfter(status, lab.from);
-        const { state, problem, problemCode } = nodeOf(status, lab.victim.id);
-        Object.assign(lab, { problem, problemCode });
-        return lab.wrote && state === "failed" && `Yes. Entry ${lab.wrote.index} was committed, and node ${lab.victim.id} failed.`;
+      before: showFollower,
+      look: async (lab) => {
+        const { id } = lab.node;
+        [lab.wrote] = await write(lab, "x=3");
+        const { problem, problemCode } = await lab.until(`node ${id} does not stop`, (status) => nodeOf(status, id).state === "failed" && nodeOf(status, id));
+        Object.assign(lab, { problem, problemCode, disk: await diskOf(id) });
+        return `Yes, ${pairs([lab.wrote])} was committed. But this disk refused a record, and node ${id} stopped.`;
       },
     },
     start(
-      "victim",
-      {
-        ask: "Click the failed node, then press Start.",
-        why: "Its disk had room again. The leader sent what it had missed.",
+      "node",
+      { ask: "Press Start. The disk then has room again.", why: "The refused record had left its WAL intact.", terms: ["WAL"], before: showFollower },
+      ({ node, wrote }) => {
+        showInside(node.id, 4);
+        return `Node ${node.id} started, and got ${pairs([wrote])} from the leader.`;
       },
-      (lab) => `Node ${lab.victim.id} started and caught up.`,
     ),
   ],
   outcome: (lab) => [
@@ -79,8 +75,8 @@ export const fullDisk = {
     },
     {
       theory: "The others continue.",
-      seen: `They committed entry ${lab.wrote.index}.`,
-      holds: lab.wrote.index > lab.from,
+      seen: `They committed entry ${lab.wrote.index}. The full disk ended at entry ${lab.disk.lastIndex}.`,
+      holds: lab.wrote.index > lab.disk.lastIndex,
     },
     {
       theory: "Once there is room again, the node catches up.",
@@ -91,80 +87,124 @@ export const fullDisk = {
   after: restoreWithDisks,
 };
 
-const isDamaged = ({ victim }, { id, problemCode }) => id === victim.id && problemCode === "DAMAGED";
+const isDamaged = ({ node }, { id, problemCode }) => id === node.id && problemCode === "DAMAGED";
+
+/** Crashes the follower, and flips a bit of its newest snapshot or record. `field` is where `diskOf` reports that. */
+const damage = async (lab, what, field) => {
+  const { id, state } = (lab.node = nodeOf(await lab.status(), lab.node.id));
+  if (state === "running") await tabraft.crash(id);
+  await lab.until(`node ${id} still runs`, (status) => hasEnded(status, lab.node));
+  // Flipping the same bit again would repair it.
+  if (!(await diskOf(id))[field]) {
+    lab.since = await lastEvent();
+    await tabraft.corrupt(id, { what, where: "last" });
+    await lab.until("the damage is not reported", () => hasHad(lab, id, ["corrupted"]));
+  }
+  lab.since = await lastEvent();
+  lab.disk = await diskOf(id);
+  if (!lab.disk[field]) throw new Astray(`The disk of node ${id} was changed.`, 0);
+  return lab.disk[field];
+};
 
 export const damagedLog = {
   id: "damaged-log",
   title: "A log is damaged",
-  about: "One bit flips in the newest record of a node's log.",
+  about: "One bit flips in a node's snapshot, and then one in its log. Which can it survive?",
   nodes: 3,
   orMore: true,
   real: true,
+  settings: SHORT_LOG,
   steps: [
-    stopFollower("victim", { why: "It will read its log from disk when it starts." }),
     {
-      title: "Damage its log",
-      needs: working({ down: (lab, node) => isDamaged(lab, node) || (node.id === lab.victim.id && node.state === "stopped") }),
-      predict: "Could the node just delete the damaged record?",
-      ask: "Click it, press More and “Damage log, last”, and confirm. Then press Start.",
-      at: ({ victim: { id } }) => `more-${id} damage-wal-${id} confirm-damage-wal-${id} start-${id}`,
+      title: "Take two snapshots",
+      needs: HEALTHY,
+      page: "The page writes four times. A follower takes a snapshot after every second write.",
+      why: "It keeps the older one as a fallback, and the WAL since then.",
+      terms: ["WAL"],
+      look: async (lab) => {
+        const note = await chooseFollower(lab);
+        const indices = [];
+        for (const writes of ["x=1 y=2", "x=3 y=4"]) {
+          lab.newest = await write(lab, writes);
+          await allStored(lab);
+          indices.push((await tabraft.snapshot(lab.node.id)).index);
+        }
+        return `${note}Node ${lab.node.id} had snapshots up to entries ${indices.join(" and ")}.`;
+      },
+    },
+    {
+      title: "Damage the snapshot",
+      needs: MAY_BE_DOWN,
+      page: "The page crashes the node, and flips one bit of its newest snapshot.",
+      at: "disk-snapshot",
+      before: showFollower,
+      look: async (lab) => `The snapshot up to entry ${await damage(lab, "snapshot", "damagedSnapshot")} failed its checksum.`,
+    },
+    startFollower({ predict: "Can it start without that snapshot?" }),
+    recovery(1, { title: "Load the fallback" }, ({ disk }) => `It started from the older snapshot, which ends at entry ${disk.snapshot}.`),
+    recovery(3, { title: "Apply entries", why: "A snapshot has nothing that the entries before it don't have." }, async (lab) => {
+      lab.kept = await readBack(lab, lab.node.id, lab.newest);
+      return `The WAL had the rest, up to entry ${lab.disk.commit}. The node had ${lab.kept.words}.`;
+    }),
+    {
+      title: "Damage the log",
+      needs: MAY_BE_DOWN,
+      page: "The page crashes it again, and flips one bit of its newest WAL record.",
+      at: "records",
+      before: showFollower,
+      look: async (lab) => {
+        lab.oldVoters = (await lab.leader()).voters;
+        return `Record ${await damage(lab, "wal", "damagedRecord")} failed its checksum.`;
+      },
+    },
+    {
+      title: "Start it again",
+      needs: [diskUntouched, ...working({ down: (lab, node) => isDamaged(lab, node) || ended("node")(lab, node) })],
+      predict: "Can the node just skip the damaged record?",
+      ask: "Press Start.",
+      at: ({ node }) => `start-${node.id}`,
       why: "The record could hold a vote or an acknowledged entry. Forgetting either could lose a write.",
-      terms: ["log"],
-      act: async (lab) => {
-        const { id, state } = nodeOf(await lab.status(), lab.victim.id);
-        if (state === "running") await tabraft.stop(id);
-        // Flipping the same bit again would repair it.
-        const events = (await tabraft.events({})).filter(({ node, code }) => node === id && ["corrupted", "recovered"].includes(code));
-        if (events.at(-1)?.code !== "corrupted") await tabraft.corrupt(id, { what: "wal", where: "last" });
-        await lab.refusal(tabraft.start(id));
-      },
+      before: showFollower,
+      act: (lab) => lab.refusal(tabraft.start(lab.node.id)),
       seen: (lab, status) => {
-        const { state, problem, problemCode } = nodeOf(status, lab.victim.id);
+        const { id, state, problem, problemCode } = nodeOf(status, lab.node.id);
         Object.assign(lab, { problem, problemCode });
-        return state === "failed" && `No. Node ${lab.victim.id} refused to start, because a record failed its checksum.`;
-      },
-      wait: (lab, status) => {
-        const { id, state } = nodeOf(status, lab.victim.id);
-        return state === "running" && `Stop node ${id} first.`;
+        return state === "failed" && `No. Node ${id} refused to start.`;
       },
     },
     {
       title: "Replace the node",
-      needs: [...working({ joins: true, down: ({ victim }, { id }) => id === victim.id }), aLeader],
-      ask: "Click it, press More and Replace, and confirm. The page then writes a key.",
-      at: ({ victim: { id } }) => `replace-${id} confirm-replace-${id}`,
+      needs: [...working({ joins: true, down: ({ node }, { id }) => id === node.id }), aLeader],
+      ask: "A new node with an empty disk must take its place.",
+      button: "Replace it",
+      at: ({ node }) => `map-node-${node.id}`,
       why: "With a new id, the new node can't contradict the old one's votes.",
-      act: async (lab) => ((await lab.leader()).voters.includes(lab.victim.id) ? tabraft.replace(lab.victim.id) : addVoter(lab)),
+      act: async (lab) => ((await lab.leader()).voters.includes(lab.node.id) ? tabraft.replace(lab.node.id) : addVoter(lab)),
       seen: async (lab, status) => {
         lab.voters = leaderOf(status).voters;
-        if (lab.voters.includes(lab.victim.id) || lab.voters.length < lab.victim.voters.length) return;
-        lab.written = await tabraft.put("experiment/damaged", "1");
-        return `The voters became ${list(lab.voters)}.`;
+        const id = lab.voters.find((voter) => !lab.oldVoters.includes(voter));
+        if (lab.voters.includes(lab.node.id) || !id || !caughtUp(status, id)) return;
+        showInside(id);
+        lab.copied = await readBack(lab, id, lab.newest);
+        return `Node ${id} took its place, and got ${lab.copied.words} from the leader.`;
       },
-      wait: ({ voters, victim: { id } }) => !voters.includes(id) && `Node ${id} has left. A new voter must take its place.`,
+      wait: ({ voters, node: { id } }) => !voters.includes(id) && `Node ${id} has left.`,
     },
   ],
-  outcome: (lab) => {
-    const { index } = lab.written;
-    return [
-      {
-        theory: "The node notices the damage before it takes part again.",
-        seen: `“${lab.problem}”`,
-        holds: lab.problemCode === "DAMAGED",
-      },
-      {
-        theory: "A new node with a new id takes its place.",
-        seen: `The voters became ${list(lab.voters)}.`,
-        holds: !lab.voters.includes(lab.victim.id) && lab.voters.some((id) => !lab.victim.voters.includes(id)),
-      },
-      {
-        theory: "The cluster still accepts writes.",
-        seen: `Entry ${index} was committed.`,
-        holds: index > lab.victim.commit,
-      },
-    ];
+  outcome: ({ node, kept, problem, problemCode, voters, copied }) => [
+    { theory: "The fallback and the WAL replace a damaged snapshot.", seen: `Node ${node.id} had ${kept.words}.`, holds: kept.isRight },
+    { theory: "A node with a damaged WAL doesn't take part again.", seen: `“${problem}”`, holds: problemCode === "DAMAGED" },
+    {
+      theory: "A new node with a new id gets the data.",
+      seen: `The voters became ${list(voters)}. The new one had ${copied.words}.`,
+      holds: copied.isRight,
+    },
+  ],
+  after: async (lab) => {
+    await restore(lab);
+    // If the run has ended early, this replaces the damaged snapshot.
+    if (lab.disk && !lab.copied) await lab.refusal(tabraft.snapshot(lab.node.id));
   },
-  after: restore,
 };
 
 const CRASH_LEADER = "Click the leader, then press Crash.";

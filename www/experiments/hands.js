@@ -4,8 +4,8 @@
 // `texts` are a step's own fields: `title`, `why` and so on, as lab.js describes them. They replace the usual ones.
 
 import { putsOf, quoted } from "./keys.js";
-import { Astray, EVERY_MS, caughtUp, followersOf, hasEnded, leaderOf, nodeOf, orBack, sleep } from "./lab.js";
-import { HEALTHY, aLeader, ended, leadsUntil, settingsAre, working, wrongSettings } from "./needs.js";
+import { Astray, EVERY_MS, caughtUp, hasEnded, nodeOf, orBack, sleep } from "./lab.js";
+import { HEALTHY, ended, leadsUntil, working, wrongSettings } from "./needs.js";
 
 /** "no node", "node 2", "nodes 1 and 3", "nodes 1, 2 and 3". */
 export const list = (ids) => {
@@ -91,81 +91,6 @@ export const settings = (wanted, texts, before) => ({
   seen: async (lab) => {
     lab.now = await tabraft.settings();
     return !wrongSettings(wanted, lab.now) && "All nodes got the settings.";
-  },
-});
-
-/** In the experiments on the log, nodes take a snapshot after this many entries. */
-export const ENTRIES = 200;
-
-const SHORT_LOG = { snapshotEntries: ENTRIES, catchupEntries: 50 };
-
-export const shortLog = settings(
-  SHORT_LOG,
-  {
-    title: "Shorten the log",
-    ask: `In Tools, under Settings, set Snapshot entries to ${ENTRIES} and Catch-up entries to 50. Press Apply in all tabs.`,
-    why: "Nodes now take snapshots more often.",
-  },
-);
-
-/** Writes `count` keys, 64 at a time. */
-const fill = async (prefix, count) => {
-  for (let n = 0; n < count; n += 64) {
-    const some = Array.from({ length: Math.min(64, count - n) }, (_, k) => `${prefix}/${n + k}`);
-    await Promise.all(some.map((key) => tabraft.put(key, "x".repeat(64))));
-  }
-};
-
-const MANY = 5 * ENTRIES;
-
-/** A step that writes until `follows` returns a sentence about the effect. `missing` says what hasn't happened yet. */
-export const writeMany = (prefix, missing, texts, follows) => ({
-  title: `Write ${MANY.toLocaleString("en")} entries`,
-  ask: "In Tools, under Load, press Start.",
-  at: ({ enough }) => (enough ? "load-stop" : "load-start"),
-  ...texts,
-  needs: [...texts.needs, settingsAre(SHORT_LOG)],
-  before: async (lab) => {
-    lab.mark = (await lab.leader()).lastIndex;
-  },
-  act: async (lab) => {
-    if ((await tabraft.loadFigures())?.running) await tabraft.stopLoad();
-    if (!lab.enough) await fill(prefix, MANY);
-  },
-  seen: async (lab, status) => {
-    const leader = leaderOf(status);
-    if (!leader) return;
-    lab.written = leader.lastIndex - lab.mark;
-    const came = lab.written >= MANY && follows(lab, status, leader);
-    lab.enough = Boolean(came);
-    // While writes continue, the nodes would never be equal.
-    return !(await tabraft.loadFigures())?.running && came;
-  },
-  wait: ({ enough, written = 0 }) => {
-    if (enough) return "Enough. Under Load, press Stop.";
-    const soFar = `${written.toLocaleString("en")} of ${MANY.toLocaleString("en")} entries`;
-    return written < MANY ? `${soFar}.` : `${soFar}, but ${missing}.`;
-  },
-});
-
-const stoppedFollower = (lab, { nodes }) => nodes.find(({ id, state }) => state === "stopped" && lab.followers?.includes(id));
-
-/** A step that stops a follower, `lab[name]`. */
-export const stopFollower = (name, texts) => ({
-  title: "Stop a follower",
-  needs: [...working({ down: (lab, node, status) => node === stoppedFollower(lab, status) }), aLeader],
-  ask: "Click a follower, then press Stop.",
-  at: (_, status) => buttons("stop", followersOf(status)),
-  entry: (lab) => lab[name].lastIndex,
-  ...texts,
-  before: async (lab) => {
-    lab.followers = followersOf(await lab.settled()).map(({ id }) => id);
-  },
-  act: async (lab) => stoppedFollower(lab, await lab.status()) || tabraft.stop(lab.followers[0]),
-  seen: (lab, status) => {
-    lab[name] = stoppedFollower(lab, status);
-    if (!lab[name]) lab.followers = followersOf(status).map(({ id }) => id);
-    return lab[name] && `Node ${lab[name].id} stopped. Its log ended at entry ${lab[name].lastIndex}.`;
   },
 });
 

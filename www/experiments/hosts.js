@@ -1,8 +1,10 @@
 // Who may host a node: what happens if two hosts run the same one, or if a host loses its lock.
 
-import { buttons, ending, hasHad, lastEvent, start } from "./hands.js";
-import { followersOf, nodeOf, restore } from "./lab.js";
+import { allStored, chooseFollower, showFollower } from "./follower.js";
+import { ending, hasHad, lastEvent, start } from "./hands.js";
+import { nodeOf, restore } from "./lab.js";
 import { HEALTHY, notRestarted, working } from "./needs.js";
+import { pairs, write } from "./writes.js";
 
 const done = (request) =>
   new Promise((ok, fail) => {
@@ -37,16 +39,10 @@ const stored = async (cluster, id, claim) => {
   }
 };
 
-const WRITES = 20;
 /** How long a host may take to notice that it must end. */
 const FAILING_MS = 10_000;
 
-const FAILED = "Click the failed node, then press Start.";
-
-/** Makes some writes, which a host that can still write would store. */
-const goOn = async () => {
-  for (let n = 0; n < WRITES; n++) await tabraft.put("experiment/twice", `${n}`);
-};
+const START = { ask: "Press Start.", before: showFollower };
 
 const failed = (lab, id, code) =>
   lab.until("its host does not end", (status) => {
@@ -62,6 +58,7 @@ const UNDISTURBED = [
 ];
 
 const beginFailing = async (lab) => {
+  await allStored(lab);
   lab.since = await lastEvent();
   lab.failing = nodeOf(await lab.settled(), lab.id);
 };
@@ -81,25 +78,26 @@ export const sameId = {
       title: "Start it twice",
       needs: HEALTHY,
       predict: "Can a node run twice at the same time?",
-      page: "The page tries to start a follower that already runs.",
-      at: (_, status) => buttons("map-node", followersOf(status).slice(0, 1)),
+      page: "The page looks inside a follower, writes a key, and tries to start the follower again.",
       why: "Its host holds a lock, which a second host can't get.",
       look: async (lab) => {
+        const note = await chooseFollower(lab);
+        await write(lab, "x=1");
         const { cluster } = await lab.settled();
-        const { id, epoch } = followersOf(await lab.status())[0];
-        Object.assign(lab, { cluster, id, epoch, host: { id } });
+        const { id, epoch } = lab.node;
+        Object.assign(lab, { cluster, id, epoch });
         lab.code = await lab.refusal(startAgain(id));
         const node = nodeOf(await lab.status(), id);
         lab.first = node.state === "running" && node.epoch === epoch;
-        return lab.code === "acknowledged" ? "Yes. It started." : "No. The second start was refused.";
+        return `${lab.code === "acknowledged" ? "Yes. It started." : "No. The second start was refused."} ${note}`.trim();
       },
     },
     {
       title: "Steal its lock",
       needs: UNDISTURBED,
       predict: "Can the node go on without its lock?",
-      page: `The page takes the lock away, and makes ${WRITES} writes.`,
-      at: ({ id }) => `map-node-${id}`,
+      page: "The page takes the lock away, and writes a key.",
+      before: showFollower,
       why: "Without its lock, a host can't know whether another one runs the node. So it stops.",
       look: async (lab) => {
         await beginFailing(lab);
@@ -118,7 +116,7 @@ export const sameId = {
           await failed(lab, lab.id, "LOCK_LOST");
           lab.left = await stored(lab.cluster, lab.id);
           lab.second = await lab.refusal(tabraft.start(lab.id));
-          await goOn();
+          await write(lab, "y=2");
           lab.later = await stored(lab.cluster, lab.id);
         } finally {
           release();
@@ -130,7 +128,7 @@ export const sameId = {
         return `No. Node ${lab.id} stopped itself.`;
       },
     },
-    start("host", { ask: FAILED, why: "Each new host first raises the epoch, a counter in the node's database.", terms: ["epoch"] }, (lab, node) => {
+    start("node", { ...START, why: "Each new host first raises the epoch, a counter in the node's database.", terms: ["epoch"] }, (lab, node) => {
       lab.next = node.epoch;
       lab.failing = undefined;
       return `Node ${lab.id} ran again. Its epoch went from ${lab.epoch} to ${node.epoch}.`;
@@ -139,20 +137,20 @@ export const sameId = {
       title: "Raise the epoch",
       needs: UNDISTURBED,
       predict: "The node still has its lock. Will it notice the new epoch?",
-      page: `The page raises the epoch, as a second host would, and makes ${2 * WRITES} writes.`,
-      at: ({ id }) => `map-node-${id}`,
+      page: "The page raises the epoch, as a second host would, and writes a key.",
+      at: "disk-owner",
+      before: showFollower,
       why: "Every write to the database checks the epoch, and fails if it has changed.",
       look: async (lab) => {
         await beginFailing(lab);
         lab.before = await stored(lab.cluster, lab.id, true);
-        await goOn();
+        const writes = await write(lab, "x=3");
         await failed(lab, lab.id, "LOST_EPOCH");
-        await goOn();
         lab.after = await stored(lab.cluster, lab.id);
-        return `Yes. Node ${lab.id} stopped itself.`;
+        return `Yes. The disk refused its next record, so node ${lab.id} stopped without ${pairs(writes)}.`;
       },
     },
-    start("host", { title: "Start it again", ask: FAILED, why: "The newest host has the highest epoch, so it may write." }, (lab, node) => {
+    start("node", { title: "Start it again", ...START, why: "The newest host has the highest epoch, so it may write." }, (lab, node) => {
       lab.last = node.epoch;
       return `Node ${lab.id} ran again, in epoch ${node.epoch}.`;
     }),
@@ -165,7 +163,7 @@ export const sameId = {
     },
     {
       theory: "A host that loses its lock writes nothing more.",
-      seen: `Its log had ${lab.left.records} records then, and ${lab.later.records} after ${WRITES} more writes.`,
+      seen: `Its log had ${lab.left.records} records then, and ${lab.later.records} after another write.`,
       holds: lab.left.print === lab.later.print && lab.left.records === lab.later.records,
     },
     {

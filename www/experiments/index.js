@@ -4,16 +4,19 @@
 //
 // `lab.js` describes the fields of an experiment.
 
-import { compaction, aWrite, farBehind, salvage } from "./log.js";
+import { aWrite } from "./log.js";
 import { damagedLog, fullDisk, twoNodes } from "./disks.js";
 import { firstElection, leaderCrash, pausedLeader, staleLeader } from "./elections.js";
 import { endurance } from "./endurance.js";
 import { sameId } from "./hosts.js";
 import { alone, busyWith, canMove, canTake, cutShort, hasTabs, isBusy, mend, ongoing, waiting, watch, whenLoaded } from "./changes.js";
-import { Guidance, Lab, OWN, isSimulated, obstacle, play, restoreWithDisks } from "./lab.js";
+import { Guidance, Lab, OWN, isSimulated, obstacle, play } from "./lab.js";
+import { restoreAfterSlowWrite } from "./follower.js";
 import { lostQuorum, members } from "./members.js";
 import { figure7, figure8, preVote, splitVote } from "./paper.js";
 import { run } from "./run.js";
+import { salvage } from "./salvage.js";
+import { compaction, farBehind } from "./snapshots.js";
 import { closeTab } from "./tabs.js";
 
 /** Where a newcomer begins, in this order: each uses terms that the ones before have explained. */
@@ -93,7 +96,7 @@ let isScripted;
 let requested;
 let ended = Promise.resolve();
 
-const restore = () => restoreWithDisks(new Lab(new AbortController().signal));
+const restore = () => restoreAfterSlowWrite(new Lab(new AbortController().signal));
 
 /** A step may be waiting for a call, which never ends while simulated time stands still. */
 const letTimePass = () => isBusy() && !isScripted && play().catch((error) => console.warn(`tabraftExperiments: ${error.message}`));

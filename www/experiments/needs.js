@@ -65,15 +65,14 @@ export const aLeader = (_, status) => !leaderOf(status) && { words: "Waiting for
  * @param {object} [except]
  * @param {Exception} [except.down] The nodes that needn't run.
  * @param {Exception} [except.cut] The nodes whose links needn't work.
- * @param {boolean} [except.load] Whether the load may run.
  * @param {boolean} [except.joins] Whether the members may change. The step then renews `lab.memberIds`.
  * @returns {Need[]}
  */
-export const working = ({ down, cut, load, joins } = {}) => [
+export const working = ({ down, cut, joins } = {}) => [
   ...(joins ? [] : [sameMembers]),
   linksWork(cut),
   nodesRun(down),
-  ...(load ? [] : [noLoad]),
+  noLoad,
 ];
 
 export const HEALTHY = [...working(), aLeader];
@@ -103,7 +102,7 @@ const LABELS = {
   checkQuorum: "Check quorum",
 };
 
-/** The settings of an experiment that is about something which the paper's rules lack. */
+/** The settings of an experiment that is about something which the paper's rules lack. @type {Partial<Tabraft.LiveSettings>} */
 export const PRODUCTION = { rules: "production", preVote: "auto", checkQuorum: "auto" };
 
 /** "Salvage to off and Revive to manual"; empty if all are as wanted. @param {object} wanted @param {Record<string, unknown>} now */

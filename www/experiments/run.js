@@ -1,6 +1,7 @@
 // Runs an experiment from its first step to its outcome, and goes back if a step must be taken again.
 
 import { Moved } from "./changes.js";
+import { showInside } from "./inside.js";
 import { Astray, Lab, isSetback, isSimulated, noticeOf, obstacle, retryOnTimeout, valueOf } from "./lab.js";
 import { Attempt } from "./step.js";
 
@@ -112,6 +113,8 @@ export const run = async (experiment, how, report, guidance, turn) => {
       if (holdsTime) await tabraft.time({ plays: true });
     }
   };
+  // The panel hides the logs. Steps that need it open it.
+  showInside();
   if (!turn.taken) {
     tell(0, "now", "Starting…");
     await prepare(experiment, lab);

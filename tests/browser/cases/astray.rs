@@ -5,7 +5,9 @@ use tabraft_browser_tests::prelude::*;
 
 use crate::close_tab::open_tab;
 use crate::experiments::choose;
-use crate::guided::{announces, begin, cut_off, done, explains, holds, points_at, waits, warns};
+use crate::guided::{
+    announces, begin, cut_off, done, explains, holds, points_at, show, waits, warns,
+};
 
 pub async fn experiments_gone_astray(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "").await?;
@@ -242,7 +244,7 @@ pub async fn experiment_cut_short(case: &Case) -> Result<()> {
     // The nodes outlive this tab, but the fault of a disk doesn't.
     let client = case.open("main", "&host=none").await?;
     begin(&client, "full-disk").await?;
-    client.press("help-it").await?;
+    show(&client, 0).await?;
     tab.has_event("disk-full", None).await?;
     client.close().await?;
     tab.until("!Object.keys(localStorage).some((it) => it.startsWith('tabraft.experiment/'))")
@@ -281,7 +283,9 @@ pub async fn experiment_cut_short(case: &Case) -> Result<()> {
 
 async fn take_two_steps(tab: &Tab) -> Result<()> {
     begin(tab, "far-behind").await?;
-    help_with(tab, 0..2).await
+    show(tab, 0).await?;
+    waits(tab, 1).await?;
+    help_with(tab, 1..2).await
 }
 
 async fn undone(tab: &Tab, before: &Value) -> Result<()> {

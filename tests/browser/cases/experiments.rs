@@ -2,7 +2,7 @@
 
 use tabraft_browser_tests::prelude::*;
 
-use crate::guided::{announces, begin, done, holds, waits};
+use crate::guided::{announces, begin, done, holds};
 use crate::steady;
 
 /// The time limit for one experiment on a busy machine.
@@ -94,7 +94,7 @@ pub async fn experiments_keep_the_rules(case: &Case) -> Result<()> {
     }
     let before = tab.settings().await?;
     begin(&tab, "e4-and-e5").await?;
-    waits(&tab, 0).await?;
+    announces(&tab, 0).await?;
     end_restores(&tab, &before).await?;
     tab.until("the('lesson').querySelector('a').search.includes('rules=paper')")
         .await?;

@@ -72,14 +72,13 @@ pub async fn experiments_by_hand(case: &Case) -> Result<()> {
 
 async fn full_disk(tab: &Tab) -> Result<()> {
     begin(tab, "full-disk").await?;
-    waits(tab, 0).await?;
-    let victim = tab.status().await?.followers()[0];
-    tab.press(&format!("more-{victim}")).await?;
-    tab.press(&format!("full-disk-{victim}")).await?;
-    done(tab, 0).await?;
-    tab.press("put").await?;
-    done(tab, 1).await?;
-    tab.press(&format!("start-{victim}")).await?;
+    show(tab, 0).await?;
+    let victim = opened(tab).await?;
+    show(tab, 1).await?;
+    tab.until("the('records').querySelector('.refused')")
+        .await?;
+    waits(tab, 2).await?;
+    tab.press(&format!("inside/start-{victim}")).await?;
     done(tab, 2).await?;
     holds(tab).await?;
     Ok(())
@@ -88,6 +87,7 @@ async fn full_disk(tab: &Tab) -> Result<()> {
 async fn stale_leader(tab: &Tab) -> Result<()> {
     begin(tab, "stale-leader").await?;
     waits(tab, 0).await?;
+    tab.until("the('inside').hidden").await?;
     tab.press("put").await?;
     done(tab, 0).await?;
     waits(tab, 1).await?;
@@ -116,35 +116,47 @@ pub async fn cut_off(tab: &Tab, id: u64) -> Result<()> {
 }
 
 async fn compaction(tab: &Tab) -> Result<()> {
-    begin(tab, "compaction").await?;
-    waits(tab, 0).await?;
     let before = tab.settings().await?;
-    tab.fill("settings-snapshot-entries", "200").await?;
-    tab.fill("settings-catchup-entries", "50").await?;
-    tab.press("settings-apply").await?;
-    tab.press("tools-close").await?;
-    done(tab, 0).await?;
-    tab.press("put").await?;
+    tab.put("x", "mine").await?;
+    begin(tab, "compaction").await?;
+    show(tab, 0).await?;
+    let victim = opened(tab).await?;
+    waits(tab, 1).await?;
+    tab.press(&format!("inside/snapshot-{victim}")).await?;
     done(tab, 1).await?;
-    waits(tab, 2).await?;
-    tab.press("load-start").await?;
-    points_at(tab, 2, "load-stop").await?;
-    tab.press("load-stop").await?;
-    explains(tab, 2).await?;
-    // The logs show where they begin now.
-    tab.until("the('named-entry')").await?;
-    done(tab, 2).await?;
+    show(tab, 2).await?;
+    tab.until("the('records').querySelector('.writing')")
+        .await?;
     waits(tab, 3).await?;
-    let victim = tab.status().await?.followers()[0];
-    tab.press(&format!("crash-{victim}")).await?;
+    tab.press(&format!("inside/crash-{victim}")).await?;
     done(tab, 3).await?;
-    tab.press(&format!("start-{victim}")).await?;
-    done(tab, 4).await?;
+    waits(tab, 4).await?;
+    tab.press(&format!("inside/start-{victim}")).await?;
+    for step in 1..=4 {
+        tab.until(&format!("the('recovery-{step}').ariaPressed === 'true'"))
+            .await?;
+        done(tab, 4 + step).await?;
+    }
     let rows = holds(tab).await?;
-    ensure!(rows[0].1.contains("newer"), "{rows:?}");
+    ensure!(has_numbers(&rows[0].1, &[3, 5, 6]), "{rows:?}");
+    tab.ensure_value("x", "mine").await?;
     let after = tab.settings().await?;
     ensure!(before == after, "{before} before, {after} after");
     Ok(())
+}
+
+/// The node whose inside is shown.
+async fn opened(tab: &Tab) -> Result<u64> {
+    tab.until("the('inside')?.dataset.id").await?;
+    tab.query("return Number(document.querySelector('[data-testid=inside]').dataset.id)")
+        .await
+}
+
+/// Has the page take a step of its own, and goes on.
+pub async fn show(tab: &Tab, n: usize) -> Result<()> {
+    announces(tab, n).await?;
+    tab.press("next-it").await?;
+    done(tab, n).await
 }
 
 pub async fn begin(tab: &Tab, id: &str) -> Result<()> {
@@ -215,7 +227,7 @@ async fn every_step_has_words(tab: &Tab) -> Result<()> {
     let look = r#"
         const calls = "put|delete|cas|crash|start|stop|pause|resume|openTab|partition|link|heal|addNode|promote|" +
             "removeNode|replace|transferLeader|snapshot|exportSnapshot|restore|disk|corrupt|wipe|configure|load|stopLoad";
-        const acting = new RegExp(`\\b(?:tabraft\\.(?:${calls})|lab\\.writes|restore|fill|goOn)\\(`);
+        const acting = new RegExp(`\\b(?:tabraft\\.(?:${calls})|lab\\.writes|restore|write|putOwn|damage)\\(`);
         const acts = (of) => acting.test(String(of ?? ""));
         const wrong = [];
         for (const { id, steps } of tabraftExperiments.list()) {
