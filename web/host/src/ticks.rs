@@ -62,7 +62,13 @@ impl Replica {
         };
         self.tick_silently(owed);
         self.step(input, sent);
-        self.after_ticks();
+        // A node that has got work reports with its next tick, as a busy one does. Otherwise pages would
+        // draw the first step of a write while the write needs the processor.
+        if self.0.ticker.borrow().is_idle() {
+            self.after_ticks();
+        } else {
+            self.set_timer();
+        }
     }
 
     /// Gives ticks whose heartbeats aren't sent.
