@@ -161,6 +161,7 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, pressure::many_at_once).slow(),
     entry!(CHROMIUM, pressure::full_cluster).slow(),
     entry!(CHROMIUM, two_nodes::two_both_die).slow(),
+    entry!(CHROMIUM of BOTH, two_nodes::page_revives_both),
     entry!(CHROMIUM, two_nodes::newcomer_without_storage),
     entry!(CHROMIUM, two_nodes::two_of_three_die).slow(),
     entry!(CHROMIUM, two_nodes::stopped_is_not_revived).waiting(),

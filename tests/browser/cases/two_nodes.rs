@@ -80,7 +80,7 @@ pub async fn two_one_dies(case: &Case) -> Result<()> {
     load.stop_and_verify(&case.server, &pair.client, 2).await
 }
 
-/// Both tabs die. A new tab revives both replicas from their databases, and no acknowledged write is missing.
+/// Both tabs die, and the open page has `host=none`. A new tab revives both replicas from their databases, and no acknowledged write is missing.
 pub async fn two_both_die(case: &Case) -> Result<()> {
     let pair = Pair::open(case).await?;
     let load = Load::start(&pair.client, "load", PATIENT).await?;
@@ -106,6 +106,47 @@ pub async fn two_both_die(case: &Case) -> Result<()> {
     }
     load.goes_on(&case.server, 50).await?;
     load.stop_and_verify(&case.server, &tab, 2).await
+}
+
+/// The open page revives both nodes: after their tabs are closed, and after they crash in its own tab. Nodes that were
+/// stopped stay stopped.
+pub async fn page_revives_both(case: &Case) -> Result<()> {
+    let page = case.open_healthy(2, "").await?;
+    let host = case.open("main", "&nodes=2&host=1,2&view=none").await?;
+    for id in [1, 2] {
+        moves(id, &page, &host).await?;
+    }
+    let load = Load::start(&page, "load", PATIENT).await?;
+    for death in 0..4 {
+        load.goes_on(&case.server, 50).await?;
+        let before = page.status().await?;
+        if death == 0 {
+            host.close().await?;
+        } else {
+            page.execute("await Promise.all([tabraft.crash(1), tabraft.crash(2)])")
+                .await?;
+        }
+        for old in &before.nodes {
+            page.sees("the node to be revived", |status| {
+                let node = status.node(old.id)?;
+                Ok(node.here && node.epoch > old.epoch)
+            })
+            .await?;
+        }
+    }
+    load.goes_on(&case.server, 50).await?;
+    load.stop_and_verify(&case.server, &page, 2).await?;
+
+    for id in [1, 2] {
+        page.call("stop", json!([id])).await?;
+        page.sees_state(id, "stopped").await?;
+    }
+    all_along("both stay stopped", Duration::from_secs(1), async || {
+        ensure!(page.status().await?.running().count() == 0);
+        Ok(())
+    })
+    .await?;
+    Ok(())
 }
 
 /// A replica without data joins in another tab. It reads the newest snapshot directly from the leader's
