@@ -65,7 +65,7 @@ pub async fn measure(options: &Options, progress: &Progress) -> Result<(Vec<Roun
 
 /// The mean time to move a follower into a new tab, once the tabs before it have loaded.
 async fn new_tab_ms(case: &Case) -> Result<f64> {
-    let first = Stage::one_tab(case, Durability::Strict).await?.client;
+    let first = Stage::one_tab(case, 3, Durability::Strict).await?.client;
     first.put("key", "value").await?;
     first.until(IS_WHOLE).await?;
     let open = "await new Promise((idle) => setTimeout(idle, 2000));

@@ -168,7 +168,8 @@ async fn listen(host: &Tab, id: u64) -> Result<()> {
     Ok(())
 }
 
-async fn begin(client: &Tab) -> Result<()> {
+/// Starts the client's puts.
+pub async fn begin(client: &Tab) -> Result<()> {
     let body = concat!(
         include_str!("wall.js"),
         include_str!("values.js"),
@@ -180,7 +181,7 @@ async fn begin(client: &Tab) -> Result<()> {
 }
 
 /// Stops the client. Returns the number of acknowledged writes and of their keys.
-async fn end(client: &Tab) -> Result<(u64, u64)> {
+pub async fn end(client: &Tab) -> Result<(u64, u64)> {
     #[derive(Deserialize)]
     struct Told {
         acked: u64,

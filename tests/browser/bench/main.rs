@@ -3,7 +3,7 @@
 //!
 //! - [`tabraft`], [`limit`], [`etcd`], [`databases`]: the same load for each of them
 //! - [`turns`]: runs the first three in turns; [`builds`]: does that with several builds of tabraft
-//! - [`failover`], [`restart`], [`long`], [`hidden`], [`front`], [`frames`], [`work`], [`download`]: everything else
+//! - [`failover`], [`pair`], [`idle`], [`restart`], [`long`], [`hidden`], [`front`], [`frames`], [`work`], [`download`]: everything else
 //! - [`cell`], [`results`], [`summary`]: the figures; [`report`]: prints them
 //! - [`stage`]: opens browsers and tabs, and checks the benchmark against the cluster
 
@@ -16,11 +16,13 @@ mod failover;
 mod frames;
 mod front;
 mod hidden;
+mod idle;
 mod limit;
 mod long;
 mod machine;
 mod network;
 mod options;
+mod pair;
 mod report;
 mod restart;
 mod results;
@@ -98,6 +100,8 @@ impl Bench {
             "plain" => self.database(Who::Plain).await,
             "dexie" => self.database(Who::Dexie).await,
             "failover" => self.failover().await,
+            "pair" => self.pair().await,
+            "idle" => self.idle().await,
             "restart" => self.restart().await,
             "load" => self.load().await,
             "builds" => self.builds().await,
@@ -142,6 +146,21 @@ impl Bench {
             progress.say(&format!("etcd: {}", downtimes.in_short()));
             self.all.failover_etcd = Some(downtimes);
         }
+        Ok(())
+    }
+
+    async fn pair(&mut self) -> Result<()> {
+        let (rounds, check) =
+            play(async |case| pair::measure(case, &self.options, &self.progress).await).await?;
+        self.all.pair = rounds;
+        self.all.checks.push(check);
+        Ok(())
+    }
+
+    async fn idle(&mut self) -> Result<()> {
+        let (rounds, checks) = idle::measure(&self.options, &self.progress).await?;
+        self.all.idle = rounds;
+        self.all.checks.extend(checks);
         Ok(())
     }
 

@@ -30,7 +30,7 @@ pub struct Options {
 }
 
 /// The names of the parts, with descriptions.
-pub const PARTS: [(&str, &str); 16] = [
+pub const PARTS: [(&str, &str); 18] = [
     (
         "limit",
         "the limit of this browser, tabraft and etcd, in turns",
@@ -48,6 +48,11 @@ pub const PARTS: [(&str, &str); 16] = [
         "failover",
         "failover: the leader's worker, its renderer, etcd's leader killed",
     ),
+    (
+        "pair",
+        "two nodes: the leader, the follower and both killed",
+    ),
+    ("idle", "a put after two idle seconds, beside the limit's"),
     ("restart", "a replica with a long log started again"),
     ("load", "download and cold load"),
     (

@@ -9,7 +9,7 @@ use anyhow::{Context, Result};
 
 use crate::cell::{Cell, Durability, IN_FLIGHT, Op, SIZES, Shape, Who};
 use crate::results::Results;
-use crate::summary::{figure, rows};
+use crate::summary::{Row, figure, rows, waits};
 
 /// Prints what is being measured.
 pub struct Progress {
@@ -96,14 +96,20 @@ fn size(bytes: u64) -> String {
 }
 
 /// Writes the results of a run between the marks in the documents: its summary into `docs/speed.md`, and
-/// some figures into the project's `README.md`.
+/// some figures into the project's `README.md`. A table for which the run has no rows stays as it is.
 pub fn publish(path: &Path) -> Result<()> {
     let all: Results = serde_json::from_slice(&std::fs::read(path)?)
         .with_context(|| format!("{} isn't a run of this benchmark", path.display()))?;
 
     let project = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..");
-    put(&project.join("README.md"), &headlines(&all))?;
-    put(&project.join("docs/speed.md"), &summary(&all))?;
+    for (mark, rows) in [("figures", rows(&all)), ("waits", waits(&all))] {
+        if rows.iter().any(|it| it.is_headline) {
+            put(&project.join("README.md"), mark, &headlines(&all, &rows))?;
+        }
+        if !rows.is_empty() {
+            put(&project.join("docs/speed.md"), mark, &summary(&all, &rows))?;
+        }
+    }
     println!(
         "README.md and docs/speed.md have the figures of {}.",
         all.machine.date
@@ -111,34 +117,34 @@ pub fn publish(path: &Path) -> Result<()> {
     Ok(())
 }
 
-fn put(page: &Path, figures: &str) -> Result<()> {
-    const BEGIN: &str = "<!-- figures: begin -->\n";
-    const END: &str = "<!-- figures: end -->";
+fn put(page: &Path, mark: &str, figures: &str) -> Result<()> {
+    let begin = format!("<!-- {mark}: begin -->\n");
+    let end = format!("<!-- {mark}: end -->");
     let text = std::fs::read_to_string(page)?;
     let parts = text
-        .split_once(BEGIN)
-        .and_then(|(before, rest)| Some((before, rest.split_once(END)?.1)));
+        .split_once(&begin)
+        .and_then(|(before, rest)| Some((before, rest.split_once(&end)?.1)));
     let (before, after) =
-        parts.with_context(|| format!("{} has no marks for the figures", page.display()))?;
-    std::fs::write(page, format!("{before}{BEGIN}\n{figures}\n{END}{after}"))?;
+        parts.with_context(|| format!("{} has no marks for the {mark}", page.display()))?;
+    std::fs::write(page, format!("{before}{begin}\n{figures}\n{end}{after}"))?;
     Ok(())
 }
 
 /// The date, the machine, and the figures for the README.
-fn headlines(all: &Results) -> String {
+fn headlines(all: &Results, rows: &[Row]) -> String {
     let machine = &all.machine;
     let mut text = format!(
         "{}, {} x {}, {}.\n\n| | |\n|---|---|\n",
         machine.date, machine.processors, machine.processor, machine.browser
     );
-    for row in rows(all).iter().filter(|it| it.is_headline) {
+    for row in rows.iter().filter(|it| it.is_headline) {
         text += &format!("| {} | {} |\n", row.what, row.got);
     }
     text
 }
 
 /// The date, the machine, and the main figures.
-fn summary(all: &Results) -> String {
+fn summary(all: &Results, rows: &[Row]) -> String {
     let mut text = String::new();
     let mut say = |line: &str| {
         text.push_str(line);
@@ -153,9 +159,16 @@ fn summary(all: &Results) -> String {
         .dexie
         .as_deref()
         .map_or_else(|| "no Dexie".into(), |it| format!("Dexie {it}"));
+    let rounds = match all.rounds.len() {
+        0 => String::new(),
+        count => format!(
+            "{count} rounds; a run lasts {} s. ",
+            all.options.run_ms as f64 / 1e3
+        ),
+    };
     say(&format!(
         "{}, {} x {}, {:.0} GiB, {}; {}, {etcd}, {dexie}; commit {}; load {:.1} before, {:.1} after. \
-         {} rounds; a run lasts {} s. All of it took {:.0} minutes.",
+         {rounds}All of it took {:.0} minutes.",
         machine.date,
         machine.processors,
         machine.processor,
@@ -165,14 +178,12 @@ fn summary(all: &Results) -> String {
         machine.commit,
         machine.load_before,
         machine.load_after,
-        all.rounds.len(),
-        all.options.run_ms as f64 / 1e3,
         all.seconds / 60.0,
     ));
     say("");
     say("| | |");
     say("|---|---|");
-    for row in rows(all) {
+    for row in rows {
         say(&format!("| {} | {} |", row.what, row.got));
     }
     text
@@ -180,7 +191,8 @@ fn summary(all: &Results) -> String {
 
 /// All tables as Markdown.
 pub fn markdown(all: &Results) -> String {
-    let mut text = summary(all);
+    let rows: Vec<Row> = rows(all).into_iter().chain(waits(all)).collect();
+    let mut text = summary(all, &rows);
     let mut say = |line: &str| {
         text.push_str(line);
         text.push('\n');

@@ -2,7 +2,6 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::builds;
 use crate::cell::{BUSY, BUSY_READS, Cell, Durability, Shape, Who};
 use crate::download::Download;
 use crate::failover::Downtimes;
@@ -16,6 +15,7 @@ use crate::restart::Restart;
 use crate::stage::Check;
 use crate::turns::Round;
 use crate::work::Work;
+use crate::{builds, idle, pair};
 
 /// What wasn't measured is `None` or missing.
 #[derive(Serialize, Deserialize)]
@@ -31,6 +31,10 @@ pub struct Results {
     pub failover_worker: Option<Downtimes>,
     pub failover_renderer: Option<Downtimes>,
     pub failover_etcd: Option<Downtimes>,
+    #[serde(default)]
+    pub pair: Vec<pair::Round>,
+    #[serde(default)]
+    pub idle: Vec<idle::Round>,
     pub restart: Option<Restart>,
     pub long: Option<Long>,
     pub hidden: Option<Hidden>,
@@ -57,6 +61,8 @@ impl Results {
             failover_worker: None,
             failover_renderer: None,
             failover_etcd: None,
+            pair: vec![],
+            idle: vec![],
             restart: None,
             long: None,
             hidden: None,

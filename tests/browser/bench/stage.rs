@@ -78,10 +78,10 @@ impl<'a> Stage<'a> {
     }
 
     /// Opens one tab for all replicas and the client.
-    pub async fn one_tab(case: &'a Case, durability: Durability) -> Result<Self> {
-        let query = format!("&nodes=3&durability={}", durability.name());
+    pub async fn one_tab(case: &'a Case, nodes: usize, durability: Durability) -> Result<Self> {
+        let query = format!("&nodes={nodes}&durability={}", durability.name());
         let tab = case.open("main", &format!("{query}&host=auto")).await?;
-        Self::ready(case, vec![tab.clone()], tab, 3, query).await
+        Self::ready(case, vec![tab.clone()], tab, nodes, query).await
     }
 
     async fn ready(
@@ -104,6 +104,13 @@ impl<'a> Stage<'a> {
             from,
             from_term,
         })
+    }
+
+    /// Waits until the client's page has nothing left to load.
+    pub async fn loaded(&self) -> Result<()> {
+        self.client
+            .until("'whole' in document.documentElement.dataset")
+            .await
     }
 
     /// Reopens a replica's tab.

@@ -1,6 +1,8 @@
 //! The main figures of a run, as rows of a table. What wasn't measured has no row.
 
 use crate::cell::{Who, median, sorted};
+use crate::failover::Downtimes;
+use crate::pair;
 use crate::results::Results;
 use crate::turns::Turn;
 
@@ -48,6 +50,42 @@ fn ms(value: f64) -> String {
     format!("{} ms", figure(value))
 }
 
+/// The rows of the parts `pair` and `idle`. They have a table of their own, because they can be measured in two minutes.
+pub fn waits(all: &Results) -> Vec<Row> {
+    let after = |death: fn(&pair::Round) -> f64| {
+        let waits = Downtimes::of(all.pair.iter().map(death).collect());
+        waits.ok().map(|it| it.in_short())
+    };
+    let p50 = |latencies: &[f64]| median(latencies.iter().copied());
+    let headlines = [
+        (
+            "two nodes: wait after the leader's crash",
+            after(|it| it.leader_ms),
+        ),
+        (
+            "two nodes: wait after the follower's crash",
+            after(|it| it.follower_ms),
+        ),
+        ("two nodes: wait after both crash", after(|it| it.both_ms)),
+    ];
+    let others = [
+        (
+            "that wait, relative to the one after the leader's crash",
+            ratios(&all.pair, |it| Some((it.both_ms, it.leader_ms)), " ms"),
+        ),
+        (
+            "a put after two idle seconds, p50, relative to the limit",
+            ratios(
+                &all.idle,
+                |it| p50(&it.ours_ms).zip(p50(&it.limit_ms)),
+                " ms",
+            ),
+        ),
+    ];
+    measured(&headlines, &others)
+}
+
+/// The rows of all other parts.
 pub fn rows(all: &Results) -> Vec<Row> {
     type Figure = fn(&Turn) -> Option<f64>;
     let against_limit = |of: Figure, unit| {
@@ -245,15 +283,22 @@ pub fn rows(all: &Results) -> Vec<Row> {
             ratio(all.busy(Who::NineTabs), three, "/s"),
         ),
     ];
+    measured(&headlines, &others)
+}
+
+/// What a row is about, and its figures if they were measured.
+type Labelled = (&'static str, Option<String>);
+
+fn measured(headlines: &[Labelled], others: &[Labelled]) -> Vec<Row> {
     let marked = headlines
+        .iter()
         .map(|it| (it, true))
-        .into_iter()
-        .chain(others.map(|it| (it, false)));
+        .chain(others.iter().map(|it| (it, false)));
     marked
         .filter_map(|((what, got), is_headline)| {
             Some(Row {
                 what,
-                got: got?,
+                got: got.clone()?,
                 is_headline,
             })
         })

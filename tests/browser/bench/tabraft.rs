@@ -30,7 +30,7 @@ pub async fn measure(
     progress: &Progress,
 ) -> Result<(Vec<Cell>, Check)> {
     let stage = match who {
-        Who::OneTab => Stage::one_tab(case, durability).await?,
+        Who::OneTab => Stage::one_tab(case, 3, durability).await?,
         Who::FiveTabs => Stage::tabs(case, 5, durability, "").await?,
         Who::NineTabs => Stage::tabs(case, 9, durability, "").await?,
         _ => Stage::tabs(case, 3, durability, "").await?,

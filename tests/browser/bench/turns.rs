@@ -82,10 +82,7 @@ pub async fn measure(
 pub async fn of_tabraft(case: &Case, options: &Options) -> Result<(Turn, Check)> {
     let stage = Stage::tabs(case, 3, Durability::Strict, "").await?;
     // The limit has nothing left to load either.
-    stage
-        .client
-        .until("'whole' in document.documentElement.dataset")
-        .await?;
+    stage.loaded().await?;
     let (turn, acked, keys) = runs(&stage.client, options).await?;
     Ok((turn, stage.check("tabraft, a turn", acked, keys).await?))
 }
