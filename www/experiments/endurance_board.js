@@ -7,10 +7,13 @@ import { ms } from "./lab.js";
 
 /** The chart begins with this many columns. They get narrower as deaths come, and then the oldest scroll out. */
 const COLUMNS_MIN = 25;
-const COLUMN_MIN_PX = 7;
+const COLUMN_MIN_PX = 8;
 
 /** @param {number} count */
 const number = (count) => count.toLocaleString("en");
+
+/** Short enough for a large figure. @param {number | null} timeMs */
+const duration = (timeMs) => (timeMs === null ? "–" : timeMs < 1000 ? ms(timeMs) : `${(timeMs / 1000).toFixed(1)} s`);
 
 /** "1 death", "1,000 deaths". @param {number} count @param {string} noun */
 export const counted = (count, noun) => `${number(count)} ${noun}${count === 1 ? "" : "s"}`;
@@ -35,7 +38,7 @@ const setText = (target, text) => {
 /** @param {Death} death @param {number} n */
 const describe = ({ nodes, kind, planned, waitMs }, n) => {
   const who = kind === "both" ? "both nodes" : `${kind} ${nodes[0]}`;
-  return `Death ${number(n + 1)}: ${who}${planned ? "" : ", from outside"}. ${waitMs === null ? "Wait not measured" : `Writes waited ${ms(waitMs)}`}.`;
+  return `Death ${number(n + 1)}: ${who}${planned ? "" : ", unplanned"}. ${waitMs === null ? "Wait not measured" : `Writes waited ${ms(waitMs)}`}.`;
 };
 
 /** @type {Promise<unknown> | undefined} */
@@ -86,7 +89,7 @@ export class Board {
     if (!this.#slot) return;
     /** @param {string} mark @param {Node | string} words */
     const key = (mark, words) => element("li", {}, element("i", { class: mark }), words);
-    const legend = element("ul", {}, key("killed", "killed"), key("outside", "from outside, such as a closed tab"), key("snapshotted", this.#snapshots));
+    const legend = element("ul", {}, key("killed", "killed"), key("outside", "closed tab or other cause"), key("snapshotted", this.#snapshots));
     this.#slot.replaceChildren(
       element(
         "section",
@@ -158,8 +161,8 @@ export class Board {
       [number(deaths.length), `${deaths.length === 1 ? "death" : "deaths"}, ${number(both)} of both nodes`],
       [number(acknowledged), "writes acknowledged"],
       [isChecked ? number(missing.length) : "–", "missing when read back", missing.length ? "bad" : isChecked ? "good" : ""],
-      [medianWaitMs === null ? "–" : ms(medianWaitMs), "median wait after a death"],
-      [longestWaitMs === null ? "–" : ms(longestWaitMs), "longest wait"],
+      [duration(medianWaitMs), "median wait after a death"],
+      [duration(longestWaitMs), "longest wait"],
     ];
     totals.forEach(([value, label, look = ""], n) => {
       const [term, figure] = this.#totals[n].children;
@@ -200,7 +203,7 @@ export class Board {
     this.#plot.style.setProperty("--column", `${this.#widthPx / columns}px`);
     this.#plot.style.setProperty("--done", `${(100 * shown.length) / columns}%`);
     this.#plot.replaceChildren(...cursor, ...lanes, element("div", { class: "endurance-waits" }, ...bars));
-    const scale = element("div", {}, element("small", {}, ms(topMs)), "wait", element("small", {}, "0"));
+    const scale = element("div", {}, element("small", {}, duration(topMs)), "wait", element("small", {}, "0"));
     this.#axis.replaceChildren(...nodes.map((id) => element("span", {}, `node ${id}`)), scale);
 
     const at = chosen ?? deaths.length - 1;

@@ -9,15 +9,17 @@
  * @property {number[]} missing Acknowledged writes that a read didn't return, or returned with another value.
  */
 
-/** One scan reads the keys that differ only in this many last digits. */
-const SCAN_DIGITS = 2;
-const SCAN_KEYS = 10 ** SCAN_DIGITS;
+/** This many keys share a prefix, so that one scan reads them. */
+const SCAN_KEYS = 100;
 
 /** @returns {Ledger} */
 export const newLedger = () => ({ prefix: `endurance/${Date.now().toString(36)}/`, sent: 0, open: [], checked: 0, missing: [] });
 
 /** @param {Ledger} ledger @param {number} n */
-export const keyOf = ({ prefix }, n) => prefix + String(n).padStart(8, "0");
+const scanPrefix = ({ prefix }, n) => `${prefix}${Math.floor(n / SCAN_KEYS)}/`;
+
+/** @param {Ledger} ledger @param {number} n */
+export const keyOf = (ledger, n) => scanPrefix(ledger, n) + n;
 
 /** Reads the acknowledged writes from number `from` on, linearizably, and notes the missing ones. @param {Ledger} ledger @param {number} from */
 export const readBack = async (ledger, from) => {
@@ -25,7 +27,7 @@ export const readBack = async (ledger, from) => {
   const [end, open] = [ledger.sent, [...ledger.open]];
   const known = new Set(ledger.missing);
   for (let first = from - (from % SCAN_KEYS); first < end; first += SCAN_KEYS) {
-    const found = new Map(await tabraft.scan(keyOf(ledger, first).slice(0, -SCAN_DIGITS)));
+    const found = new Map(await tabraft.scan(scanPrefix(ledger, first)));
     for (let n = first; n < Math.min(first + SCAN_KEYS, end); n++) {
       if (found.get(keyOf(ledger, n)) !== String(n) && !open.includes(n) && !known.has(n)) ledger.missing.push(n);
     }

@@ -89,9 +89,14 @@ pub async fn endurance_reports_losses(case: &Case) -> Result<()> {
     let tab = case.open_healthy(2, "&revive=manual").await?;
     let (settings, before) = (tab.settings().await?, tab.status().await?);
     let run = tab.begin(RUN, json!(1_000)).await?;
-    reaches(&tab, 3).await?;
+    for deaths in 1..=3 {
+        reaches(&tab, deaths).await?;
+    }
     // From then on, only the last reading looks at the first hundred.
-    tab.until("harness.figures.checked >= 100").await?;
+    for writes in (10..=100).step_by(10) {
+        tab.until(&format!("harness.figures.checked >= {writes}"))
+            .await?;
+    }
     let spoil = "const [[deleted], , [changed]] = await tabraft.scan(harness.figures.prefix);
         await tabraft.delete(deleted);
         await tabraft.put(changed, 'other');
