@@ -111,7 +111,7 @@ impl Steered {
     pub fn run(&mut self, ms: u64) {
         let end = self.world.agenda.now() + ms;
         while self.world.agenda.next_at().is_some_and(|at| at <= end)
-            && self.world.is_sound().is_ok()
+            && self.world.replicas.violations().is_empty()
         {
             self.world.step();
             (self.watcher)(&self.world);

@@ -4,7 +4,7 @@ use leptos::html;
 use leptos::prelude::*;
 
 use super::position::Position;
-use super::row::{columns, pair, row};
+use super::row::{columns, number_titles, pair, row};
 use model::inside::PAIRS_MAX;
 use view_model::inside::Picture;
 use view_model::inside::row::TERM_COLUMN;
@@ -43,8 +43,9 @@ pub fn Disk(
                 </p>
             </div>
             <For each=move || 0..snapshots.get() key=|nth| *nth let:nth><Snapshot picture position nth /></For>
-            <div class="title">
-                <h4>"Write-ahead log (WAL)"</h4>
+            <div class="line wal-title">
+                <h4 class="name">"WAL"</h4>{number_titles()}
+                <p><span class="wide">"the write-ahead log"</span>
                 <button class="quiet" type="button" data-testid="older-records" on:click=older
                     hidden=move || wal.with(|wal| wal.older + wal.newer == 0) aria-disabled=move || (!has_older()).then_some("true")>
                     {move || format!("▴ {} older", grouped(wal.read().older))}
@@ -52,7 +53,7 @@ pub fn Disk(
                 <button class="quiet" type="button" data-testid="newest-records" on:click=move |_| position.show_records(Some(NEWEST))
                     hidden=move || position.before.get().is_none() && wal.read().newer == 0 aria-disabled=move || (wal.read().newer == 0).then_some("true")>
                     "▾ newest"
-                </button>
+                </button></p>
             </div>
             <div class="records" node_ref=records>
                 <div data-testid="records">
@@ -127,7 +128,9 @@ fn Snapshot(picture: Memo<Picture>, position: Position, nth: usize) -> impl Into
         )),
     };
     let is_at_end = move || keys().is_none_or(|keys| skipped() + page >= keys);
+    let is_whole = RwSignal::new(false);
     let turn = move |_| {
+        is_whole.set(true);
         position.skip_pairs.set(if untrack(is_at_end) {
             0
         } else {
@@ -138,8 +141,8 @@ fn Snapshot(picture: Memo<Picture>, position: Position, nth: usize) -> impl Into
     view! {
         <div class=class data-testid=if nth == 0 { "disk-snapshot" } else { "disk-fallback" } data-index=move || snapshot.get().map(|it| it.row.index)>
             <span class="name">{name}</span>
-            <div class="pairs" role="group" aria-label=name tabindex="0"
-                style:grid-column=move || snapshot.get().map(|it| columns((TERM_COLUMN, it.last_column)))>{contents}</div>
+            <div class="pairs" role="group" aria-label=name tabindex="0" class:whole=is_whole on:click=move |_| is_whole.update(|it| *it = !*it)
+                style:grid-column=move || snapshot.get().map(|it| columns((TERM_COLUMN, it.last_column)))><p>{contents}</p></div>
             <p class="about">
                 {move || snapshot.get().filter(|it| it.is_from_leader).map(|_| view! { <strong data-testid="from-leader">"sent by the leader"</strong> })}
                 {(nth > 0).then_some("the older snapshot · ")}{which}{move || snapshot.get().map(|it| it.words())}

@@ -30,6 +30,8 @@ pub fn Memory(
         let memory = memory.get()?;
         let keys = if is_past.get() {
             "not recorded".to_owned()
+        } else if memory.keys > memory.pairs.len() as u64 {
+            format!("the first of {}", count(memory.keys, "key", "keys"))
         } else {
             count(memory.keys, "key", "keys")
         };
@@ -38,6 +40,7 @@ pub fn Memory(
             grouped(memory.applied)
         ))
     };
+    let is_whole = RwSignal::new(false);
     let is_empty = move || memory.read().is_none();
     view! {
         <div class="band memory" class:empty=is_empty role="group" aria-labelledby="memory-title" data-testid="memory">
@@ -46,8 +49,9 @@ pub fn Memory(
             <div class="line state" hidden=is_empty>
                 <span class="name">"Data"</span>
                 <div>
-                    <div class="pairs" data-testid="memory-data" role="group" aria-label="Pairs in memory" tabindex="0">
-                        {move || pairs.read().iter().map(|(it, source)| pair(it, *source)).collect_view()}
+                    <div class="pairs" data-testid="memory-data" role="group" aria-label="Pairs in memory" tabindex="0"
+                        class:whole=is_whole on:click=move |_| is_whole.update(|it| *it = !*it)>
+                        <p>{move || pairs.read().iter().map(|(it, source)| pair(it, *source)).collect_view()}</p>
                     </div>
                     <p class="about">{about}</p>
                 </div>

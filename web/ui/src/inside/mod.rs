@@ -18,7 +18,7 @@ use self::memory::Memory;
 use self::position::{Position, ROWS_MAX};
 use self::reader::Reader;
 use self::recovery::Recovery;
-use self::row::{columns, row};
+use self::row::{columns, number_titles, row};
 use crate::controls::Controls;
 use crate::controls::verb_button::InsideVerbs;
 use crate::live::Client;
@@ -180,7 +180,7 @@ fn Panel(
             <div class="head">
                 <h2 id="inside-title" tabindex="-1">
                     {move || open.get().map(|id| format!("Inside node {}", name(id)))}
-                    <span class="warn">{move || is_replay().then_some(" during its start")}</span>
+                    <span class="warn">{move || is_replay().then_some(" (replay)")}</span>
                 </h2>
                 <p class="hint wide" hidden=move || is_past.get() || !shown.is_sampled()>"Busy: memory was read after the disk"</p>
                 <ActionMessage action hook="inside-told" />
@@ -280,7 +280,7 @@ fn Indices(picture: Memo<Picture>, position: Position) -> impl IntoView {
                 <button class="quiet" type="button" aria-label="Later indices" data-testid="later-indices" on:click=later
                     aria-disabled=move || axis.with(|axis| axis.last <= axis.to).then_some("true")>"›"</button>
             </span>
-            <span class="number term">"term"</span><span class="number vote">"vote"</span><span class="number commit">"commit"</span>
+            {number_titles()}
             {indices}
         </div>
     }

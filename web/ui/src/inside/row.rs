@@ -17,6 +17,10 @@ pub fn columns((first, last): (u64, u64)) -> String {
     format!("{first} / {}", last + 1)
 }
 
+pub fn number_titles() -> impl IntoView {
+    view! { <span class="number term">"term"</span><span class="number vote">"vote"</span><span class="number commit">"commit"</span> }
+}
+
 pub fn row(row: Row) -> AnyView {
     let number = |(name, text, is_new): (&'static str, String, bool)| {
         view! { <span class=format!("number {name}") class:new=is_new><span class="unseen">{name}" "</span>{text}</span> }

@@ -33,7 +33,11 @@ pub(super) fn rows(reading: &Reading, axis: Axis) -> Option<(u64, Vec<Row>)> {
         .salvage
         .filter(|salvage| (salvage.leader, salvage.term) == (*id, led))
     {
-        Some(salvage) => (salvage.entries, "brace active salvaged", "▼ read from here"),
+        Some(salvage) => (
+            salvage.entries,
+            "brace active salvaged",
+            "▼ copied from this disk",
+        ),
         None => {
             let first = own().find(|entry| lacks(memory, entry))?.index;
             let range = (first, own().next_back()?.index);

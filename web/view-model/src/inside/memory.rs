@@ -75,6 +75,12 @@ fn notes(memory: &Memory, axis: Axis, step: Option<Step>) -> Vec<Cell> {
         "brace",
         "kept for slow followers",
     ));
+    if let Some(narrow) = cells
+        .first_mut()
+        .filter(|cell| cell.columns.0 == cell.columns.1)
+    {
+        narrow.text = "kept".to_owned();
+    }
     let after_snapshot = memory.snapshot + 1;
     if step == Some(Step::Apply) {
         cells.extend(axis.label(

@@ -25,9 +25,9 @@ use model::Code;
 use model::inside::{DiskPage, ENTRIES_MAX, Memory, RecordRow};
 
 /// The width of a letter in a cell, the room around its text, and the limits of its width.
-const LETTER: f64 = 7.0;
-const PADDING: f64 = 12.0;
-const CELL: (f64, f64) = (56.0, 116.0);
+const LETTER: f64 = 6.4;
+const PADDING: f64 = 8.0;
+const CELL: (f64, f64) = (56.0, 110.0);
 const COLUMNS_MIN: u64 = 4;
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -104,9 +104,12 @@ impl Reading {
             .disk
             .iter()
             .flat_map(DiskPage::contents)
+            .chain(self.failed_write.iter().flat_map(|(row, _)| &row.content))
             .flat_map(|record| &record.entries);
         let entries = stored.chain(self.memory.iter().flat_map(|memory| &memory.entries));
         let letters = entries
+            .rev()
+            .take(ENTRIES_MAX as usize / 2)
             .filter(|entry| entry.key.is_some())
             .map(|entry| entry.text.chars().count())
             .max();

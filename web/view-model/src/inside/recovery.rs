@@ -128,6 +128,13 @@ pub(super) fn reading_at(present: &Reading, step: Step) -> Option<Reading> {
     }
     let mut disk = start.disk.clone();
     disk.epoch = now.epoch;
+    // A start doesn't read the fallback. If that is there now, it was there then.
+    let fallback = present
+        .disk
+        .iter()
+        .flat_map(|disk| &disk.snapshots)
+        .filter(|row| row.index < recovery.snapshot);
+    disk.snapshots.splice(..0, fallback.cloned());
     disk.snapshots
         .extend(recovery.damaged_snapshot.map(|index| SnapshotRow {
             damage: Some("it can't be read".to_owned()),

@@ -30,7 +30,11 @@ pub(super) fn boxes(reading: &Reading, axis: Axis, step: Option<Step>) -> Vec<Sn
         row: row.clone(),
         last_column: axis.column(row.index),
         is_older: position > 0,
-        is_loaded: step == Some(Step::Snapshot) && row.damage.is_none(),
+        is_loaded: step == Some(Step::Snapshot)
+            && reading
+                .memory
+                .as_ref()
+                .is_some_and(|memory| memory.snapshot == row.index),
         is_from_leader: installed == Some(row.index),
     };
     newest_first.enumerate().map(to_box).collect()

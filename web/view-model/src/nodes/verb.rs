@@ -119,7 +119,7 @@ impl Verb {
                 "Replaced.",
             ),
             Self::Snapshot => (
-                "Snapshot now",
+                "Take snapshot",
                 "snapshot",
                 "Writes a snapshot of the node's data",
                 "Snapshot taken.",
