@@ -97,7 +97,7 @@ impl Snapshot {
 }
 
 /// The beginning of an encoded snapshot. Reading it copies no pairs, however many there are.
-pub struct Preview<'a> {
+pub struct Outline<'a> {
     pub index: u64,
     pub term: u64,
     pub membership: Membership,
@@ -105,7 +105,7 @@ pub struct Preview<'a> {
     pairs: &'a [u8],
 }
 
-impl<'a> Preview<'a> {
+impl<'a> Outline<'a> {
     /// Doesn't verify the checksum: [`frame::open`] does that. Never panics, whatever the bytes are.
     pub fn new(bytes: &'a [u8]) -> Option<Self> {
         type Fields = (ClusterId, u64, u64, Membership, u64);

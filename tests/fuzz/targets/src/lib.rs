@@ -113,14 +113,14 @@ pub fn snapshot(data: &[u8]) {
     // This almost always fails because of the checksum. Success is not an error, though.
     drop(Snapshot::decode(data));
     let bytes = sealed(Kind::Snapshot, data);
-    let preview = wal::snapshot::Preview::new(&bytes).map(|preview| {
+    let outline = wal::snapshot::Outline::new(&bytes).map(|outline| {
         (
-            preview.index,
-            std::collections::BTreeMap::from_iter(preview.pairs()).len(),
+            outline.index,
+            std::collections::BTreeMap::from_iter(outline.pairs()).len(),
         )
     });
     if let Ok(snapshot) = Snapshot::decode(&bytes) {
-        assert_eq!(preview, Some((snapshot.index, snapshot.store.len())));
+        assert_eq!(outline, Some((snapshot.index, snapshot.store.len())));
         assert_eq!(Snapshot::decode(&snapshot.encode()), Ok(snapshot));
     }
 }

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 use tabraft::frame::{self, FrameError, Kind};
-use tabraft::wal::snapshot::Preview;
+use tabraft::wal::snapshot::Outline;
 use tabraft::wal::{self, HardState, Record, Tables};
 use tabraft::wire::LogEntry;
 
@@ -153,7 +153,7 @@ impl DiskPage {
             .filter(|(index, _)| *index == snapshot);
         Self {
             snapshots: used
-                .map(|(index, bytes)| SnapshotRow::preview(*index, bytes, 0))
+                .map(|(index, bytes)| SnapshotRow::outline(*index, bytes, 0))
                 .collect(),
             ..Self::from_records(&tables.records, DiskQuery::default(), 16 << 10)
         }
@@ -261,7 +261,7 @@ impl SnapshotRow {
 
     pub fn decode(index: u64, bytes: &[u8], skip_pairs: u32) -> Self {
         match frame::open(Kind::Snapshot, bytes) {
-            Ok(_) => Self::preview(index, bytes, skip_pairs),
+            Ok(_) => Self::outline(index, bytes, skip_pairs),
             Err(error) => Self {
                 bytes: bytes.len() as u64,
                 damage: Some(error.to_string()),
@@ -270,20 +270,20 @@ impl SnapshotRow {
         }
     }
 
-    fn preview(index: u64, bytes: &[u8], skip_pairs: u32) -> Self {
-        let content = Preview::new(bytes)
-            .filter(|preview| preview.index == index)
-            .map(|preview| {
-                let pairs = preview.pairs().skip(skip_pairs as usize).take(PAIRS_MAX);
+    fn outline(index: u64, bytes: &[u8], skip_pairs: u32) -> Self {
+        let content = Outline::new(bytes)
+            .filter(|outline| outline.index == index)
+            .map(|outline| {
+                let pairs = outline.pairs().skip(skip_pairs as usize).take(PAIRS_MAX);
                 SnapshotContent {
                     data: Data {
-                        keys: preview.keys,
+                        keys: outline.keys,
                         pairs: pairs.map(|(key, value)| Pair::new(key, value)).collect(),
                     },
-                    term: preview.term,
-                    voters: preview.membership.voters,
-                    outgoing: preview.membership.voters_outgoing,
-                    learners: preview.membership.learners,
+                    term: outline.term,
+                    voters: outline.membership.voters,
+                    outgoing: outline.membership.voters_outgoing,
+                    learners: outline.membership.learners,
                 }
             });
         let damage = content.is_none().then(|| FrameError::Contents.to_string());

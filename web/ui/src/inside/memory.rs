@@ -6,12 +6,12 @@ use super::row::{pair, row};
 use view_model::inside::Picture;
 use view_model::text::figures::{count, grouped};
 
-/// `absence` is a word and a sentence for when there is no picture.
+/// `absence` is a word and a sentence for when there is no picture. `is_unknown` is about the data.
 #[component]
 pub fn Memory(
     picture: Memo<Picture>,
     absence: Memo<(&'static str, String)>,
-    is_past: Memo<bool>,
+    is_unknown: Signal<bool>,
 ) -> impl IntoView {
     let memory = Memo::new(move |_| picture.read().memory.clone());
     let meter = move || {
@@ -28,10 +28,10 @@ pub fn Memory(
     let pairs = Memo::new(move |_| memory.get().map(|memory| memory.pairs).unwrap_or_default());
     let about = move || {
         let memory = memory.get()?;
-        let keys = if is_past.get() {
+        let keys = if is_unknown.get() {
             "not recorded".to_owned()
         } else if memory.keys > memory.pairs.len() as u64 {
-            format!("the first of {}", count(memory.keys, "key", "keys"))
+            format!("some of {}", count(memory.keys, "key", "keys"))
         } else {
             count(memory.keys, "key", "keys")
         };

@@ -89,9 +89,12 @@ fn Panel(
     let position = Position::default();
     let reader = Reader::new(client, shown, node, Memo::new(move |_| position.query()));
     let reading = Memo::new(move |_| match &*node.read() {
-        Some(node) if is_past.get() => recorded::reading(node, position.to_index.get(), |index| {
-            shown.command(node, index)
-        }),
+        Some(node) if is_past.get() => recorded::reading(
+            node,
+            shown.data(node).as_deref(),
+            position.to_index.get(),
+            |index| shown.command(node, index),
+        ),
         Some(node) => reader.get(node),
         None => Default::default(),
     });
@@ -191,7 +194,7 @@ fn Panel(
                 class:has-earlier={move || axis.get().from > 1} class:has-later=move || axis.with(|axis| axis.to < axis.last)>
                 <Indices picture position />
                 {dead_leader}
-                <Memory picture absence=no_memory is_past />
+                <Memory picture absence=no_memory is_unknown=Signal::derive(move || is_past.get() && node.read().as_ref().and_then(|node| shown.data(node)).is_none()) />
                 <div class="arrows" data-testid="arrows">{move || row(arrows.get())}</div>
                 <Disk picture position place absence=no_records old_epoch records />
             </div>

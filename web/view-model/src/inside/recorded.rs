@@ -1,5 +1,5 @@
-//! What the record knows of a node at a moment of the past: its log, and the index of its snapshot.
-//! Pairs and WAL records aren't recorded.
+//! What the record knows of a node at a moment of the past: its log, a few pairs, and the index of its
+//! snapshot. The contents of its disk aren't recorded.
 
 use tabraft::wal::HardState;
 
@@ -7,10 +7,12 @@ use super::Reading;
 use crate::nodes::log_range::is_log_unknown;
 use model::NodeStatus;
 use model::command::Command;
-use model::inside::{Data, DiskPage, ENTRIES_MAX, Entry, Memory, SnapshotRow};
+use model::inside::{Data, DiskPage, ENTRIES_MAX, Entry, Memory, Pair, SnapshotRow};
+use model::preview::Preview;
 
 pub fn reading(
     node: &NodeStatus,
+    preview: Option<&Preview>,
     to_index: Option<u64>,
     command: impl Fn(u64) -> Option<Command>,
 ) -> Reading {
@@ -25,6 +27,13 @@ pub fn reading(
             command(index).unwrap_or(Command::Text(String::new())),
         )))
     };
+    let pairs = preview.iter().flat_map(|preview| preview.pairs.clone());
+    let mut pairs = Vec::from_iter(pairs.map(|(key, value)| Pair {
+        key,
+        value,
+        bytes: 0,
+    }));
+    pairs.sort_by(|a, b| a.key.cmp(&b.key));
     let memory = node.is_hosted().then(|| Memory {
         epoch: node.epoch,
         hard_state: HardState {
@@ -39,8 +48,8 @@ pub fn reading(
             .collect(),
         applied: node.applied,
         data: Data {
-            keys: node.keys,
-            pairs: Vec::new(),
+            keys: preview.map_or(node.keys, |preview| preview.keys),
+            pairs,
         },
         snapshot: node.snapshot_index,
         ..Memory::default()
