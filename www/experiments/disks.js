@@ -179,7 +179,11 @@ export const damagedLog = {
       button: "Replace it",
       at: ({ node }) => `map-node-${node.id}`,
       why: "With a new id, the new node can't contradict the old one's votes.",
-      act: async (lab) => ((await lab.leader()).voters.includes(lab.node.id) ? tabraft.replace(lab.node.id) : addVoter(lab)),
+      act: async (lab) => {
+        const { voters } = await lab.leader();
+        if (voters.includes(lab.node.id)) await tabraft.replace(lab.node.id);
+        else if (voters.length < lab.oldVoters.length) await addVoter(lab);
+      },
       seen: async (lab, status) => {
         lab.voters = leaderOf(status).voters;
         const id = lab.voters.find((voter) => !lab.oldVoters.includes(voter));

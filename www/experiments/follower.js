@@ -94,7 +94,7 @@ export const crashFollower = (texts, told) => ({
   title: "Crash the node",
   needs: [diskUntouched, notRestarted("node", 0), ...MAY_BE_DOWN, follows],
   ask: "Press Crash.",
-  at: ({ node }) => `crash-${node.id}`,
+  at: ({ node }) => `crash-${node.id} memory`,
   ...texts,
   before: showFollower,
   act: async (lab) => hasEnded(await lab.status(), lab.node) || tabraft.crash(lab.node.id),
@@ -112,6 +112,8 @@ export const startFollower = (texts) =>
     "node",
     { needs: [diskUntouched, ...MAY_BE_DOWN], ask: "Press Start.", goesOn: true, before: showFollower, ...texts },
     (/** @type {Tabraft.Lab} */ lab, /** @type {Tabraft.NodeStatus} */ node) => {
+      // Until the new host reports, the status has the old one's figures.
+      if (node.epoch === lab.node.epoch) return;
       if (node.epoch > lab.node.epoch + 1) throw new Astray(`Node ${node.id} has started more than once.`, 0);
       lab.back = node;
       return `Node ${node.id} started.`;

@@ -138,7 +138,7 @@ export const sameId = {
       needs: UNDISTURBED,
       predict: "The node still has its lock. Will it notice the new epoch?",
       page: "The page raises the epoch, as a second host would, and writes a key.",
-      at: "disk-owner",
+      at: "disk-owner records",
       before: showFollower,
       why: "Every write to the database checks the epoch, and fails if it has changed.",
       look: async (lab) => {

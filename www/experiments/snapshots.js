@@ -46,7 +46,7 @@ export const compaction = {
       predict: "Does a snapshot need all four writes?",
       ask: "Press Take snapshot, or put other keys until the meter is full.",
       at: ({ node }) => `snapshot-${node.id} next-snapshot`,
-      why: "One transaction saves it and deletes the WAL before the fallback. Files would need an order: save first, so that a crash leaves a usable disk.",
+      why: "One transaction saves it and deletes records older than the fallback. Files would need an order: save first, in case of a crash.",
       before: showFollower,
       act: ({ node }) => tabraft.snapshot(node.id),
       seen: async (lab, status) => {
@@ -63,7 +63,7 @@ export const compaction = {
       needs: [diskUntouched, ...HEALTHY, noSlowWrite, follows],
       page: "The page writes once more. Then it slows this disk down to one write a minute, and writes again.",
       at: "records",
-      why: "A node acknowledges an entry only when its WAL has it. The others committed this one without it.",
+      why: "A node acknowledges an entry only when its WAL has it. The other nodes were a majority.",
       terms: ["WAL"],
       before: showFollower,
       look: async (lab) => {
