@@ -7,13 +7,13 @@ use super::campaign::run;
 /// If you change a node's behaviour or the meaning of a seed, begin a new
 /// [edition](crate::edition), and replace these hashes with the ones the test prints.
 pub const GOLDEN: &[(u64, u64)] = &[
-    (1, 0xc19a9c19582ddfa2),
+    (1, 0x49eadce66445d910),
     (2, 0x9965c5d9fe576a10),
-    (5, 0x7a1bd7f3883538d5),
+    (5, 0x68941b4188798958),
     (8, 0x80242545a5d61abc),
-    (13, 0x7b582fe605b06e85),
+    (13, 0x3169172d49bda314),
     (21, 0x58a2bbe6f4db1365),
-    (34, 0x75bd67b4e581c9d5),
+    (34, 0xb5767de4faec7b68),
     (55, 0xdb6770986f269440),
 ];
 

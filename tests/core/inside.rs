@@ -228,6 +228,14 @@ fn check_data(memory: &MemoryPicture, applied: u64, store: &Store) {
 
 fn check_pairs(keys: u64, pairs: &[Pair], store: &Store) {
     assert_eq!(keys, store.len() as u64);
+    assert!(pairs.iter().all(|pair| {
+        store
+            .get(&pair.key)
+            .is_some_and(|value| value == &pair.value)
+    }));
+    let mut pairs = pairs.to_vec();
+    pairs.sort_by(|a, b| a.key.cmp(&b.key));
+    pairs.truncate(PAIRS_MAX);
     assert_eq!(
         Vec::from_iter(
             pairs

@@ -158,7 +158,7 @@ export class Board {
     const both = deaths.filter(({ kind }) => kind === "both").length;
     const isChecked = checked > 0 || missing.length > 0;
     const totals = [
-      [number(deaths.length), `${deaths.length === 1 ? "death" : "deaths"}, ${number(both)} of both nodes`],
+      [number(deaths.length), `${deaths.length === 1 ? "death" : "deaths"}, ${number(both)} hit both nodes`],
       [number(acknowledged), "writes acknowledged"],
       [isChecked ? number(missing.length) : "–", "missing when read back", missing.length ? "bad" : isChecked ? "good" : ""],
       [duration(medianWaitMs), "median wait after a death"],

@@ -59,7 +59,7 @@ const figuresOf = ({ target, ledger, deaths, snapshots, nodes }) => {
     acknowledged: ledger.sent - ledger.open.length,
     checked: ledger.checked,
     missing: ledger.missing.map((n) => keyOf(ledger, n)),
-    medianWaitMs: waits.at(Math.floor(waits.length / 2)) ?? null,
+    medianWaitMs: waits.length ? Math.round((waits[(waits.length - 1) >> 1] + waits[waits.length >> 1]) / 2) : null,
     longestWaitMs: waits.at(-1) ?? null,
   };
 };

@@ -46,7 +46,7 @@ export const compaction = {
       predict: "Does a snapshot need all four writes?",
       ask: "Press Take snapshot, or put other keys until the meter is full.",
       at: ({ node }) => `snapshot-${node.id} next-snapshot`,
-      why: "One transaction saves it and deletes records older than the fallback. Files would need an order: save first, in case of a crash.",
+      why: "A snapshot is a copy of the data, and the data has only the last value of each key.",
       before: showFollower,
       act: ({ node }) => tabraft.snapshot(node.id),
       seen: async (lab, status) => {
@@ -55,7 +55,7 @@ export const compaction = {
         lab.firstIndex = firstIndex;
         const { words } = await readBack(lab, id, [lab.x, lab.y]);
         const kept = snapshotIndex + 1 - firstIndex;
-        return `No, only ${words}. Memory dropped its old entries${kept ? `, but kept ${kept} for slow followers` : ""}.`;
+        return `No. Of four writes, the snapshot has only ${words}. Memory dropped its old entries${kept ? `, but kept ${kept} for slow followers` : ""}.`;
       },
     },
     {
@@ -80,12 +80,12 @@ export const compaction = {
     },
     crashFollower({ predict: "What is left after a crash?", why: "A crash destroys the memory, and any write that isn't complete." }, async (lab) => {
       if (lab.disk.snapshot >= lab.y.index) throw new Astray("A newer snapshot has left nothing to recover from the WAL.", 0);
-      if (lab.disk.lastIndex < lab.z.index) return `Only the snapshots and the WAL. This node lost ${pairs([lab.z])}.`;
+      if (lab.disk.lastIndex < lab.z.index) return `Only the snapshots and the WAL were left. This node lost ${pairs([lab.z])}.`;
       [lab.z] = await write(lab, "z=7");
-      return `Only the snapshots and the WAL. The slow write had finished, so the page wrote ${pairs([lab.z])} without this node.`;
+      return `Only the snapshots and the WAL were left. The slow write had finished, so the page wrote ${pairs([lab.z])} without this node.`;
     }),
     startFollower({ predict: "Where will each of the three values come from?" }),
-    recovery(1, { title: "Load the snapshot", why: "With it, the node needn't apply the whole log again." }, async (lab) => {
+    recovery(1, { title: "Load the snapshot", why: "One transaction saves a snapshot and deletes old records. With files, a node must save first, or a crash could lose both." }, async (lab) => {
       lab.kept = await readBack(lab, lab.node.id, [lab.x, lab.y, lab.z]);
       return `${pairs([lab.x])} came from the snapshot, and so did the old value of ${lab.y.key}.`;
     }),

@@ -102,6 +102,9 @@ impl Replay {
         });
         Effect::new(move |_| {
             if let Some(is_watched) = live.elected.get() {
+                if guide.skips_replays.get_untracked() {
+                    return replay.latest.set(None);
+                }
                 replay.soon(move || {
                     // The first election formed the cluster. A write may be kept before it, but happened later.
                     if is_watched || replay.latest.with_untracked(Option::is_none) {

@@ -18,6 +18,7 @@ pub struct Memory {
     pub last_index: u64,
     pub entries: Vec<Entry>,
     pub applied: u64,
+    /// Its first pairs, and the last written ones.
     pub data: Data,
     /// The index of its newest durable snapshot.
     pub snapshot: u64,
@@ -47,7 +48,12 @@ impl Memory {
     /// `None` if the node is down.
     pub fn of_simulated(host: &Host, to_index: Option<u64>) -> Option<Self> {
         let node = host.node()?;
-        let disk_at_start = DiskPage::at_start(&host.tables_at_start, node.recovery().snapshot);
+        // The first start only sets the scene, even if its disk is a copy of a real one.
+        let disk_at_start = if host.life() > 1 {
+            DiskPage::at_start(&host.tables_at_start, node.recovery().snapshot)
+        } else {
+            DiskPage::default()
+        };
         Some(Self::new(
             node,
             &disk_at_start,
@@ -65,6 +71,16 @@ impl Memory {
     ) -> Self {
         let report = node.report();
         let last = report.last_index.min(to_index.unwrap_or(u64::MAX));
+        let mut pairs = node.store().scan("", PAIRS_MAX);
+        let newest = node
+            .store()
+            .last_written_first()
+            .take(crate::preview::PAIRS_MAX);
+        for (key, value) in newest {
+            if let Err(position) = pairs.binary_search_by(|(other, _)| other.cmp(key)) {
+                pairs.insert(position, (key.clone(), value.clone()));
+            }
+        }
         let has_run_before = disk_at_start.records.last().is_some_and(|row| row.seq > 1);
         Self {
             epoch: report.epoch,
@@ -80,7 +96,7 @@ impl Memory {
                 .map(Entry::from)
                 .collect(),
             applied: report.applied,
-            data: data(report.keys, &node.store().scan("", PAIRS_MAX)),
+            data: data(report.keys, &pairs),
             snapshot: report.snapshot.0,
             snapshot_progress: Some(node.snapshot_progress()),
             writing: node

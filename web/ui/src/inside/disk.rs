@@ -27,6 +27,8 @@ pub fn Disk(
     let snapshots = Memo::new(move |_| picture.read().snapshots.len());
     let has_older =
         move || wal.with(|wal| wal.has_read_older || wal.older > 0 && !position.is_replay());
+    let has_gaps =
+        move || wal.with(|wal| wal.rows.iter().find_map(|row| row.seq) > Some(wal.older + 1));
     let older = move |_| {
         if untrack(has_older) {
             position.show_records(wal.read_untracked().rows.iter().find_map(|row| row.seq));
@@ -45,7 +47,7 @@ pub fn Disk(
             <For each=move || 0..snapshots.get() key=|nth| *nth let:nth><Snapshot picture position nth /></For>
             <div class="line wal-title">
                 <h4 class="name">"WAL"</h4>{number_titles()}
-                <p><span class="wide">"the write-ahead log"</span>
+                <p><span class="wide">"the write-ahead log"{move || has_gaps().then_some(" · old records get merged or deleted")}</span>
                 <button class="quiet" type="button" data-testid="older-records" on:click=older
                     hidden=move || wal.with(|wal| wal.older + wal.newer == 0) aria-disabled=move || (!has_older()).then_some("true")>
                     {move || format!("▴ {} older", grouped(wal.read().older))}
@@ -81,7 +83,7 @@ fn Snapshot(picture: Memo<Picture>, position: Position, nth: usize) -> impl Into
         let row = snapshot.get()?.row;
         Some(match (row.content, row.damage) {
             (Some(content), _) if content.data.keys == 0 => {
-                view! { <span class="hint">"no keys"</span> }.into_any()
+                view! { <span class="hint">{if row.index <= 1 { "empty at first" } else { "no keys" }}</span> }.into_any()
             }
             (Some(content), _) => content
                 .data

@@ -32,7 +32,7 @@ use client::page::files;
 use model::Code;
 use view_model::inside::memory::why_empty;
 use view_model::inside::recovery::Step;
-use view_model::inside::{Picture, Viewport, recorded};
+use view_model::inside::{Picture, Reading, Viewport, recorded};
 use view_model::text::figures::grouped;
 use view_model::text::node_names::name;
 
@@ -95,7 +95,18 @@ fn Panel(
             position.to_index.get(),
             |index| shown.command(node, index),
         ),
-        Some(node) => reader.get(node),
+        Some(node) => Reading {
+            catchup_entries: Some(
+                client
+                    .cluster()
+                    .page
+                    .settings()
+                    .live()
+                    .limits
+                    .catchup_entries,
+            ),
+            ..reader.get(node)
+        },
         None => Default::default(),
     });
     follow_node(shown, node, position, open, requested);
@@ -170,6 +181,12 @@ fn Panel(
         ActionStatus::passing().until_any_action(),
         Memo::new(move |_| picture.read().axis),
     );
+    // A result is about the node as it was then.
+    let subject = Memo::new(move |_| node.read().as_ref().map(|node| (node.id, node.state)));
+    Effect::new(move |_| {
+        subject.track();
+        action.clear();
+    });
     let arrows = Memo::new(move |_| picture.read().arrows.clone());
     let place = if shown.capabilities.time {
         "simulated"
@@ -179,7 +196,7 @@ fn Panel(
     let is_replay = move || step.get().is_some() && position.is_replay();
     view! {
         <section class="inside" aria-labelledby="inside-title" data-testid="inside" data-id=open hidden=move || open.get().is_none()
-            class:replay=is_replay data-step=move || step.get().map(|step| format!("{step:?}")) on:keydown=on_escape(close)>
+            class:simulated=shown.capabilities.time class:replay=is_replay data-step=move || step.get().map(|step| format!("{step:?}")) on:keydown=on_escape(close)>
             <div class="head">
                 <h2 id="inside-title" tabindex="-1">
                     {move || open.get().map(|id| format!("Inside node {}", name(id)))}

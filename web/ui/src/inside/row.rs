@@ -68,9 +68,10 @@ fn cell(cell: Cell) -> AnyView {
             key: Some(key),
             value: Some(value),
             ..
-        } => view! { {data(&key)}" = "{data(&value)} }.into_any(),
+        } => view! { <span class="key">{data(&key)}</span>" = "<span>{data(&value)}</span> }
+            .into_any(),
         Entry { text, .. } if text.is_empty() => "…".into_any(),
-        Entry { text, .. } => data(&text),
+        Entry { text, .. } => view! { <span>{data(&text)}</span> }.into_any(),
     };
     view! { <b class=class style:grid-column=place data-index=index title=title><span class="unseen">{about}</span><span translate="no">{text}</span></b> }.into_any()
 }
@@ -78,7 +79,7 @@ fn cell(cell: Cell) -> AnyView {
 pub fn pair(pair: &Pair, source: Option<Source>) -> AnyView {
     view! {
         <span class="pair" data-source=source.map(|source| format!("{source:?}")) title=isolated(&format!("{} = {}", pair.key, pair.value))>
-            <code translate="no"><span>{data(&pair.key)}</span>" = "<span>{data(&pair.value)}</span></code>
+            <code translate="no"><span class="key">{data(&pair.key)}</span>" = "<span>{data(&pair.value)}</span></code>
             {(pair.bytes > LONG_BYTES).then(|| view! { <small>{bytes(pair.bytes)}</small> })}
             {source.map(|source| view! { <small class="source">{source.words()}</small> })}
         </span>

@@ -4,7 +4,7 @@ use super::Reading;
 use super::recovery::Step;
 use super::row::{Axis, Cell, EARLIER_COLUMN, Row, TERM_COLUMN};
 use super::source::{self, Source};
-use crate::text::figures::{bytes, count};
+use crate::text::figures::{bytes, count, grouped};
 use model::inside::{Memory, Pair};
 use model::point::Ending;
 use model::{Code, NodeStatus};
@@ -23,7 +23,12 @@ pub struct MemoryPicture {
 }
 
 impl MemoryPicture {
-    pub(super) fn new(memory: &Memory, axis: Axis, step: Option<Step>) -> Self {
+    pub(super) fn new(
+        memory: &Memory,
+        axis: Axis,
+        step: Option<Step>,
+        catchup_entries: Option<u64>,
+    ) -> Self {
         let mut log = Row {
             name: "Log".to_owned(),
             class: "log",
@@ -37,7 +42,8 @@ impl MemoryPicture {
                 "compacted"
             };
             // Index 1 is the snapshot with which a cluster begins. It never was an entry.
-            log.cells.extend(axis.label((2, gone), "gone", words));
+            log.cells
+                .extend(axis.label((1, gone), "gone", words).filter(|_| gone > 1));
             let class = |index| {
                 if index <= memory.hard_state.commit {
                     "committed"
@@ -55,7 +61,7 @@ impl MemoryPicture {
         Self {
             epoch: memory.epoch,
             log,
-            notes: Row::of_labels(notes(memory, axis, step)),
+            notes: Row::of_labels(notes(memory, axis, step, catchup_entries)),
             keys: memory.data.keys,
             pairs: memory
                 .data
@@ -69,18 +75,30 @@ impl MemoryPicture {
     }
 }
 
-fn notes(memory: &Memory, axis: Axis, step: Option<Step>) -> Vec<Cell> {
-    let mut cells = Vec::from_iter(axis.label(
-        (memory.first_index, memory.snapshot),
-        "brace",
-        "kept for slow followers",
-    ));
-    if let Some(narrow) = cells
-        .first_mut()
-        .filter(|cell| cell.columns.0 == cell.columns.1)
-    {
-        narrow.text = "kept".to_owned();
+fn notes(
+    memory: &Memory,
+    axis: Axis,
+    step: Option<Step>,
+    catchup_entries: Option<u64>,
+) -> Vec<Cell> {
+    if step == Some(Step::Wal) {
+        return vec![Cell::new(
+            (TERM_COLUMN, axis.column(memory.last_index)),
+            "brace active",
+            "▲ read from the WAL",
+        )];
     }
+    let kept = axis
+        .label((memory.first_index, memory.snapshot), "brace", "")
+        .map(|cell| {
+            let text = match (cell.columns.1 - cell.columns.0, catchup_entries) {
+                (0, _) => "kept".to_owned(),
+                (2.., Some(most)) => format!("up to {} are kept for slow followers", grouped(most)),
+                _ => "kept for slow followers".to_owned(),
+            };
+            Cell { text, ..cell }
+        });
+    let mut cells = Vec::from_iter(kept);
     let after_snapshot = memory.snapshot + 1;
     if step == Some(Step::Apply) {
         cells.extend(axis.label(
@@ -107,8 +125,9 @@ fn notes(memory: &Memory, axis: Axis, step: Option<Step>) -> Vec<Cell> {
             } else {
                 "brace active"
             };
-            cells
-                .extend(source.and_then(|source| axis.label((first, last), class, source.words())));
+            cells.extend(
+                source.and_then(|source| axis.label((first, last), class, source.short_words())),
+            );
         }
     }
     cells
@@ -149,18 +168,6 @@ pub(super) fn arrows(reading: &Reading, axis: Axis, step: Option<Step>) -> Row {
     let is_current = memory.applied == memory.snapshot && memory.snapshot_progress.is_some();
     let arrow = match (step, writing) {
         (Some(Step::Snapshot), _) => Some(at_data("arrow up", "loaded from the snapshot")),
-        (Some(Step::Wal), _) => {
-            let entries = axis.label(
-                (memory.first_index, memory.last_index),
-                "arrow up centred",
-                "entries",
-            );
-            return Row::of_labels(
-                [at_data("arrow up", "read from the WAL")]
-                    .into_iter()
-                    .chain(entries),
-            );
-        }
         (_, Some(record)) => axis.label(
             (record.first_index, record.last_index),
             "arrow down centred",

@@ -22,7 +22,8 @@ use self::row::{Axis, Row};
 use self::snapshots::SnapshotBox;
 use self::wal::Wal;
 use model::Code;
-use model::inside::{DiskPage, ENTRIES_MAX, Memory, RecordRow};
+use model::command::brief_text;
+use model::inside::{DiskPage, ENTRIES_MAX, Memory, Pair, RecordRow};
 
 /// The width of a letter in a cell, the room around its text, and the limits of its width.
 const LETTER: f64 = 6.4;
@@ -37,6 +38,8 @@ pub struct Reading {
     /// The record that the disk has refused, and why.
     pub failed_write: Option<(RecordRow, Code)>,
     pub dead_leader: Option<(u64, DiskPage)>,
+    /// How many entries the node keeps for slow followers, if that is known.
+    pub catchup_entries: Option<u64>,
 }
 
 /// What a person has chosen to see, and the room for it.
@@ -98,6 +101,23 @@ impl Reading {
             .unwrap_or(0)
     }
 
+    /// The last few keys that were written. Their pairs come first, because a box has room only for some.
+    fn newest_keys(&self) -> Vec<&str> {
+        let stored = self
+            .disk
+            .iter()
+            .flat_map(DiskPage::contents)
+            .flat_map(|record| &record.entries);
+        let entries = stored.chain(self.memory.iter().flat_map(|memory| &memory.entries));
+        let mut keys = Vec::new();
+        for key in entries.rev().filter_map(|entry| entry.key.as_deref()) {
+            if keys.len() < model::preview::PAIRS_MAX && !keys.contains(&key) {
+                keys.push(key);
+            }
+        }
+        keys
+    }
+
     /// As many columns as fit with room for the longest write.
     fn columns(&self, width: f64) -> u64 {
         let stored = self
@@ -134,13 +154,13 @@ impl Picture {
         let older = reading.disk.as_ref().and_then(Reading::older_index);
         let axis = Axis::new(viewport.to_index.or(older).unwrap_or(end), columns, last);
         let step = viewport.step;
-        Self {
+        let mut picture = Self {
             axis,
             dead_leader: dead_leader::rows(reading, axis),
             memory: reading
                 .memory
                 .as_ref()
-                .map(|memory| MemoryPicture::new(memory, axis, step)),
+                .map(|memory| MemoryPicture::new(memory, axis, step, present.catchup_entries)),
             arrows: memory::arrows(reading, axis, step),
             disk_epoch: reading
                 .disk
@@ -149,6 +169,19 @@ impl Picture {
                 .filter(|epoch| *epoch > 0),
             snapshots: snapshots::boxes(reading, axis, step),
             wal: Wal::new(reading, axis, viewport),
+        };
+        let newest = present.newest_keys();
+        let is_old = |pair: &Pair| !newest.contains(&brief_text(pair.key.as_bytes()).as_str());
+        if let Some(memory) = &mut picture.memory {
+            memory.pairs.sort_by_key(|(pair, _)| is_old(pair));
         }
+        for content in picture
+            .snapshots
+            .iter_mut()
+            .filter_map(|snapshot| snapshot.row.content.as_mut())
+        {
+            content.data.pairs.sort_by_key(is_old);
+        }
+        picture
     }
 }

@@ -15,6 +15,16 @@ pub enum Source {
 }
 
 impl Source {
+    /// These fit below one entry.
+    pub fn short_words(self) -> &'static str {
+        match self {
+            Self::Snapshot => "snapshot",
+            Self::Wal => "from WAL",
+            Self::Leader => "from leader",
+            Self::Later => "new",
+        }
+    }
+
     pub fn words(self) -> &'static str {
         match self {
             Self::Snapshot => "from its snapshot",

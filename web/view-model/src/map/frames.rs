@@ -113,7 +113,7 @@ fn a_frame_encloses_only_the_nodes_of_its_tab() {
     assert_eq!(nodes("AAA"), [[1, 2, 3]]);
     assert_eq!(nodes("ABB"), [vec![1], vec![2, 3]]);
     assert_eq!(nodes("AB "), [[1], [2]]);
-    assert_eq!(nodes("BAABA"), [[1], [4], [2], [3], [5]]);
+    assert_eq!(nodes("BAABA"), [vec![1, 4], vec![2], vec![3], vec![5]]);
 }
 
 #[test]

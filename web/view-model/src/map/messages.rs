@@ -170,7 +170,7 @@ fn place_all(ring: &Ring, flights: &[Flight<'_>], has_words: bool) -> Vec<Option
             &LIFTS
         };
         // Without a link, a label may leave its line to avoid a node.
-        let detour = DETOUR.copysign(ring.height / 2.0 - way.from.y);
+        let detour = (DETOUR + ring.card.strip).copysign(ring.height / 2.0 - way.from.y);
         let detours = if meets_wall { &[detour][..] } else { &[] };
         labels[n] = [(lifts, &cards[..]), (detours, &cards), (lifts, &[])]
             .into_iter()
