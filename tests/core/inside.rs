@@ -156,7 +156,7 @@ fn check_recovery(host: &Host, reading: &Reading, tables: &Tables) {
                     && put(entry) == Some(format!("{} = {}", pair.key, pair.value))
             };
             let is_true = match source {
-                Some(Source::Snapshot) => has(&recovered.store),
+                Some(Source::Snapshot | Source::Fallback) => has(&recovered.store),
                 Some(Source::Wal) => recovered.entries.iter().any(writes),
                 Some(_) => {
                     !has(&committed.store) || host.node().unwrap().installed_snapshot().is_some()

@@ -52,7 +52,7 @@ export const fullDisk = {
       before: showFollower,
       look: async (lab) => {
         const { id } = lab.node;
-        [lab.wrote] = await write(lab, "x=3");
+        [lab.wrote] = await write(lab, "x=0");
         const { problem, problemCode } = await lab.until(`node ${id} does not stop`, (status) => nodeOf(status, id).state === "failed" && nodeOf(status, id));
         Object.assign(lab, { problem, problemCode, disk: await diskOf(id) });
         return `Yes, ${pairs([lab.wrote])} was committed. But this disk refused a record, and node ${id} stopped.`;

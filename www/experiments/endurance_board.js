@@ -208,7 +208,7 @@ export class Board {
 
     const at = chosen ?? deaths.length - 1;
     const death = at < 0 ? "No death yet." : describe(deaths[at], at);
-    const range = shown.length < deaths.length ? ` Shown: ${number(first + 1)} to ${number(first + shown.length)}.` : "";
+    const range = shown.length < deaths.length ? ` Showing deaths ${number(first + 1)} to ${number(first + shown.length)}.` : "";
     setText(this.#note, ((chosen === undefined && this.#words) || death) + range);
     for (const [name, value] of Object.entries({ max: deaths.length, now: at + 1, text: death })) this.#plot.setAttribute(`aria-value${name}`, `${value}`);
   }

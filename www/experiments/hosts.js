@@ -82,7 +82,7 @@ export const sameId = {
       why: "Its host holds a lock, which a second host can't get.",
       look: async (lab) => {
         const note = await chooseFollower(lab);
-        await write(lab, "x=1");
+        await write(lab, "x=7");
         const { cluster } = await lab.settled();
         const { id, epoch } = lab.node;
         Object.assign(lab, { cluster, id, epoch });
@@ -116,7 +116,7 @@ export const sameId = {
           await failed(lab, lab.id, "LOCK_LOST");
           lab.left = await stored(lab.cluster, lab.id);
           lab.second = await lab.refusal(tabraft.start(lab.id));
-          await write(lab, "y=2");
+          await write(lab, "y=8");
           lab.later = await stored(lab.cluster, lab.id);
         } finally {
           release();
@@ -144,7 +144,7 @@ export const sameId = {
       look: async (lab) => {
         await beginFailing(lab);
         lab.before = await stored(lab.cluster, lab.id, true);
-        const writes = await write(lab, "x=3");
+        const writes = await write(lab, "x=9");
         await failed(lab, lab.id, "LOST_EPOCH");
         lab.after = await stored(lab.cluster, lab.id);
         return `Yes. The disk refused its next record, so node ${lab.id} stopped without ${pairs(writes)}.`;

@@ -60,7 +60,7 @@ const writeAlone = (scene, texts) => ({
 const crashAlone = (scene, name, texts) => ({
   title: "Crash the leader",
   needs: arranged(scene, ended("old")),
-  ask: "Press Crash. The page then heals the links, and looks inside the new leader.",
+  ask: "Crash the node that has the two entries. The page then heals the links, and looks inside the new leader.",
   at: ({ old, crashed }) => (crashed ? `map-node-${old.id}` : `crash-${old.id}`),
   ...texts,
   before: (lab) => showInside(lab.old.id),

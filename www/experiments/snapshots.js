@@ -29,7 +29,7 @@ export const compaction = {
       title: "Write four times",
       needs: [...HEALTHY, noSlowWrite],
       page: "The page looks inside a follower, and writes two keys twice each.",
-      why: "The log has every write, the data only the last of each key. Each entry fills the meter to the next snapshot.",
+      why: "Each write is an entry of the log. The data has only the last of each key. Each entry fills the meter to the next snapshot.",
       terms: ["log", "snapshot"],
       look: async (lab) => {
         const note = await chooseFollower(lab);
@@ -44,7 +44,7 @@ export const compaction = {
       title: "Take a snapshot",
       needs: [diskUntouched, ...HEALTHY],
       predict: "Does a snapshot need all four writes?",
-      ask: "Press Take snapshot, or put other keys until the meter is full.",
+      ask: "Press Take snapshot. The node also takes one when its meter is full.",
       at: ({ node }) => `snapshot-${node.id} next-snapshot`,
       why: "A snapshot is a copy of the data, and the data has only the last value of each key.",
       before: showFollower,
@@ -85,7 +85,7 @@ export const compaction = {
       return `Only the snapshots and the WAL were left. The slow write had finished, so the page wrote ${pairs([lab.z])} without this node.`;
     }),
     startFollower({ predict: "Where will each of the three values come from?" }),
-    recovery(1, { title: "Load the snapshot", why: "One transaction saves a snapshot and deletes old records. With files, a node must save first, or a crash could lose both." }, async (lab) => {
+    recovery(1, { title: "Load the snapshot", why: "With it, the node needn't apply the whole log again." }, async (lab) => {
       lab.kept = await readBack(lab, lab.node.id, [lab.x, lab.y, lab.z]);
       return `${pairs([lab.x])} came from the snapshot, and so did the old value of ${lab.y.key}.`;
     }),
@@ -112,7 +112,7 @@ export const compaction = {
       holds: kept.isRight && equal,
     },
     {
-      theory: "A snapshot replaces old entries.",
+      theory: "A snapshot replaces old entries, here in one transaction. With files, it must be saved first, or a crash could lose both.",
       seen: `The first write was entry ${first.index}. The log began at ${firstIndex} after the snapshot, and at ${back.firstIndex} after the restart.`,
       holds: first.index < firstIndex && firstIndex <= back.firstIndex,
     },

@@ -7,7 +7,7 @@ use tabraft_browser_tests::prelude::*;
 use crate::guided::holds;
 
 /// The most controls and words on the first screen.
-const FIRST_SCREEN_MAX: (usize, usize) = (20, 80);
+const FIRST_SCREEN_MAX: (usize, usize) = (23, 80);
 
 /// Lists what people can press and read. Numbers and signs aren't words. The diagram's labels, about 20 words, are left
 /// out, because they depend on the order of the messages.

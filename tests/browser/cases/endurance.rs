@@ -57,6 +57,8 @@ pub async fn endurance_by_hand(case: &Case) -> Result<()> {
         .await?;
     second.healthy(2).await?;
     second.close().await?;
+    // Only a visible tab takes a run over.
+    first.cdp("Page.bringToFront", json!({})).await?;
     first
         .until("the('endurance-lane-2')?.querySelector('.outside ~ .killed')")
         .await?;

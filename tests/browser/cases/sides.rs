@@ -13,7 +13,7 @@ pub async fn walls(case: &Case) -> Result<()> {
         .await?;
     tab.shows_numbers("side-2", &[3, 5]).await?;
     // Both nodes stay where they were dropped.
-    tab.until("the('map-open-1').offsetLeft > the('map-open-2').offsetLeft")
+    tab.until("the('map-open-1').getBoundingClientRect().left > the('map-open-2').getBoundingClientRect().left")
         .await?;
     tab.shows_numbers("links-count", &[12, 20]).await?;
     tab.until("document.querySelectorAll('.ring .link').length === 4")

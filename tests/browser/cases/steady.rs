@@ -16,10 +16,12 @@ const LOOK: &str = "
         if (!panel.contains(top)) problems.push(`${name(it)} is covered by ${top?.outerHTML.slice(0, 80)}`);
     }
     const places = (window.places ??= new WeakMap());
-    const nodes = document.querySelectorAll('.ring .node').length + [...document.querySelectorAll('.link-buttons button')].map(name).join();
+    const nodes = document.querySelectorAll('.ring .node, .ring .wall').length + [...document.querySelectorAll('.link-buttons button')].map(name).join();
     for (const it of document.querySelectorAll('button, input, select')) {
         // These come and go with problems, messages, words and the start of an experiment.
         if (!it.checkVisibility() || it.closest('.problems, .in-flight, .coming, .defined, .guide .acts, .guide .head')) continue;
+        // These belong to the rows of a disk, which come and go.
+        if (it.closest('.inside .disk')) continue;
         // The results take the room of the keys.
         if (it.closest('.column:has(.findings)')) continue;
         const { x, y } = it.getBoundingClientRect();

@@ -192,7 +192,7 @@ fn App(client: Client) -> impl IntoView {
                 }
             }>
             <Map shown controls replay selected details marked />
-            <Inside client shown controls open=selected.inside />
+            <Inside client shown controls open=selected.inside guide_step=guide.step />
             {capabilities.logs.then(|| view! {
                 <Logs shown selection named=guide.entry labels=guide.labels details marked>
                     <button class="quiet swap-view" type="button" data-testid="show-diagram" aria-controls="diagram"

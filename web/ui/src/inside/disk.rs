@@ -20,6 +20,7 @@ pub fn Disk(
     position: Position,
     place: &'static str,
     absence: Memo<String>,
+    is_past: Memo<bool>,
     old_epoch: Memo<Option<u64>>,
     records: NodeRef<html::Div>,
 ) -> impl IntoView {
@@ -44,7 +45,7 @@ pub fn Disk(
                     {move || picture.read().disk_epoch.map(|epoch| view! { <span>{format!("owner: epoch {epoch}")}</span> })}
                 </p>
             </div>
-            <For each=move || 0..snapshots.get() key=|nth| *nth let:nth><Snapshot picture position nth /></For>
+            <For each=move || 0..snapshots.get() key=|nth| *nth let:nth><Snapshot picture position nth is_past /></For>
             <div class="line wal-title">
                 <h4 class="name">"WAL"</h4>{number_titles()}
                 <p><span class="wide">"the write-ahead log"{move || has_gaps().then_some(" · old records get merged or deleted")}</span>
@@ -69,7 +70,12 @@ pub fn Disk(
 
 /// The newest snapshot, or an older one.
 #[component]
-fn Snapshot(picture: Memo<Picture>, position: Position, nth: usize) -> impl IntoView {
+fn Snapshot(
+    picture: Memo<Picture>,
+    position: Position,
+    nth: usize,
+    is_past: Memo<bool>,
+) -> impl IntoView {
     let snapshot = Memo::new(move |_| picture.read().snapshots.get(nth).cloned());
     let keys = move || Some(snapshot.get()?.row.content?.data.keys);
     let skipped = move || {
@@ -96,7 +102,7 @@ fn Snapshot(picture: Memo<Picture>, position: Position, nth: usize) -> impl Into
                 view! { <span class="note problem" title=damage><span>"damaged"</span></span> }
                     .into_any()
             }
-            (None, None) => "…".into_any(),
+            (None, None) => view! { <span class="hint">{if is_past.get() { "not recorded" } else { "reading…" }}</span> }.into_any(),
         })
     };
     let class = move || {

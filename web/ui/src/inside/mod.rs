@@ -50,6 +50,7 @@ pub fn Inside(
     shown: Shown,
     controls: Controls,
     open: RwSignal<Option<u64>>,
+    guide_step: RwSignal<usize>,
 ) -> impl IntoView {
     let requested = RwSignal::new(None);
     window_event_listener_untyped(SHOW, move |event| {
@@ -68,7 +69,7 @@ pub fn Inside(
     move || {
         was_opened.get().then(|| view! {
             <link rel="stylesheet" href=files::address("inside.css") on:load=move |_| has_styles.set(true) on:error=move |_| has_styles.set(true) />
-            <Show when=move || has_styles.get()><Panel client shown controls open requested /></Show>
+            <Show when=move || has_styles.get()><Panel client shown controls open requested guide_step /></Show>
         }.into_any())
     }
 }
@@ -80,6 +81,7 @@ fn Panel(
     controls: Controls,
     open: RwSignal<Option<u64>>,
     requested: RwSignal<Option<Step>>,
+    guide_step: RwSignal<usize>,
 ) -> impl IntoView {
     let node = Memo::new(move |_| {
         open.get()
@@ -110,6 +112,11 @@ fn Panel(
         None => Default::default(),
     });
     follow_node(shown, node, position, open, requested);
+    // An experiment's steps are about the newest records.
+    Effect::new(move |_| {
+        guide_step.track();
+        position.show_records(None);
+    });
     let step = Memo::new(move |_| {
         position.step.get().filter(|_| {
             reading
@@ -184,7 +191,7 @@ fn Panel(
     // A result is about the node as it was then.
     let subject = Memo::new(move |_| node.read().as_ref().map(|node| (node.id, node.state)));
     Effect::new(move |_| {
-        subject.track();
+        subject.with(|_| ());
         action.clear();
     });
     let arrows = Memo::new(move |_| picture.read().arrows.clone());
@@ -213,7 +220,7 @@ fn Panel(
                 {dead_leader}
                 <Memory picture absence=no_memory is_unknown=Signal::derive(move || is_past.get() && node.read().as_ref().and_then(|node| shown.data(node)).is_none()) />
                 <div class="arrows" data-testid="arrows">{move || row(arrows.get())}</div>
-                <Disk picture position place absence=no_records old_epoch records />
+                <Disk picture position place absence=no_records is_past old_epoch records />
             </div>
             <Recovery reading position />
         </section>

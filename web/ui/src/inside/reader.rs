@@ -10,7 +10,7 @@ use crate::shown::Shown;
 use crate::signal::set_if_changed;
 use browser::clock::ticking_ms;
 use client::control::Control;
-use model::inside::DiskQuery;
+use model::inside::{DiskQuery, ENTRIES_MAX};
 use model::{ApiError, NodeStatus};
 use view_model::inside::{Reading, dead_leader};
 
@@ -106,7 +106,10 @@ impl Reader {
             let to_index = query
                 .to_index
                 .or(reading.disk.as_ref().and_then(Reading::older_index));
-            let memory = control.nodes.memory(node.id, to_index).await;
+            let memory = control
+                .nodes
+                .memory(node.id, to_index.map(|to| to.max(ENTRIES_MAX)))
+                .await;
             set_if_changed(self.memory_error, memory.as_ref().err().cloned());
             reading.memory = memory.ok();
             if let Some(id) = dead_leader {

@@ -167,6 +167,14 @@ pub(super) fn arrows(reading: &Reading, axis: Axis, step: Option<Step>) -> Row {
         .map_or(1, |start| start.recovery.snapshot);
     let is_current = memory.applied == memory.snapshot && memory.snapshot_progress.is_some();
     let arrow = match (step, writing) {
+        (Some(Step::Snapshot), _)
+            if memory
+                .start
+                .as_ref()
+                .is_some_and(|start| start.recovery.damaged_snapshot.is_some()) =>
+        {
+            Some(at_data("arrow up", "loaded from the fallback"))
+        }
         (Some(Step::Snapshot), _) => Some(at_data("arrow up", "loaded from the snapshot")),
         (_, Some(record)) => axis.label(
             (record.first_index, record.last_index),

@@ -7,6 +7,8 @@ use model::inside::{Data, Entry, Memory, Pair};
 pub enum Source {
     /// The snapshot that the node loaded at its start.
     Snapshot,
+    /// The older snapshot, which it loaded because the newest was damaged.
+    Fallback,
     /// An entry that its WAL had then.
     Wal,
     Leader,
@@ -18,7 +20,7 @@ impl Source {
     /// These fit below one entry.
     pub fn short_words(self) -> &'static str {
         match self {
-            Self::Snapshot => "snapshot",
+            Self::Snapshot | Self::Fallback => "snapshot",
             Self::Wal => "from WAL",
             Self::Leader => "from leader",
             Self::Later => "new",
@@ -28,6 +30,7 @@ impl Source {
     pub fn words(self) -> &'static str {
         match self {
             Self::Snapshot => "from its snapshot",
+            Self::Fallback => "from its fallback",
             Self::Wal => "from its WAL",
             Self::Leader => "from the leader",
             Self::Later => "since the restart",
@@ -84,7 +87,10 @@ pub(super) fn of_pair(memory: &Memory, pair: &Pair) -> Option<Source> {
     let is_loaded = memory.applied.min(commit) == snapshot
         || contains(&start.disk.snapshots.first()?.content.as_ref()?.data, pair)?;
     Some(if is_loaded {
-        Source::Snapshot
+        start
+            .recovery
+            .damaged_snapshot
+            .map_or(Source::Snapshot, |_| Source::Fallback)
     } else {
         Source::Wal
     })

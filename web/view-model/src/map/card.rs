@@ -42,7 +42,7 @@ pub const WITH_DATA: &[Card] = &[
     HUGE,
     LARGE.with_strip(176.0, 26.0),
     MEDIUM.with_strip(140.0, 20.0),
-    LOW.with_strip(140.0, 18.0),
+    LOW.with_strip(140.0, 16.0),
     MEDIUM,
     LOW,
     SMALL,
