@@ -140,9 +140,11 @@ class Run {
         }
         const before = state.deaths.length;
         await this.#account(status);
-        this.#show();
+        const isDue = hasLived && state.deaths.length === before && Date.now() >= state.spareUntilMs;
+        // Otherwise the browser would draw the board while the nodes recover.
+        if (!isDue) this.#show();
         if (state.deaths.length >= state.target || this.#how.isStopped()) break;
-        if (hasLived && state.deaths.length === before && Date.now() >= state.spareUntilMs) {
+        if (isDue) {
           await this.#kill(status);
           hasLived = false;
         } else {

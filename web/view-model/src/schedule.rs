@@ -45,16 +45,41 @@ const STEADY_ENTRIES: f64 = 8.0;
 /// The rate is measured over at least this many milliseconds.
 const RATE_OVER_MS: f64 = 500.0;
 
-/// How busy the cluster is, judged by how fast its commit index grows.
+/// After this many deaths in a row, each this long after the one before, nobody can follow single ones.
+const SERIES_DEATHS: u32 = 5;
+const SERIES_APART_MS: std::ops::Range<f64> = 100.0..2_000.0;
+
+/// How busy the cluster is, judged by how fast its commit index grows and how often nodes die.
 #[derive(Debug, Default)]
 pub struct Effort {
     /// When the commit index was last measured, and its value.
     last: Option<(f64, u64)>,
     is_steady: bool,
+    /// When a node last died, and how many deaths the series has had.
+    deaths: (f64, u32),
     pub busy: bool,
 }
 
 impl Effort {
+    /// Whether nodes die again and again. Drawing each death would then delay the next recovery.
+    pub fn keeps_dying(&self, now_ms: f64) -> bool {
+        self.deaths.1 >= SERIES_DEATHS && now_ms - self.deaths.0 < SERIES_APART_MS.end
+    }
+
+    fn add_death(&mut self, now_ms: f64) {
+        let (apart_ms, count) = (now_ms - self.deaths.0, self.deaths.1);
+        if apart_ms >= SERIES_APART_MS.start {
+            self.deaths = (
+                now_ms,
+                if apart_ms < SERIES_APART_MS.end {
+                    count + 1
+                } else {
+                    1
+                },
+            );
+        }
+    }
+
     pub fn look(&mut self, now_ms: f64, status: &Status) {
         let commit = status.nodes.iter().map(|n| n.commit).max().unwrap_or(0);
         let (at_ms, before) = *self.last.get_or_insert((now_ms, commit));
@@ -65,7 +90,8 @@ impl Effort {
             self.is_steady |= entries >= STEADY_ENTRIES && rate >= STEADY_FROM;
             return;
         }
-        self.busy = rate >= if self.busy { CALM_BELOW } else { BUSY_FROM };
+        self.busy =
+            self.keeps_dying(now_ms) || rate >= if self.busy { CALM_BELOW } else { BUSY_FROM };
         self.is_steady = rate >= STEADY_FROM;
         self.last = Some((now_ms, commit));
     }
@@ -110,8 +136,11 @@ impl Due {
             Update::Status => self.status = true,
             Update::Died => {
                 self.rests_until = self.rests_until.max(now + DEATH_REST_MS);
-                // After that, the death is shown however busy the cluster is.
-                (self.status_at, self.points_at) = (f64::MIN, f64::MIN);
+                self.effort.add_death(now);
+                // After that, a single death is shown however busy the cluster is.
+                if !self.effort.keeps_dying(now) {
+                    (self.status_at, self.points_at) = (f64::MIN, f64::MIN);
+                }
                 return false;
             }
             Update::Faults => self.faults = true,
@@ -280,6 +309,24 @@ mod tests {
         assert_eq!(due.wait_ms(5_100.0), DEATH_REST_MS);
         assert!(due.take_turn(5_220.0).0 && due.take_points(5_220.0));
         assert!(!due.left());
+    }
+
+    #[test]
+    fn a_series_of_deaths_is_busy_until_it_ends() {
+        let is_busy = |apart_ms: f64, later_ms: f64| {
+            let mut due = Due::default();
+            due.effort.look(0.0, &Status::default());
+            for n in 1..=9 {
+                due.note(&Update::Died, 5_000.0 + f64::from(n) * apart_ms);
+            }
+            due.effort
+                .look(5_000.0 + 9.0 * apart_ms + later_ms, &Status::default());
+            due.effort.busy
+        };
+        assert!(is_busy(500.0, 500.0));
+        assert!(!is_busy(500.0, 2_000.0));
+        assert!(!is_busy(5.0, 0.0), "the nodes of one tab");
+        assert!(!is_busy(3_000.0, 0.0), "crashes by hand");
     }
 
     #[test]

@@ -78,11 +78,13 @@ impl Reviver {
                 _ = Timeout::new(ms, || _ = self.handle(Input::SpareTimer)).forget()
             }
             Output::KeepSpare(slot, nodes) => {
-                // This tab's own nodes aren't read ahead. They are more likely to move than to die.
+                // This tab's own nodes are more likely to move than to die. So they are read ahead only
+                // if writes would wait for their recovery.
+                let is_pair = peers.state().voters().len() == 2;
                 let order = |id| {
                     Some(Order {
                         assignment: local.assignment(id).ok()?,
-                        read_ahead: !workers.has(id),
+                        read_ahead: is_pair || !workers.has(id),
                     })
                 };
                 workers.keep_spare(slot, nodes.into_iter().filter_map(order).collect());

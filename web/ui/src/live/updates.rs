@@ -24,6 +24,7 @@ use model::message::{Message, MessageKind};
 use model::point::{Point, What};
 use model::{Role, Status};
 use view_model::history::EVERY_MS;
+use view_model::history::points::POINTS_WHILE_DYING;
 use view_model::schedule::Due;
 
 const PACE_EVERY: Duration = Duration::from_millis(500);
@@ -147,6 +148,14 @@ impl Updates {
             }
         }
         self.live.history.write_value().add_points(points.to_vec());
+        let now = clock::ticking_ms();
+        if self.due.borrow().effort.keeps_dying(now) {
+            self.live
+                .history
+                .write_value()
+                .points
+                .keep_newest(POINTS_WHILE_DYING);
+        }
         if points
             .iter()
             .any(|point| point.became(Role::Leader).is_some())

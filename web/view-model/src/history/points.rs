@@ -12,6 +12,8 @@ use model::turn::{Stamp, Turn};
 
 /// Maximum number of points: enough for 100,000 messages. The oldest are dropped.
 pub const POINTS_MAX: usize = 250_000;
+/// The same while nodes die again and again. Each start may record many points, some with a whole status.
+pub const POINTS_WHILE_DYING: usize = 20_000;
 /// How many points are searched for the get that a round of heartbeats confirms.
 const ROUND_POINTS: usize = 64;
 
@@ -95,8 +97,12 @@ impl Points {
 
     /// Drops the oldest points if there are too many.
     pub fn limit(&mut self) {
-        if self.all.len() > POINTS_MAX {
-            self.all.drain(..self.all.len() - POINTS_MAX);
+        self.keep_newest(POINTS_MAX);
+    }
+
+    pub fn keep_newest(&mut self, count: usize) {
+        if self.all.len() > count {
+            self.all.drain(..self.all.len() - count);
             self.lanes.forget_before(self.all[0].at_ms);
         }
     }

@@ -17,7 +17,7 @@ const VIEWPORT: Viewport = Viewport {
 /// A disk with one record for each index and term.
 fn tables(entries: impl IntoIterator<Item = (u64, u64)>) -> Tables {
     let mut tables = Tables::default();
-    tables.write(&bootstrap(7, 1, Membership::of_voters(&[1, 2, 3])));
+    tables.write(&bootstrap(7, 1, Membership::of_voters([1, 2, 3])));
     for (seq, (index, term)) in (2..).zip(entries) {
         let entry = LogEntry {
             index,
