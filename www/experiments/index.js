@@ -153,6 +153,8 @@ globalThis.tabraftExperiments = {
     const experiment = tabraftExperiments.of(id);
     if (!experiment) throw new Error(`There is no experiment ${id}. Choose one of these: ${library.map((it) => it.id).join(", ")}.`);
     const options = typeof byItself === "object" && byItself ? byItself : {};
+    // The guide must learn that it no longer waits, or it would miss a later offer of the same experiment.
+    if (requested) queueMicrotask(() => dispatchEvent(new Event("tabraftexperiments")));
     requested = undefined;
     running?.stop();
     const mine = (running = new Guidance());

@@ -43,6 +43,8 @@ pub const WITH_DATA: &[Card] = &[
     LARGE.with_strip(176.0, 26.0),
     MEDIUM.with_strip(140.0, 20.0),
     LOW.with_strip(140.0, 16.0),
+    // Two of these fit beside a wall on a phone.
+    LOW.with_strip(130.0, 16.0),
     MEDIUM,
     LOW,
     SMALL,
