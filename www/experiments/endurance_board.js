@@ -127,9 +127,9 @@ export class Board {
     resized.observe(plot);
     // The board ends when the guide turns to something else.
     const guide = document.getElementById("experiments");
-    const subject = guide?.querySelector(".lesson, .welcome");
-    const left = new MutationObserver(() => subject?.isConnected || this.close());
-    if (guide) left.observe(guide, { childList: true });
+    const subject = guide?.dataset.experiment;
+    const left = new MutationObserver(() => guide?.dataset.experiment === subject || this.close());
+    if (guide) left.observe(guide, { attributeFilter: ["data-experiment"] });
     this.#observers = [resized, left];
   }
 

@@ -116,7 +116,7 @@ pub fn Guide(
     };
     let is_silent = Memo::new(move |_| player.shown.scene().is_some());
     view! {
-        <aside class="guide" id="experiments" aria-label="Guide" data-testid="guide" class:silent=is_silent>
+        <aside class="guide" id="experiments" aria-label="Guide" data-testid="guide" data-experiment=guide.experiment class:silent=is_silent>
             <CutShort />
             {unknown}
             <Later or=is_silent><Narrator player /></Later>
