@@ -272,11 +272,11 @@ declare namespace Tabraft {
   type Need = (lab: Lab, status: Status) => Awaitable<Lack | Nothing>;
   type Lack = { words: string; at?: string; repair?(): unknown; passes?: boolean; back?: number | true };
   /** Whether no person takes part in a run, and whether it goes on in another tab if this one ends. */
-  type How = { byItself: boolean; canMove: boolean; options: Options };
+  type How = { byItself: boolean; canMove: boolean; options?: Options };
   /** What a script passes to `run` for one experiment, such as `{ deaths: 10 }`. The run then needs no person. */
   type Options = Record<string, any>;
   /** `isStopped` throws if another tab has taken the run over. */
-  type Stoppable = How & { isStopped(): boolean };
+  type Stoppable = How & { options: Options; isStopped(): boolean };
   type Finding = { theory: string; seen: string; holds: boolean; figures?: Record<string, any> };
   type Tell = (step: number, state: "now" | "done", sentence: string, more?: string, details?: Details) => void;
   /** Why the run went back; whether the sentence is about a need; when a step was done, if that was in another tab; its `entry`. */
