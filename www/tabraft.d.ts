@@ -182,9 +182,9 @@ declare namespace Tabraft {
     progress: { id: number; match: number; next: number }[];
     name?: string; endpoint?: string; version?: string; revision?: number; dbBytes?: number;
   };
-  /** Only an event with the code `recovered` has `readMs` and `replayMs`. Only `disk` and `disk-full` have `fault`. */
+  /** Only an event with the code `recovered` has `readMs` and `replayMs`. Only `disk` and `disk-full` have `fault`, and only the kind `problem` has `problemCode`. */
   type Event = {
-    seq: number; atMs: number; node: number; code: string; text: string; term: number; readMs?: number; replayMs?: number;
+    seq: number; atMs: number; node: number; code: string; text: string; term: number; readMs?: number; replayMs?: number; problemCode?: string;
     kind: "role" | "host" | "recovered" | "disk" | "link" | "snapshot" | "conf" | "problem" | "page"; fault?: DiskFault;
   };
   type WriteStep = { node: number; step: string; atMs: number };

@@ -241,7 +241,7 @@ fn hash(key: &str, value: &[u8]) -> u64 {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{KEY_BYTES_MAX, SESSION_WINDOW_MAX, SESSIONS_MAX};
+    use super::super::KEY_BYTES_MAX;
     use super::*;
 
     /// A store with one session, and the index of the next entry.
@@ -378,10 +378,10 @@ mod tests {
     #[test]
     fn a_session_keeps_a_limited_number_of_answers() {
         let mut log = Log::new();
-        for seq in 1..=SESSION_WINDOW_MAX as u64 {
+        for seq in 1..=4_096 {
             assert_eq!(log.write(seq, 1, put("a", "")), Outcome::Put);
         }
-        let next = SESSION_WINDOW_MAX as u64 + 1;
+        let next = 4_097;
         let refused = log.write(next, 1, put("a", "x"));
         assert_eq!(refused, Refusal::WindowFull.into());
         assert_eq!(log.write(next, 2, put("a", "x")), Outcome::Put);
@@ -391,7 +391,7 @@ mod tests {
     fn the_longest_unused_session_is_dropped_first() {
         let mut log = Log::new();
         let idle = log.commit(&Command::Open).index;
-        for _ in 2..SESSIONS_MAX {
+        for _ in 2..1_024 {
             log.commit(&Command::Open);
         }
         assert_eq!(log.write(1, 1, put("a", "x")), Outcome::Put);

@@ -40,7 +40,9 @@ macro_rules! builds {
     };
 }
 
-builds!("7ddb2b2", "f323a4e", "b642cb9", "da49d11", "a052a21");
+builds!(
+    "7ddb2b2", "f323a4e", "b642cb9", "da49d11", "a052a21", "5f1023e"
+);
 
 #[test]
 fn every_released_build_is_included() {

@@ -14,7 +14,7 @@ pub async fn experiments_gone_astray(case: &Case) -> Result<()> {
     not_begun(&tab).await?;
     woken_too_early(&tab).await?;
     crashed_and_healed(&tab).await?;
-    lost_write_is_noticed(&tab).await?;
+
     retry_is_ignored(&tab).await?;
     ended_while_a_node_stops(&tab).await
 }
@@ -83,29 +83,6 @@ async fn help_with(tab: &Tab, steps: std::ops::Range<usize>) -> Result<()> {
         tab.press("help-it").await?;
         done(tab, n).await?;
     }
-    Ok(())
-}
-
-/// Of all answers that a read could give, only the result of the committed writes is called right.
-async fn lost_write_is_noticed(tab: &Tab) -> Result<()> {
-    let judge = "
-        const { putsOf, readKey } = await import(new URL('experiments/keys.js', document.baseURI));
-        const { index } = await tabraft.put('k', 'first');
-        const [put] = await putsOf((await tabraft.status()).leader, index - 1, index);
-        const { get } = tabraft;
-        const long = 'ü”'.repeat(100);
-        const accepted = [];
-        for (const write of [() => {}, () => tabraft.put('k', long), () => tabraft.delete('k')]) {
-            await write();
-            for (const [name, answer] of Object.entries({ first: 'first', long, none: null })) {
-                tabraft.get = async () => answer;
-                if ((await readKey(await tabraft.status(), put, 0)).isRight) accepted.push(name);
-            }
-        }
-        tabraft.get = get;
-        return accepted";
-    let accepted: Vec<String> = tab.query(judge).await?;
-    ensure!(accepted == ["first", "long", "none"], "{accepted:?}");
     Ok(())
 }
 

@@ -1,5 +1,6 @@
 //! What users can take away: a run as a file, and a link.
 
+use crate::header::Header;
 use tabraft_browser_tests::browser::Browser;
 use tabraft_browser_tests::prelude::*;
 

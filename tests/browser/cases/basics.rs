@@ -258,7 +258,16 @@ pub async fn enter_keeps_the_condition(case: &Case) -> Result<()> {
         tab.press(field).await?;
         tab.press_key(Key::Enter).await?;
         index += 1;
-        tab.claims("result", &format!("Done entry={index}")).await?;
+        tab.claims("result", &format!("Done entry={index} unchanged=true"))
+            .await?;
     }
-    tab.ensure_value("greeting", "old").await
+    tab.ensure_value("greeting", "old").await?;
+    tab.fill("key", "absent").await?;
+    tab.press("cas").await?;
+    tab.claims(
+        "result",
+        &format!("Done entry={} unchanged=false", index + 1),
+    )
+    .await?;
+    tab.ensure_value("absent", "hello").await
 }

@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use crate::header::Header;
 use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::storage;
 

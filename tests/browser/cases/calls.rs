@@ -124,7 +124,7 @@ pub async fn never_joined(case: &Case) -> Result<()> {
     tab.call_each("start", 1..=3).await?;
     let never_joined = |status: &Status| {
         let node = status.node(4)?;
-        Ok(!node.member && !node.problem.is_empty())
+        Ok(!node.member && node.problem_code == "NOT_JOINED")
     };
     tab.put("after", "1").await?;
     tab.sees("a node that hasn't joined", never_joined).await?;
@@ -154,7 +154,12 @@ pub async fn causes(case: &Case) -> Result<()> {
     slow(&tab, 4_000.0).await?;
     let first = "return tabraft.put('k', 'v', { timeoutMs: 3000 })";
     let error = error_of(client.execute(first).await)?;
-    ensure!(error.code == "BUSY", "{error}");
+    // Of the causes of this code, only a session that opens too slowly names a node. A further cause would add numbers.
+    let leader = tab.status().await?.leader;
+    ensure!(
+        error.code == "BUSY" && numbers(&error.message) == [leader],
+        "{error}"
+    );
 
     // A node crashes while it carries out a request.
     slow(&tab, 1_500.0).await?;

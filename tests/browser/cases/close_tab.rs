@@ -5,6 +5,8 @@ use tabraft_browser_tests::case::workspace;
 use tabraft_browser_tests::prelude::*;
 
 use crate::guided::holds;
+use crate::header::Header;
+use view_model::summary::Absence;
 
 /// The most controls and words on the first screen.
 const FIRST_SCREEN_MAX: (usize, usize) = (25, 90);
@@ -90,7 +92,7 @@ pub async fn close_the_leaders_tab(case: &Case) -> Result<()> {
     tab.shows_numbers("guide-now", &[new]).await?;
     tab.until(&format!("the('frame-{old}')?.matches('.closed')"))
         .await?;
-    tab.shows_absent(&[old], "TabClosed").await?;
+    tab.shows_absent(&[old], Absence::TabClosed).await?;
 
     let locks = "return (await navigator.locks.query()).held.map((it) => it.name).filter((it) => it.includes(':tab:')).length";
     ensure!(

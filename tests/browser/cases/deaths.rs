@@ -1,5 +1,6 @@
 //! Deaths of a worker, of the process behind a tab, and of the whole browser.
 
+use crate::header::Header;
 use tabraft_browser_tests::prelude::*;
 
 /// Turns off everything that helps after a death, except Raft itself.

@@ -1,6 +1,8 @@
 //! The diagram of messages, in a live cluster and in a simulated one.
 
+use crate::header::Header;
 use tabraft_browser_tests::prelude::*;
+use view_model::summary::Absence;
 
 const IS_CLOSED: &str = "the('diagram')?.hidden && !the('diagram').querySelector('.lane')";
 const IS_OPEN: &str = "the('diagram')?.querySelector('.lane')?.checkVisibility()";
@@ -98,7 +100,7 @@ pub async fn a_new_tab_shows_what_was_before(case: &Case) -> Result<()> {
     let second = case.open("main", "&host=none&revive=manual").await?;
     second.claims("diagram-list", &read).await?;
     second.says("diagram-list", "early”").await?;
-    second.shows_absent(&[follower], "Crashed").await?;
+    second.shows_absent(&[follower], Absence::Crashed).await?;
     second.says(&format!("log-{follower}"), "early = 1").await?;
 
     for state in [IS_OPEN, IS_CLOSED] {

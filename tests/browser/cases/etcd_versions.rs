@@ -10,6 +10,9 @@ use tabraft_browser_tests::runner::{CHROMIUM, Entry};
 
 use super::etcd::{leave, open};
 use super::etcd_versions;
+use crate::header::Header;
+use model::notice::Cause;
+use view_model::summary::{Claim, Observation};
 
 pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, etcd_versions::etcd_status_for_users),
@@ -66,8 +69,14 @@ async fn etcd_status_for_users(case: &Case) -> Result<()> {
         tab.put("k", "v").await?;
         // Members are numbered in the order in which the page gets to know them.
         crate::etcd::all_answer(&tab, 3).await?;
-        tab.claims("sentence", "term: 5").await?;
-        tab.shows_notices(0).await?;
+        tab.shows_claims(|all| {
+            matches!(
+                all,
+                [Claim::Page(Observation::ReportedLeader { term: 5, .. }), ..]
+            )
+        })
+        .await?;
+        tab.shows_notices(&[]).await?;
         let verdict = tab.call("check", json!([])).await?;
         ensure!(verdict["linearizable"] == true, "{verdict}");
         leave(case, &[&tab]).await?;
@@ -87,7 +96,8 @@ async fn etcd_dead_before_sign_in(case: &Case) -> Result<()> {
     ] {
         let tab = open(case, &endpoints).await?;
         tab.call("signIn", json!(login)).await?;
-        tab.claims("sentence", "Silent { ids: [3]").await?;
+        tab.shows_claim(Claim::Page(Observation::Silent { ids: vec![3] }))
+            .await?;
         leave(case, &[&tab]).await?;
     }
     Ok(())
@@ -117,9 +127,9 @@ async fn etcd_tokens_lost(case: &Case) -> Result<()> {
     tab.put("k", "1").await?;
     etcd.enable_auth("secret", &[("guest", "guest", "k")]);
     ensure!(code_of(tab.get("k").await)? == "SIGN_IN");
-    tab.shows_notices(1).await?;
+    tab.shows_notices(&[Cause::SignIn]).await?;
     tab.call("signIn", json!(["guest", "guest"])).await?;
-    tab.shows_notices(0).await?;
+    tab.shows_notices(&[]).await?;
     tab.ensure_value("k", "1").await?;
     let authenticated = || {
         let all = (0..3).map(|at| etcd.asked(at, "/v3/auth/authenticate").0);
@@ -181,8 +191,11 @@ async fn etcd_member_cut_off(case: &Case) -> Result<()> {
     ensure!(took < Duration::from_secs(4), "the reads took {took:?}");
 
     etcd.stand(0, Standing::Leaderless);
-    tab.claims("sentence", "ReportedLeader { node: 2, term: 5")
-        .await?;
+    tab.shows_claim(Claim::Page(Observation::ReportedLeader {
+        node: 2,
+        term: 5,
+    }))
+    .await?;
     let asked = || (etcd.asked(0, RANGE).0, etcd.asked(0, PUT).0);
     let before = asked();
     for n in 0..20 {

@@ -158,7 +158,7 @@ pub async fn etcd_same_id(case: &Case) -> Result<()> {
 
     // A page that only watches notices it, too.
     etcd.become_another();
-    tab.hears_of("revision").await?;
+    tab.has_problem(0, "FOREIGN_CLUSTER").await?;
     // It makes no difference if the other store reaches the same revision.
     for n in 0..10 {
         etcd.put("k", &n.to_string());
@@ -192,10 +192,15 @@ async fn foreign_later(tab: &Tab, with: Trio, mut other: Trio) -> Result<()> {
     other.listen_at(0, port);
     other.run(0)?;
     other.healthy().await?;
+    let members: Value =
+        serde_json::from_str(&other.ctl(&["member", "list", "-w", "json"]).await?)?;
+    let id = members["header"]["cluster_id"]
+        .as_u64()
+        .context("no cluster id")?;
     eventually("the page to notice the other cluster", SOON, async || {
         let put = json!(["k", "v", { "timeoutMs": 200 }]);
         let error = error_of(tab.call("put", put).await)?;
-        let named = error.code == "UNREACHABLE" && error.message.contains("cluster");
+        let named = error.code == "UNREACHABLE" && error.message.contains(&format!("{id:x}"));
         ensure!(named, "{error}");
         Ok(())
     })
@@ -205,7 +210,6 @@ async fn foreign_later(tab: &Tab, with: Trio, mut other: Trio) -> Result<()> {
         found.trim().is_empty(),
         "the page wrote to the other cluster: {found}"
     );
-    let told = tab.has_event("endpoint", None).await?;
-    ensure!(told.contains("cluster"), "{told}");
+    tab.has_problem(0, "FOREIGN_CLUSTER").await?;
     other.end().await
 }

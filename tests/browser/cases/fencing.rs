@@ -17,7 +17,7 @@ pub async fn same_id_twice(case: &Case) -> Result<()> {
     let steal = "return new Promise((done) => navigator.locks.request(args, { steal: true }, () => {\
                      done(); return new Promise((release) => { harness.release = release; }); }))";
     other.run(steal, json!(lock)).await?;
-    failed(&tab, id, "lock").await?;
+    failed(&tab, id, "LOCK_LOST").await?;
     let left = storage::replica(&other, id).await?;
     load.goes_on(&case.server, 50).await?;
     let later = storage::replica(&other, id).await?;
@@ -33,7 +33,7 @@ pub async fn same_id_twice(case: &Case) -> Result<()> {
     // The host still has its lock, but another host has opened the database.
     for id in [now.followers()[0], now.leader] {
         let before = storage::claim(&other, id).await?;
-        failed(&tab, id, "epoch").await?;
+        failed(&tab, id, "LOST_EPOCH").await?;
         load.goes_on(&case.server, 50).await?;
         let after = storage::replica(&other, id).await?;
         ensure!(before["wal"] == after["wal"], "the zombie wrote to its log");
@@ -52,11 +52,11 @@ pub async fn same_id_twice(case: &Case) -> Result<()> {
     load.stop_and_verify(&case.server, &other, 3).await
 }
 
-/// Waits until a replica has failed with a problem that contains `words`.
-async fn failed(tab: &Tab, id: u64, words: &str) -> Result<()> {
-    tab.sees(words, |status| {
+/// Waits until a replica has failed with this code.
+async fn failed(tab: &Tab, id: u64, code: &str) -> Result<()> {
+    tab.sees(code, |status| {
         let node = status.node(id)?;
-        Ok(node.state == "failed" && node.problem.contains(words))
+        Ok(node.state == "failed" && node.problem_code == code)
     })
     .await?;
     Ok(())

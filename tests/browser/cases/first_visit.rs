@@ -1,5 +1,7 @@
 //! The first visit of a new user, and what the page remembers at the next visit.
 
+use crate::header::Header;
+use model::notice::Cause;
 use tabraft_browser_tests::prelude::*;
 
 /// A new user only has the page's text. The first write takes one click, the page offers help after a crash,
@@ -122,9 +124,9 @@ pub async fn settings_kept(case: &Case) -> Result<()> {
         localStorage.setItem(key, localStorage.getItem(key).replace(':30', ':\"x'))";
     tab.run(spoil, json!(name)).await?;
     ensure!(kept(&tab).await?.contains(":\"x"), "{}", kept(&tab).await?);
-    tab.shows_notices(0).await?;
+    tab.shows_notices(&[]).await?;
     tab.reload().await?;
-    tab.shows_notices(1).await
+    tab.shows_notices(&[Cause::SettingsIgnored]).await
 }
 
 async fn kept(tab: &Tab) -> Result<String> {

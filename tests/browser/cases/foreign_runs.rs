@@ -1,7 +1,9 @@
 //! The runs of other programs: the page checks them and shows them line by line.
 
+use crate::header::Header;
 use tabraft_browser_tests::case::workspace;
 use tabraft_browser_tests::prelude::*;
+use view_model::summary::{Claim, Observation};
 
 /// Node c forgets that it has voted for a, so a and b both lead. Nobody writes a commit index.
 const RUN: &str = r#"=== RUN   TestElection
@@ -29,10 +31,8 @@ pub async fn run_of_another_raft(case: &Case) -> Result<()> {
     tab.run(open, json!(RUN)).await?;
     // The term, and the lines of both leaders.
     tab.shows_numbers("trace-headline", &[1, 6, 9]).await?;
-    tab.claims_that("sentence", "two leaders", |it| {
-        it.matches("ReportedLeader {").count() == 2
-    })
-    .await?;
+    tab.shows_claims(|all| all == [leads(1, 1), leads(2, 1)])
+        .await?;
     tab.says("past-moment", "0.600 s").await?;
     let cells = "return [...document.querySelectorAll('tbody.card')]\
                  .map((it) => ['.id', '.term', '.vote', '.commit'].map((at) => it.querySelector(at).textContent).join())";
@@ -49,10 +49,7 @@ pub async fn run_of_another_raft(case: &Case) -> Result<()> {
     // Two lines before, only a leads.
     tab.press("line-before").await?;
     tab.press("line-before").await?;
-    tab.claims_that("sentence", "one leader", |it| {
-        it.matches("ReportedLeader {").count() == 1
-    })
-    .await?;
+    tab.shows_claims(|all| all == [leads(1, 1)]).await?;
     tab.says("past-moment", "0.400 s").await?;
     // The map shows the message that this line is about.
     let sent = "return [...document.querySelectorAll('[data-testid=map-messages] b')].map((it) => it.textContent)";
@@ -140,7 +137,7 @@ pub async fn messages_of_another_raft(case: &Case) -> Result<()> {
         !it.is_empty() && it != causes
     })
     .await?;
-    tab.claims("sentence", "term: 3").await?;
+    tab.shows_claim(leads(1, 3)).await?;
     tab.says("sentence", "n0").await?;
     Ok(())
 }
@@ -154,4 +151,8 @@ pub async fn pictures_of_a_finding(case: &Case) -> Result<()> {
     tab.shows_numbers("trace-headline", &[4]).await?;
     tab.screenshot(&workspace().join("docs/pictures/finding.png"))
         .await
+}
+
+fn leads(node: u64, term: u64) -> Claim {
+    Claim::Page(Observation::ReportedLeader { node, term })
 }

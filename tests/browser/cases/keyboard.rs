@@ -1,6 +1,8 @@
 //! The page with only a keyboard.
 
+use crate::header::Header;
 use tabraft_browser_tests::prelude::*;
+use view_model::summary::Absence;
 
 /// From the first load, a user with only a keyboard writes a key, finds the leader, crashes it, reads how the
 /// cluster recovered, cuts a link, heals it, and opens the list of shortcuts, on a wide and on a narrow
@@ -103,7 +105,7 @@ async fn main_path(hands: &Hands<'_>) -> Result<()> {
     hands.press(Key::Enter).await?;
     let (next, _) = tab.leader_other_than(&[leader]).await?;
     tab.shows_leader(next).await?;
-    tab.shows_absent(&[leader], "Crashed").await?;
+    tab.shows_absent(&[leader], Absence::Crashed).await?;
     hands.at(&crash).await?;
 
     // Start it again.

@@ -3,6 +3,8 @@
 use std::fs;
 use std::path::PathBuf;
 
+use crate::header::Header;
+use model::notice::Cause;
 use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::storage;
 
@@ -169,7 +171,7 @@ pub async fn lost_databases(case: &Case) -> Result<()> {
     other.run(&delete, json!(name)).await?;
 
     let tab = case.open("main", "&nodes=3&host=auto").await?;
-    tab.says("notices", &name).await?;
+    tab.shows_notices(&[Cause::LostCluster]).await?;
     tab.healthy(3).await?;
     ensure!(storage::registry(&other, &name).await? != before);
     tab.ensure_absent("a").await?;
@@ -178,8 +180,5 @@ pub async fn lost_databases(case: &Case) -> Result<()> {
     tab.reload().await?;
     tab.healthy(3).await?;
     tab.ensure_value("a", "2").await?;
-    let look = "return document.querySelector('[data-testid=notices]')?.innerText ?? ''";
-    let notices: String = tab.query(look).await?;
-    ensure!(!notices.contains(&name), "{notices}");
-    Ok(())
+    tab.shows_notices(&[]).await
 }

@@ -38,6 +38,7 @@ mod foreign_messages;
 mod foreign_runs;
 mod guided;
 mod harness;
+mod header;
 mod idle;
 mod inside;
 mod judge;

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use crate::header::Header;
 use tabraft_browser_tests::prelude::*;
 
 /// Records the labels of all messages that appear. Those of heartbeats are empty.

@@ -1,8 +1,10 @@
 //! Members join and leave. A member that has forgotten its vote can't return.
 
+use crate::header::Header;
 use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::storage;
 use tabraft_browser_tests::wait::CALL_TIMEOUT_MS;
+use view_model::summary::Absence;
 
 /// Under load, a learner joins and is promoted, a follower is removed and wiped, the leader is removed, and
 /// leadership is transferred. No write fails or is lost.
@@ -85,7 +87,7 @@ async fn remove(tab: &Tab, id: u64) -> Result<()> {
         .await?;
     tab.sees("the node to be removed", |status| {
         let node = status.node(id)?;
-        let says = !node.problem.is_empty();
+        let says = node.problem_code == "REMOVED";
         let out = !status.voters()?.contains(&id);
         Ok(!node.member && says && out && node.state != "running")
     })
@@ -164,7 +166,7 @@ pub async fn forgotten_never_votes(case: &Case) -> Result<()> {
 
     tab.call("crash", json!([lost])).await?;
     tab.call("wipe", json!([lost])).await?;
-    tab.shows_absent(&[lost], "LostData").await?;
+    tab.shows_absent(&[lost], Absence::LostData).await?;
     for _ in 0..2 {
         tab.refuses("start", json!([lost]), "FORGOTTEN").await?;
     }
@@ -242,7 +244,7 @@ pub async fn damaged_replaced(case: &Case) -> Result<()> {
     let newest = json!([victim, { "what": "snapshot", "where": "last" }]);
     tab.call("corrupt", newest).await?;
     tab.call("start", json!([victim])).await?;
-    tab.has_event("problem", Some(victim)).await?;
+    tab.has_problem(victim, "DAMAGED").await?;
     tab.put("after the snapshot", "1").await?;
     tab.agreement(3).await?;
 
@@ -261,7 +263,7 @@ pub async fn damaged_replaced(case: &Case) -> Result<()> {
         said.push(error.message);
     }
     let later = case.open("main", "&host=none").await?;
-    later.shows_absent(&[victim], "LostData").await?;
+    later.shows_absent(&[victim], Absence::LostData).await?;
     later.close().await?;
     ensure!(said[0] == said[1], "{said:?}");
     let kept = storage::replica(&tab, victim).await?;

@@ -121,7 +121,7 @@
     const [badge, sentence] = [claims("badge"), text("sentence")];
     const members = nodes.filter((node) => node.member);
     const running = nodes.filter((node) => node.state === "running");
-    const [, id, term] = (/\b(?:Leads|CanCommit) \{ node: (\d+), term: (\d+) \}/.exec(claims("sentence")) ?? []).map(Number);
+    const { node: id, term } = JSON.parse(claims("sentence")).map((claim) => claim.Leads ?? claim.CanCommit).find(Boolean) ?? {};
     const leader = running.find((node) => node.id === id && node.term === term && node.role === "leader");
     const says = `The status line says “${badge}: ${sentence}”`;
     if (!BADGES.includes(badge) || !sentence) yield says;

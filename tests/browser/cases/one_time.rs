@@ -3,6 +3,7 @@
 use serde::Deserialize;
 
 use tabraft_browser_tests::prelude::*;
+use view_model::summary::Claim;
 
 /// What the panels say about one node.
 #[derive(Debug, Deserialize)]
@@ -24,7 +25,7 @@ struct Said {
 #[derive(Debug, Deserialize)]
 struct Page {
     nodes: Vec<Said>,
-    sentence: String,
+    sentence: Vec<Claim>,
     /// The narrator's scene, and everything else that the guide and the form show.
     scene: String,
     others: String,
@@ -231,7 +232,7 @@ const LOOK: &str = r"
     const others = [...document.querySelectorAll('.lesson, .welcome, .answer .told')].filter((it) => it.checkVisibility());
     const claims = (it) => text(it) && (it.dataset.claims ?? text(it));
     const tally = of('tally')?.matches('.good') ?? null;
-    return { nodes, sentence: claims(of('sentence')), scene: claims(of('replay')), others: others.map(claims).join(''), tally }";
+    return { nodes, sentence: JSON.parse(claims(of('sentence'))), scene: claims(of('replay')), others: others.map(claims).join(''), tally }";
 
 /// Waits until no two panels contradict each other. Returns the claims of the scene, if a replay is on.
 async fn agree(tab: &Tab, when: &str) -> Result<String> {
@@ -251,13 +252,19 @@ async fn agree(tab: &Tab, when: &str) -> Result<String> {
             .filter(|it| it.map[0].ends_with("leader") && has_majority);
         match leaders.max_by_key(|it| it.map[1].parse::<u64>().ok()) {
             Some(it) => ensure!(
-                has_claim(
-                    &page.sentence,
-                    &format!("Leads {{ node: {}, term: {} }}", it.id, it.map[1])
-                ),
+                page.sentence.contains(&Claim::Leads {
+                    node: it.id,
+                    term: it.map[1].parse()?
+                }),
                 "{page:?}"
             ),
-            None => ensure!(!page.sentence.contains("Leads"), "{page:?}"),
+            None => ensure!(
+                !page
+                    .sentence
+                    .iter()
+                    .any(|claim| matches!(claim, Claim::Leads { .. })),
+                "{page:?}"
+            ),
         }
         if !page.scene.is_empty() {
             page.check_scene().with_context(|| format!("{page:#?}"))?;
@@ -296,7 +303,7 @@ impl Page {
             }
             if claims(&format!("Campaigns {{ node: {id}")) || claims("SplitVote") {
                 ensure!(
-                    role == "candidate" && has_claim(&self.sentence, "Candidates"),
+                    role == "candidate" && self.sentence.iter().any(|claim| matches!(claim, Claim::Candidates { ids, .. } if ids.contains(&id))),
                     "node {id} doesn't campaign"
                 );
             }

@@ -1,6 +1,8 @@
 //! What the page says about the cluster's state, and that it fits on the screen. `PICTURES=1` saves screenshots.
 
+use crate::header::Header;
 use tabraft_browser_tests::prelude::*;
+use view_model::summary::{Absence, Claim};
 
 /// The page's sentence distinguishes the states healthy, recovered, no quorum and partitioned. The page fits
 /// on a wide screen and on a phone.
@@ -19,7 +21,7 @@ pub async fn page_states(case: &Case) -> Result<()> {
     tab.press(&format!("crash-{leader}")).await?;
     let (next, _) = tab.leader_other_than(&[leader]).await?;
     leads(&tab, next, "degraded").await?;
-    tab.shows_absent(&[leader], "Crashed").await?;
+    tab.shows_absent(&[leader], Absence::Crashed).await?;
     let recovered = tab.text("sentence").await?;
     let role = format!("node-{leader}/role");
     tab.says_exactly(&role, "crashed").await?;
@@ -27,9 +29,13 @@ pub async fn page_states(case: &Case) -> Result<()> {
 
     // Leave only one of three nodes running.
     tab.press(&format!("crash-{next}")).await?;
-    let stuck = tab
-        .claims("sentence", "TooFew { running: 1, voters: 3")
-        .await?;
+    tab.shows_claim(Claim::TooFew {
+        running: 1,
+        voters: 3,
+        missing: 1,
+    })
+    .await?;
+    let stuck = tab.text("sentence").await?;
     tab.shows_badge("NoQuorum").await?;
     pictures(&tab, "no-quorum").await?;
 
@@ -41,7 +47,7 @@ pub async fn page_states(case: &Case) -> Result<()> {
     tab.isolate(leader, 3).await?;
     let (next, _) = tab.leader_other_than(&[leader]).await?;
     let parted = leads(&tab, next, "degraded").await?;
-    tab.claims("sentence", &format!("CutOff {{ ids: [{leader}]"))
+    tab.shows_claims(|all| matches!(all, [_, Claim::CutOff { ids, .. }, ..] if *ids == [leader]))
         .await?;
     pictures(&tab, "partition").await?;
     tab.press("heal").await?;
@@ -51,7 +57,7 @@ pub async fn page_states(case: &Case) -> Result<()> {
     tab.press(&format!("pause-{leader}")).await?;
     let (next, _) = tab.leader_other_than(&[leader]).await?;
     let paused = leads(&tab, next, "degraded").await?;
-    tab.shows_absent(&[leader], "Paused").await?;
+    tab.shows_absent(&[leader], Absence::Paused).await?;
     pictures(&tab, "paused").await?;
     tab.press(&format!("resume-{leader}")).await?;
     tab.healthy(3).await?;

@@ -1,7 +1,10 @@
 //! Homework with the paper's rules.
 
+use crate::header::Header;
+use model::notice::Cause;
 use tabraft_browser_tests::case::workspace;
 use tabraft_browser_tests::prelude::*;
+use view_model::summary::Claim;
 
 /// Presses a button in a node's menu.
 async fn order(tab: &Tab, id: u64, button: &str) -> Result<()> {
@@ -41,8 +44,11 @@ pub async fn rules_in_tabs(case: &Case) -> Result<()> {
     .await?;
     tab.isolate(old, 3).await?;
     let (new, term) = tab.leader_other_than(&[old]).await?;
-    tab.claims("sentence", &format!("CannotCommit {{ node: {old}"))
-        .await?;
+    tab.shows_claims(|all| {
+        all.iter()
+            .any(|claim| matches!(claim, Claim::CannotCommit { node, .. } if *node == old))
+    })
+    .await?;
     tab.call("stop", json!([new])).await?;
     let last = 6 - old - new;
     eventually("the terms to rise", SOON, async || {
@@ -89,6 +95,7 @@ pub async fn write_is_sent_once(case: &Case) -> Result<()> {
 /// Logs are typed, a refusal is explained before and after it happens, and the scene becomes a link with a question.
 pub async fn logs_and_questions(case: &Case) -> Result<()> {
     let tab = case.open("main", "&logs=132").await?;
+    tab.shows_notices(&[Cause::BadParameter]).await?;
     tab.says("notices", "logs").await?;
     tab.press("edit-logs").await?;
     tab.fill("logs-text", "1 1 3\n1 2 3").await?;
@@ -214,7 +221,7 @@ pub async fn timeout_after_new_members(case: &Case) -> Result<()> {
         .map(drop)
 }
 
-/// *Stop time* keeps why each node doesn't run.
+/// *Stop time* keeps why each node doesn't run. The copies don't announce a restart.
 pub async fn copy_keeps_faults(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "&revive=manual").await?;
     let faults = [
@@ -232,8 +239,16 @@ pub async fn copy_keeps_faults(case: &Case) -> Result<()> {
         tab.says(&format!("map-role-{id}"), word).await?;
     }
     tab.open_messages().await?;
-    tab.until("!the('diagram-list').textContent.includes('“hello”')")
+    let claims = tab.claims("diagram-list", "Crashed node=1").await?;
+    ensure!(
+        !has_claim(&claims, "Sent"),
+        "a node has sent something: {claims}"
+    );
+    // A node that really restarts does send something.
+    tab.call("start", json!([1])).await?;
+    tab.claims("diagram-list", "Sent Other node=1")
         .await
+        .map(drop)
 }
 
 /// All disks have an entry, but the leader has got no answer. So it isn't committed after *Stop time* either.

@@ -5,6 +5,7 @@ use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::runner::{CHROMIUM, Entry};
 
 use crate::guided::cut_off;
+use crate::header::Header;
 use crate::people;
 
 pub const CASES: &[Entry] = &[

@@ -70,9 +70,7 @@ pub async fn room_lesson(case: &Case) -> Result<()> {
         teacher
             .call("delete", json!(["mine", { "timeoutMs": 30_000 }]))
             .await?;
-        phone
-            .until("the('badge').textContent.includes('Offline')")
-            .await?;
+        phone.shows_badge("Offline").await?;
         lock(&phone, false).await?;
         phone.agreement(3).await?;
         // It has missed the deletion, and must not blame the cluster for that.

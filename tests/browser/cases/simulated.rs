@@ -1,6 +1,9 @@
 //! A simulated cluster behind the same page and the same calls.
 
+use crate::header::Header;
+use model::notice::Cause;
 use tabraft_browser_tests::prelude::*;
+use view_model::summary::Absence;
 
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -167,7 +170,9 @@ pub async fn back_in_time(case: &Case) -> Result<()> {
     let cut = &link[..link.len() - 20];
     let damaged = case.open_at(cut).await?;
     damaged.healthy(3).await?;
-    damaged.shows_notices(1).await?;
+    damaged
+        .shows_notices(&[Cause::Error(model::Code::BadArgument)])
+        .await?;
     damaged.ensure_absent("k").await?;
     Ok(())
 }
@@ -329,7 +334,7 @@ pub async fn copy_of_lost_disks(case: &Case) -> Result<()> {
     let copy = case.open_at(&link).await?;
     for ms in [6_000, 3_000] {
         time(&copy, json!({ "to": ms })).await?;
-        copy.shows_absent(&[4, 5], "LostData").await?;
+        copy.shows_absent(&[4, 5], Absence::LostData).await?;
     }
     Ok(())
 }

@@ -7,7 +7,9 @@ use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::runner::{BOTH, CHROMIUM, Entry};
 use tabraft_browser_tests::server::file;
 
+use crate::header::Header;
 use crate::storage;
+use view_model::summary::Absence;
 
 pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, storage::closed_databases),
@@ -32,7 +34,7 @@ pub async fn full_disks(case: &Case) -> Result<()> {
         .await?;
     for page in [&tab, &client] {
         page.shows_badge("NoQuorum").await?;
-        page.shows_absent(&[1, 2, 3], "Failed").await?;
+        page.shows_absent(&[1, 2, 3], Absence::Failed).await?;
         page.claims("help", "StartAll").await?;
         page.claims("problem-1", "STORAGE_FULL").await?;
     }

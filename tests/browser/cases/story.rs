@@ -4,6 +4,7 @@ use tabraft_browser_tests::case::workspace;
 use tabraft_browser_tests::prelude::*;
 
 use crate::accessible::look;
+use crate::header::Header;
 
 /// The reader goes back and forth, takes over, and returns. No database is opened.
 pub async fn story_by_keyboard(case: &Case) -> Result<()> {
@@ -35,7 +36,7 @@ pub async fn story_by_keyboard(case: &Case) -> Result<()> {
     tab.press("story-next").await?;
     tab.claims("story-step", "step=23 tried=none").await?;
     tab.says("map-role-1", "leader").await?;
-    tab.shows_notices(0).await?;
+    tab.shows_notices(&[]).await?;
     let databases: usize = tab
         .query("return (await indexedDB.databases()).length")
         .await?;

@@ -2,7 +2,10 @@
 
 use std::process::Command;
 
+use crate::header::Header;
+use model::notice::Cause;
 use tabraft_browser_tests::prelude::*;
+use view_model::summary::Absence;
 
 /// After a reload, the data is still there, and writes work.
 pub async fn reload(case: &Case) -> Result<()> {
@@ -34,9 +37,9 @@ pub async fn reload(case: &Case) -> Result<()> {
         "the replicas were opened {epochs:?} times instead of 4"
     );
     tab.call("partition", json!([[[1], [2, 3]]])).await?;
-    tab.shows_notices(0).await?;
+    tab.shows_notices(&[]).await?;
     tab.reload().await?;
-    tab.shows_notices(1).await?;
+    tab.shows_notices(&[Cause::LinksHealed]).await?;
     tab.healthy(3).await.map(drop)
 }
 
@@ -54,7 +57,7 @@ pub async fn tab_asleep(case: &Case) -> Result<()> {
     let first = newcomer
         .call("put", json!(["first", "1", { "timeoutMs": 3_000 }]))
         .await;
-    let told = client.shows_absent(&[1, 2, 3], "TabAsleep").await;
+    let told = client.shows_absent(&[1, 2, 3], Absence::TabAsleep).await;
     let refused = client
         .call("put", json!(["after", "1", { "timeoutMs": 2_000 }]))
         .await;
@@ -140,7 +143,9 @@ pub async fn two_hosts(case: &Case) -> Result<()> {
     .await?;
     // A page is ready before its worker has asked for the lock.
     waiter
-        .sees("it to wait", |it| Ok(!it.node(2)?.problem.is_empty()))
+        .sees("it to wait", |it| {
+            Ok(it.node(2)?.problem_code == "HOSTED_ELSEWHERE")
+        })
         .await?;
     let status = base.status().await?;
     let epoch = status.node(2)?.epoch;
@@ -307,8 +312,8 @@ pub async fn events_list_pauses_and_stops(case: &Case) -> Result<()> {
 pub async fn a_tab_for_one_node_says_that_a_reload_healed_the_links(case: &Case) -> Result<()> {
     let tab = case.open("main", "&host=1").await?;
     tab.call("partition", json!([[[1], [2, 3]]])).await?;
-    tab.shows_notices(0).await?;
+    tab.shows_notices(&[]).await?;
     tab.reload().await?;
-    tab.shows_notices(1).await?;
+    tab.shows_notices(&[Cause::LinksHealed]).await?;
     Ok(())
 }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::header::Header;
 use tabraft_browser_tests::prelude::*;
 
 /// The terms in which a node led, according to the bar for time.

@@ -87,26 +87,6 @@ impl Tab {
         self.claims("result", "Done entry").await.map(drop)
     }
 
-    /// Waits until the status line names this leader.
-    pub async fn shows_leader(&self, node: u64) -> Result<()> {
-        self.claims("sentence", &format!("Leads {{ node: {node}"))
-            .await
-            .map(drop)
-    }
-
-    pub async fn shows_leader_in(&self, node: u64, term: u64) -> Result<()> {
-        self.claims("sentence", &format!("Leads {{ node: {node}, term: {term}"))
-            .await
-            .map(drop)
-    }
-
-    /// Waits until the status line names these nodes with this variant of `Absence`.
-    pub async fn shows_absent(&self, ids: &[u64], why: &str) -> Result<()> {
-        self.claims("sentence", &format!("Absent {{ ids: {ids:?}, why: {why}"))
-            .await
-            .map(drop)
-    }
-
     /// Waits until the badge shows this variant of `Badge`, in any case.
     pub async fn shows_badge(&self, state: &str) -> Result<String> {
         self.claims_that("badge", state, |it| it.eq_ignore_ascii_case(state))
@@ -120,12 +100,9 @@ impl Tab {
             .await
     }
 
-    /// Waits until the page has this many notices.
-    pub async fn shows_notices(&self, count: usize) -> Result<()> {
-        self.until(&format!(
-            "the('notices').querySelectorAll('.notice').length === {count}"
-        ))
-        .await
+    /// Waits for an event of the kind `problem` with this error code. `node` is 0 for the page itself.
+    pub async fn has_problem(&self, node: u64, code: &str) -> Result<()> {
+        self.until(&format!("(await tabraft.events({{}})).some((it) => it.node === {node} && it.problemCode === '{code}')")).await
     }
 
     /// The texts of the events with this code, of one node or of all.

@@ -312,19 +312,6 @@ impl Tab {
         self.query(look).await
     }
 
-    /// Waits for an event whose text contains `words`, and returns its text.
-    pub async fn hears_of(&self, words: &str) -> Result<String> {
-        eventually(words, SOON, async || {
-            let events = self.events().await?;
-            let found = events.iter().rev().find(|it| it.contains(words)).cloned();
-            let last = &events[events.len().saturating_sub(10)..];
-            found.with_context(|| {
-                format!("no event contains this text; the last ones are {last:#?}")
-            })
-        })
-        .await
-    }
-
     pub async fn status(&self) -> Result<Status> {
         self.query("return tabraft.status()").await
     }

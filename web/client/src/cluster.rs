@@ -16,6 +16,7 @@ use crate::reset::Reset;
 use crate::runs::Runs;
 use crate::state::PageState;
 use crate::time::Time;
+use model::notice::Cause;
 use model::settings;
 use model::{ApiError, Status, Update};
 
@@ -41,7 +42,7 @@ impl Cluster {
         let page = leak(PageState::new(settings, capabilities));
         notices
             .into_iter()
-            .for_each(|notice| page.notices.add(notice));
+            .for_each(|notice| page.notices.add(Cause::BadParameter, &notice));
         let (data, time) = (leak(Data::new(page)), leak(Time::new(page)));
         let kind = kinds::create(page, data, time);
         let load = leak(LoadGenerator::new(page, data));
@@ -54,7 +55,7 @@ impl Cluster {
             }
             let result = kind.join().await;
             if let Err(error) = &result {
-                page.notices.add(error.message.clone());
+                page.notices.add_error(error);
             }
             page.set_ready(result);
             page.updates.publish(Update::Status);

@@ -25,11 +25,11 @@ use crate::kinds::ClusterKind;
 use crate::load::LoadGenerator;
 use crate::page::stored_data;
 use crate::state::PageState;
-use crate::state::notices::Cause;
 use browser::channel::Channel;
 use browser::deadline::Deadline;
 use browser::lock::{self, LockState, Mode};
 use model::names::{RESET_CHANNEL, RESET_LOCK, RESETTER_LOCK};
+use model::notice::Cause;
 use model::reset::{Deleted, Kept, Stage};
 use model::{ApiError, Code, Update};
 use storage::idb;
@@ -105,7 +105,7 @@ impl Reset {
         let waiting = std::pin::pin!(lock::acquire(RESETTER_LOCK, Mode::Shared));
         let patience = TimeoutFuture::new(PATIENCE_MS);
         if let Either::Right(((), waiting)) = select(waiting, patience).await {
-            self.page.notices.add_with_cause(Cause::Reset, WAITING);
+            self.page.notices.add(Cause::Reset, WAITING);
             drop(waiting.await);
             self.page.notices.remove_cause(Cause::Reset);
         }

@@ -15,7 +15,10 @@ pub enum Event {
     /// The members were asked for their status.
     Polled,
     /// An endpoint has failed, or answers again.
-    Endpoint { answers: bool, sentence: String },
+    Endpoint {
+        problem: Option<Code>,
+        sentence: String,
+    },
     /// Whether etcd requires this page to sign in.
     NeedsSignIn(bool),
     /// Another client wrote this key.
@@ -143,13 +146,14 @@ impl Cluster {
             Ok(report) => endpoint.up(report, now),
             Err(error) => endpoint.down(error.message.clone(), now),
         }
-        let (answers, sentence) = match &endpoint.health {
+        let sentence = match &endpoint.health {
             health if !endpoint.listed || *health == before => return,
-            Health::Down(why) => (false, why.clone()),
+            Health::Down(why) => why.clone(),
             _ if before == Health::New => return,
-            _ => (true, format!("{url} answers again.")),
+            _ => format!("{url} answers again."),
         };
-        self.events.push(Event::Endpoint { answers, sentence });
+        let problem = report.as_ref().err().map(|error| error.code);
+        self.events.push(Event::Endpoint { problem, sentence });
     }
 }
 
@@ -196,12 +200,12 @@ pub mod tests {
         }
         let told = [
             (
-                false,
+                Some(Code::ForeignCluster),
                 "e1 is a member of cluster 8, not of 9. It is not used.".into(),
             ),
-            (true, "e1 answers again.".into()),
+            (None, "e1 answers again.".into()),
         ];
-        let told = told.map(|(answers, sentence)| Event::Endpoint { answers, sentence });
+        let told = told.map(|(problem, sentence)| Event::Endpoint { problem, sentence });
         assert_eq!(cluster.events, told);
     }
 }

@@ -67,7 +67,11 @@ pub async fn host(took: Took) -> Result<Replica, ApiError> {
         let sentence = format!(
             "The snapshot at index {index} was damaged. The node used an older one and its log."
         );
-        publisher.tell(Occurrence::Problem(sentence), term, clock::unix_ms());
+        publisher.tell(
+            Occurrence::Problem(ApiError::new(Code::Damaged, sentence)),
+            term,
+            clock::unix_ms(),
+        );
     }
     let node = Node::with_rules(config, assignment.conditions.rules, recovered)
         .map_err(|error| ApiError::new(Code::Damaged, error.to_string()))?;

@@ -365,7 +365,10 @@ impl Replica {
             let read = disk::read_snapshot(&me.0.cluster, from, index).await;
             let body = read.unwrap_or_else(|error| {
                 let sentence = format!("Node {from}'s snapshot could not be read. {error}");
-                me.tell(Occurrence::Problem(sentence));
+                me.tell(Occurrence::Problem(ApiError::new(
+                    Code::StorageError,
+                    sentence,
+                )));
                 None
             });
             me.input(Input::Fetched { from, index, body });

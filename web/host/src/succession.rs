@@ -15,7 +15,7 @@ use wasm_bindgen_futures::spawn_local;
 use super::replica::{Replica, Watched};
 use browser::lock::{self, Held, Mode};
 use model::event::Occurrence;
-use model::names;
+use model::{ApiError, Code, names};
 use storage::disk::DiskError;
 use storage::disk::reader::{DiskReader, Tail};
 
@@ -69,7 +69,10 @@ impl Replica {
                     let log = log.try_recv().ok().flatten();
                     me.on_death(leader, held, log).await;
                 }
-                Either::Left((Err(error), _)) => me.tell(Occurrence::Problem(error.to_string())),
+                Either::Left((Err(error), _)) => me.tell(Occurrence::Problem(ApiError::new(
+                    Code::LockError,
+                    error.to_string(),
+                ))),
                 // There is another leader.
                 _ => {}
             }
@@ -122,7 +125,10 @@ impl Replica {
             && let Err(error) = self.salvage(leader, log).await
         {
             let sentence = format!("Node {leader}'s log could not be read. {error}");
-            self.tell(Occurrence::Problem(sentence));
+            self.tell(Occurrence::Problem(ApiError::new(
+                Code::StorageError,
+                sentence,
+            )));
         }
         if !settings.succession {
             return;

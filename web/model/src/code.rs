@@ -70,6 +70,7 @@ codes! {
     NoSuchCluster = "NO_SUCH_CLUSTER",
     NoSuchNode = "NO_SUCH_NODE",
     NotEtcd = "NOT_ETCD",
+    NotJoined = "NOT_JOINED",
     NotLost = "NOT_LOST",
     NotMember = "NOT_MEMBER",
     NotRunning = "NOT_RUNNING",

@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::faults::{DiskFault, FaultyLink, Stored};
 use crate::status::Role;
+use crate::{ApiError, Code};
 
 /// Something that happened to a node, or in a page.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -96,10 +97,10 @@ pub enum Occurrence {
     Configured(Vec<(String, String)>),
     /// An etcd endpoint answers, or no longer does.
     Endpoint {
-        answers: bool,
+        problem: Option<Code>,
         sentence: String,
     },
-    Problem(String),
+    Problem(ApiError),
     /// The tab with this name has ended. The node ran there last.
     TabClosed(String),
     Paused,
@@ -136,6 +137,9 @@ pub struct Event {
     /// Only for `disk` and `disk-full`; missing in saved runs.
     #[serde(skip)]
     pub fault: Option<DiskFault>,
+    /// Only for the kind `problem`; missing in saved runs.
+    #[serde(skip)]
+    pub problem_code: Option<Code>,
 }
 
 /// How long a node took to continue from its disk, in milliseconds.
@@ -158,6 +162,11 @@ impl Event {
             term,
             code: what.code(),
             recovery: what.recovery(),
+            problem_code: match what {
+                Occurrence::Problem(error) => Some(error.code),
+                Occurrence::Endpoint { problem, .. } => *problem,
+                _ => None,
+            },
             fault: match what {
                 Occurrence::Disk(fault) => Some(*fault),
                 _ => None,
@@ -184,7 +193,10 @@ impl Occurrence {
             Self::Disk(_) | Self::Wiped { .. } | Self::Corrupted { .. } => "disk",
             Self::Links { .. } => "link",
             Self::Configured(_) => "page",
-            Self::Endpoint { answers: false, .. } | Self::Problem(_) => "problem",
+            Self::Endpoint {
+                problem: Some(_), ..
+            }
+            | Self::Problem(_) => "problem",
             _ => "host",
         }
     }
@@ -350,7 +362,8 @@ impl Occurrence {
                 let changes: Vec<String> = changes.collect();
                 format!("Settings changed: {}.", changes.join(", "))
             }
-            Self::Endpoint { sentence, .. } | Self::Problem(sentence) => sentence.clone(),
+            Self::Endpoint { sentence, .. } => sentence.clone(),
+            Self::Problem(error) => error.message.clone(),
         }
     }
 }
@@ -442,7 +455,11 @@ mod tests {
                 "disk",
                 "Node 2's disk delays every write by 5 ms and is full.",
             ),
-            (Occurrence::Problem("So.".to_owned()), "problem", "So."),
+            (
+                Occurrence::Problem(ApiError::bad_argument("So.")),
+                "problem",
+                "So.",
+            ),
         ];
         for (what, kind, sentence) in cases {
             let event = event(&what);

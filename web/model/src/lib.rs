@@ -56,6 +56,7 @@ pub mod membership;
 pub mod merged;
 pub mod message;
 pub mod names;
+pub mod notice;
 mod packed_points;
 pub mod point;
 pub mod preview;

@@ -38,6 +38,8 @@ struct WholeEvent<'a> {
     recovery: Option<Recovery>,
     #[serde(skip_serializing_if = "Option::is_none")]
     fault: Option<model::DiskFault>,
+    #[serde(rename = "problemCode", skip_serializing_if = "Option::is_none")]
+    problem_code: Option<model::Code>,
 }
 
 pub fn install(api: &Api) {
@@ -119,6 +121,7 @@ pub fn install(api: &Api) {
             code: event.code,
             recovery: event.recovery,
             fault: event.fault,
+            problem_code: event.problem_code,
         });
         plain(&whole.collect::<Vec<_>>())
     });

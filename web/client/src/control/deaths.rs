@@ -11,6 +11,8 @@ use wasm_bindgen_futures::spawn_local;
 use super::peers::Peers;
 use crate::workers::{Phase, Workers};
 use browser::lock::{self, Mode};
+use model::Code;
+use model::notice::Cause;
 use model::{Update, names, revival};
 
 /// Resolves when a host has died. Its result is an error, because the sender is simply dropped.
@@ -38,7 +40,10 @@ impl Deaths {
         )
         .await
         {
-            return peers.page.notices.add(error.to_string());
+            return peers
+                .page
+                .notices
+                .add(Cause::Error(Code::LockError), &error.to_string());
         }
         self.0.borrow_mut().remove(&id);
         // It may already run again in this tab.

@@ -7,11 +7,11 @@ use wasm_bindgen_futures::spawn_local;
 use super::deaths::{Death, Deaths};
 use super::peers::Peers;
 use crate::page::{reload, window};
-use crate::state::notices::Cause;
 use crate::workers::{Phase, Workers};
 use browser::clock::{wall_ms, within};
 use browser::deadline::Deadline;
 use model::event::Occurrence;
+use model::notice::Cause;
 use model::point::Ending;
 use model::protocol::{Action, Assignment, CommandResult, Reply, TabMessage, WorkerCall};
 use model::{ApiError, Code};
@@ -65,7 +65,7 @@ impl LocalNodes {
     }
 
     pub fn show_start_error(&self, id: u64, error: &ApiError) {
-        self.peers.page.notices.add_with_cause(
+        self.peers.page.notices.add(
             Cause::Start(id),
             &format!("Node {id} could not be started. {}", error.message),
         );

@@ -13,14 +13,15 @@ use super::ends::Epoch;
 use crate::error::warn_if_failed;
 use crate::requests::Requests;
 use crate::state::PageState;
-use crate::state::notices::Cause;
 use crate::tabs::Tabs;
 use crate::time::Time;
 use browser::clock::{cluster_ms, ticking_ms};
 use browser::lock::{self, LockState};
+use model::Code;
 use model::cluster::ClusterState;
 use model::event::Occurrence;
 use model::names::{self, TabId};
+use model::notice::Cause;
 use model::point::Ending;
 use model::protocol::TabMessage;
 use model::report::status_of;
@@ -171,7 +172,7 @@ impl Peers {
         for id in joined {
             spawn_local(async move {
                 if let Err(error) = self.record_joined(id).await {
-                    self.report(id, Occurrence::Problem(error.message));
+                    self.report(id, Occurrence::Problem(error));
                 }
             });
         }
@@ -232,7 +233,12 @@ impl Peers {
         let epochs = self.running_epochs();
         let locks = match lock::query().await {
             Ok(locks) => locks,
-            Err(error) => return self.page.notices.add(error.to_string()),
+            Err(error) => {
+                return self
+                    .page
+                    .notices
+                    .add(Cause::Error(Code::LockError), &error.to_string());
+            }
         };
         let nodes = |wanted| {
             let locks = locks.iter().filter(|(_, state)| *state == wanted);
@@ -267,7 +273,7 @@ impl Peers {
             }
             // It was deleted while this page is open. The nodes will notice.
             Ok(None) => {}
-            Err(error) => self.page.notices.add(error.to_string()),
+            Err(error) => self.page.notices.add_error(&error.into()),
         }
     }
 

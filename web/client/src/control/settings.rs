@@ -15,6 +15,7 @@ use browser::clock::wall_ms;
 use browser::web_storage;
 use model::event::Occurrence;
 use model::merged::Configured;
+use model::notice::Cause;
 use model::protocol::TabMessage;
 use model::settings::Settings;
 use model::{ApiError, Change};
@@ -102,9 +103,10 @@ impl LiveSettings {
         let page = self.peers.page;
         let before = (page.settings(), page.settings.borrow().to_store());
         if let Err(wanted) = page.settings.borrow_mut().merge(changes) {
-            return page
-                .notices
-                .add(format!("Settings from another tab were ignored: {wanted}."));
+            return page.notices.add(
+                Cause::SettingsIgnored,
+                &format!("Settings from another tab were ignored: {wanted}."),
+            );
         }
         if before.1 != page.settings.borrow().to_store() {
             self.store();
@@ -133,12 +135,14 @@ impl LiveSettings {
             .and_then(|json| serde_wasm_bindgen::from_value(json).ok());
         match change.map(|change| page.settings.borrow_mut().restore(change)) {
             Some(Ok(())) => {}
-            Some(Err(wanted)) => page.notices.add(format!(
-                "Settings kept for this cluster were ignored: {wanted}."
-            )),
-            None => page
-                .notices
-                .add("Settings kept for this cluster cannot be read.".into()),
+            Some(Err(wanted)) => page.notices.add(
+                Cause::SettingsIgnored,
+                &format!("Settings kept for this cluster were ignored: {wanted}."),
+            ),
+            None => page.notices.add(
+                Cause::SettingsIgnored,
+                "Settings kept for this cluster cannot be read.",
+            ),
         }
     }
 

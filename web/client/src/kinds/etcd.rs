@@ -22,11 +22,11 @@ use crate::data::store::{Pair, Store, StoreFuture, Watch};
 use crate::page::address;
 use crate::state::PageState;
 use crate::state::capabilities::{Capabilities, Words};
-use crate::state::notices::Cause;
 use browser::clock::wall_ms;
 use browser::deadline::Deadline;
 use browser::random::random_number;
 use model::event::Occurrence;
+use model::notice::Cause;
 use model::{ApiError, CallOptions, Code, Event, Role, Status, Update, Written};
 
 /// Timeout for signing in, in milliseconds.
@@ -136,7 +136,9 @@ impl EtcdCluster {
             ..error
         })?;
         for problem in etcd.problems() {
-            self.page.notices.add(problem);
+            self.page
+                .notices
+                .add(Cause::Error(Code::Unreachable), &problem);
         }
         self.data.connect(
             Rc::new(etcd.clone()),
@@ -169,10 +171,10 @@ impl EtcdCluster {
                 }
                 page.updates.publish(Update::Status);
             }
-            etcd::Event::Endpoint { answers, sentence } => {
-                report(0, 0, Occurrence::Endpoint { answers, sentence })
+            etcd::Event::Endpoint { problem, sentence } => {
+                report(0, 0, Occurrence::Endpoint { problem, sentence })
             }
-            etcd::Event::NeedsSignIn(true) => page.notices.add_with_cause(Cause::SignIn, SIGN_IN),
+            etcd::Event::NeedsSignIn(true) => page.notices.add(Cause::SignIn, SIGN_IN),
             etcd::Event::NeedsSignIn(false) => page.notices.remove_cause(Cause::SignIn),
             etcd::Event::ForeignWrite(key) => {
                 self.data

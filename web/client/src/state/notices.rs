@@ -3,25 +3,13 @@
 use std::cell::RefCell;
 
 use super::updates::Updates;
-use model::Update;
-
-/// A cause that goes away without the user's help.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Cause {
-    /// Another tab is deleting everything.
-    Reset,
-    /// etcd requires this page to sign in.
-    SignIn,
-    /// The room can't be reached, or has no cluster yet.
-    Room,
-    /// This member could not be started.
-    Start(u64),
-}
+use model::notice::{Cause, Notice};
+use model::{ApiError, Update};
 
 /// Each is shown until the user dismisses it, or until its cause is gone.
 pub struct Notices {
     updates: &'static Updates,
-    list: RefCell<Vec<(String, Option<Cause>)>>,
+    list: RefCell<Vec<Notice>>,
 }
 
 impl Notices {
@@ -32,23 +20,19 @@ impl Notices {
         }
     }
 
-    pub fn list(&self) -> Vec<String> {
-        self.list
-            .borrow()
-            .iter()
-            .map(|(sentence, _)| sentence.clone())
-            .collect()
+    pub fn list(&self) -> Vec<Notice> {
+        self.list.borrow().clone()
     }
 
-    pub fn add(&self, sentence: String) {
-        self.insert((sentence, None));
+    pub fn add_error(&self, error: &ApiError) {
+        self.add(Cause::Error(error.code), &error.message);
     }
 
-    pub(crate) fn add_with_cause(&self, cause: Cause, sentence: &str) {
-        self.insert((sentence.to_owned(), Some(cause)));
-    }
-
-    fn insert(&self, notice: (String, Option<Cause>)) {
+    pub fn add(&self, cause: Cause, text: &str) {
+        let notice = Notice {
+            cause,
+            text: text.to_owned(),
+        };
         let mut list = self.list.borrow_mut();
         if !list.contains(&notice) {
             list.push(notice);
@@ -68,7 +52,7 @@ impl Notices {
         let removed = self
             .list
             .borrow_mut()
-            .extract_if(.., |(_, other)| *other == Some(cause))
+            .extract_if(.., |notice| notice.cause == cause)
             .count();
         if removed > 0 {
             self.updates.publish(Update::Notices);

@@ -16,6 +16,7 @@ use crate::error::browser_error;
 use crate::page::files;
 use crate::state::PageState;
 use browser::{channel, clock};
+use model::notice::Cause;
 use model::simulated::{
     Beginning, CHANNEL, FromSimulation, Jump, Mistake, Moment, Start, ToSimulation,
 };
@@ -110,7 +111,7 @@ impl Time {
                     if !self.has_opened_link() {
                         self.link_command.set(None);
                     }
-                    self.page.notices.add(why);
+                    self.page.notices.add(Cause::Refused, &why);
                 }
                 Ok(FromSimulation::Failed(sentence)) => self.fail(Code::Failed, sentence),
                 Err(error) => self.fail(Code::Protocol, error.to_string()),
@@ -141,7 +142,7 @@ impl Time {
     fn fail(&self, code: Code, sentence: String) {
         match self.ready.take() {
             Some(caller) => _ = caller.send(Err(ApiError::new(code, sentence))),
-            None => self.page.notices.add(sentence),
+            None => self.page.notices.add(Cause::Error(code), &sentence),
         }
     }
 
@@ -151,10 +152,13 @@ impl Time {
         let now = self.moment.borrow();
         // The page explains planted bugs elsewhere.
         if now.bug.is_none() && !now.violation.is_empty() && now.violation != before.violation {
-            self.page.notices.add(format!(
-                "Time has stopped, because a check failed: {}",
-                now.violation
-            ));
+            self.page.notices.add(
+                Cause::CheckFailed,
+                &format!(
+                    "Time has stopped, because a check failed: {}",
+                    now.violation
+                ),
+            );
         }
         if now.cuts != before.cuts {
             self.page.updates.publish(Update::Faults);

@@ -87,7 +87,7 @@ impl Time {
         };
         match loaded {
             Ok(()) => self.link_command.set(Some(self.commands.get())),
-            Err(error) => self.page.notices.add(error.message),
+            Err(error) => self.page.notices.add_error(&error),
         }
     }
 

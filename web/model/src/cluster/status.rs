@@ -37,15 +37,18 @@ impl ClusterState {
         }
         node.member = self.members().contains(&id);
         if self.record.removed.contains(&id) {
-            (node.removed, node.problem) = (true, ApiError::removed(id).message);
+            node.removed = true;
+            node.set_problem(Code::Removed, ApiError::removed(id).message);
         } else if !node.member && self.record.unconfirmed.contains(&id) {
-            node.problem = format!(
+            let sentence = format!(
                 "Node {id} has not joined the cluster yet. If it stays so, add it again, or stop \
                  and wipe it."
             );
+            node.set_problem(Code::NotJoined, sentence);
         } else if !node.member && !runs {
             // If it runs, it may be about to learn of its removal.
-            node.problem = format!("Node {id} is not a member of the cluster. You can wipe it.");
+            let sentence = format!("Node {id} is not a member of the cluster. You can wipe it.");
+            node.set_problem(Code::NotMember, sentence);
         }
         if let Some(failure) = self.failure(id).filter(|_| node.member || runs) {
             node.state = State::Failed;
@@ -61,6 +64,7 @@ impl ClusterState {
         }
         if let Some(waiting) = self.waiting.get(&id) {
             node.problem.clone_from(waiting);
+            node.problem_code.get_or_insert(Code::HostedElsewhere);
         }
         node
     }

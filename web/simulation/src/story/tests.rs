@@ -228,3 +228,45 @@ fn impossible_moves_are_named() {
         assert!(scene.error.contains(wrong), "{wrong}: {}", scene.error);
     }
 }
+
+/// What a link to a step shows: each node's role, term, last index, commit index and value.
+fn open_link(stories: &[Story], link: &str) -> String {
+    let (settings, notices) = model::settings::address::Address::read(link).settings();
+    assert!(notices.is_empty(), "{link}: {notices:?}");
+    let asked = settings.simulation.story.expect(link);
+    let story = stories
+        .iter()
+        .find(|story| story.id == asked.story)
+        .expect(link);
+    let mut script = story.steps[asked.step.parse::<usize>().unwrap() - 1]
+        .script
+        .clone();
+    script.tried = asked.tried.as_deref().map(model::story::list);
+    let (scene, player) = play(script);
+    assert_eq!(scene.error, "", "{link}");
+    let describe = |id: &u64| {
+        player.node(*id).map_or("down".to_owned(), |node| {
+            let value = node
+                .store()
+                .get("x")
+                .map_or("-".into(), |value| String::from_utf8_lossy(value));
+            format!(
+                "{:?} {} {} {} {value}",
+                node.report().role,
+                node.term(),
+                node.log().last(),
+                node.commit()
+            )
+        })
+    };
+    Vec::from_iter(player.world.hosts.keys().map(describe)).join(", ")
+}
+
+#[test]
+fn released_links_lead_to_the_same_clusters() {
+    let stories = stories();
+    for line in include_str!("../../../../tests/released/5f1023e/story_links.tsv").lines() {
+        let (link, nodes) = line.split_once('\t').unwrap();
+        assert_eq!(open_link(&stories, link), nodes, "{link}");
+    }
+}

@@ -17,7 +17,7 @@ use crate::parts::time::time_of_day;
 use crate::shown::Shown;
 use crate::shown::as_of::AsOf;
 use model::settings::Settings;
-use view_model::summary::{Badge, Help, Summary};
+use view_model::summary::{Badge, Claim, Help, Summary};
 
 /// A sentence is announced only after it has stayed the same for this long. Otherwise one election
 /// would be announced as five changes.
@@ -95,7 +95,7 @@ pub fn Bar(
                     </svg>
                     <span>{move || badge.get().word()}</span>
                 </span>
-                <p class="sentence" data-testid="sentence" data-claims=move || format!("{:?}", summary.read().claims) tabindex="-1" node_ref=words>
+                <p class="sentence" data-testid="sentence" data-claims=move || json(&summary.read().claims) tabindex="-1" node_ref=words>
                     // Sighted users see the badge; for screen readers its word begins the sentence.
                     <span class="unseen">{move || format!("{}. ", badge.get().word())}</span>
                     <AsOf shown /> " "
@@ -180,6 +180,13 @@ fn Announcement(shown: Shown, summary: Memo<Summary>) -> impl IntoView {
         }
     });
     view! { <p class="unseen" aria-live="polite" aria-atomic="true">{settled}</p> }
+}
+
+/// Browser cases read the claims back into their types.
+fn json(claims: &[Claim]) -> Option<String> {
+    js_sys::JSON::stringify(&serde_wasm_bindgen::to_value(claims).ok()?)
+        .ok()?
+        .as_string()
 }
 
 fn class(badge: Badge) -> &'static str {

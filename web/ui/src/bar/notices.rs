@@ -6,9 +6,10 @@ use leptos::prelude::*;
 use crate::live::Client;
 use crate::parts::focus::focus;
 use crate::parts::linked_text::linked;
+use model::notice::Notice;
 
 #[component]
-pub fn Notices(client: Client, notices: RwSignal<Vec<String>>) -> impl IntoView {
+pub fn Notices(client: Client, notices: RwSignal<Vec<Notice>>) -> impl IntoView {
     let list = NodeRef::<html::Section>::new();
     let dismiss = move |n: usize| {
         client.cluster().page.notices.dismiss(n);
@@ -22,10 +23,10 @@ pub fn Notices(client: Client, notices: RwSignal<Vec<String>>) -> impl IntoView 
             {move || {
                 let notices = notices.get().into_iter().enumerate();
                 notices
-                    .map(|(n, text)| {
+                    .map(|(n, Notice { cause, text })| {
                         let label = format!("Dismiss: {text}");
                         view! {
-                            <p class="notice">
+                            <p class="notice" data-claims=format!("{cause:?}")>
                                 <span>{linked(&text)}</span>
                                 <button type="button" aria-label=label on:click=move |_| dismiss(n)>
                                     "Dismiss"

@@ -57,7 +57,7 @@ pub fn open_dropped(client: Client) {
         let cluster = client.cluster();
         spawn_local(async move {
             if let Err(error) = open(&cluster, &files).await {
-                cluster.page.notices.add(error.message);
+                cluster.page.notices.add_error(&error);
             }
         });
     });

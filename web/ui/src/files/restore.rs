@@ -48,6 +48,7 @@ pub fn Restore(client: Client) -> impl IntoView {
                 sentence: format!("Restored: {keys} as of index {}.", restored.index),
                 link: Some((format!("Open cluster {}", restored.cluster), restored.url)),
                 entry: None,
+                is_unchanged: false,
             })
         });
     };

@@ -19,6 +19,7 @@ use client::kinds::facts::NodeFacts;
 use client::state::capabilities::Capabilities;
 use model::activity::Timer;
 use model::message::Message;
+use model::notice::Notice;
 
 use model::reset::Stage;
 use model::settings::Settings;
@@ -191,7 +192,7 @@ impl Live {
 /// they show.
 #[derive(Clone, Copy)]
 pub struct Reports {
-    pub notices: RwSignal<Vec<String>>,
+    pub notices: RwSignal<Vec<Notice>>,
     /// Any tab can change them.
     pub settings: RwSignal<Settings>,
     /// A long operation in progress.

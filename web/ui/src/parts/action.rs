@@ -18,6 +18,8 @@ pub struct Said {
     pub link: Option<(String, String)>,
     /// The index of the log entry that the action has written.
     pub entry: Option<u64>,
+    /// Whether that entry changed nothing, as a refused compare-and-swap.
+    pub is_unchanged: bool,
 }
 
 impl From<String> for Said {
@@ -26,6 +28,7 @@ impl From<String> for Said {
             sentence,
             link: None,
             entry: None,
+            is_unchanged: false,
         }
     }
 }
@@ -312,8 +315,10 @@ pub fn ActionMessage(action: ActionStatus, #[prop(optional)] hook: &'static str)
         Outcome::Nothing => String::new(),
         Outcome::Waiting(_) => "Waiting".to_owned(),
         Outcome::Done(Said {
-            entry: Some(index), ..
-        }) => format!("Done entry={index}"),
+            entry: Some(index),
+            is_unchanged,
+            ..
+        }) => format!("Done entry={index} unchanged={is_unchanged}"),
         Outcome::Done(_) => "Done".to_owned(),
         Outcome::Failed(error) => format!("Failed {}", error.code.name()),
     };

@@ -470,6 +470,7 @@ fn written(client: Client, what: &str, w: Written) -> Said {
         sentence: format!("{what} at {position} {} in term {}", w.index, w.term),
         link: None,
         entry: Some(w.index),
+        is_unchanged: !w.effect,
     }
 }
 

@@ -253,6 +253,7 @@ mod tests {
             term: 0,
             code: "",
             recovery: None,
+            problem_code: None,
             fault: None,
         }
     }

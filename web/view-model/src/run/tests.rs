@@ -35,6 +35,7 @@ fn event(at_ms: f64, text: &str) -> Event {
         term: 3,
         code: "",
         recovery: None,
+        problem_code: None,
         fault: None,
     }
 }

@@ -1,8 +1,10 @@
 //! What the status line can say, and the words for it.
 
+use serde::{Deserialize, Serialize};
+
 use crate::text::node_names::{are, name, nodes, with_verb};
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Claim {
     /// It reaches a majority that accepts its entries.
     Leads {
@@ -69,7 +71,7 @@ pub enum Claim {
 }
 
 /// Why a node doesn't run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Absence {
     TabClosed,
     Crashed,
@@ -81,7 +83,7 @@ pub enum Absence {
 }
 
 /// What the page does or has been told. It draws no conclusion about the nodes.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Observation {
     NoReports,
     Unheard {

@@ -20,6 +20,7 @@ use super::peers::Peers;
 use browser::clock::{cluster_ms, within};
 use model::event::Occurrence;
 use model::membership::{Change, Context, Goal, Input, Output, TIMEOUT_MS, Unfinished};
+use model::notice::Cause;
 use model::protocol::{Action, NodeCommand};
 use model::{ApiError, Code};
 use storage::registry;
@@ -158,10 +159,13 @@ impl Members {
                 if let Err(error) = self.nodes.call(id, Action::Stop).await
                     && error.code != Code::NotRunning
                 {
-                    peers.page.notices.add(format!(
-                        "Node {id} was removed but is still running. {}",
-                        error.message
-                    ));
+                    peers.page.notices.add(
+                        Cause::Error(error.code),
+                        &format!(
+                            "Node {id} was removed but is still running. {}",
+                            error.message
+                        ),
+                    );
                 }
             }
             Output::Wipe(id) => self.erase(id).await?,
@@ -198,7 +202,7 @@ impl Members {
             .change_within(Goal::RecordRemoval(id), timeout_ms)
             .await
         {
-            self.peers.report(id, Occurrence::Problem(error.message));
+            self.peers.report(id, Occurrence::Problem(error));
         }
     }
 }

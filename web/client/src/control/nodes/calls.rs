@@ -11,6 +11,7 @@ use crate::control::deaths::Death;
 use crate::tabs::CALL_TIMEOUT_MS;
 use crate::workers::Phase;
 use browser::clock::within;
+use model::notice::Cause;
 use model::protocol::{Action, CommandResult, NodeCommand, Reply};
 use model::simulated::ToSimulation;
 use model::{ApiError, Code};
@@ -144,10 +145,10 @@ impl Nodes {
         spawn_local(async {
             if let Err(error) = self.update_here().await {
                 let sentence = "A node did not receive the changed links and settings.";
-                self.peers
-                    .page
-                    .notices
-                    .add(format!("{sentence} {}", error.message));
+                self.peers.page.notices.add(
+                    Cause::Error(error.code),
+                    &format!("{sentence} {}", error.message),
+                );
             }
         });
     }

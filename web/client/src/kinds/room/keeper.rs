@@ -12,10 +12,10 @@ use wasm_bindgen_futures::spawn_local;
 use super::server;
 use crate::control::Control;
 use crate::data::Data;
-use crate::state::notices::Cause;
 use crate::workers::WorkerEvent;
 use browser::clock::within;
 use model::Code;
+use model::notice::Cause;
 use model::protocol::TabMessage;
 use model::settings::Hosting;
 
@@ -72,7 +72,7 @@ impl Keeper {
         let (room, peers) = (server::room().unwrap_or_default(), control.peers);
         let was_cut_off = self.is_cut_off.replace(!room.is_connected);
         if !room.is_connected && !was_cut_off {
-            peers.page.notices.add_with_cause(Cause::Room, CUT_OFF);
+            peers.page.notices.add(Cause::Room, CUT_OFF);
             for &id in room.own_nodes() {
                 if control.local.terminate(id) {
                     self.due.borrow_mut().insert(id);

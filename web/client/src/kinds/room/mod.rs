@@ -27,9 +27,9 @@ use crate::leak;
 use crate::page::window;
 use crate::state::PageState;
 use crate::state::capabilities::{Capabilities, Words};
-use crate::state::notices::Cause;
 use crate::time::Time;
 use crate::workers::WorkerEvent;
+use model::notice::Cause;
 use model::settings::Settings;
 use model::{ApiError, Code, State, Status};
 use storage::registry::{self, ClusterRecord};
@@ -196,7 +196,7 @@ async fn record(page: &PageState) -> Result<ClusterRecord, ApiError> {
             page.notices.remove_cause(Cause::Room);
             return Ok(record);
         }
-        page.notices.add_with_cause(
+        page.notices.add(
             Cause::Room,
             "The cluster begins when the teacher opens the room's page.",
         );

@@ -18,6 +18,7 @@ use crate::state::PageState;
 use crate::state::capabilities::{Capabilities, Words};
 use crate::time::Time;
 use model::cluster::ClusterRecord;
+use model::notice::Cause;
 use model::settings::Simulation;
 use model::simulated::{IDENTITY, Moment, Start, ToSimulation};
 use model::{ApiError, Code, FaultyLink, LinkFault};
@@ -144,10 +145,13 @@ impl SimulatedCluster {
         time.open_linked_runs();
         spawn_local(async move {
             if let Err(error) = self.cause_first_faults(&settings.simulation).await {
-                page.notices.add(format!(
-                    "This simulation could not begin with all of its faults. {}",
-                    error.message
-                ));
+                page.notices.add(
+                    Cause::Error(error.code),
+                    &format!(
+                        "This simulation could not begin with all of its faults. {}",
+                        error.message
+                    ),
+                );
             }
         });
         Ok(())

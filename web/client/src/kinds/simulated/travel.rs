@@ -7,6 +7,7 @@ use crate::control::Control;
 use crate::data::Data;
 use browser::clock::{self, ticking_ms, wall_ms};
 use model::cluster::{ClusterRecord, ClusterState};
+use model::notice::Cause;
 use model::simulated::{IDENTITY, Jump, PLACE};
 use model::{Change, NodeStatus, Update, merged};
 use storage::registry::record::keep_unstored;
@@ -77,9 +78,10 @@ pub fn on_jump(control: &Control, data: &Data, jump: Jump) {
         .borrow_mut()
         .set(wall_ms(), &String::new(), settings)
     {
-        page.notices.add(format!(
-            "The settings of this moment were ignored: {wanted}."
-        ));
+        page.notices.add(
+            Cause::SettingsIgnored,
+            &format!("The settings of this moment were ignored: {wanted}."),
+        );
     }
     for update in [
         Update::Jumped { keeps_ms, past },

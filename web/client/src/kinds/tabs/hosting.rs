@@ -11,6 +11,7 @@ use crate::workers::Phase;
 use browser::clock::{wall_ms, within};
 use browser::lock::{self, Mode};
 use model::cluster::ClusterRecord;
+use model::notice::Cause;
 use model::protocol::Action;
 use model::settings::Hosting;
 use model::{ApiError, Code, names};
@@ -31,14 +32,18 @@ pub async fn decide(control: &'static Control, record: &ClusterRecord) -> Result
         if record.members.contains(&id) {
             take_over(control, id, true);
         } else if record.removed.contains(&id) {
-            peers.page.notices.add(format!(
-                "The address says host={id}. {}",
-                ApiError::removed(id).message
-            ));
+            peers.page.notices.add(
+                Cause::Error(Code::Removed),
+                &format!(
+                    "The address says host={id}. {}",
+                    ApiError::removed(id).message
+                ),
+            );
         } else {
-            peers.page.notices.add(format!(
-                "The address says host={id}, but the cluster has no node {id}."
-            ));
+            peers.page.notices.add(
+                Cause::Error(Code::NoSuchNode),
+                &format!("The address says host={id}, but the cluster has no node {id}."),
+            );
         }
     }
     Ok(())
@@ -50,7 +55,7 @@ async fn host_automatically(control: &'static Control, members: Vec<u64>) -> Res
     let (peers, local) = (control.peers, control.local);
     if members.is_empty() {
         let sentence = "You had stopped all nodes. Start the ones that you need.";
-        peers.page.notices.add(sentence.into());
+        peers.page.notices.add(Cause::AllStopped, sentence);
         return Ok(());
     }
     let name = names::opening_lock(&peers.page.name);
@@ -107,7 +112,7 @@ fn notify_of_healed_links(peers: &Peers) {
     if reload::had_faulty_links(&peers.page.name) && peers.state().links.newest() == 0 {
         reload::remember_faulty_links(&peers.page.name, false);
         let sentence = "All links were healed when this page loaded.";
-        peers.page.notices.add(sentence.into());
+        peers.page.notices.add(Cause::LinksHealed, sentence);
     }
 }
 

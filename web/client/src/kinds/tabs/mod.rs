@@ -21,6 +21,7 @@ use crate::time::Time;
 use crate::workers;
 use browser::frame;
 use model::event::Occurrence;
+use model::notice::Cause;
 use model::settings::{Hosting, NODES_MAX, Settings};
 use model::{ApiError, Code};
 use storage::{registry, rotation};
@@ -98,11 +99,14 @@ impl TabCluster {
         let (record, tab_name) = join(record, tab_name::claim(&page.name, &former.tab)).await;
         let record = record?;
         if lost_cluster::remember(&page.name, record.identity) {
-            page.notices.add(format!(
-                "This browser had a cluster “{}” before, but its data is gone. This is a new, \
+            page.notices.add(
+                Cause::LostCluster,
+                &format!(
+                    "This browser had a cluster “{}” before, but its data is gone. This is a new, \
                  empty cluster.",
-                page.name
-            ));
+                    page.name
+                ),
+            );
         }
         lost_cluster::reload_when_replaced(&page.name, record.identity);
         control.settings.restore(record.identity);

@@ -11,6 +11,8 @@ use super::Player;
 use browser::{clock, deflate};
 use client::page::linked_file;
 use client::page::saved_file::{TRACE_MAX, too_large};
+use model::Code;
+use model::notice::Cause;
 use view_model::run::Run;
 use view_model::run::trace;
 use view_model::text::node_names;
@@ -110,7 +112,11 @@ impl Player {
         let followed = self.follow_linked(&paths).await;
         self.reading.set(None);
         if let Err(why) = followed {
-            self.client.cluster().page.notices.add(why);
+            self.client
+                .cluster()
+                .page
+                .notices
+                .add(Cause::Error(Code::BadFile), &why);
         }
     }
 

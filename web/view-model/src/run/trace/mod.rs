@@ -188,6 +188,7 @@ impl<'a> Reader<'a> {
             term: node.term,
             code: "",
             recovery: None,
+            problem_code: None,
             fault: None,
         }));
     }

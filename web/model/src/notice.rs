@@ -1,0 +1,34 @@
+//! A message that the page shows above its views.
+
+use crate::Code;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Notice {
+    pub cause: Cause,
+    pub text: String,
+}
+
+/// Why the page shows a notice.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Cause {
+    /// Something has failed, and no caller is there to get the error.
+    Error(Code),
+    BadParameter,
+    SettingsIgnored,
+    /// The browser had a cluster of this name, and its data is gone.
+    LostCluster,
+    AllStopped,
+    LinksHealed,
+    /// The simulation has refused a command or a run.
+    Refused,
+    /// A simulated cluster has broken a guarantee.
+    CheckFailed,
+    /// Another tab is deleting everything.
+    Reset,
+    /// etcd requires this page to sign in.
+    SignIn,
+    /// The room can't be reached, or has no cluster yet.
+    Room,
+    /// This member could not be started.
+    Start(u64),
+}
