@@ -150,8 +150,8 @@ async function open() {
 async function complete(loadRest) {
   // The page itself reports what keeps it from opening.
   await window.tabraft?.ready.catch(() => {});
-  // Let the cluster elect a leader and answer the first write.
-  await new Promise((over) => setTimeout(over, 2000));
+  // Let the cluster elect a leader and answer the first write. A tab for a node joins a cluster whose past it must show.
+  await new Promise((over) => setTimeout(over, isForNode ? 500 : 2000));
   await loadRest?.(compile);
   completed();
   announceWhole();
@@ -167,10 +167,26 @@ function refresh() {
   if (!navigator.serviceWorker?.controller) fetch(location.href, { cache: "no-cache" }).catch(() => {});
 }
 
-open().then((loadRest) => {
-  refresh();
-  complete(loadRest);
-}, (error) => {
-  console.error(error);
-  tabraftLoading.failed([program.content, program.dataset.wasm], error);
-});
+/// The browser didn't let this tab close itself: window.rs
+function showClosed() {
+  const line = document.getElementById("loading-text");
+  // loading.js must not report here that the page is slow.
+  line.removeAttribute("id");
+  line.textContent = "This tab has left the cluster, so its nodes have crashed. Their disks are kept.";
+  const link = Object.assign(document.createElement("a"), { href: location.search.replace(/closed&?/, ""), textContent: "Reopen this tab" });
+  link.dataset.testid = "reopen";
+  line.after(link);
+  document.title = "Closed · tabraft";
+}
+
+if (/^\?closed(&|$)/.test(location.search)) {
+  showClosed();
+} else {
+  open().then((loadRest) => {
+    refresh();
+    complete(loadRest);
+  }, (error) => {
+    console.error(error);
+    tabraftLoading.failed([program.content, program.dataset.wasm], error);
+  });
+}

@@ -6,7 +6,7 @@
 //
 // The note of a portable experiment also has its progress. A visible tab is offered such an experiment when it loads,
 // when it becomes visible, and when the lock becomes free. It takes it by stealing the lock and beginning a new turn.
-// An offer is for one turn only, so two visible tabs don't take it back and forth.
+// An offer is for one turn only, so two visible tabs don't take it back and forth. A hidden tab's turn is always on offer.
 
 /**
  * @typedef {object} Progress How far a portable experiment is.
@@ -19,7 +19,7 @@
  * @property {[number, number[]][]} leaders
  */
 /** @typedef {{ title: string, settings?: Partial<Tabraft.LiveSettings>, progress?: Progress }} Content */
-/** @typedef {Content & { turn: number, atMs: number }} Note */
+/** @typedef {Content & { turn: number, atMs: number, isHidden?: boolean }} Note */
 /**
  * @typedef {object} Turn One tab's part of a run.
  * @property {Note} [taken] The note that it continues from.
@@ -104,7 +104,7 @@ export const isBusy = () => underWay > 0;
 /** The id of the experiment that this tab should continue now. */
 export const waiting = () => {
   const note = canMove() && !isBusy() && !document.hidden ? portable() : undefined;
-  return note?.turn === offered ? note?.progress?.id : undefined;
+  return note?.turn === offered || note?.isHidden ? note?.progress?.id : undefined;
 };
 
 const announceWaiting = () => {
@@ -169,6 +169,7 @@ export const alone = async (run, { takes, stop, restore }) => {
   let isOver = false;
   let isHeld = false;
   let renewing;
+  let renew = () => {};
   const hold = async () => {
     isHeld = true;
     holders += 1;
@@ -182,10 +183,12 @@ export const alone = async (run, { takes, stop, restore }) => {
     /** @param {Content} [content] */
     const note = (content) => {
       last = content;
-      if (!hasMoved()) write(content && { ...content, turn, atMs: Date.now() });
+      if (!hasMoved()) write(content && { ...content, turn, atMs: Date.now(), isHidden: document.hidden });
     };
     if (taken) note(taken);
-    renewing = setInterval(() => last?.progress && note(last), RENEW_MS);
+    renew = () => last?.progress && note(last);
+    renewing = setInterval(renew, RENEW_MS);
+    document.addEventListener("visibilitychange", renew);
     return run({ taken, note, hasMoved });
   };
   const wait = AbortSignal.timeout(2_000);
@@ -202,11 +205,12 @@ export const alone = async (run, { takes, stop, restore }) => {
     if (error !== wait.reason) throw error;
     if (holders > 0) throw new Error("The last run is still ending. Try again.", { cause: error });
     const title = read()?.title;
-    throw new Error(`Another tab runs ${title ? `“${title}”` : "an experiment"}. End it there first.`, { cause: error });
+    throw new Error(`Another tab runs ${title ? `“${title}”` : "an experiment"}. Leave it there first.`, { cause: error });
   } finally {
     if (isHeld) holders -= 1;
     isOver = true;
     clearInterval(renewing);
+    document.removeEventListener("visibilitychange", renew);
   }
   return /** @type {Promise<T>} */ (outcome);
 };

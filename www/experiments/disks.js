@@ -60,7 +60,7 @@ export const fullDisk = {
     },
     start(
       "node",
-      { ask: "Press Start. The disk then has room again.", why: "The refused record had left its WAL intact.", terms: ["WAL"], before: showFollower },
+      { ask: "Press Restart. The disk then has room again.", why: "The refused record had left its WAL intact.", terms: ["WAL"], before: showFollower },
       ({ node, wrote }) => {
         showInside(node.id, 4);
         return `Node ${node.id} started, and got ${pairs([wrote])} from the leader.`;
@@ -158,10 +158,10 @@ export const damagedLog = {
       },
     },
     {
-      title: "Start it again",
+      title: "Restart it",
       needs: [diskUntouched, ...working({ down: (lab, node) => isDamaged(lab, node) || ended("node")(lab, node) })],
       predict: "Can the node just skip the damaged record?",
-      ask: "Press Start.",
+      ask: "Press Restart.",
       at: ({ node }) => `start-${node.id}`,
       why: "The record could hold a vote or an acknowledged entry. Forgetting either could lose a write.",
       before: showFollower,

@@ -162,7 +162,7 @@ export const figure8 = {
     {
       title: "Connect all nodes",
       needs: working({ cut: () => true, down: (_, { state }) => state === "stopped" }),
-      ask: "Press Heal on the map. Click the crashed node, then press Start.",
+      ask: "Press Heal on the map. Click the crashed node, then press Restart.",
       at: ({ index }, { nodes }) => `heal entry-${index} ${buttons("start", nodes.filter(({ state }) => state !== "running"))}`,
       why: "The leader committed an entry of its own term, and with it all entries before.",
       act: (lab) => restore(lab),

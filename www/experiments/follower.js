@@ -110,7 +110,7 @@ export const crashFollower = (texts, told) => ({
 export const startFollower = (texts) =>
   start(
     "node",
-    { needs: [diskUntouched, ...MAY_BE_DOWN], ask: "Press Start.", goesOn: true, before: showFollower, ...texts },
+    { needs: [diskUntouched, ...MAY_BE_DOWN], ask: "Press Restart.", goesOn: true, before: showFollower, ...texts },
     (/** @type {Tabraft.Lab} */ lab, /** @type {Tabraft.NodeStatus} */ node) => {
       // Until the new host reports, the status has the old one's figures.
       if (node.epoch === lab.node.epoch) return;

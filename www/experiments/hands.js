@@ -48,7 +48,7 @@ export const logEnd = async (lab) => (await lab.leading()).lastIndex;
 export const put = (name, texts, { again } = {}) => ({
   needs: HEALTHY,
   title: again ? "Change the value" : "Write a key",
-  ask: again ? "Change the value, then press Put." : "Press Put.",
+  ask: again ? "Change the value, then press Write." : "Press Write.",
   at: again ? "value put" : "put",
   entry: (lab) => lab[name].index,
   why: "The leader stored it on a majority, so it is committed.",
@@ -96,9 +96,9 @@ export const settings = (wanted, texts, before) => ({
 
 /** A step that starts node `lab[name]`. `told` returns a sentence once the node has the leader's state. */
 export const start = (name, texts, told) => ({
-  title: "Start the node",
+  title: "Restart the node",
   needs: working({ down: ended(name) }),
-  ask: "Click the crashed node, then press Start.",
+  ask: "Click the crashed node, then press Restart.",
   at: (lab, status) => {
     const { id, state } = nodeOf(status, lab[name].id);
     return state === "running" ? `map-node-${id}` : `start-${id}`;

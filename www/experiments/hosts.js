@@ -42,7 +42,7 @@ const stored = async (cluster, id, claim) => {
 /** How long a host may take to notice that it must end. */
 const FAILING_MS = 10_000;
 
-const START = { ask: "Press Start.", before: showFollower };
+const START = { ask: "Press Restart.", before: showFollower };
 
 const failed = (lab, id, code) =>
   lab.until("its host does not end", (status) => {
@@ -150,7 +150,7 @@ export const sameId = {
         return `Yes. The disk refused its next record, so node ${lab.id} stopped without ${pairs(writes)}.`;
       },
     },
-    start("node", { title: "Start it again", ...START, why: "The newest host has the highest epoch, so it may write." }, (lab, node) => {
+    start("node", { title: "Restart it", ...START, why: "The newest host has the highest epoch, so it may write." }, (lab, node) => {
       lab.last = node.epoch;
       return `Node ${lab.id} ran again, in epoch ${node.epoch}.`;
     }),

@@ -17,7 +17,7 @@ export const aWrite = {
     {
       title: "Write a key",
       needs: HEALTHY,
-      ask: "Press Put.",
+      ask: "Press Write.",
       at: "put",
       entry: ({ index }) => index,
       why: "The leader adds each write to its log, and sends it to the others.",

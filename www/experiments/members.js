@@ -167,7 +167,7 @@ export const lostQuorum = {
     {
       title: "Write a new key",
       needs: HEALTHY,
-      ask: "Under Data, enter a new key, then press Put.",
+      ask: "Under Data, enter a new key, then press Write.",
       at: "key put",
       why: "The file is older than this write.",
       act: () => tabraft.put(`experiment/later-${Date.now()}`, "1"),
@@ -203,10 +203,10 @@ export const lostQuorum = {
       wait: (lab, status) => `Not wiped yet: ${list(toWipe(lab, status).map(({ id }) => id))}.`,
     },
     {
-      title: "Start them again",
+      title: "Restart them",
       needs: working({ down: ({ lost }, { id }) => lost.includes(id) }),
       predict: "Will the cluster accept writes again?",
-      ask: "Click each wiped node, then press Start. The page then tries to write.",
+      ask: "Click each wiped node, then press Restart. The page then tries to write.",
       at: ({ lost }) => buttons("start", lost.map((id) => ({ id }))),
       why: "A node that forgot its vote could vote twice in a term, and elect two leaders. One node of three is no majority.",
       terms: ["majority"],

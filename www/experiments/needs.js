@@ -46,7 +46,7 @@ const nodesRun = (down) => (lab, status) => {
   const words = `This step needs node ${id}. Click it, then press`;
   return state === "paused"
     ? { words: `${words} Resume.`, at: `resume-${id}`, repair: () => tabraft.resume(id) }
-    : { words: `${words} Start.`, at: `start-${id}`, repair: () => tabraft.start(id) };
+    : { words: `${words} Restart.`, at: `start-${id}`, repair: () => tabraft.start(id) };
 };
 
 /** @type {Need} */

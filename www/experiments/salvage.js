@@ -118,9 +118,9 @@ export const salvage = {
     start(
       "old",
       {
-        title: "Start the old leader",
+        title: "Restart the old leader",
         predict: "Its WAL still has them. Do they come back?",
-        ask: "Press Start.",
+        ask: "Press Restart.",
         why: "Where two logs differ, the leader's wins.",
         before: (/** @type {Tabraft.Lab} */ lab) => showInside(lab.old.id),
       },

@@ -7,6 +7,8 @@ import { ended, working } from "./needs.js";
 
 /** A read that takes longer is tried again. */
 const READ_MS = 2_000;
+/** A second press within this time opens no second tab. */
+const DOUBLE_CLICK_MS = 700;
 
 /** @param {Tabraft.NodeStatus[]} nodes */
 const idsOf = (nodes) => nodes.map(({ id }) => id);
@@ -44,7 +46,7 @@ const addressOf = (id) => {
   return url.href;
 };
 
-/** The tab that this one has last asked for. @type {{ id: number, words: string, isOver?: boolean } | undefined} */
+/** The tab that this one has last asked for. @type {{ id: number, words: string, atMs: number } | undefined} */
 let opening;
 
 /** Nodes without a tab are what these steps are about. */
@@ -66,14 +68,14 @@ const spread = {
   act: async (lab, { byItself }) => {
     if (byItself) {
       for (let id; (id = nextToMove(lab, await lab.status())); ) await tabraft.openTab(id);
-    } else if (lab.moving && (opening?.id !== lab.moving || opening?.isOver)) {
+    } else if (lab.moving && (opening?.id !== lab.moving || Date.now() - (opening?.atMs ?? 0) > DOUBLE_CLICK_MS)) {
       // Browsers don't tell whether they have blocked it, so the link is offered at once.
       const id = lab.moving;
-      const mine = (opening = { id, words: `If no tab opens, allow pop-ups or open ${addressOf(id)}` });
+      const mine = (opening = { id, atMs: Date.now(), words: `If no tab opens, allow pop-ups or open ${addressOf(id)}` });
       tabraft.openTab(id).then(
         () => opening === mine && (opening = undefined),
         async ({ code, message }) => {
-          Object.assign(mine, { words: message, isOver: true });
+          mine.words = message;
           if (code === "TIMEOUT") lab.homes = { ...lab.homes, [id]: nodeOf(await tabraft.status(), id)?.tab };
         },
       );
@@ -152,7 +154,7 @@ const close = {
 /** @type {Tabraft.Step} */
 const again = put("second", {
   title: "Writes go on",
-  ask: "Press Put again.",
+  ask: "Press Write again.",
   why: (/** @type {Tabraft.Lab} */ { running, size }) => `${running} of ${size} nodes are a majority, so the write is committed.`,
   terms: ["majority", "commit"],
 });

@@ -83,6 +83,7 @@ mod tabs;
 mod timeline;
 mod two_nodes;
 mod types;
+mod way_back;
 
 use tabraft_browser_tests::browser::Kind;
 use tabraft_browser_tests::entry;
@@ -183,7 +184,9 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, astray::wrong_tab_closed),
     entry!(CHROMIUM, close_tab::close_the_tab_of_a_crashed_node),
     entry!(CHROMIUM, close_tab::nodes_end_together_with_their_tab),
-    entry!(CHROMIUM, members::link_to_another_size),
+    entry!(CHROMIUM of ALL, way_back::clusters_and_repairs),
+    entry!(CHROMIUM of BOTH, way_back::counter_reports_losses),
+    entry!(CHROMIUM of ALL, way_back::tabs_come_back),
     entry!(CHROMIUM, astray::first_button_on_a_phone),
     entry!(CHROMIUM, astray::another_experiment),
     entry!(CHROMIUM, astray::step_is_not_offered_early),

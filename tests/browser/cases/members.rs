@@ -288,19 +288,3 @@ pub async fn damaged_replaced(case: &Case) -> Result<()> {
     load::verify(&case.server, &tab, "load").await?;
     Ok(())
 }
-
-/// The link to a cluster of another size names no size that this cluster doesn't have.
-pub async fn link_to_another_size(case: &Case) -> Result<()> {
-    for (name, nodes, size) in [("same", 3, "Some(3)"), ("grown", 4, "None")] {
-        let tab = case
-            .open(name, &format!("&nodes={nodes}&host=none"))
-            .await?;
-        tab.claims("other-size", "Some(5)").await?;
-        let link: String = tab.property("other-size", "href").await?;
-        tab.go_to(&link).await?;
-        tab.healthy(5).await?;
-        tab.shows_numbers("own-size", &[5]).await?;
-        tab.claims("other-size", size).await?;
-    }
-    Ok(())
-}

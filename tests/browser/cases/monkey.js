@@ -28,10 +28,16 @@
     "input[type=file]",
     // These leave the cluster for a page without one.
     "a[href^='?story='], .learn a",
+    // The monkey stays with one cluster.
+    ".clusters a",
   ].join(",");
 
   /** @param {Element} element */
   const isOffLimits = (element) => !!element.closest(OFF_LIMITS) || (element.closest("a")?.origin ?? origin) !== origin;
+  // Writes may be lost only after the header has warned of it.
+  addEventListener("click", ({ target }) => {
+    if (target === the("help") && claims("help").startsWith("Continue")) localStorage.setItem("was-warned", "yes");
+  }, true);
   // The page may move between aiming and pressing.
   addEventListener("click", (event) => {
     if (!(event.target instanceof Element && isOffLimits(event.target))) return;
@@ -70,7 +76,7 @@
   const choose = (dice) => {
     // Without a preference, few presses would get as far as a node's menu and its question.
     const opened = [DIALOGS, ".tools"].find((selector) => all(selector).some(isShown));
-    const areas = [".map", ".map", ".guide .acts", byIds("tools", "details", "map-add-node"), byIds("key", "value", "put"), "body", "body"];
+    const areas = [".map", ".map", ".guide .acts", byIds("tools", "details", "map-add-node"), byIds("key", "value", "put", "keep-writing"), "body", "body"];
     if (opened) areas.push(...areas.map(() => opened));
     const area = areas[Math.floor(dice.area * areas.length)];
     const usable = all(CONTROLS).filter((control) => isUsable(control) && !isOffLimits(control));
@@ -175,6 +181,7 @@
 
   const brokenPromises = () => {
     const verdicts = all(".findings .fails, [data-testid=verdict].bad").map((verdict) => verdict.textContent);
+    if (!localStorage.getItem("was-warned")) verdicts.push(...all(".counter b.bad").map((total) => total.textContent));
     return claims("badge") === "Broken" ? [...verdicts, text("broken")] : verdicts;
   };
 
@@ -188,5 +195,14 @@
     return { runs: !!the("stop-it"), error, says: the("lesson")?.innerText ?? "", button: target && { ...target, kind: "button" } };
   };
 
-  Object.assign(globalThis, { monkey: { choose, hiddenButtons, settle, contradictions, brokenPromises, guide } });
+  /** What the header says, and its button unless that is at work. Nothing if the cluster is healthy, or simulated. */
+  const header = async () => {
+    showPresent();
+    if (claims("badge") === "Healthy" || (await tabraft.settings()).engine === "sim") return null;
+    const button = all(".bar .state:not(:has([data-claims=Waiting])) > button").find(isUsable);
+    const target = button && reach(button);
+    return { says: text("sentence"), button: target && { ...target, kind: "button" } };
+  };
+
+  Object.assign(globalThis, { monkey: { choose, hiddenButtons, settle, contradictions, brokenPromises, guide, header } });
 })();

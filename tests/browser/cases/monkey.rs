@@ -130,6 +130,12 @@ struct Guide {
     button: Option<Target>,
 }
 
+#[derive(Deserialize)]
+struct Header {
+    says: String,
+    button: Option<Target>,
+}
+
 struct Monkey<'a> {
     case: &'a Case,
     rng: Rng,
@@ -167,7 +173,24 @@ impl Monkey<'_> {
             self.ensure_promises_kept().await?;
             self.switch_tabs();
         }
+        self.follow_header().await?;
         self.case.ensure_clean().await
+    }
+
+    /// Takes only the steps that the header offers, until the cluster is healthy.
+    async fn follow_header(&mut self) -> Result<()> {
+        self.actions.push("follow the header".to_owned());
+        eventually("the header to lead back", 2 * SOON, async || {
+            let Some(Header { says, button }) = self.ask("header", Value::Null).await? else {
+                return Ok(());
+            };
+            if let Some(button) = button {
+                self.operate(button, "").await?;
+            }
+            bail!("it says {says:?}")
+        })
+        .await?;
+        self.ensure_promises_kept().await
     }
 
     async fn act(&mut self) -> Result<()> {

@@ -34,7 +34,8 @@ pub async fn full_disks(case: &Case) -> Result<()> {
         .await?;
     for page in [&tab, &client] {
         page.shows_badge("NoQuorum").await?;
-        page.shows_absent(&[1, 2, 3], Absence::Failed).await?;
+        page.shows_absent(&[1, 2, 3], Absence::Failed(model::Code::StorageFull))
+            .await?;
         page.claims("help", "StartAll").await?;
         page.claims("problem-1", "STORAGE_FULL").await?;
     }

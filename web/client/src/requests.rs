@@ -7,7 +7,7 @@ use std::collections::btree_map::Entry;
 use futures_channel::oneshot;
 use gloo_timers::callback::Interval;
 use tabraft::client::{Call, Client, Error, Input, Operation, Output, Writes};
-use tabraft::wire::{Answer, Envelope};
+use tabraft::wire::{Answer, Ask, Body, Envelope};
 use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::spawn_local;
 
@@ -32,6 +32,7 @@ pub struct Requests {
     channels: RefCell<BTreeMap<u64, Channel>>,
     ticker: RefCell<Option<Interval>>,
     will_flush: Cell<bool>,
+    asked_node: Cell<u64>,
 }
 
 impl Requests {
@@ -50,6 +51,7 @@ impl Requests {
             channels: RefCell::default(),
             ticker: RefCell::default(),
             will_flush: Cell::new(false),
+            asked_node: Cell::new(0),
         });
         let inbox = Channel::receiver(&names::client_channel(cluster, id), |message| {
             if let Some(Ok(envelope)) = bytes_of(&message).map(|bytes| Envelope::decode(&bytes)) {
@@ -118,7 +120,22 @@ impl Requests {
         }
     }
 
+    /// The node to which the last write or read of a key was sent, or 0.
+    pub fn asked_node(&self) -> u64 {
+        self.asked_node.get()
+    }
+
     fn send(&self, to: u64, envelope: &Envelope) -> Result<(), JsValue> {
+        if let Body::Requests(all) = &envelope.body
+            && all.iter().any(|request| {
+                matches!(
+                    request.ask,
+                    Ask::Write { .. } | Ask::Get { .. } | Ask::OpenSession
+                )
+            })
+        {
+            self.asked_node.set(to);
+        }
         let mut channels = self.channels.borrow_mut();
         let channel = match channels.entry(to) {
             Entry::Occupied(open) => open.into_mut(),

@@ -23,6 +23,7 @@ use wasm_bindgen_futures::spawn_local;
 use crate::error::warn_if_failed;
 use crate::kinds::ClusterKind;
 use crate::load::LoadGenerator;
+use crate::page::address;
 use crate::page::stored_data;
 use crate::state::PageState;
 use browser::channel::Channel;
@@ -31,6 +32,7 @@ use browser::lock::{self, LockState, Mode};
 use model::names::{RESET_CHANNEL, RESET_LOCK, RESETTER_LOCK};
 use model::notice::Cause;
 use model::reset::{Deleted, Kept, Stage};
+use model::settings::Hosting;
 use model::{ApiError, Code, Update};
 use storage::idb;
 
@@ -163,6 +165,10 @@ impl Reset {
         );
         self.page.set_ready(Err(closed));
         stored_data::forget_session();
+        // After a reload, one node alone would be no majority of the new cluster.
+        if matches!(self.page.settings().host, Hosting::Nodes(_)) {
+            address::set_host(&[]);
+        }
         self.set_stage(Stage::Begun);
         self.share.take();
     }

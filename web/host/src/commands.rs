@@ -1,6 +1,7 @@
 //! Carries out what the page asks of a running node.
 
 use tabraft::node::Input;
+use tabraft::wal::Snapshot;
 use wasm_bindgen_futures::spawn_local;
 
 use super::replica::Replica;
@@ -9,6 +10,7 @@ use model::host::{effect, entry};
 use model::inside::Memory;
 use model::protocol::{CommandResult, NodeCommand, WorkerCall};
 use model::{ApiError, Code};
+use storage::disk;
 
 /// The most calls that may wait for a snapshot.
 const AWAITING_MAX: usize = 1_000;
@@ -46,6 +48,12 @@ impl Replica {
             }
             NodeCommand::Snapshot => {
                 let applied = self.0.node.borrow().applied();
+                if self.0.node.borrow().snapshot().0 == applied {
+                    let (cluster, id) = (self.0.cluster.clone(), self.0.node.borrow().id());
+                    return spawn_local(async move {
+                        reply(call, verify_snapshot(&cluster, id, applied).await)
+                    });
+                }
                 let mut awaiting = self.0.awaiting_snapshot.borrow_mut();
                 if awaiting.len() >= AWAITING_MAX {
                     let sentence = "Too many requests are already waiting for a snapshot.";
@@ -101,4 +109,16 @@ impl Replica {
             index < *wanted
         });
     }
+}
+
+/// A node takes only one snapshot at each index. A request for another succeeds only if that one is intact.
+async fn verify_snapshot(cluster: &str, id: u64, index: u64) -> Result<CommandResult, ApiError> {
+    let stored = disk::read_snapshot(cluster, id, index).await?;
+    if stored.is_some_and(|bytes| Snapshot::decode(&bytes).is_err()) {
+        let sentence = format!(
+            "Node {id}'s snapshot at index {index} is damaged. Write a key, then take a new one."
+        );
+        return Err(ApiError::new(Code::Damaged, sentence));
+    }
+    Ok(CommandResult::Index(index))
 }

@@ -9,7 +9,20 @@ use crate::message::shortened;
 /// The most characters of a key or a value in a cell of the logs or on a card.
 pub const BRIEF_MAX: usize = 24;
 
-/// The beginning of a key or a value.
+/// The end of a key, where similar keys differ.
+pub fn brief_key(key: &str) -> String {
+    key_end(key, BRIEF_MAX)
+}
+
+/// At most the last `letters` characters, after an ellipsis.
+pub fn key_end(key: &str, letters: usize) -> String {
+    match key.char_indices().nth_back(letters) {
+        Some((at, dropped)) => format!("…{}", &key[at + dropped.len_utf8()..]),
+        None => key.to_owned(),
+    }
+}
+
+/// The beginning of a value.
 pub fn brief_text(bytes: &[u8]) -> String {
     let beginning = &bytes[..bytes.len().min(4 * BRIEF_MAX + 4)];
     shortened(&String::from_utf8_lossy(beginning), BRIEF_MAX)

@@ -50,6 +50,7 @@ pub mod faults;
 pub mod files;
 pub mod host;
 pub mod inside;
+pub mod ledger;
 pub mod load;
 pub mod logs;
 pub mod membership;

@@ -273,7 +273,8 @@ fn request_content(requests: &[Request]) -> Option<Content> {
         .iter()
         .map(|request| &request.ask)
         .filter(|ask| Operation::of(ask).is_some());
-    let with_key = |verb: &str, key: &str| format!("{verb} {}", shortened(key, KEY_MAX));
+    let with_key =
+        |verb: &str, key: &str| format!("{verb} {}", crate::command::key_end(key, KEY_MAX));
     let label = match (asks.next()?, asks.count()) {
         (_, more @ 1..) => format!("{} requests", more + 1),
         (

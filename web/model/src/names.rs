@@ -116,6 +116,11 @@ pub fn opening_lock(cluster: &str) -> String {
     format!("tabraft:{cluster}:opening")
 }
 
+/// Held while a tab replaces all nodes. The others wait for it, and then reload.
+pub fn replacing_lock(cluster: &str) -> String {
+    format!("tabraft:{cluster}:replacing")
+}
+
 /// Held while a tab changes the membership and records the result.
 pub fn membership_lock(cluster: &str) -> String {
     format!("tabraft:{cluster}:membership")

@@ -29,6 +29,8 @@ pub enum Cause {
     SignIn,
     /// The room can't be reached, or has no cluster yet.
     Room,
+    /// *Keep writing* has no ledger or no timer.
+    Counter,
     /// This member could not be started.
     Start(u64),
 }

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use tabraft::kv::Store;
 
-use crate::command::{BRIEF_MAX, brief_text};
+use crate::command::{BRIEF_MAX, brief_key, brief_text};
 
 pub const PAIRS_MAX: usize = 3;
 
@@ -24,7 +24,7 @@ impl Preview {
             digest: format!("{:016x}", store.digest()),
             keys: store.len() as u64,
             pairs: pairs
-                .map(|(key, value)| (brief_text(key.as_bytes()), brief_text(value)))
+                .map(|(key, value)| (brief_key(key), brief_text(value)))
                 .collect(),
         }
     }

@@ -14,6 +14,7 @@ use crate::entry::EntryAt;
 use crate::event::Occurrence;
 use crate::faults::{DiskFault, FaultyLink};
 use crate::inside::{DiskPage, DiskQuery, Memory};
+use crate::ledger::Ledger;
 use crate::merged::{Configured, Links};
 use crate::names::TabId;
 use crate::point::Point;
@@ -158,7 +159,7 @@ pub struct TabEnvelope {
 }
 
 /// The version of the messages between tabs.
-pub const TAB_PROTOCOL: u32 = 13;
+pub const TAB_PROTOCOL: u32 = 14;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum TabMessage {
@@ -196,6 +197,12 @@ pub enum TabMessage {
     Stopped { node: u64, stopped: bool },
     /// Asks this tab to close.
     Close { tab: TabId },
+    /// This tab should start a node that ran there last.
+    Restart { tab: TabId, node: u64 },
+    /// New nodes are about to take the place of all.
+    Replacing,
+    /// The ledger of *Keep writing* has changed.
+    Ledger(Ledger),
     /// All data of this node was deleted.
     Wiped { node: u64 },
     /// To the tab that hosts `node`, which must answer within `timeout_ms`.

@@ -229,6 +229,28 @@ impl Status {
         self.newest().map_or_else(members, NodeStatus::quorum)
     }
 
+    /// If so many voters have lost their data that the others can never form a majority: those others, the newest first.
+    /// This alone decides whether new nodes may take the place of all.
+    pub fn survivors(&self) -> Option<Vec<u64>> {
+        let quorum = self.newest_quorum();
+        let (lost, mut intact): (Vec<_>, Vec<_>) = quorum
+            .voters()
+            .into_iter()
+            .partition(|id| self.node(*id).is_some_and(NodeStatus::has_lost_its_disk));
+        intact.sort_unstable_by_key(|id| self.node(*id).map(|node| (node.commit, node.id)));
+        intact.reverse();
+        (!lost.is_empty() && !quorum.is_majority(&intact)).then_some(intact)
+    }
+
+    /// The members whose disks are wiped become failed nodes, as they will when they try to start.
+    pub fn mark_wiped(&mut self, is_wiped: impl Fn(u64) -> bool) {
+        for node in &mut self.nodes {
+            if node.member && !node.is_hosted() && is_wiped(node.id) {
+                (node.state, node.problem_code) = (State::Failed, Some(Code::Forgotten));
+            }
+        }
+    }
+
     /// The voters that a node counts, or the newest if it hasn't reported any.
     pub fn quorum_of(&self, id: u64) -> Quorum {
         let node = self.node(id).filter(|node| !node.voters.is_empty());

@@ -43,6 +43,8 @@ pub enum Update {
     Reset,
     /// The browser has agreed to keep this site's data.
     Kept,
+    /// The ledger of *Keep writing* has changed.
+    Ledger,
     /// A benchmark has results.
     Measured(Load, Figures),
 }

@@ -5,7 +5,7 @@
 //! - [`live`]: the cluster as it is now, and its client.
 //! - [`replay`]: slow motion, told by the [`narrator`]. The [`guide`] shares a small state with [`learn`].
 //!
-//! Each panel has a module. [`bar`] describes the cluster in a sentence. [`map`], [`logs`] and
+//! Each panel has a module. [`bar`] describes the cluster in a sentence, beside the menu of [`clusters`]. [`map`], [`logs`] and
 //! [`diagram`] draw it, with more [`details`] on request, and [`inside`] one node's memory and disk.
 //! [`openers`] has the buttons for the last two. Beside them are the guide,
 //! [`write`](mod@write) and [`keys`], and below them the bar of [`timeline`]. [`tools`] has everything
@@ -18,9 +18,11 @@
 //! which draw the cluster import nothing live.
 
 mod bar;
+mod clusters;
 mod controls;
 mod details;
 mod diagram;
+mod escape;
 mod files;
 mod guide;
 mod inside;
@@ -52,10 +54,11 @@ use wasm_bindgen_futures::spawn_local;
 use self::bar::notices::Notices;
 use self::bar::shortcuts::{Shortcuts, ShortcutsDialog};
 use self::bar::{Bar, summary, title};
+use self::clusters::Clusters;
 use self::controls::Controls;
-use self::controls::new_cluster::StopTime;
 use self::controls::rules::RulesButton;
 use self::controls::selected::Selected;
+use self::controls::stop_time::StopTime;
 use self::details::DetailsButton;
 use self::diagram::Diagram;
 use self::files::open::open_dropped;
@@ -89,7 +92,9 @@ use self::timeline::run_bar::RunBar;
 use self::timeline::verdict::Findings;
 use self::tools::Tools;
 use self::write::Write;
+use self::write::counter::Counter;
 use self::write::judge::Verdict;
+use self::write::requests::Requests;
 use client::Cluster;
 use model::story::StoryLink;
 
@@ -154,7 +159,7 @@ fn App(client: Client) -> impl IntoView {
     let guide = GuideState::default();
     guide.experiment.set(cluster.page.settings().experiment);
     updates::subscribe(cluster, live, reports, move || player.forget_past());
-    live::recent::share(client, live, draws_all);
+    let is_informed = live::recent::share(client, live, draws_all);
     provide_context(Viewing {
         is_saved_run: shown.viewing,
         is_past: Memo::new(move |_| shown.is_past()),
@@ -164,8 +169,9 @@ fn App(client: Client) -> impl IntoView {
     provide_context(Situation(Memo::new(move |_| live.situation())));
 
     let room = cluster.room().map(|_| room::follow(client));
-    let is_offline = move || room.is_some_and(|room| !room.read().is_connected);
-    let summary = Memo::new(move |_| summary::describe(shown, is_offline()));
+    let summary = summary::follow(shown, room, is_informed);
+    let ledger = live.ledger;
+    let requests = Requests::new(client, shown, ledger);
     let tab_name = title::follow(client, live.status);
     let keys = KeySource::new(client, shown);
     focus::keep(live.status);
@@ -181,6 +187,11 @@ fn App(client: Client) -> impl IntoView {
     let selection = EntrySelection::new(client, shown);
     let time = View::new(player, live);
     let replay = Replay::new(client, live, player, guide, tools, selected);
+    escape::listen(selected, tools, replay);
+    // Whether the visitor has begun to use the cluster.
+    let has_begun = Memo::new(move |had| {
+        had == Some(&true) || requests.shown.read().is_some() || summary.read().help.is_some()
+    });
     let details = RwSignal::new(false);
     let diagram = DiagramSwitch::new(shown);
     if !shown.is_puzzle {
@@ -196,7 +207,8 @@ fn App(client: Client) -> impl IntoView {
     let all = move || draws_all.get() && !shown.is_puzzle;
     view! {
         <Show when=move || !shown.is_puzzle fallback=PuzzleBar>
-            <Bar shown controls summary tab_name tools is_guided=guide.runs>
+            <Bar shown controls summary tab_name tools is_guided=guide.runs
+                clusters=(capabilities.disks || capabilities.time).then(|| view! { <Clusters client shown guide selected /> }.into_any())>
                 {capabilities.control.then(|| view! { <LearnButton guide /><RulesButton controls selected viewing=shown.viewing is_past=Signal::derive(move || shown.is_past()) /> })}
             </Bar>
         </Show>
@@ -211,7 +223,7 @@ fn App(client: Client) -> impl IntoView {
                     mark_node(&event);
                 }
             }>
-            <Map shown controls replay selected details marked />
+            <Map shown controls replay selected details marked request=requests.shown />
             <Inside client shown controls open=selected.inside guide_step=guide.step />
             {capabilities.logs.then(|| view! {
                 <Logs shown selection named=guide.entry labels=guide.labels details marked>
@@ -224,7 +236,7 @@ fn App(client: Client) -> impl IntoView {
             </Later>
             // An experiment's script may draw here.
             <div id="experiment-view" hidden></div>
-            <div class="column">
+            <div class="column" class:begun=has_begun>
                 <Show when=move || shown.foreign.get()><Findings player selection /></Show>
                 <Show when=move || virtual_time.with(|moment| moment.game.is_some())><PuzzlePanel client virtual_time marked named=guide.entry /></Show>
                 {(capabilities.control && !shown.is_puzzle).then(|| view! {
@@ -233,7 +245,8 @@ fn App(client: Client) -> impl IntoView {
                     </Guide>
                 })}
                 <div class="data-panel">
-                    <Write client shown controls typed=keys.typed replay show_steps=move |index| { diagram.need(); selection.ask(index); } />
+                    <Write client shown controls typed=keys.typed requests replay show_steps=move |index| { diagram.need(); selection.ask(index); } />
+                    {capabilities.disks.then(|| view! { <Counter client shown ledger is_guided=guide.runs /> })}
                     <RecentKeys shown source=keys />
                     <Verdict shown verdict=reports.verdict />
                 </div>

@@ -109,7 +109,9 @@ impl Replay {
                     // The first election formed the cluster. A write may be kept before it, but happened later.
                     if is_watched || replay.latest.with_untracked(Option::is_none) {
                         let scenes = election::scenes(&live.history.read_value());
-                        replay.keep(Tape::new(What::Election, scenes), is_watched);
+                        // Who keeps writing watches the present.
+                        let opens = is_watched && !live.ledger.read_untracked().is_on;
+                        replay.keep(Tape::new(What::Election, scenes), opens);
                     }
                 });
             }

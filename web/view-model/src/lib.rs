@@ -8,6 +8,7 @@
 //!   [`term_colours`] their colours for terms.
 //! - Each other module belongs to the panel of its name.
 
+pub mod counter;
 pub mod diagram;
 pub mod guide;
 pub mod history;

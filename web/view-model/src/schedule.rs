@@ -168,6 +168,7 @@ impl Due {
             Update::Verdict => self.judged = true,
             Update::Reset
             | Update::Kept
+            | Update::Ledger
             | Update::Heartbeat(_)
             | Update::Moment
             | Update::Jumped { .. }

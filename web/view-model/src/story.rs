@@ -48,6 +48,7 @@ pub struct Layout {
 
 const fn card(class: &'static str, [width, height, strip, radius]: [f64; 4]) -> Card {
     Card {
+        buttons: 0.0,
         class,
         width,
         height,

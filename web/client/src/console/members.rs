@@ -64,7 +64,7 @@ pub fn install(api: &Api) {
         file(me.snapshots.export(node, timeout_ms).await?.file)
     });
     api.add_for_nodes("continueWithRest", |me, _| async move {
-        let continued = me.snapshots.continue_with_rest().await?;
+        let continued = me.continue_with_rest().await?;
         let nodes: Array = continued.nodes.iter().map(|it| number(*it)).collect();
         object(&[
             ("from", continued.from.map_or(JsValue::NULL, number)),

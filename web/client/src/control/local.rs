@@ -230,6 +230,7 @@ impl LocalNodes {
     pub(super) fn on_started(&self, id: u64) {
         self.peers.state.borrow_mut().on_started(id);
         self.peers.page.notices.remove_cause(Cause::Start(id));
+        self.peers.page.notices.remove_cause(Cause::AllStopped);
         self.changed(id);
     }
 

@@ -95,6 +95,16 @@ impl Control {
                     self.local.close_tab();
                 }
             }
+            TabMessage::Restart { tab, node } => {
+                if peers.connection().is_some_and(|own| own.tabs.tab == tab) {
+                    // If the node fails, all tabs hear of it.
+                    spawn_local(async move { _ = self.nodes.start(node).await });
+                }
+            }
+            // Devices of a room share no storage.
+            TabMessage::Replacing | TabMessage::Ledger(_) if !peers.page.capabilities.disks => {}
+            TabMessage::Replacing => self.on_replacing(),
+            TabMessage::Ledger(ledger) => self.counter.on_ledger(ledger),
             TabMessage::Links(links) => self.links.merge(links),
             TabMessage::Configured(changes) => self.settings.merge(changes),
             TabMessage::Record => spawn_local(peers.read_record()),

@@ -11,6 +11,7 @@
 //! reads and writes.
 
 pub(crate) mod backend;
+pub mod counter;
 mod deaths;
 pub mod disks;
 mod ends;
@@ -21,6 +22,7 @@ mod messages;
 pub mod nodes;
 pub(crate) mod peers;
 pub mod recent;
+mod replace_all;
 mod revival;
 pub mod settings;
 pub mod snapshots;
@@ -33,6 +35,7 @@ use gloo_timers::callback::Interval;
 use wasm_bindgen_futures::spawn_local;
 
 use self::backend::Backend;
+use self::counter::Counter;
 use self::disks::Disks;
 use self::links::Links;
 use self::local::LocalNodes;
@@ -67,6 +70,7 @@ pub struct Control {
     pub nodes: &'static Nodes,
     pub members: &'static Members,
     pub links: Links,
+    pub counter: &'static Counter,
     pub disks: Disks,
     pub snapshots: Snapshots,
     pub settings: LiveSettings,
@@ -89,6 +93,7 @@ impl Control {
             nodes,
             members,
             links: Links { peers, nodes },
+            counter: leak(Counter::new(peers)),
             disks: Disks {
                 peers,
                 nodes,
@@ -187,6 +192,13 @@ impl Control {
         self.peers
             .connection()
             .map_or("", |connection| tab_name(&connection.tabs.tab))
+    }
+
+    /// The node to which this tab has sent its last write or read of a key, or 0.
+    pub fn asked_node(&self) -> u64 {
+        self.peers
+            .connection()
+            .map_or(0, |connection| connection.requests.asked_node())
     }
 
     /// Counts of this tab's requests to the nodes.

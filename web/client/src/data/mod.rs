@@ -26,11 +26,15 @@ use model::{ApiError, CallOptions, Update, Written};
 /// How often to check new operations, in milliseconds.
 const CHECK_EVERY_MS: u32 = 2_000;
 
+/// Returns what must succeed before a user writes this key, if anything.
+type BeforeWrite = Box<dyn Fn(&str) -> Option<store::StoreFuture<()>>>;
+
 /// Its calls wait until the page has joined the cluster. Their errors are those of the console API.
 pub struct Data {
     page: &'static PageState,
     store: OnceCell<CheckedStore>,
     last_written: RefCell<String>,
+    before_write: OnceCell<BeforeWrite>,
 }
 
 impl Data {
@@ -39,6 +43,7 @@ impl Data {
             page,
             store: OnceCell::new(),
             last_written: RefCell::default(),
+            before_write: OnceCell::new(),
         }
     }
 
@@ -68,6 +73,18 @@ impl Data {
         self.store.get().ok_or_else(ApiError::closed)
     }
 
+    pub(crate) fn before_write(&self, hook: BeforeWrite) {
+        self.before_write.get_or_init(|| hook);
+    }
+
+    async fn store_to_write(&self, key: &str) -> Result<&CheckedStore, ApiError> {
+        let store = self.store().await?;
+        if let Some(first) = self.before_write.get().and_then(|hook| hook(key)) {
+            first.await?;
+        }
+        Ok(store)
+    }
+
     pub(crate) fn checker(&self) -> Option<&Checker> {
         self.store.get().map(|store| &*store.checker)
     }
@@ -78,7 +95,11 @@ impl Data {
         value: Bytes,
         options: CallOptions,
     ) -> Result<Written, ApiError> {
-        let written = self.store().await?.put(key, value, options).await?;
+        let written = self
+            .store_to_write(key)
+            .await?
+            .put(key, value, options)
+            .await?;
         self.on_written(key);
         Ok(written)
     }
@@ -91,7 +112,7 @@ impl Data {
         options: CallOptions,
     ) -> Result<Written, ApiError> {
         let written = self
-            .store()
+            .store_to_write(key)
             .await?
             .cas(key, expected, value, options)
             .await?;
@@ -100,7 +121,7 @@ impl Data {
     }
 
     pub async fn delete(&self, key: &str, options: CallOptions) -> Result<Written, ApiError> {
-        self.store().await?.delete(key, options).await
+        self.store_to_write(key).await?.delete(key, options).await
     }
 
     pub async fn get(&self, key: &str, options: CallOptions) -> Result<Option<Bytes>, ApiError> {

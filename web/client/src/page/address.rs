@@ -30,6 +30,19 @@ pub fn remove_rules() {
     replace(&address.write());
 }
 
+/// Changes which nodes this tab's URL names. Without any, the tab hosts what no other does.
+pub fn set_host(ids: &[u64]) {
+    let mut address = current();
+    address.remove(&["host"]);
+    if !ids.is_empty() {
+        address.set(
+            "host",
+            &Vec::from_iter(ids.iter().map(u64::to_string)).join(","),
+        );
+    }
+    replace(&address.write());
+}
+
 /// The other address of a server on this machine, if this page has one of them. The browser stores
 /// data for each separately.
 pub fn other_name() -> Option<String> {

@@ -3,7 +3,7 @@
 
 use js_sys::Reflect;
 
-use super::{stored_data, window};
+use super::window;
 use crate::error::warn_if_failed;
 use browser::web_storage;
 
@@ -24,20 +24,15 @@ pub fn was_here(cluster: &str) -> bool {
     stored(cluster).is_some()
 }
 
-/// Reloads this page when another tab has replaced all nodes of the cluster.
-pub fn reload_when_replaced(cluster: &str, identity: u64) {
+/// Calls back when another tab has made a new cluster of this name.
+pub fn on_replaced(cluster: &str, identity: u64, callback: impl Fn() + 'static) {
     let (key, identity) = (key(cluster), format!("{identity:016x}"));
     window::on_event("storage", move |event| {
         let get = |name: &str| Reflect::get(&event, &name.into()).ok()?.as_string();
         if get("key").as_ref() == Some(&key) && get("newValue").is_some_and(|new| new != identity) {
-            reload_without_nodes();
+            callback();
         }
     });
-}
-
-pub fn reload_without_nodes() {
-    stored_data::forget_session();
-    window::reload();
 }
 
 fn stored(cluster: &str) -> Option<String> {

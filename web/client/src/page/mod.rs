@@ -7,6 +7,7 @@
 //! - [`download`]: a file to save; [`window`]: its events, and loading the page again
 
 pub mod address;
+pub mod clusters;
 pub mod download;
 pub mod files;
 pub mod linked_file;

@@ -5,6 +5,7 @@
 use crate::error::warn_if_failed;
 use browser::web_storage;
 use model::names::TabId;
+use model::{ApiError, Code};
 
 /// What this tab hosted before it was reloaded, and its number at that time.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -53,6 +54,29 @@ pub fn remember_faulty_links(cluster: &str, are_faulty: bool) {
 pub fn had_faulty_links(cluster: &str) -> bool {
     let stored = web_storage::session().and_then(|it| it.get_item(&links_key(cluster)).ok()?);
     stored.is_some_and(|text| !text.is_empty())
+}
+
+/// Keeps an error that the coming reload would hide.
+pub fn remember_error(cluster: &str, error: &ApiError) {
+    if let Some(storage) = web_storage::session() {
+        let stored = storage.set_item(
+            &error_key(cluster),
+            &format!("{} {}", error.code, error.message),
+        );
+        warn_if_failed("remember an error for a reload", stored);
+    }
+}
+
+pub fn take_error(cluster: &str) -> Option<ApiError> {
+    let storage = web_storage::session()?;
+    let stored = storage.get_item(&error_key(cluster)).ok()??;
+    warn_if_failed("forget an error", storage.remove_item(&error_key(cluster)));
+    let (code, message) = stored.split_once(' ')?;
+    Some(ApiError::new(Code::named(code), message))
+}
+
+fn error_key(cluster: &str) -> String {
+    format!("tabraft:{cluster}:error")
 }
 
 fn links_key(cluster: &str) -> String {

@@ -149,7 +149,7 @@ async fn bytes() -> Option<f64> {
 }
 
 /// tabraft's keys in this storage.
-fn names(storage: &Storage) -> Vec<String> {
+pub(super) fn names(storage: &Storage) -> Vec<String> {
     let count = storage.length().unwrap_or(0);
     let keys = (0..count).filter_map(|n| storage.key(n).ok().flatten());
     let mut ours: Vec<_> = keys.filter(|it| is_ours(it)).collect();
@@ -172,41 +172,6 @@ pub fn forget_session() {
                 &"tabraft: could not delete what this tab stored for a reload:".into(),
                 &error,
             );
-        }
-    }
-}
-
-/// How many members a cluster has, if this browser stores it and can read its record.
-pub async fn member_count(cluster: &str) -> Option<u64> {
-    let record = storage::registry::find(cluster).await.ok()??;
-    Some(record.members.len() as u64)
-}
-
-#[cfg(test)]
-mod tests {
-    use wasm_bindgen_test::wasm_bindgen_test as test;
-
-    use super::*;
-
-    #[test]
-    fn what_is_left_is_named() {
-        let mut deleted = Deleted::default();
-        deleted.leave("tabraft:demo:2", "Another tab keeps it.");
-        deleted.leave("tabraft:demo", "Another tab keeps it.");
-        assert_eq!(
-            deleted.left_in_words(),
-            "Not everything was deleted. tabraft:demo:2: Another tab keeps it. tabraft:demo: \
-             Another tab keeps it."
-        );
-    }
-
-    #[test]
-    fn what_others_keep_is_not_ours() {
-        for key in ["tabraft:demo:identity", "tabraft.single-keys"] {
-            assert!(is_ours(key), "{key}");
-        }
-        for key in ["theme", "tabrafts", "x:tabraft:"] {
-            assert!(!is_ours(key), "{key}");
         }
     }
 }

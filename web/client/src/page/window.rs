@@ -32,9 +32,8 @@ pub fn is_closed() -> bool {
 }
 
 /// Closes this tab. Browsers allow that only if it has shown no other page. Otherwise, this leaves the page, which ends
-/// its workers just the same.
+/// its workers just the same. `www/start.js` then offers the way back.
 pub fn close() {
-    const LEFT: &str = "tabraft has ended in this tab. You can close it.";
     let Some(window) = web_sys::window() else {
         return;
     };
@@ -42,11 +41,11 @@ pub fn close() {
         if window.close().is_ok() && is_closed() {
             return Ok(());
         }
-        let text = web_sys::Blob::new_with_str_sequence(&js_sys::Array::of1(&LEFT.into()))?;
-        let text = text.slice_with_f64_and_f64_and_content_type(0.0, text.size(), "text/plain")?;
-        window
-            .location()
-            .replace(&web_sys::Url::create_object_url_with_blob(&text)?)
+        let location = window.location();
+        location.replace(&format!(
+            "?closed&{}",
+            location.search()?.trim_start_matches('?')
+        ))
     };
     crate::error::warn_if_failed("close this tab", leave());
 }

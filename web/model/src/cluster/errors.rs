@@ -44,10 +44,18 @@ impl ClusterState {
         }
         let cause = if let Some(id) = self.asleep.iter().find(|id| self.is_running(**id)) {
             format!(". {}", self.asleep_sentence(*id))
-        } else if self.has_lost_majority() {
+        } else if self.survivors().is_some() {
             ", but fewer still have their data. Press the button beside the status, or call \
              tabraft.continueWithRest()."
                 .to_owned()
+        } else if let Some((id, failure)) = voters(State::Failed).into_iter().find_map(|id| {
+            Some((
+                id,
+                self.failure(id)
+                    .filter(|failure| !failure.code.is_lost_disk())?,
+            ))
+        }) {
+            format!(", but node {id} has failed. {}", failure.message)
         } else {
             let runs = match running {
                 0 => "none is".to_owned(),
@@ -55,9 +63,9 @@ impl ClusterState {
                 _ => format!("{running} are"),
             };
             let remedy = match voters(State::Paused).len() {
-                0 => "Start",
-                1 => "Another is paused. Resume or start",
-                _ => "Others are paused. Resume or start",
+                0 => "Restart",
+                1 => "Another is paused. Resume or restart",
+                _ => "Others are paused. Resume or restart",
             };
             let more = match missing {
                 1 => "one".to_owned(),
@@ -82,14 +90,11 @@ impl ClusterState {
         self.has_simulated_cuts || !self.links.faults().is_empty()
     }
 
-    /// Whether so many voters have lost their data that the others can never form a majority.
-    pub fn has_lost_majority(&self) -> bool {
-        let quorum = self.quorum();
-        let (lost, intact): (Vec<_>, Vec<_>) = quorum
-            .voters()
-            .into_iter()
-            .partition(|id| self.node(*id).has_lost_its_disk());
-        !lost.is_empty() && !quorum.is_majority(&intact)
+    /// See [`Status::survivors`](crate::Status::survivors).
+    pub fn survivors(&self) -> Option<Vec<u64>> {
+        let mut status = self.status("", &[]);
+        status.mark_wiped(|id| self.wiped.contains(&id));
+        status.survivors()
     }
 
     /// The error of a request, with its likely cause as far as this tab knows it. `node` is the

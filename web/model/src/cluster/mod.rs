@@ -44,6 +44,8 @@ pub struct ClusterState {
     running: BTreeSet<u64>,
     /// Nodes that failed, each with its epoch and the reason.
     failed: BTreeMap<u64, (u64, ApiError)>,
+    /// Members whose disks are empty.
+    wiped: BTreeSet<u64>,
     /// Nodes that failed and run again, although nobody started them from this tab.
     recovered: BTreeSet<u64>,
     /// Running nodes that have been silent for too long. Their tab is probably frozen.
@@ -138,6 +140,7 @@ impl ClusterState {
     }
 
     pub fn on_started(&mut self, id: u64) {
+        self.wiped.remove(&id);
         if self.failed.remove(&id).is_some() {
             self.recovered.insert(id);
         }
@@ -234,7 +237,9 @@ impl ClusterState {
         self.failed.remove(&id);
         self.reports.remove(&id);
         // The map still draws a wiped member in its tab.
-        if !self.members().contains(&id) {
+        if self.members().contains(&id) {
+            self.wiped.insert(id);
+        } else {
             self.hosts.remove(&id);
         }
     }
@@ -287,6 +292,14 @@ impl ClusterState {
     /// The tab that hosts or last hosted a node.
     pub fn tab_of(&self, id: u64) -> Option<&TabId> {
         self.hosts.get(&id).map(|host| &host.tab)
+    }
+
+    /// The same, unless that tab has ended.
+    pub fn open_tab_of(&self, id: u64) -> Option<&TabId> {
+        self.hosts
+            .get(&id)
+            .filter(|host| !host.is_tab_closed)
+            .map(|host| &host.tab)
     }
 
     fn is_silent_since(&self, id: u64, since_ms: f64) -> bool {

@@ -37,21 +37,21 @@ fn a_lost_quorum_is_told_in_numbers() {
     three.on_ended(2, None);
     assert_eq!(
         sentence(&three),
-        "2 of 3 voters are needed to write; 1 is running. Start one more."
+        "2 of 3 voters are needed to write; 1 is running. Restart one more."
     );
     (1..=2).for_each(|id| report(&mut three, 0.0, id, State::Paused));
-    assert!(sentence(&three).ends_with("Others are paused. Resume or start one more."));
+    assert!(sentence(&three).ends_with("Others are paused. Resume or restart one more."));
     three.has_simulated_cuts = true;
     assert!(sentence(&three).ends_with("Some links are cut or impaired."));
     (1..=2).for_each(|id| three.on_ended(id, Some(ApiError::new(Code::Damaged, ""))));
     assert!(sentence(&three).contains("fewer still have their data"));
     let mut five = cluster(5);
     five.set_running(BTreeSet::new());
-    assert!(sentence(&five).ends_with("; none is running. Start 3 more."));
+    assert!(sentence(&five).ends_with("; none is running. Restart 3 more."));
     let mut five = cluster(5);
     report(&mut five, 0.0, 2, State::Paused);
     (3..=5).for_each(|id| five.on_ended(id, None));
-    assert!(sentence(&five).ends_with("Another is paused. Resume or start 2 more."));
+    assert!(sentence(&five).ends_with("Another is paused. Resume or restart 2 more."));
 }
 
 #[test]
@@ -95,7 +95,7 @@ fn advice_is_no_part_of_a_past_error() {
     (2..=3).for_each(|id| report(&mut cluster, 0.0, id, State::Paused));
     let timeout = Error::Timeout(tabraft::client::RequestKind::Write);
     let error = cluster.explain(0.0, timeout, None, 5_000.0);
-    assert!(error.message.ends_with("Resume or start one more."));
+    assert!(error.message.ends_with("Resume or restart one more."));
     assert_eq!(
         error.past.unwrap(),
         "No answer in 5 s. The write may still take effect."

@@ -8,7 +8,7 @@ use tabraft::wire::MemberChange;
 use super::effect::skipped;
 use super::steps::Steps;
 use crate::EntryAt;
-use crate::command::{Command, CommandAt, Skipped, Write, brief_text};
+use crate::command::{Command, CommandAt, Skipped, Write, brief_key, brief_text};
 
 /// The most characters of a key or value to show. A value can have a million.
 const TOLD_MAX: usize = 120;
@@ -57,7 +57,7 @@ pub(crate) fn brief(content: &Content, skipped: Option<Skipped>) -> Command {
         Content::Empty => Command::NoOp,
         Content::Open => Command::OpenSession,
         Content::Write { op, .. } => Command::Write {
-            key: brief_text(op.key().as_bytes()),
+            key: brief_key(op.key()),
             write: match op {
                 Op::Put { value, .. } => Write::Put(brief_text(value)),
                 Op::Delete { .. } => Write::Delete,

@@ -14,6 +14,8 @@
 
 mod majority;
 mod plan;
+#[cfg(test)]
+mod simulated_tab;
 mod steps;
 #[cfg(test)]
 mod tests;

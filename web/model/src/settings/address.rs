@@ -81,6 +81,10 @@ impl Address {
 
     fn add(&mut self, pair: &str, depth: usize) {
         let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
+        if TEXTS.contains(&name) && depth < ENCODED_MAX && is_encoded_twice(value) {
+            self.was_mended = true;
+            return self.add(&decoded(pair), depth + 1);
+        }
         let (mut name, mut value) = (decoded(name), decoded(value));
         let is_ours = names().any(|ours| ours == name);
         // Texts and the names of files may contain any character.
@@ -266,6 +270,15 @@ fn unpacked(value: &str) -> Option<String> {
     String::from_utf8(BASE64.decode(value).ok()?).ok()
 }
 
+/// Whether a text has escapes such as `%252C`, and no others but `%2B` for its spaces.
+#[inline(never)]
+fn is_encoded_twice(text: &str) -> bool {
+    let is_escaped = |rest: &str| matches!(rest.as_bytes(), [b'2', b'5', high, low, ..] if high.is_ascii_hexdigit() && low.is_ascii_hexdigit());
+    let mut escapes = text.split('%').skip(1);
+    escapes.clone().any(is_escaped)
+        && escapes.all(|rest| is_escaped(rest) || rest.starts_with("2B") && !text.contains('+'))
+}
+
 fn is_punctuation(sign: char) -> bool {
     !sign.is_ascii_alphanumeric()
 }
@@ -336,7 +349,9 @@ fn encode(text: &str, out: &mut String) {
     for (at, &byte) in bytes.iter().enumerate() {
         // Inside a word, these neither end a link nor begin emphasis.
         let joins = b"-._,".contains(&byte) && at > 0 && is_plain(at - 1) && is_plain(at + 1);
-        if is_plain(at) || joins {
+        // Otherwise, a text with `%2C` in it would seem to be encoded twice.
+        let follows_percent = at > 0 && bytes[at - 1] == b'%';
+        if is_plain(at) && !follows_percent || joins {
             out.push(byte.into());
         } else if byte == b' ' {
             out.push('+');

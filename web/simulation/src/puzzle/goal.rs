@@ -55,7 +55,7 @@ impl Goal {
             Self::Commit => "Elect a leader, and commit a write.",
             Self::TwoLeaders => "Get two leaders at once, in the same term.",
             Self::LostWrite => "Commit a write, and make the cluster lose it.",
-            Self::StaleRead => "Make Get return an old value.",
+            Self::StaleRead => "Make a read return an old value.",
             Self::Disagreement => "Make two nodes commit different entries at one index.",
         }
     }
@@ -89,7 +89,7 @@ impl Goal {
                 }),
             Self::LostWrite => nodes.iter().find_map(|node| lost_write(node, evidence)),
             Self::StaleRead => evidence.stale.as_ref().map(|(id, value)| Outcome {
-                headline: "Get returned an old value.".to_owned(),
+                headline: "The read returned an old value.".to_owned(),
                 detail: format!(
                     "Node {id} answered x = {value}, although a newer value was committed."
                 ),

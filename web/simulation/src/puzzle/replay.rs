@@ -99,7 +99,7 @@ fn unanswered_read(broken: &Trial, correct: &mut Trial) -> Option<Outcome> {
     correct.play(Move::Deliver(id, asked))?;
     let has_stepped_down = !correct.world.hosts[&id].node()?.is_leader();
     (has_stepped_down && correct.game.answer.is_none()).then(|| Outcome {
-        headline: "Get returns no old value.".to_owned(),
+        headline: "The read returns no old value.".to_owned(),
         detail: format!(
             "Node {id} asked first. Node {asked} told it of a later term, so it stepped down."
         ),

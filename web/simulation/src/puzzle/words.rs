@@ -92,7 +92,7 @@ pub fn describe(game: &Game, last: Move, before: &[Visible], world: &World) -> S
         }
     }
     if let Some(value) = &game.answer {
-        text += &format!(" Get returns x = {value}.");
+        text += &format!(" The read returns x = {value}.");
     }
     text
 }

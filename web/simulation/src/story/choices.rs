@@ -48,11 +48,7 @@ impl Player {
                     "Start election",
                     self.parts.timers && self.ticks_left(node).is_some(),
                 ),
-                (
-                    "cut",
-                    "Cut its links",
-                    self.world.hosts.keys().any(is_linked),
-                ),
+                ("cut", "Cut off", self.world.hosts.keys().any(is_linked)),
                 ("heal", "Heal all links", !self.cuts.is_empty()),
             ];
             let possible = verbs.into_iter().filter(|(.., is_possible)| *is_possible);

@@ -4,6 +4,7 @@
 //! - [`members`]: assigns ids to new nodes, and takes them back from removed ones
 //! - [`record`]: the record's content and how it is stored
 //! - [`remote`]: a record that a server keeps
+//! - `delete`: deletes a cluster, or starts it over
 //! - `repair`: what to do if a part of a cluster is gone
 //!
 //! A tab can end between any two steps here, and two tabs can run them at once. Each step is one strict
@@ -21,12 +22,14 @@ use browser::lock::LockError;
 use model::{ApiError, Code};
 
 pub mod create;
+mod delete;
 pub mod members;
 pub mod record;
 pub mod remote;
 mod repair;
 
 pub use create::{create_restored, discard_restore, open_or_create};
+pub use delete::{delete, start_over};
 pub use members::{
     admit, forget, mark_joined, mark_removed, mark_stopped, prepare_joiner, reserve,
 };
@@ -55,6 +58,8 @@ pub enum RegistryError {
     NoSuchCluster,
     #[error("There is already a cluster of that name. Choose another name.")]
     ClusterExists,
+    #[error("Another tab has changed this cluster in the meantime.")]
+    Replaced,
     #[error(
         "The restore of this cluster was interrupted. Restore the file again under the same name, or use another cluster name."
     )]
@@ -84,7 +89,7 @@ impl RegistryError {
             RegistryError::Unreadable(_) => Code::UnreadableCluster,
             RegistryError::Foreign { .. } => Code::ForeignData,
             RegistryError::NoSuchCluster => Code::NoSuchCluster,
-            RegistryError::ClusterExists => Code::ClusterExists,
+            RegistryError::ClusterExists | RegistryError::Replaced => Code::ClusterExists,
             RegistryError::IncompleteRestore => Code::IncompleteRestore,
             RegistryError::IdUsed { .. } => Code::IdUsed,
             RegistryError::BadId { .. } => Code::BadArgument,

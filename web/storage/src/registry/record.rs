@@ -18,8 +18,8 @@ use crate::idb::{self, Connection};
 use browser::lock::{self, Mode};
 pub use model::cluster::ClusterRecord;
 
-const META: &str = "meta";
-const STORES: &[&str] = &[META];
+pub(crate) const META: &str = "meta";
+pub(crate) const STORES: &[&str] = &[META];
 const RECORD: &str = "cluster";
 /// Version 1 had only the identity, the members and `complete`, because no other ids were ever used.
 const VERSION: u32 = 2;
@@ -165,6 +165,17 @@ impl Registry {
         Ok(record)
     }
 
+    /// The same, but it fails with `Replaced` if the record has another identity.
+    pub(super) async fn read_unless_replaced(
+        &self,
+        identity: u64,
+    ) -> Result<Option<ClusterRecord>, RegistryError> {
+        match self.read().await? {
+            Some(record) if record.identity != identity => Err(RegistryError::Replaced),
+            found => Ok(found),
+        }
+    }
+
     /// Reads, changes and writes the record in one transaction. If `change` fails, nothing is written.
     /// Setting the record to `None` deletes it.
     pub async fn change<T>(
@@ -252,7 +263,9 @@ pub async fn change<T>(
     registry.change(on_record).await
 }
 
-async fn get(transaction: &TransactionRef<'_>) -> Result<Option<ClusterRecord>, RegistryError> {
+pub(crate) async fn get(
+    transaction: &TransactionRef<'_>,
+) -> Result<Option<ClusterRecord>, RegistryError> {
     let meta = transaction.object_store(META).map_err(DiskError::from)?;
     let stored = meta
         .get::<JsValue, &str, _>(RECORD)

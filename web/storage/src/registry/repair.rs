@@ -11,7 +11,7 @@ use crate::{disk, idb};
 use browser::lock::{self, Mode};
 
 /// The ids of the nodes that have a database.
-async fn stored_nodes(cluster: &str) -> Vec<NodeId> {
+pub(super) async fn stored_nodes(cluster: &str) -> Vec<NodeId> {
     let prefix = format!("{}:", database_name(cluster));
     // Some browsers can't list databases. Then nothing is repaired.
     let names = idb::names().await.unwrap_or_default();
@@ -96,15 +96,16 @@ fn members_of(recovered: &Recovered) -> Vec<NodeId> {
 /// in one transaction.
 ///
 /// # Errors
-/// `ClusterExists` if the record has changed in the meantime; storage or lock errors.
+/// `Replaced` if the cluster no longer has this `identity`, or its record changes meanwhile; storage or lock errors.
 pub async fn replace_all(
     cluster: &str,
+    identity: u64,
     nodes: u64,
     backup: Option<&Snapshot>,
 ) -> Result<ClusterRecord, RegistryError> {
     let _held = lock::acquire(&lock_name(cluster), Mode::Wait).await?;
     let registry = Registry::open(cluster).await?;
-    let before = registry.read().await?;
+    let before = registry.read_unless_replaced(identity).await?;
     let stored = stored_nodes(cluster).await;
     let old = before.clone().unwrap_or_default();
     let first = stored.iter().map(|id| id + 1).max();
@@ -128,7 +129,7 @@ pub async fn replace_all(
     }
     let replace = |record: &mut Option<ClusterRecord>| match *record == before {
         true => Ok(record.insert(new).clone()),
-        false => Err(RegistryError::ClusterExists),
+        false => Err(RegistryError::Replaced),
     };
     registry.change(replace).await
 }

@@ -112,3 +112,20 @@ async fn a_record_of_a_newer_build_is_left_alone() {
     );
     assert!(tables(&cluster, 1).await.is_empty());
 }
+
+#[wasm_bindgen_test]
+async fn only_the_first_of_two_tabs_replaces_the_nodes() {
+    let cluster = fresh("replaced");
+    let old = create(&cluster, 2).await.identity;
+    let new = registry::replace_all(&cluster, old, 2, None).await.unwrap();
+    assert_eq!(
+        registry::replace_all(&cluster, old, 2, None).await,
+        Err(RegistryError::Replaced)
+    );
+    assert_eq!(
+        registry::start_over(&cluster, old, 2).await,
+        Err(RegistryError::Replaced)
+    );
+    assert!(tables(&cluster, 3).await == first_tables(new.identity, 3, &[3, 4]));
+    assert_eq!(registry::find(&cluster).await, Ok(Some(new)));
+}

@@ -13,10 +13,10 @@ use leptos::prelude::*;
 use crate::controls::Controls;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus::focus_where_it_is;
+use crate::parts::input::guard_double_clicks;
 use crate::parts::time::time_of_day;
 use crate::shown::Shown;
 use crate::shown::as_of::AsOf;
-use model::settings::Settings;
 use view_model::summary::{Badge, Claim, Help, Summary};
 
 /// A sentence is announced only after it has stayed the same for this long. Otherwise one election
@@ -36,6 +36,8 @@ pub fn Bar(
     tools: RwSignal<bool>,
     /// Whether an experiment runs. It says itself what to do.
     is_guided: RwSignal<bool>,
+    /// The menu of clusters, if this kind has one.
+    clusters: Option<AnyView>,
     /// Buttons before that of the tools.
     children: Children,
 ) -> impl IntoView {
@@ -60,34 +62,35 @@ pub fn Bar(
         }
         match (shown.capabilities.words.place, &*tab_name.get()) {
             ("", "") => String::new(),
-            ("", name) => format!(" · tab {name}"),
-            (place, _) => format!(" · {place}"),
+            ("", name) => format!("tab {name}"),
+            (place, _) => place.to_owned(),
         }
     });
 
-    // The names of the cluster and the tab matter once there is another one.
-    let usual_name = Settings::default().cluster;
-    let has_names = Memo::new(move |had| {
+    // The tab's name matters once there is another one.
+    let has_others = Memo::new(move |had| {
         had == Some(&true)
-            || !shown.capabilities.disks
             || shown.status(|status| {
-                status.cluster != usual_name
-                    || status.nodes.iter().any(|node| {
-                        !node.tab.is_empty() && !node.here && node.tab != *tab_name.read()
-                    })
+                status
+                    .nodes
+                    .iter()
+                    .any(|node| !node.tab.is_empty() && !node.here && node.tab != *tab_name.read())
             })
     });
+    let has_menu = clusters.is_some();
+    let names_cluster = move || !has_menu || shown.viewing.get();
 
     view! {
-        <header class="bar">
+        <header class="bar" class:has-menu=move || !names_cluster()>
             <h1>
                 "tabraft "
-                <span class="place" hidden=move || !has_names.get()>
-                    <span class="cluster" translate="no">{move || shown.status(|s| s.cluster.clone())}</span>
+                <span class="place" hidden=move || !names_cluster() && !has_others.get() && shown.capabilities.disks>
+                    <span class="cluster" translate="no" hidden=move || !names_cluster()>{move || shown.status(|s| s.cluster.clone())}</span>
                     <span class="tab" data-testid="tab-name">{tab}</span>
                 </span>
             </h1>
-            <div class="state">
+            {clusters}
+            <div class="state" on:click:capture=guard_double_clicks()>
                 <span class=move || format!("badge {}", class(badge.get())) data-testid="badge"
                     data-claims=move || format!("{:?}", badge.get())>
                     <svg viewBox="-8 -8 16 16" aria-hidden="true">

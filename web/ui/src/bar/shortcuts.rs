@@ -68,7 +68,10 @@ const OTHERS: [(&str, &[Row]); 5] = [
         &[
             (&["Tab"], "next control; with Shift, the previous one"),
             (&["Enter", "Space"], "press a button, open a section"),
-            (&["Enter"], "in a form, press its main button, such as Put"),
+            (
+                &["Enter"],
+                "in a form, press its main button, such as Write",
+            ),
             (&["Esc"], "leave a text field, cancel or close"),
             (&["↑", "↓"], "scroll the focused table of keys or events"),
         ],

@@ -3,12 +3,41 @@
 use leptos::prelude::*;
 
 use crate::shown::Shown;
-use model::State;
+use client::kinds::room::server::Room;
+use view_model::summary::{self, Absence, Badge, Claim, Faults, Help, Observation, Summary};
 
-use view_model::summary::{self, Badge, Faults, Observation, Summary};
+pub fn follow(
+    shown: Shown,
+    room: Option<Memo<Room>>,
+    is_informed: RwSignal<bool>,
+) -> Memo<Summary> {
+    Memo::new(move |_| {
+        let is_offline = room.is_some_and(|room| !room.read().is_connected);
+        let mut summary = describe(shown, is_offline, is_informed.get() && !shown.is_past());
+        if !shown.capabilities.disks {
+            summary.help.take_if(|help| {
+                matches!(help, Help::Replace(_)) && room.is_some_and(|room| !room.read().is_teacher)
+            });
+            return summary.without_tabs();
+        }
+        // A node whose tab was closed needs another step.
+        let is_unexplained = |claim: &Claim| {
+            matches!(
+                claim,
+                Claim::Absent {
+                    why: Absence::Down,
+                    ..
+                }
+            )
+        };
+        if !is_informed.get() && summary.claims.iter().any(is_unexplained) {
+            summary.help = None;
+        }
+        summary
+    })
+}
 
-/// `is_offline` says whether this device has lost its connection to a room.
-pub fn describe(shown: Shown, is_offline: bool) -> Summary {
+fn describe(shown: Shown, is_offline: bool, is_informed: bool) -> Summary {
     if shown.simulation(|moment| !moment.violation.is_empty()) {
         return Summary::of_page(Badge::Broken, Observation::CheckFailed);
     }
@@ -22,7 +51,7 @@ pub fn describe(shown: Shown, is_offline: bool) -> Summary {
         return shown.status(summary::machines::describe);
     }
     shown.status(|status| {
-        let is_down = |node: &model::NodeStatus| node.state == State::Stopped;
+        let is_down = |node: &model::NodeStatus| !node.is_hosted();
         let marked = status
             .nodes
             .iter()
@@ -30,8 +59,13 @@ pub fn describe(shown: Shown, is_offline: bool) -> Summary {
             .then(|| shown.with_wiped(status));
         let status = marked.as_ref().unwrap_or(status);
         let (ending, starting) = (&|id| shown.ending(id), &shown.starting());
+        let describe = if is_informed {
+            summary::diagnose
+        } else {
+            summary::describe
+        };
         shown.faults(|links| {
-            summary::describe(
+            describe(
                 status,
                 &Faults {
                     links,

@@ -73,12 +73,17 @@ pub fn LogsForm(controls: Controls) -> impl IntoView {
             return;
         };
         let settings = controls.settings.get_untracked();
-        let mut parameters = vec![
+        let mut parameters = settings.unusual();
+        parameters.retain(|(name, _)| {
+            settings.simulation.logs.is_some() && !matches!(*name, "cluster" | "nodes")
+        });
+        parameters.extend(untrack(|| fault_parameters(controls, logs.terms().len())));
+        parameters.extend([
             ("engine", "sim".to_owned()),
             ("question", settings.question),
             ("answer", settings.answer),
             ("logs", logs.to_string()),
-        ];
+        ]);
         parameters.retain(|(_, value)| !value.is_empty());
         // The page's own address was read before.
         _ = address::with(&parameters).map(|link| address::open(&link));
@@ -89,21 +94,19 @@ pub fn LogsForm(controls: Controls) -> impl IntoView {
             |logs| format!("No broken rule was found. In a link: logs={logs}"),
         )
     };
-    // Nodes that are down count only while these are the cluster's own logs.
-    let down = move || {
+    let down = move |logs: &Logs| {
         present.with(|status| {
-            let is_own = typed(status).is_some_and(|own| own == *text.read());
-            let members = (1..).zip(voters(status));
+            let members = (1..).zip(voters(status)).take(logs.terms().len());
             Vec::from_iter(
                 members
-                    .filter(|(_, node)| is_own && node.state != State::Running)
+                    .filter(|(_, node)| node.state != State::Running)
                     .map(|(id, _)| id),
             )
         })
     };
     let lines = Memo::new(move |_| {
         logs.get()
-            .map(|logs| outlook(&logs, &down()))
+            .map(|logs| outlook(&logs, &down(&logs)))
             .unwrap_or_default()
     });
     view! {
@@ -125,6 +128,41 @@ pub fn LogsForm(controls: Controls) -> impl IntoView {
             {discard_button(vec![draft])}
         </div>
     }
+}
+
+/// The URL parameters that keep the faults of the first `count` voters, which get the ids from 1.
+fn fault_parameters(controls: Controls, count: usize) -> [(&'static str, String); 4] {
+    let (status, links) = (controls.live.present.read(), controls.live.faults.read());
+    let numbered = || (1_u64..).zip(voters(&status)).take(count);
+    let ids = |is_wanted: &dyn Fn(&NodeStatus) -> bool| {
+        Vec::from_iter(
+            numbered()
+                .filter(|(_, node)| is_wanted(node))
+                .map(|(id, _)| id.to_string()),
+        )
+        .join(",")
+    };
+    let new_id = |old| {
+        numbered()
+            .find(|(_, node)| node.id == old)
+            .map(|(id, _)| id)
+    };
+    let cuts = links
+        .iter()
+        .filter(|link| link.fault.is_cut())
+        .filter_map(|link| Some(format!("{}-{}", new_id(link.from)?, new_id(link.to)?)));
+    [
+        (
+            "down",
+            ids(&|node| !node.is_hosted() && !controls.has_crashed(node.id)),
+        ),
+        (
+            "crashed",
+            ids(&|node| !node.is_hosted() && controls.has_crashed(node.id)),
+        ),
+        ("paused", ids(&|node| node.state == State::Paused)),
+        ("cut", Vec::from_iter(cuts).join(",")),
+    ]
 }
 
 /// Draws the logs as they were read, also if they break a rule.

@@ -1,31 +1,32 @@
 //! The buttons and forms that act on nodes and links.
 //!
-//! They always act on the present, so they need to know it: a button says *Start* if its node is
+//! They always act on the present, so they need to know it: a button says *Restart* if its node is
 //! stopped now. Only this folder can read that from [`Controls`]. Views just pass it on.
 //!
-//! - [`verb`] runs the actions on a node. [`verb_button`] and [`more`] have their buttons, and
+//! - [`verb`] runs the actions on a node. [`card_buttons`], [`verb_button`] and [`more`] have their buttons, and
 //!   [`question`] asks before destructive ones. [`add_nodes`] adds nodes, and [`close_tab`] ends
 //!   a tab.
 //! - [`link_buttons`] and [`link_list`] change single links; [`sides`] separates
 //!   nodes. [`selected`] knows which of their menus is open.
-//! - [`rules`] chooses the rules. [`new_cluster`] leads to other clusters, and [`exercise`] has the forms for
+//! - [`rules`] chooses the rules. [`stop_time`] leads to a simulated copy, and [`exercise`] has the forms for
 //!   logs and questions.
 //! - [`read_target`] chooses the node to ask, and [`simulation`] changes the single events of a
 //!   simulated cluster.
 
 pub mod add_nodes;
+pub mod card_buttons;
 pub mod close_tab;
 pub mod exercise;
 pub mod link_buttons;
 pub mod link_list;
 pub mod more;
-pub mod new_cluster;
 mod question;
 pub mod read_target;
 pub mod rules;
 pub mod selected;
 pub mod sides;
 pub mod simulation;
+pub mod stop_time;
 mod verb;
 pub mod verb_button;
 
@@ -34,8 +35,10 @@ use leptos::prelude::*;
 use crate::live::{Client, Live};
 use crate::parts::action::ActionStatus;
 use client::page::address::for_host;
+use model::point::Ending;
 use model::settings::Settings;
 use model::{ApiError, FaultyLink, LinkFault};
+use view_model::history::moment::PRESENT;
 use view_model::map::ways::Ways;
 use view_model::nodes::allowed_verbs::AllowedVerbs;
 use view_model::nodes::verb::Verb;
@@ -84,11 +87,13 @@ impl Controls {
         action.run(async move {
             let control = cluster.control()?;
             let done = match help {
-                Help::Start(id) => {
-                    return verb::run(Verb::Start, cluster, id)
-                        .await
-                        .map(|_| format!("Started node {id}."));
+                Help::Start(id) => control.nodes.restart_each(&[id]).await.map(|()| ""),
+                Help::Reopen(id) => self.run(Verb::OpenTab, id, action).await.map(|_| ""),
+                Help::CrashAndStart(id) => {
+                    control.nodes.crash(id).await?;
+                    control.nodes.restart_each(&[id]).await.map(|()| "")
                 }
+                Help::Replace(id) => return verb::run(Verb::Replace, cluster, id).await,
                 Help::Resume(id) => {
                     return verb::run(Verb::Resume, cluster, id)
                         .await
@@ -98,7 +103,6 @@ impl Controls {
                 Help::StartAll => control.nodes.start_all().await.map(|_| ""),
                 Help::Heal => control.links.heal().await.map(|_| "All links work."),
                 Help::Continue(_) => control
-                    .snapshots
                     .continue_with_rest()
                     .await
                     .map(|_| "New nodes continue."),
@@ -107,8 +111,27 @@ impl Controls {
         });
     }
 
+    async fn run(self, verb: Verb, id: u64, action: ActionStatus) -> Result<String, ApiError> {
+        let cluster = self.client.cluster();
+        if verb == Verb::OpenTab
+            && let Ok(url) = for_host(&cluster.page.name, id)
+        {
+            // Browsers don't tell whether they have blocked it.
+            action.advise(format!("If no tab opens, allow pop-ups or open {url}"));
+        }
+        verb::run(verb, cluster, id).await
+    }
+
     pub fn stop_load(self) {
         self.client.cluster().load.stop();
+    }
+
+    /// To Raft, the end of a tab is a crash.
+    fn has_crashed(self, id: u64) -> bool {
+        matches!(
+            self.live.history.read_value().ending(id, PRESENT),
+            Ending::Crashed | Ending::TabClosed
+        )
     }
 
     /// The present state of a link.
@@ -136,14 +159,7 @@ impl Controls {
 
 impl NodeControls {
     async fn run(self, verb: Verb, action: ActionStatus) -> Result<String, ApiError> {
-        let cluster = self.controls.client.cluster();
-        if verb == Verb::OpenTab
-            && let Ok(url) = for_host(&cluster.page.name, self.id)
-        {
-            // Browsers don't tell whether they have blocked it.
-            action.advise(format!("If no tab opens, allow pop-ups or open {url}"));
-        }
-        verb::run(verb, cluster, self.id).await
+        self.controls.run(verb, self.id, action).await
     }
 
     /// Runs a verb, and shows the result at `action`.

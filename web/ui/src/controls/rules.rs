@@ -78,7 +78,7 @@ pub fn RulesButton(
 pub fn RulesForm(controls: Controls) -> impl IntoView {
     let action = ActionStatus::keeping();
     let rules = Memo::new(move |_| controls.settings.read().rules());
-    let set = move |all: Rules, hook: &'static str, name: &'static str, about: Signal<String>| {
+    let set = move |all: Rules, hook: &'static str, name: &'static str, about: &'static str| {
         view! {
             <label class="check">
                 <input type="radio" name="rules" data-testid=hook prop:checked=move || rules.get().is_paper == all.is_paper
@@ -141,12 +141,13 @@ pub fn RulesForm(controls: Controls) -> impl IntoView {
         format!("≈ {least}–{} ms", 2.0 * least)
     };
     view! {
-        {set(Rules::PAPER, "rules-paper", "The paper.", "Nodes wait for their election timeout. Time is slow, and a write is sent once.".into())}
-        {set(Rules::PRODUCTION, "rules-production", "Production.", Signal::derive(move || production(&controls.settings.read())))}
+        {set(Rules::PAPER, "rules-paper", "The paper.", "Nodes wait for their election timeout. Time is slow, and a write is sent once.")}
+        {set(Rules::PRODUCTION, "rules-production", "Production.", "Pre-vote and check quorum are on, and writes are retried.")}
         {switch(|rules| &mut rules.pre_vote, "pre-vote", "Pre-vote.",
             "After a timeout, a node asks whether it could win before it raises its term.")}
         {switch(|rules| &mut rules.check_quorum, "check-quorum", "Check quorum.",
             "A leader without a majority steps down. A node that hears its leader ignores candidates.")}
+        {move || shortcuts(&controls.settings.read()).map(|words| view! { <p class="hint"><b>"Only in tabraft."</b>" "{words}</p> })}
         <NumberChoice name="Election timeout" hook="timeout" values=&[15.0, 50.0, 200.0] label=timeout state=tick />
         <NumberChoice name="Delay added to all links" hook="all-delay" values=&[0.0, 50.0, 150.0, 500.0, 2_000.0]
             label=|ms| format!("{ms} ms") state=all_links(|fault| &mut fault.delay_ms) />
@@ -157,15 +158,17 @@ pub fn RulesForm(controls: Controls) -> impl IntoView {
     }
 }
 
-/// What production rules mean with these settings. A simulation and a room have fewer shortcuts than tabs.
-fn production(settings: &Settings) -> String {
-    let failover = match (settings.succession, settings.salvage) {
-        (true, true) => "When the leader crashes, nodes read its disk and elect at once. ",
-        (true, false) => "When the leader crashes, nodes elect at once. ",
-        (false, true) => "When the leader crashes, nodes read its disk. ",
-        (false, false) => "",
-    };
-    format!("{failover}Writes are retried.")
+/// What nodes do because they share a browser. A simulation and a room have fewer shortcuts than tabs.
+fn shortcuts(settings: &Settings) -> Option<&'static str> {
+    match (settings.succession, settings.salvage) {
+        _ if settings.is_paper => None,
+        (true, true) => {
+            Some("Nodes are told when the leader crashes. They read its disk and elect at once.")
+        }
+        (true, false) => Some("Nodes are told when the leader crashes, and elect at once."),
+        (false, true) => Some("Nodes are told when the leader crashes, and read its disk."),
+        (false, false) => None,
+    }
 }
 
 /// `state` has the value in force, if there is only one, and what changes it.

@@ -21,6 +21,7 @@ pub enum Selection {
     Event(u64),
     /// A recorded message, by the time of one of its points.
     Message(f64),
+    Clusters,
     Rules,
     Logs,
     Question,
@@ -34,6 +35,7 @@ impl Selection {
             Self::Link(a, b) => format!("[data-testid=link-{a}-{b}]"),
             Self::Event(id) => format!("[data-testid=coming-{id}]"),
             Self::Message(_) => "#diagram-cursor".to_owned(),
+            Self::Clusters => "[data-testid=clusters]".to_owned(),
             Self::Rules => "[data-testid=rules]".to_owned(),
             Self::Logs => "[data-testid=edit-logs]".to_owned(),
             Self::Question => "[data-testid=set-question]".to_owned(),
@@ -47,7 +49,7 @@ impl Selection {
                 ".menu, .node-buttons, .link-buttons, .in-flight, .coming"
             }
             Self::Message(_) => ".menu, .paper, .flights",
-            Self::Rules => ".menu, .opens-form",
+            Self::Clusters | Self::Rules => ".menu, .opens-form",
             // People look at the cluster while they type.
             Self::Logs | Self::Question => "body",
         }

@@ -19,7 +19,7 @@ pub async fn run(verb: Verb, cluster: Cluster, id: u64) -> Result<String, ApiErr
     } = cluster.control()?;
     match verb {
         Verb::Crash => nodes.crash(id).await?,
-        Verb::Start => nodes.start(id).await?,
+        Verb::Start => nodes.restart(id).await?,
         Verb::Stop => nodes.stop_for_good(id).await?,
         Verb::Pause => nodes.pause(id, None).await?,
         Verb::Resume => nodes.resume(id).await?,

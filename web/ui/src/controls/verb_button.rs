@@ -74,7 +74,7 @@ pub(super) fn VerbButton(
 
 /// The actions that every node offers: to crash it, to stop or start it, and to pause or resume it.
 /// Each is always the same button, so that it keeps the focus. A node can fail just before a click,
-/// so *Stop* doesn't become *Start* then: it keeps the node from restarting by itself.
+/// so *Stop* doesn't become *Restart* then: it keeps the node from restarting by itself.
 fn common_verbs(allowed: Memo<AllowedVerbs>) -> [Signal<Verb>; 3] {
     let state = move || allowed.with(|s| s.state);
     [
@@ -180,7 +180,7 @@ fn done(verb: Verb, id: u64) -> Option<String> {
     let did = match verb {
         Verb::Crash => "was crashed",
         Verb::Stop => "was stopped",
-        Verb::Start => "was started",
+        Verb::Start => "was restarted",
         Verb::Pause => "was paused",
         Verb::Resume => "was resumed",
         Verb::OpenTab => "has moved to a new tab",

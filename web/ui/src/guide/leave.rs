@@ -1,4 +1,4 @@
-//! Follows links to stories, exercises and puzzles. Leaving a page crashes its nodes, so these links open a new tab unless
+//! Follows links to stories, exercises, puzzles and other clusters. Leaving a page crashes its nodes, so these links open a new tab unless
 //! that harms nobody.
 
 use leptos::prelude::*;
@@ -8,8 +8,8 @@ use wasm_bindgen::JsCast;
 
 use super::GuideState;
 use crate::shown::Shown;
-use browser::{frame, lock};
-use model::names;
+use browser::frame;
+use client::page::clusters;
 
 /// Handles a click on a link with `target="_blank"`, and opens it in this tab if it can.
 #[inline(never)]
@@ -29,7 +29,11 @@ pub fn follow_link(event: &MouseEvent, guide: GuideState, shown: Shown) {
     event.prevent_default();
     let cluster = untrack(|| shown.status(|status| status.cluster.clone()));
     spawn_local(async move {
-        let opened = if is_framed || is_only_tab(&cluster).await {
+        let opened = if is_framed
+            || clusters::open_tabs(&cluster)
+                .await
+                .is_ok_and(|count| count <= 1)
+        {
             window().location().assign(&link.href())
         } else {
             window()
@@ -40,17 +44,4 @@ pub fn follow_link(event: &MouseEvent, guide: GuideState, shown: Shown) {
             leptos::logging::warn!("the link does not open: {error:?}");
         }
     });
-}
-
-/// Each tab of a cluster holds a lock, even if it is only a client.
-async fn is_only_tab(cluster: &str) -> bool {
-    let prefix = names::tab_lock(cluster, "");
-    let locks = lock::query().await;
-    locks.is_ok_and(|locks| {
-        locks
-            .iter()
-            .filter(|(name, _)| name.starts_with(&prefix))
-            .count()
-            <= 1
-    })
 }

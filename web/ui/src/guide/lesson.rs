@@ -137,7 +137,7 @@ pub fn Lesson(
                 <h2 id="guide-title">{it.title.clone()}</h2>
                 <span class="label">{place}</span>
                 <button class="quiet" type="button" data-testid=move || if runs.get() { "stop-it" } else { "guide-back" } on:click=leave>
-                    {move || if runs.get() { "End" } else { "Close" }}
+                    "Leave"
                 </button>
             </div>
             <div class="page" role="region" tabindex="0" aria-labelledby="guide-title" data-testid="lesson"
@@ -356,7 +356,7 @@ fn Buttons(
             return "Next".to_owned();
         }
         let words = match phase.get() {
-            Phase::Asks if puts.get() => "Put",
+            Phase::Asks if puts.get() => "Write",
             Phase::Asks => return own_button.get().unwrap_or_else(|| "Next".to_owned()),
             Phase::Idle => match obstacle.get() {
                 Some(it) => return it.label(),

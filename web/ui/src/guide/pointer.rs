@@ -57,6 +57,7 @@ fn point(at: &str, is_new: bool) {
         let node = id
             .filter(|_| !name.starts_with("close-tab"))
             .and_then(|id| find(&format!("[data-testid=map-open-{id}]")));
+        wanted.extend(find(&format!("[data-testid=\"card-{name}\"]")));
         let Some(found) = find(&format!("[data-testid=\"{name}\"]")) else {
             wanted.extend(node);
             continue;

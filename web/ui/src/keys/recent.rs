@@ -35,7 +35,7 @@ pub fn RecentKeys(shown: Shown, source: KeySource) -> impl IntoView {
                 {move || newest.get().into_iter().take(LISTED).map(|row| view! {
                     <li translate="no"
                         title=isolated(&format!("{} = {}", invisible::plain(&row.key), invisible::plain(&row.value)))>
-                        <b>{visible_text::data(&row.key)}</b>" = "{visible_text::data(&row.value)}
+                        <b><span>{visible_text::data(&row.key)}</span></b>" = "{visible_text::data(&row.value)}
                     </li>
                 }).collect_view()}
                 {move || (newest.with(Vec::len) >= LISTED && count.get() > LISTED as u64).then(|| view! { <li data-testid="more-keys">"… and more in All keys"</li> })}

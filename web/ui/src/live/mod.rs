@@ -18,6 +18,7 @@ use client::Cluster;
 use client::kinds::facts::NodeFacts;
 use client::state::capabilities::Capabilities;
 use model::activity::Timer;
+use model::ledger::Ledger;
 use model::message::Message;
 use model::notice::Notice;
 
@@ -92,6 +93,8 @@ pub struct Live {
     pub timers: RwSignal<BTreeMap<u64, Timer>>,
     pub virtual_time: VirtualTime,
     pub pace: RwSignal<Pace>,
+    /// That of *Keep writing*.
+    pub ledger: RwSignal<Ledger>,
     /// Whether the cluster is busy, so that views are updated less often.
     pub busy: RwSignal<bool>,
     /// Whether there are more calls than anybody can follow. That begins long before `busy`.
@@ -125,6 +128,7 @@ impl Live {
             timers: RwSignal::default(),
             virtual_time: VirtualTime(RwSignal::new(cluster.time.moment())),
             pace: RwSignal::default(),
+            ledger: RwSignal::default(),
             busy: RwSignal::default(),
             has_load: RwSignal::default(),
             history: StoredValue::default(),

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
 use wasm_bindgen_futures::spawn_local;
 
@@ -10,9 +11,15 @@ use client::control::recent::RecentRecord;
 use view_model::history::events;
 use view_model::run::recent;
 
+/// How long the other tabs take to answer, in milliseconds.
+const ANSWERS_MS: u32 = 500;
+
 /// Begins when the page's whole program is there, so that the first picture doesn't wait for it.
 /// The devices of a room don't take part, because each would send its record to all that join.
-pub fn share(client: Client, live: Live, is_whole: RwSignal<bool>) {
+///
+/// Returns whether the nodes and the other tabs have had time to say what they know.
+pub fn share(client: Client, live: Live, is_whole: RwSignal<bool>) -> RwSignal<bool> {
+    let is_informed = RwSignal::new(false);
     Effect::new(move |has_begun: Option<bool>| {
         if has_begun != Some(true) && is_whole.get() && client.capabilities().disks {
             // The diagram appears now, with points that the other views haven't shown yet.
@@ -20,12 +27,15 @@ pub fn share(client: Client, live: Live, is_whole: RwSignal<bool>) {
             spawn_local(async move {
                 if let Ok(control) = client.cluster().control() {
                     // If the page can't join the cluster, it says so itself.
-                    control.share_record(live).await.ok();
+                    let has_joined = control.share_record(live).await.is_ok();
+                    TimeoutFuture::new(ANSWERS_MS).await;
+                    is_informed.set(has_joined);
                 }
             });
         }
         is_whole.get()
     });
+    is_informed
 }
 
 impl RecentRecord for Live {

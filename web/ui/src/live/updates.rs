@@ -74,6 +74,11 @@ pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl F
         .subscribe(std::rc::Rc::new(move |update| match update {
             // Handle these at once: a hidden tab may not draw a frame for a long time.
             model::Update::Reset => reports.reset.set(updates.cluster.reset.stage()),
+            model::Update::Ledger => {
+                if let Some(control) = updates.cluster.kind.control() {
+                    live.ledger.set(control.counter.ledger());
+                }
+            }
             model::Update::Moment => updates.set_moment(),
             model::Update::Measured(load, figures) => reports.measured.set(Some((*load, *figures))),
             model::Update::Jumped { keeps_ms, past } => {

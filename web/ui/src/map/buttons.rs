@@ -5,6 +5,7 @@ use leptos::web_sys::{Element, MouseEvent, PointerEvent};
 
 use super::drag::{Drag, Dropped};
 use crate::controls::Controls;
+use crate::controls::card_buttons::CardButtons;
 use crate::controls::selected::{Selected, Selection};
 use crate::controls::sides::SideChange;
 use crate::nodes::role::word;
@@ -46,6 +47,12 @@ pub fn NodeButtons(
                 action.run(controls.change_side(id, change));
             }
         };
+        let escape = window_event_listener(leptos::ev::keydown, move |event| {
+            if event.key() == "Escape" {
+                drag.end();
+            }
+        });
+        on_cleanup(move || escape.remove());
         let grab = move |event: PointerEvent| {
             if !shown.viewing.get_untracked() {
                 // It fails only if the pointer is gone.
@@ -71,11 +78,13 @@ pub fn NodeButtons(
             let does = if looks_inside { "look inside" } else { "open its menu" };
             format!("Node {}, {word}: {does}", name(id))
         };
+        let room_for_buttons = ring.read_value().card.buttons;
+        let (is_tab_closed, is_wiped) = (Memo::new(move |_| shown.home(id).is_closed()), Memo::new(move |_| shown.is_wiped(id)));
         let (strip, below) = ring.with_value(|ring| (ring.card.strip, ring.height - body.bottom));
         view! {
             <div class:open=is_open data-node=id style:left=rem(body.left) style:top=rem(body.top)
                 style:width=rem(body.right - body.left) style:height=rem(body.bottom - body.top)
-                style=("--strip", rem(strip)) style=("--below", rem(below))
+                style=("--strip", rem(strip)) style=("--below", rem(below)) style=("--buttons", rem(room_for_buttons))
                 on:pointerdown=grab on:pointermove=move |event| drag.follow(&event) on:pointerup=release on:pointercancel=move |_| drag.end()>
                 <button type="button" aria-label=move || words(switches()) aria-haspopup=move || (!switches()).then_some("dialog")
                     aria-expanded=move || selected.is(Selection::Node(id)).to_string()
@@ -87,10 +96,11 @@ pub fn NodeButtons(
                     <button class="look" type="button" aria-label=move || words(!is_open()) aria-describedby=format!("map-data-{id}")
                         data-testid=format!("inside-{id}") on:click=move |event| press(event, !untrack(is_open))></button>
                 })}
+                {(room_for_buttons > 0.0).then(|| view! { <CardButtons controls id action is_tab_closed is_wiped /> })}
             </div>
         }
     });
     view! {
-        <div class="node-buttons">{buttons.collect_view()}</div>
+        <div class="node-buttons" class:past=move || shown.is_past()>{buttons.collect_view()}</div>
     }
 }

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use tabraft::node::{Reason, Refused};
 
-use crate::nodes::role::short_word;
+use crate::nodes::role::{STARTING, short_word};
 use crate::parts::size::rem;
 use crate::shown::Shown;
 use crate::shown::marked::Marked;
@@ -11,7 +11,7 @@ use model::State;
 use view_model::map::frames::Frame;
 use view_model::map::ring::Ring;
 use view_model::map::strip::Strip;
-use view_model::nodes::look::{Look, OLD_LEADER};
+use view_model::nodes::look::{Look, OLD_LEADER, failure};
 use view_model::nodes::vote::is_undecided;
 use view_model::text::bidi::isolated;
 use view_model::text::figures::short_id;
@@ -54,6 +54,7 @@ pub fn NodeLabel(
     let below = Memo::new(move |_| {
         node.with(|it| match (it.state, it.term) {
             (State::Stopped, 0) if shown.is_wiped(id) => "disk is wiped".to_owned(),
+            (State::Failed, _) => it.problem_code.map_or("", failure).to_owned(),
             (_, 0) => String::new(),
             (State::Stopped, _) if shown.capabilities.control && !shown.foreign.get() => {
                 "disk is kept".to_owned()
@@ -89,7 +90,11 @@ pub fn NodeLabel(
             class: format!(
                 "{}{}{}",
                 look.get().class(),
-                if word == OLD_LEADER { " deposed" } else { "" },
+                match word {
+                    OLD_LEADER => " deposed",
+                    STARTING => " starting",
+                    _ => "",
+                },
                 if is_alone.get() { " alone" } else { "" }
             ),
             word: word.to_owned(),
@@ -136,7 +141,7 @@ pub fn NodeCard(id: u64, ring: StoredValue<Ring>, text: Memo<CardText>) -> impl 
     view! {
         <div class=move || text.read().class.clone() data-node=id data-term=move || text.read().term style:left=rem(body.left) style:top=rem(body.top)
             style:width=rem(body.right - body.left) style:height=rem(body.bottom - body.top) style=("--radius-of-node", rem(card.radius))
-            style=("--strip", rem(card.strip))>
+            style=("--strip", rem(card.strip)) style=("--buttons", rem(card.buttons))>
             <p class="word" data-testid=format!("map-role-{id}")>{move || text.read().word.clone()}</p>
             <p class="term" data-testid=format!("map-term-{id}") class:decided=move || text.read().term_decided>{move || text.read().below.clone()}</p>
             <p class="voted" class:decided=move || text.read().vote_decided data-testid=format!("map-vote-{id}")>{move || text.read().vote.clone()}</p>

@@ -90,6 +90,8 @@ pub fn Menu(
                     view! { <MessageFields shown message refused is_coming=false /> }.into_any(),
                 )
             }
+            // It opens in the bar.
+            Selection::Clusters => return None,
             Selection::Rules => (
                 "Rules".to_owned(),
                 view! { <RulesForm controls /> }.into_any(),
@@ -248,7 +250,7 @@ fn NodeMenu(shown: Shown, controls: Controls, id: u64, actions: Actions) -> impl
             <SideButtons controls id actions />
             <button type="button" data-testid="look-inside" title="Its memory and its disk" hidden=move || actions.selected.inside.get() == Some(id)
                 on:click=move |_| actions.selected.look_inside(id)>"Look inside"</button>
-            <button type="button" data-testid="put-here" title="Sends the key and value under Data to this node" on:click=put>"Put here"</button>
+            <button type="button" data-testid="put-here" title="Sends the key and value under Data to this node" on:click=put>"Write here"</button>
             <button type="button" data-testid=format!("details-{id}") title="State, disk and membership" on:click=show_row>
                 "More"
             </button>

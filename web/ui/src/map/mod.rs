@@ -3,8 +3,10 @@
 //! [`frames`] draws the tabs, [`node`] a node and [`label`] its words. [`links`] draws the links and
 //! [`messages`] and [`heartbeats`] what travels there, or [`in_flight`] the messages of a simulated cluster. A click
 //! on a node's [`buttons`] or a link opens its [`menu`], with the paper's [`fields`]. People [`drag`] nodes to make [`walls`].
+//! The [`client`] is below them.
 
 mod buttons;
+pub mod client;
 mod drag;
 mod fields;
 mod frames;
@@ -22,6 +24,7 @@ use leptos::html;
 use leptos::prelude::*;
 
 use self::buttons::NodeButtons;
+use self::client::{ClientLabel, ClientLine, Request};
 use self::frames::Frames;
 use self::heartbeats::Heartbeats;
 use self::in_flight::InFlight;
@@ -35,10 +38,10 @@ use self::walls::Walls;
 use crate::controls::Controls;
 use crate::controls::add_nodes::AddNode;
 use crate::controls::link_buttons::{Heal, LinkButtons};
-use crate::controls::new_cluster::SizeSwitch;
 use crate::controls::selected::Selected;
 use crate::details::MAP_DETAILS;
 use crate::parts::action::{ActionMessage, ActionStatus};
+use crate::parts::input::{guard_double_clicks, is_touch_screen};
 use crate::parts::program::Later;
 use crate::parts::save::Picture;
 use crate::parts::size::size_of;
@@ -46,6 +49,7 @@ use crate::parts::visibility::in_sight;
 use crate::replay::Replay;
 use crate::shown::Shown;
 use crate::shown::marked::Marked;
+use view_model::map::client::CENTRED_FROM;
 use view_model::map::frames::frames;
 use view_model::map::sides::{move_side, sides};
 use view_model::map::walls::layout;
@@ -60,6 +64,7 @@ pub fn Map(
     selected: Selected,
     details: RwSignal<bool>,
     marked: Marked,
+    request: Memo<Option<Request>>,
 ) -> impl IntoView {
     let action = ActionStatus::passing().until_any_action();
     let sides = Memo::new(move |_| shown.faults(|faults| sides(&shown.members.get(), faults)));
@@ -95,6 +100,12 @@ pub fn Map(
         let geometry = match (has_links, shown.has_data()) {
             _ if shown.is_puzzle => puzzle::layout(size),
             (false, _) => row::layout(&sides, size),
+            // Buttons for fingers would fill the cards.
+            (true, true) if !is_touch_screen() && !shown.viewing.get() => layout(
+                &sides,
+                size,
+                &[card::WITH_BUTTONS, card::WITH_DATA].concat(),
+            ),
             (true, true) => layout(&sides, size, card::WITH_DATA),
             (true, false) => layout(&sides, size, card::WITHOUT_DATA),
         };
@@ -121,7 +132,9 @@ pub fn Map(
         let view_box = format!("0 0 {} {}", size.0, size.1);
         Some(view! {
             <div class=class>
-                <svg viewBox=view_box.clone() translate="no" aria-hidden="true">{is_split.then(|| view! { <Walls shown ring has_words=has_links /> })}{has_links.then(|| view! { <Links shown ring /> })}</svg>
+                <svg viewBox=view_box.clone() translate="no" aria-hidden="true">{is_split.then(|| view! { <Walls shown ring has_words=has_links /> })}{has_links.then(|| view! { <Links shown ring /> })}
+                    {has_links.then(|| view! { <ClientLine shown ring request /> })}
+                </svg>
                 <Frames shown controls all=frames filled=has_links.then_some(size) action />
                 <div class="labels" aria-hidden="true" translate="no">
                     {ids.iter().map(|&id| view! { <NodeLabel shown id ring frames follows marked details /> }).collect_view()}
@@ -147,12 +160,12 @@ pub fn Map(
         action.forget_success();
     });
     view! {
-        <section class="map" aria-labelledby="map-title">
+        <section class="map" class:wide=move || { size.get().0 >= CENTRED_FROM } aria-labelledby="map-title">
             <h2 class="unseen" id="map-title">"Cluster"</h2>
-            <div class="stage" node_ref=stage>{ring}</div>
+            <div class="stage" node_ref=stage on:click:capture=guard_double_clicks()>{ring}</div>
+            <Show when=move || shown.has_inside() && !is_row.get() && !shown.viewing.get()><ClientLabel request /></Show>
             {shown.capabilities.control.then(|| view! {
                 <div class="corner">
-                    {(shown.capabilities.disks || shown.capabilities.time).then(|| view! { <SizeSwitch controls /> })}
                     <Heal controls action />
                     <div id=MAP_DETAILS hidden=move || !details.get()>
                         <Later or=details><AddNode controls action /><SavePicture shown replay action /></Later>

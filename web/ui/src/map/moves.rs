@@ -30,8 +30,8 @@ pub fn Moves(shown: Shown, controls: Controls, ring: StoredValue<Ring>) -> impl 
         };
         let buttons = [
             (Move::TimeOut(id), "Time out"),
-            (Move::Put(id), "Put"),
-            (Move::Get(id), "Get"),
+            (Move::Put(id), "Write"),
+            (Move::Get(id), "Read"),
             (Move::Restart(id), "Restart"),
         ]
         .map(button);

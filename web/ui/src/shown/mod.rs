@@ -220,9 +220,8 @@ impl Shown {
 
     /// The status in which wiped members count as lost.
     pub fn with_wiped(self, status: &Status) -> Status {
-        self.track_points();
-        let (mut status, at_ms) = (status.clone(), self.past_ms().unwrap_or(PRESENT));
-        self.history(|history| history.mark_wiped(&mut status, at_ms));
+        let mut status = status.clone();
+        status.mark_wiped(|id| self.is_wiped(id));
         status
     }
 

@@ -134,6 +134,7 @@ pub fn Tools(
     };
     let escape = move |event: KeyboardEvent| {
         if event.key() == "Escape" && !event.default_prevented() && !event.is_composing() {
+            event.prevent_default();
             close();
         }
     };

@@ -1,6 +1,8 @@
 //! The form to put, get, delete and compare-and-swap a key.
 
+pub mod counter;
 pub mod judge;
+pub mod requests;
 
 use std::future::Future;
 
@@ -9,9 +11,11 @@ use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::{HtmlInputElement, HtmlTextAreaElement, KeyboardEvent, SubmitEvent};
 
+use self::requests::{Requests, pair, with_verb};
 use crate::controls::Controls;
 use crate::controls::read_target::{Choice, ReplicaChooser, word};
 use crate::live::Client;
+use crate::map::client::Outcome;
 use crate::parts::action::{ActionMessage, ActionStatus, Said};
 use crate::parts::focus::focus;
 use crate::parts::input::is_touch_screen;
@@ -124,6 +128,7 @@ pub fn Write(
     controls: Controls,
     /// Gets the key of each put.
     typed: StoredValue<String>,
+    requests: Requests,
     replay: Replay,
     show_steps: impl Fn(u64) + Copy + Send + 'static,
 ) -> impl IntoView {
@@ -168,10 +173,12 @@ pub fn Write(
                 node,
                 ..choice.options()
             };
-            let w = client
+            let put = client
                 .cluster()
                 .data
-                .put(&write.0, write.1.clone().into(), options)
+                .put(&write.0, write.1.clone().into(), options);
+            let w = requests
+                .track(pair(&write.0, &write.1), node, Outcome::Saved, put)
                 .await;
             // Sending a bad key again wouldn't help.
             if w.as_ref()
@@ -209,7 +216,14 @@ pub fn Write(
         let (cluster, key) = (client.cluster(), key.get_untracked());
         let options = choice.options();
         let read = timed(client, async move {
-            let found = cluster.data.get(&key, options).await?;
+            let found = requests
+                .track(
+                    with_verb("read", &key),
+                    options.node,
+                    Outcome::Answered,
+                    cluster.data.get(&key, options),
+                )
+                .await?;
             let how = word(options.consistency);
             let sentence = match found {
                 Some(value) => format!("“{key}” is {}, {how}", quoted(&value)),
@@ -230,7 +244,15 @@ pub fn Write(
         replay.begin_write();
         let (cluster, key) = (client.cluster(), key.get_untracked());
         action.run(timed(client, async move {
-            let w = cluster.data.delete(&key, choice.options()).await?;
+            let delete = cluster.data.delete(&key, choice.options());
+            let w = requests
+                .track(
+                    with_verb("delete", &key),
+                    choice.options().node,
+                    Outcome::Saved,
+                    delete,
+                )
+                .await?;
             replay.follow(w.index);
             let what = if w.effect {
                 "Deleted"
@@ -295,8 +317,8 @@ pub fn Write(
                             a_value.click(&field.value(), move || field.select());
                         }
                         spellcheck="false" autocapitalize="off"></textarea>
-                    <button type="submit" data-testid="put" aria-disabled=move || action.disabled()>"Put"</button>
-
+                    <button type="submit" data-testid="put" aria-disabled=move || action.disabled()>"Write"</button>
+                    <button type="button" data-testid="get" aria-disabled=move || action.disabled() on:click=get>"Read"</button>
                     <button class="quiet" type="button" data-testid="write-more" aria-controls="write-panel"
                         aria-expanded=move || more.get().to_string() on:click=move |_| more.update(|open| *open = !*open)>
                         "More"
@@ -331,11 +353,10 @@ pub fn Write(
                 </div>
                 <div id="write-panel" hidden=move || !more.get()><Later or=more>
                     <div class="choosers">
-                        <button type="button" data-testid="get" aria-disabled=move || action.disabled() on:click=get>"Get"</button>
                         <button type="button" data-testid="delete" aria-disabled=move || action.disabled() on:click=delete>"Delete"</button>
                         <ReplicaChooser controls choice of="write" />
                     </div>
-                    <CompareAndSwap client replay key value choice action unanswered />
+                    <CompareAndSwap client requests replay key value choice action unanswered />
                 </Later></div>
             </form>
         </section>
@@ -392,6 +413,7 @@ fn Pace(shown: Shown) -> impl IntoView {
 #[component]
 fn CompareAndSwap(
     client: Client,
+    requests: Requests,
     replay: Replay,
     key: RwSignal<String>,
     value: RwSignal<String>,
@@ -408,13 +430,18 @@ fn CompareAndSwap(
         let (cluster, key, value) = (client.cluster(), key.get_untracked(), value.get_untracked());
         let expected = (!absent.get_untracked()).then(|| expected.get_untracked());
         action.run(timed(client, async move {
-            let w = cluster
-                .data
-                .cas(
-                    &key,
-                    expected.clone().map(Into::into),
-                    value.into(),
-                    choice.options(),
+            let cas = cluster.data.cas(
+                &key,
+                expected.clone().map(Into::into),
+                value.into(),
+                choice.options(),
+            );
+            let w = requests
+                .track(
+                    with_verb("swap", &key),
+                    choice.options().node,
+                    Outcome::Answered,
+                    cas,
                 )
                 .await?;
             replay.follow(w.index);
@@ -452,18 +479,18 @@ fn CompareAndSwap(
 
 /// The page can't see the disks of etcd, and a simulation with a planted bug may answer before a majority has the entry.
 fn put_result(client: Client, w: Written, start_ms: f64) -> Said {
-    let said = written(client, "Written", w);
+    let said = written(client, "Saved", w);
     if !client.capabilities().logs || client.capabilities().time {
         return with_duration(client, said, start_ms);
     }
     let duration = figures::duration(clock::ticking_ms() - start_ms);
     Said {
-        sentence: format!("Stored by a majority in {duration}."),
+        sentence: format!("Saved by a majority in {duration}."),
         ..said
     }
 }
 
-/// "Written at index 812 in term 5". Some clusters number their writes in another way.
+/// "Saved at index 812 in term 5". Some clusters number their writes in another way.
 fn written(client: Client, what: &str, w: Written) -> Said {
     let position = client.capabilities().words.position;
     Said {

@@ -100,7 +100,8 @@ pub fn ending(ending: Ending) -> &'static str {
     match ending {
         Ending::Crashed => "crashed",
         Ending::TabClosed => "tab closed",
-        Ending::Stopped | Ending::Unknown => "down",
+        Ending::Stopped => "stopped",
+        Ending::Unknown => "down",
     }
 }
 

@@ -269,15 +269,6 @@ impl History {
             .is_some_and(|known| known.is_wiped)
     }
 
-    /// The members whose disks are wiped at a moment become failed nodes, as they will when they try to start.
-    pub fn mark_wiped(&self, status: &mut Status, at_ms: f64) {
-        for node in &mut status.nodes {
-            if node.member && node.state == State::Stopped && self.is_wiped(node.id, at_ms) {
-                (node.state, node.problem_code) = (State::Failed, Some(model::Code::Forgotten));
-            }
-        }
-    }
-
     /// The term of an entry in a node's log at one of its points.
     pub fn term_at(&self, id: u64, index: u64, at_ms: f64) -> Option<u64> {
         if self.infers_points {

@@ -22,7 +22,7 @@ use self::row::{Axis, Row};
 use self::snapshots::SnapshotBox;
 use self::wal::Wal;
 use model::Code;
-use model::command::brief_text;
+use model::command::brief_key;
 use model::inside::{DiskPage, ENTRIES_MAX, Memory, Pair, RecordRow};
 
 /// The width of a letter in a cell, the room around its text, and the limits of its width.
@@ -171,7 +171,7 @@ impl Picture {
             wal: Wal::new(reading, axis, viewport),
         };
         let newest = present.newest_keys();
-        let is_old = |pair: &Pair| !newest.contains(&brief_text(pair.key.as_bytes()).as_str());
+        let is_old = |pair: &Pair| !newest.contains(&brief_key(&pair.key).as_str());
         if let Some(memory) = &mut picture.memory {
             memory.pairs.sort_by_key(|(pair, _)| is_old(pair));
         }

@@ -5,10 +5,11 @@ pub struct Card {
     /// For the stylesheet.
     pub class: &'static str,
     pub width: f64,
-    /// With the name of the tab, which is `header` high, and the data, which is `strip` high.
+    /// With the name of the tab, which is `header` high, the data, which is `strip` high, and the `buttons` below it.
     pub height: f64,
     pub header: f64,
     pub strip: f64,
+    pub buttons: f64,
     /// Of the node's circle.
     pub radius: f64,
     /// Whether its words are beside the circle. Otherwise, one is below it, or none.
@@ -23,6 +24,7 @@ const fn card(class: &'static str, size: [f64; 4], is_wide: bool) -> Card {
         height,
         header,
         strip: 0.0,
+        buttons: 0.0,
         radius,
         is_wide,
     }
@@ -49,6 +51,12 @@ pub const WITH_DATA: &[Card] = &[
     LOW,
     SMALL,
 ];
+/// These are better still for nodes that people can crash.
+pub const WITH_BUTTONS: &[Card] = &[
+    WITH_DATA[0].with_buttons(34.0),
+    WITH_DATA[1].with_buttons(28.0),
+    WITH_DATA[2].with_buttons(26.0),
+];
 pub const WITHOUT_DATA: &[Card] = &[LARGE, MEDIUM, LOW, SMALL];
 
 impl Card {
@@ -57,6 +65,14 @@ impl Card {
             width,
             height: self.height + strip,
             strip,
+            ..self
+        }
+    }
+
+    const fn with_buttons(self, buttons: f64) -> Self {
+        Self {
+            height: self.height + buttons,
+            buttons,
             ..self
         }
     }

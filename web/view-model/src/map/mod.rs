@@ -1,6 +1,7 @@
 //! The map: its geometry, faults of links, partitions, and the places of labels.
 
 pub mod card;
+pub mod client;
 pub mod frames;
 pub mod heartbeats;
 pub mod impairment;

@@ -153,7 +153,7 @@ impl Ring {
         };
         let places = || self.nodes.iter().map(|(_, at)| *at);
         let fits = height + 2.0 * MARGIN <= self.height
-            && (self.card != HUGE || self.height >= HUGE_HEIGHT_MIN);
+            && (self.card.class != HUGE.class || self.height >= HUGE_HEIGHT_MIN);
         fits && places()
             .enumerate()
             .all(|(n, a)| places().take(n).all(|b| is_apart(a, b)))
@@ -189,7 +189,7 @@ impl Ring {
         match (self.card.is_wide, header > 0.0) {
             (true, _) => Point {
                 x: body.left + radius * 1.45,
-                y: body.middle().y - self.card.strip / 2.0,
+                y: body.middle().y - (self.card.strip + self.card.buttons) / 2.0,
             },
             (false, true) => Point {
                 x: body.middle().x,

@@ -1,6 +1,7 @@
 //! The line of data on a node's card.
 
 use crate::text::invisible;
+use model::command::key_end;
 use model::message::shortened;
 use model::preview::Preview;
 
@@ -60,10 +61,7 @@ fn squeezed(key: &str, value: &str, letters: usize) -> String {
     let room = letters.saturating_sub(" = ".len()).max(4);
     let [key_length, value_length] = [key, value].map(|text| text.chars().count());
     let for_key = key_length.min(room - value_length.min(room / 2));
-    let key = match key_length - for_key {
-        0 => key.to_owned(),
-        excess => "…".chars().chain(key.chars().skip(excess + 1)).collect(),
-    };
+    let key = key_end(key, for_key - usize::from(key_length > for_key));
     let for_value = room - for_key;
     let value = shortened(value, for_value - usize::from(value_length > for_value));
     format!("{key} = {value}")

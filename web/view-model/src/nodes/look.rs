@@ -1,6 +1,6 @@
 //! What a node is shown as: its role or, if it doesn't run, its state.
 
-use model::{NodeStatus, Role, State, Status};
+use model::{Code, NodeStatus, Role, State, Status};
 
 /// The word for a leader that [is deposed](is_deposed).
 pub const OLD_LEADER: &str = "old leader";
@@ -18,6 +18,23 @@ pub fn is_deposed(status: &Status, id: u64) -> bool {
                 .iter()
                 .any(|other| led_term(other) > Some(node.term))
     })
+}
+
+/// Why a node has failed, short enough for its card.
+pub fn failure(code: Code) -> &'static str {
+    match code {
+        Code::StorageFull => "disk is full",
+        Code::Damaged => "disk is damaged",
+        Code::Forgotten => "disk is wiped",
+        Code::StorageClosed => "disk was closed",
+        Code::StorageBlocked => "disk is blocked",
+        Code::StorageError | Code::NoStorage => "disk error",
+        Code::LostEpoch | Code::LockLost => "taken over",
+        Code::ForeignData => "wrong disk",
+        Code::UnreadableCluster | Code::Protocol => "wrong version",
+        Code::Unreachable => "device is offline",
+        _ => "worker error",
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

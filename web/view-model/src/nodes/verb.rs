@@ -71,7 +71,7 @@ impl Verb {
             Self::Crash => (
                 "Crash",
                 "crash",
-                "Ends it at once, like a power cut",
+                "Ends it at once. Its disk is kept",
                 "Crashed.",
             ),
             Self::Stop => (
@@ -80,7 +80,7 @@ impl Verb {
                 "Ends it after its current disk write",
                 "Stopped.",
             ),
-            Self::Start => ("Start", "start", "Starts it from its disk", "Started."),
+            Self::Start => ("Restart", "start", "Starts it from its disk", "Restarted."),
             Self::Pause => (
                 "Pause",
                 "pause",

@@ -2,7 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::nodes::look::failure;
 use crate::text::node_names::{are, name, nodes, with_verb};
+use model::Code;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Claim {
@@ -75,10 +77,12 @@ pub enum Claim {
 pub enum Absence {
     TabClosed,
     Crashed,
+    Stopped,
+    /// This page doesn't know whether it has crashed.
     Down,
     TabAsleep,
     Paused,
-    Failed,
+    Failed(Code),
     LostData,
 }
 
@@ -107,11 +111,10 @@ pub enum Observation {
 /// The next thing worth trying.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Hint {
-    ShowTab(u64),
     CompareLogs,
     HealSlowLinks,
     CatchUp(u64),
-    Replace(u64),
+
     Wipe(u64),
     Promote(u64),
 }
@@ -139,13 +142,21 @@ impl Claim {
             }
             Self::Absent { ids, why } => match why {
                 Absence::TabClosed => {
-                    with_verb(ids, "ended with its tab.", "ended when a tab closed.")
+                    with_verb(ids, "crashed with its tab.", "crashed, each with its tab.")
                 }
                 Absence::Crashed => with_verb(ids, "has", "have") + " crashed.",
+                Absence::Stopped => are(ids, "stopped."),
                 Absence::Down => are(ids, "down."),
-                Absence::TabAsleep => are(ids, "in a tab that doesn't answer."),
+                Absence::TabAsleep => are(
+                    ids,
+                    "in a tab that doesn't answer. Show that tab to wake it.",
+                ),
                 Absence::Paused => are(ids, "paused."),
-                Absence::Failed => with_verb(ids, "has", "have") + " failed: see Tools.",
+                Absence::Failed(code) => format!(
+                    "{} failed: {}.",
+                    with_verb(ids, "has", "have"),
+                    failure(*code)
+                ),
                 Absence::LostData => with_verb(ids, "has lost its", "have lost their") + " data.",
             },
             Self::TooFew {
@@ -157,9 +168,11 @@ impl Claim {
                 format!("{running} of {voters} voters {is} running. Writes need {missing} more.")
             }
             Self::MajorityLost { newest: Some(id) } => format!(
-                "New nodes can continue with node {id}'s data. Writes that it lacks are lost."
+                "New nodes can continue with node {id}'s data. Saved writes that it lacks are lost."
             ),
-            Self::MajorityLost { newest: None } => "New nodes can begin without data.".to_owned(),
+            Self::MajorityLost { newest: None } => {
+                "New nodes can begin without the saved writes.".to_owned()
+            }
             Self::Partitioned => "Links are cut, so no voter reaches a majority.".to_owned(),
             Self::LogsTooOld => {
                 "Links are cut. Each voter that reaches a majority has too old a log to win."
@@ -204,20 +217,17 @@ impl Observation {
 impl Hint {
     pub fn sentence(self) -> String {
         match self {
-            Self::ShowTab(id) => {
-                format!("Show the tab of node {id}, so that the browser wakes it.")
+            Self::CompareLogs => {
+                "Write a key and compare the logs. Then heal the links.".to_owned()
             }
-            Self::CompareLogs => "Put a key and compare the logs. Then heal the links.".to_owned(),
             Self::HealSlowLinks => {
                 "Heal the slow links. A candidate needs its votes before its next timeout."
                     .to_owned()
             }
             Self::CatchUp(id) => {
-                format!("Put a key. Then bring node {id} back, and watch its log.")
+                format!("Write a key. Then bring node {id} back, and watch its log.")
             }
-            Self::Replace(id) => {
-                format!("Replace node {id}. A new node copies the data from the others.")
-            }
+
             Self::Wipe(id) => {
                 format!("Take node {id} off the list with Wipe (in Tools, under Nodes).")
             }

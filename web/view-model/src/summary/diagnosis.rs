@@ -61,10 +61,7 @@ impl Facts<'_> {
 
     fn too_few(&self, missing: usize) -> Summary {
         let mut claims = self.absences();
-        let intact = self
-            .status
-            .ids(|node| self.quorum.contains(node.id) && !node.has_lost_its_disk());
-        if self.absent_ids(Absence::LostData).is_empty() || self.quorum.is_majority(&intact) {
+        let Some(survivors) = self.status.survivors() else {
             claims.insert(
                 0,
                 Claim::TooFew {
@@ -74,12 +71,9 @@ impl Facts<'_> {
                 },
             );
             claims.extend(self.count_links(true).map(Claim::CutLinks));
-            let hint = self.absent_ids(Absence::TabAsleep).pop().map(Hint::ShowTab);
-            return Summary::new(Badge::NoQuorum, claims).with(self.revive(missing), hint);
-        }
-        let newest = intact
-            .into_iter()
-            .max_by_key(|id| self.status.node(*id).map(|node| node.commit));
+            return Summary::new(Badge::NoQuorum, claims).with(self.revive(missing), None);
+        };
+        let newest = survivors.first().copied();
         claims.push(Claim::MajorityLost { newest });
         Summary::new(Badge::NoQuorum, claims).with(Some(Help::Continue(newest)), None)
     }
@@ -101,6 +95,7 @@ impl Facts<'_> {
         };
         let mut claims = self.absences();
         claims.extend(asking);
+        claims.extend(about(self.stuck(), |ids| Claim::StuckDisks { ids }));
         claims.extend(self.leaders().map(|old| self.old_leader(old)));
         claims.extend(
             self.leaders()
@@ -116,7 +111,8 @@ impl Facts<'_> {
         });
         let help = paused
             .map(Help::Resume)
-            .or(self.count_links(true).and(Some(Help::Heal)));
+            .or(self.heal())
+            .or(self.stuck().pop().map(Help::CrashAndStart));
         let is_slow = |link: &FaultyLink| link.fault.delay_ms + link.fault.jitter_ms > 0.0;
         Summary::new(Badge::Electing, claims).with(
             help,
@@ -130,7 +126,7 @@ impl Facts<'_> {
     fn led_by(&self, leader: &NodeStatus) -> Summary {
         let (node, term) = (leader.id, leader.term);
         let away = self.running_ids(|other| other.member && !self.connected(node, other.id));
-        let stuck = self.running_ids(|other| other.problem_code == Some(Code::StorageStuck));
+        let stuck = self.stuck();
         let cut = self.count_links(true).map(Claim::CutLinks);
         let mut claims = vec![Claim::Leads { node, term }];
         claims.extend(about(away.clone(), |ids| Claim::CutOff {
@@ -149,9 +145,8 @@ impl Facts<'_> {
             // With cut links, another leader could reach fewer nodes.
             claims.push(cut.unwrap_or(Claim::Spare(self.quorum.spare(&self.reached(node)))));
             let help = self.revive(0);
-            let hint = match (self.absent_ids(Absence::LostData).first(), help) {
-                (Some(id), _) => Some(Hint::Replace(*id)),
-                (_, Some(Help::Start(id) | Help::Resume(id))) => {
+            let hint = match help {
+                Some(Help::Start(id) | Help::Reopen(id) | Help::Resume(id)) => {
                     self.connected(node, id).then_some(Hint::CatchUp(id))
                 }
                 _ => None,
@@ -235,6 +230,25 @@ impl Facts<'_> {
         Some(links.clone().filter(|link| !is_way_back(link)).count()).filter(|count| *count > 0)
     }
 
+    fn stuck(&self) -> Vec<u64> {
+        self.running_ids(|node| node.problem_code == Some(Code::StorageStuck))
+    }
+
+    fn heal(&self) -> Option<Help> {
+        (!self.links.is_empty()).then_some(Help::Heal)
+    }
+
+    /// What helps if the diagnosis has no step of its own. A replacement comes last, because it needs a cluster that commits.
+    pub fn other_help(&self) -> Option<Help> {
+        let lost = self
+            .leader()
+            .and(self.absent_ids(Absence::LostData).first().copied());
+        self.revive(0)
+            .or(self.heal())
+            .or(self.stuck().pop().map(Help::CrashAndStart))
+            .or(lost.map(Help::Replace))
+    }
+
     /// Resuming is cheapest. If several nodes have failed, they have a common cause, and one click starts them all.
     fn revive(&self, missing: usize) -> Option<Help> {
         let useful = |state| {
@@ -259,6 +273,15 @@ impl Facts<'_> {
             return Some(Help::Resume(id));
         }
         let id = best(State::Stopped).or(best(State::Failed))?;
+        // Browsers open one tab per press. If no node is left, one press here brings all of them back.
+        let closed = self.absent_ids(Absence::TabClosed);
+        if !closed.is_empty() && !self.running.is_empty() {
+            return Some(if closed.contains(&id) {
+                Help::Reopen(id)
+            } else {
+                Help::Start(id)
+            });
+        }
         Some(if missing > 1 || useful(State::Failed).len() > 1 {
             Help::StartAll
         } else {

@@ -130,11 +130,12 @@ fn absence(node: &NodeStatus, faults: &Faults<'_>) -> Option<Absence> {
         State::Paused if node.problem_code == Some(Code::TabAsleep) => Absence::TabAsleep,
         State::Paused => Absence::Paused,
         State::Failed if node.has_lost_its_disk() => Absence::LostData,
-        State::Failed => Absence::Failed,
+        State::Failed => Absence::Failed(node.problem_code.unwrap_or(Code::Failed)),
         State::Stopped => match (faults.ending)(node.id) {
             Ending::Crashed => Absence::Crashed,
             Ending::TabClosed => Absence::TabClosed,
-            Ending::Stopped | Ending::Unknown => Absence::Down,
+            Ending::Stopped => Absence::Stopped,
+            Ending::Unknown => Absence::Down,
         },
     })
 }

@@ -52,6 +52,12 @@ pub enum Help {
     Start(u64),
     /// Starts all nodes that can come back.
     StartAll,
+    /// Opens a new tab for a node whose own has ended.
+    Reopen(u64),
+    /// Gives a node whose disk hangs a new connection to it.
+    CrashAndStart(u64),
+    /// Adds a new node in place of one that has lost its data.
+    Replace(u64),
     Resume(u64),
     Heal,
     /// Continues with this node's data, or with none, because too few others have theirs.
@@ -62,11 +68,13 @@ impl Help {
     /// The label of its button.
     pub fn label(self) -> String {
         match self {
-            Self::Start(id) => format!("Start node {id}"),
-            Self::StartAll => "Start all nodes".to_owned(),
+            Self::Start(id) | Self::CrashAndStart(id) => format!("Restart node {id}"),
+            Self::Reopen(id) => format!("Reopen node {id}'s tab"),
+            Self::Replace(id) => format!("Replace node {id}"),
+            Self::StartAll => "Restart them".to_owned(),
             Self::Resume(id) => format!("Resume node {id}"),
             Self::Heal => "Heal all links".to_owned(),
-            Self::Continue(Some(_)) => "Continue".to_owned(),
+            Self::Continue(Some(_)) => "Continue anyway".to_owned(),
             Self::Continue(None) => "Begin anew".to_owned(),
         }
     }
@@ -98,6 +106,18 @@ impl Summary {
         Self { help, hint, ..self }
     }
 
+    /// Leaves out what only a cluster in tabs can do.
+    pub fn without_tabs(mut self) -> Self {
+        self.claims
+            .retain(|claim| !matches!(claim, Claim::MajorityLost { .. }));
+        self.help = match self.help {
+            Some(Help::Reopen(id)) => Some(Help::Start(id)),
+            Some(Help::Continue(_)) => None,
+            other => other,
+        };
+        self
+    }
+
     /// The sentences that follow the badge's word.
     pub fn text(&self) -> String {
         // While all is well, the term is only on the cards.
@@ -126,7 +146,17 @@ pub fn describe(status: &Status, faults: &Faults<'_>) -> Summary {
     if !status.nodes.iter().any(has_reported) {
         return Summary::of_page(Badge::Starting, Observation::NoReports);
     }
-    Facts::new(status, faults).diagnose(faults.starting)
+    diagnose(status, faults)
+}
+
+/// The same for a page that no longer expects first reports.
+pub fn diagnose(status: &Status, faults: &Faults<'_>) -> Summary {
+    let facts = Facts::new(status, faults);
+    let mut summary = facts.diagnose(faults.starting);
+    if matches!(summary.badge, Badge::Degraded | Badge::NoQuorum) {
+        summary.help = summary.help.or_else(|| facts.other_help());
+    }
+    summary
 }
 
 /// Describes the run of another program. Its lines say who leads, but not whether the nodes are well.

@@ -100,10 +100,22 @@ fn disks_that_hang() {
     let mut status = cluster(3);
     status.nodes[0].problem_code = Some(Code::StorageStuck);
     let text = "Node 2 leads in term 5. Node 1 waits for its disk.";
-    check(&status, &[], Badge::Degraded, text, None);
+    check(
+        &status,
+        &[],
+        Badge::Degraded,
+        text,
+        Some(Help::CrashAndStart(1)),
+    );
     status.nodes[2].problem_code = status.nodes[0].problem_code;
     let text = "Node 2 leads in term 5. Nodes 1 and 3 wait for their disks.";
-    check(&status, &[], Badge::Degraded, text, None);
+    check(
+        &status,
+        &[],
+        Badge::Degraded,
+        text,
+        Some(Help::CrashAndStart(3)),
+    );
     // Another problem isn't one of the disk.
     let mut status = cluster(3);
     status.nodes[0].problem = "It waits for something.".into();
@@ -131,7 +143,7 @@ fn no_quorum() {
         Some(Help::StartAll),
     );
 
-    let text = "1 of 3 voters is running. Writes need 1 more. Node 1 is down. Node 2 has failed: see Tools.";
+    let text = "1 of 3 voters is running. Writes need 1 more. Node 1 is down. Node 2 has failed: worker error.";
     let status = with(cluster(3), &[(1, State::Stopped), (2, State::Failed)]);
     check(&status, &[], Badge::NoQuorum, text, Some(Help::Start(1)));
 }
@@ -144,7 +156,7 @@ fn no_quorum_because_a_tab_sleeps() {
         node.problem_code = Some(Code::TabAsleep);
         node.tab = "B".into();
     }
-    let text = "1 of 3 voters is running. Writes need 1 more. Nodes 1 and 2 are in a tab that doesn't answer.";
+    let text = "1 of 3 voters is running. Writes need 1 more. Nodes 1 and 2 are in a tab that doesn't answer. Show that tab to wake it.";
     check(&status, &[], Badge::NoQuorum, text, None);
 }
 
@@ -152,8 +164,7 @@ fn no_quorum_because_a_tab_sleeps() {
 #[test]
 fn no_quorum_and_all_data_intact() {
     let down = [1, 2, 3].map(|id| (id, State::Failed));
-    let text =
-        "0 of 3 voters are running. Writes need 2 more. Nodes 1, 2 and 3 have failed: see Tools.";
+    let text = "0 of 3 voters are running. Writes need 2 more. Nodes 1, 2 and 3 have failed:";
     let help = Some(Help::StartAll);
     for code in [
         Code::StorageFull,
@@ -163,12 +174,18 @@ fn no_quorum_and_all_data_intact() {
         Code::Failed,
     ] {
         let status = failed_by(with(cluster(3), &down), code);
-        check(&status, &[], Badge::NoQuorum, text, help);
+        check(
+            &status,
+            &[],
+            Badge::NoQuorum,
+            &format!("{text} {}.", crate::nodes::look::failure(code)),
+            help,
+        );
         assert_eq!(summary(&status, &[]).hint, None, "{code}");
     }
     // Two of three failed, and the third is behind a partition: it may lack writes that they
     // acknowledged.
-    let text = "1 of 3 voters is running. Writes need 1 more. Nodes 1 and 2 have failed: see Tools. 2 links are cut.";
+    let text = "1 of 3 voters is running. Writes need 1 more. Nodes 1 and 2 have failed: disk is full. 2 links are cut.";
     let status = failed_by(with(cluster(3), &down[..2]), Code::StorageFull);
     let faults = cut(&[(1, 3), (2, 3)]);
     check(&status, &faults, Badge::NoQuorum, text, help);
@@ -178,7 +195,8 @@ fn no_quorum_and_all_data_intact() {
 #[test]
 fn no_quorum_and_data_lost() {
     let down = [1, 2, 3].map(|id| (id, State::Failed));
-    let text = "Nodes 1, 2 and 3 have lost their data. New nodes can begin without data.";
+    let text =
+        "Nodes 1, 2 and 3 have lost their data. New nodes can begin without the saved writes.";
     let status = failed_by(with(cluster(3), &down), Code::Forgotten);
     check(
         &status,
@@ -191,7 +209,7 @@ fn no_quorum_and_data_lost() {
     // Node 1 is intact and has only run out of space.
     let mut status = failed_by(with(cluster(3), &down), Code::Damaged);
     status.nodes[0].problem_code = Some(Code::StorageFull);
-    let text = "Node 1 has failed: see Tools. Nodes 2 and 3 have lost their data. New nodes can continue with node 1's data. Writes that it lacks are lost.";
+    let text = "Node 1 has failed: disk is full. Nodes 2 and 3 have lost their data. New nodes can continue with node 1's data. Saved writes that it lacks are lost.";
     let help = Some(Help::Continue(Some(1)));
     check(&status, &[], Badge::NoQuorum, text, help);
 }
@@ -291,7 +309,7 @@ fn a_crashed_node_is_not_called_stopped() {
             starting: &[],
         },
     );
-    let text = "Node 2 leads in term 5. Node 3 has crashed. Node 1 is down. If another voter fails, writes stop.";
+    let text = "Node 2 leads in term 5. Node 3 has crashed. Node 1 is stopped. If another voter fails, writes stop.";
     assert_eq!(said.text(), text);
 }
 
@@ -397,14 +415,13 @@ fn a_learner_catches_up_then_can_be_promoted() {
 #[test]
 fn a_lost_node_is_replaced_and_a_failed_one_started() {
     let status = with(cluster(3), &[(3, State::Failed)]);
-    let text = "Node 2 leads in term 5. Node 3 has failed: see Tools. If another voter fails, writes stop.";
+    let text = "Node 2 leads in term 5. Node 3 has failed: worker error. If another voter fails, writes stop.";
     check(&status, &[], Badge::Degraded, text, Some(Help::Start(3)));
 
     let status = failed_by(status, Code::Damaged);
     let text =
         "Node 2 leads in term 5. Node 3 has lost its data. If another voter fails, writes stop.";
-    check(&status, &[], Badge::Degraded, text, None);
-    assert_eq!(summary(&status, &[]).hint, Some(Hint::Replace(3)));
+    check(&status, &[], Badge::Degraded, text, Some(Help::Replace(3)));
 }
 
 #[test]
@@ -631,5 +648,5 @@ fn a_leader_that_still_counts_the_old_voters_is_in_no_election() {
     let mut status = with(cluster(4), &[(3, State::Stopped), (4, State::Stopped)]);
     (status.nodes[0].applied, status.nodes[1].voters) = (1, vec![1, 2, 3]);
     let text = "Node 2 can still commit in term 5. Nodes 3 and 4 are down.";
-    check(&status, &[], Badge::Degraded, text, None);
+    check(&status, &[], Badge::Degraded, text, Some(Help::Start(3)));
 }

@@ -367,6 +367,8 @@ impl Cluster {
             let ending = match self.strike {
                 Some(Strike::CrashTab { .. }) => Ending::TabClosed,
                 Some(Strike::Crash { .. }) => Ending::Crashed,
+                // The simulator has no clean stop.
+                _ if epoch % 2 == 0 => Ending::Stopped,
                 _ => Ending::Unknown,
             };
             *self.closings.entry(tab).or_default() += u64::from(ending == Ending::TabClosed);

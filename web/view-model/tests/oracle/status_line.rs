@@ -205,7 +205,8 @@ impl Moment<'_> {
             Claim::Absent { ids, why: Absence::Down } => ids.iter().all(is_down),
             Claim::Absent { ids, why: Absence::TabAsleep } => ids.iter().all(|id| is_paused(id) && has(id, Code::TabAsleep)),
             Claim::Absent { ids, why: Absence::Paused } => ids.iter().all(is_paused),
-            Claim::Absent { ids, why: Absence::Failed } => ids.iter().all(|id| is_down(id) && has(id, Code::StorageFull)),
+            Claim::Absent { ids, why: Absence::Failed(code) } => ids.iter().all(|id| is_down(id) && has(id, *code)),
+            Claim::Absent { ids, why: Absence::Stopped } => ids.iter().all(|id| ended(id, Ending::Stopped)),
             Claim::Absent { ids, why: Absence::LostData } => ids.iter().all(|id| !is_intact(*id)),
             &Claim::TooFew { running, voters, missing } => {
                 let real = self.voters().iter().filter(|id| self.runs(**id, |_| true)).count();

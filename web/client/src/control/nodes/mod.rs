@@ -13,6 +13,7 @@ use futures_util::future::join_all;
 use super::local::LocalNodes;
 use super::peers::Peers;
 use browser::clock::{wall_ms, within};
+use browser::deadline::Deadline;
 use gloo_timers::future::TimeoutFuture;
 use model::protocol::{Action, TabMessage};
 use model::simulated::ToSimulation;
@@ -23,6 +24,9 @@ use storage::registry;
 /// milliseconds. A tab that was opened for a stopped node runs it all the same.
 const STOPPING_MS: f64 = 1_000.0;
 const STOPPING_POLL_MS: u32 = 10;
+
+/// How long another tab may take to restart its node, in milliseconds.
+const RESTART_MS: f64 = 4_000.0;
 
 /// Its calls fail with `NO_SUCH_NODE`, `NOT_RUNNING`, `TIMEOUT`, or the node's own error.
 pub struct Nodes {
@@ -60,7 +64,34 @@ impl Nodes {
         self.set_stopped(id, false).await
     }
 
-    /// A failed node may already run again by itself, or be about to. A user who presses *Start*
+    /// Starts a node in the tab where it ran last. If that tab is closed or doesn't do it, starts it here.
+    pub async fn restart(&self, id: u64) -> Result<(), ApiError> {
+        let peers = self.peers;
+        let own = &peers.connected().await?.tabs.tab;
+        let home = peers
+            .state()
+            .open_tab_of(id)
+            .filter(|tab| *tab != own)
+            .cloned();
+        if let Some(tab) =
+            home.filter(|_| peers.page.capabilities.disks && !peers.state().is_running(id))
+        {
+            let (epoch, deadline) = (peers.state().node(id).epoch, Deadline::after(RESTART_MS));
+            peers.state.borrow_mut().forget_failure(id);
+            peers.send(TabMessage::Restart { tab, node: id });
+            while peers.state().node(id).epoch <= epoch && deadline.pause(STOPPING_POLL_MS).await {
+                if let Some(failure) = peers.state().failure(id) {
+                    return Err(failure.clone());
+                }
+            }
+            if peers.state().is_running(id) {
+                return Ok(());
+            }
+        }
+        self.start(id).await
+    }
+
+    /// A failed node may already run again by itself, or be about to. A user who presses *Restart*
     /// can't know that, so for them it has started.
     async fn start_running(&self, id: u64) -> Result<(), ApiError> {
         let responds = self.peers.state().check_responds(id);
@@ -84,7 +115,12 @@ impl Nodes {
             .peers
             .state()
             .startable(&[State::Failed, State::Stopped]);
-        let results = join_all(down.into_iter().map(|id| self.start(id))).await;
+        self.restart_each(&down).await
+    }
+
+    /// Restarts those of these nodes that can come back.
+    pub async fn restart_each(&self, ids: &[u64]) -> Result<(), ApiError> {
+        let results = join_all(ids.iter().map(|id| self.restart(*id))).await;
         results.into_iter().try_for_each(|result| match result {
             // Another press or another tab has started it in the meantime.
             Err(error) if error.code == Code::AlreadyRunning => Ok(()),

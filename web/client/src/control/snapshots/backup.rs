@@ -76,7 +76,7 @@ impl Snapshots {
 
     /// The state that a node knows to be committed, read from its disk without its host. Later
     /// entries may have been discarded by the cluster.
-    async fn state_on_disk(self, id: u64) -> Result<Snapshot, ApiError> {
+    pub(crate) async fn state_on_disk(self, id: u64) -> Result<Snapshot, ApiError> {
         let identity = self.peers.connected().await?.identity;
         let tables = disk::read_tables(&self.peers.page.name, id).await?;
         if tables.is_empty() {

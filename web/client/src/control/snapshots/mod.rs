@@ -4,7 +4,7 @@
 //! file. `replace_all.rs` continues with what is left after most nodes have lost their data.
 
 mod backup;
-mod replace_all;
+
 mod restore;
 
 use super::members::Members;

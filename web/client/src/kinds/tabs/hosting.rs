@@ -23,11 +23,21 @@ const DECISION_MS: u32 = 10_000;
 
 pub async fn decide(control: &'static Control, record: &ClusterRecord) -> Result<(), ApiError> {
     let peers = control.peers;
+    let mut before = reload::hosted_before(&peers.page.name);
+    before.hosted.retain(|id| record.to_run().contains(id));
     let ids = match peers.page.settings().host {
         Hosting::None => Vec::new(),
         Hosting::Nodes(ids) => ids,
-        Hosting::Auto => return host_automatically(control, record.to_run()).await,
+        Hosting::Auto if record.to_run().is_empty() => {
+            peers
+                .page
+                .notices
+                .add(Cause::AllStopped, "You had stopped all nodes.");
+            return Ok(());
+        }
+        Hosting::Auto => return host_free_nodes(control, Some(record.to_run()), before).await,
     };
+    before.hosted.retain(|id| !ids.contains(id));
     for id in ids {
         if record.members.contains(&id) {
             take_over(control, id, true);
@@ -46,18 +56,20 @@ pub async fn decide(control: &'static Control, record: &ClusterRecord) -> Result
             );
         }
     }
-    Ok(())
+    if before.hosted.is_empty() || reload::is_new_visit() {
+        return Ok(());
+    }
+    host_free_nodes(control, None, before).await
 }
 
 /// Hosts all `members` if no tab hosts any. Otherwise, a reloaded tab takes back the nodes that it
 /// hosted before. One tab at a time decides.
-async fn host_automatically(control: &'static Control, members: Vec<u64>) -> Result<(), ApiError> {
+async fn host_free_nodes(
+    control: &'static Control,
+    members: Option<Vec<u64>>,
+    before: reload::Before,
+) -> Result<(), ApiError> {
     let (peers, local) = (control.peers, control.local);
-    if members.is_empty() {
-        let sentence = "You had stopped all nodes. Start the ones that you need.";
-        peers.page.notices.add(Cause::AllStopped, sentence);
-        return Ok(());
-    }
     let name = names::opening_lock(&peers.page.name);
     // Another tab may freeze while it decides. Each node's own lock still prevents two hosts.
     let decision = within(lock::acquire(&name, Mode::Wait), DECISION_MS)
@@ -65,8 +77,6 @@ async fn host_automatically(control: &'static Control, members: Vec<u64>) -> Res
         .transpose();
     let _decision = decision.map_err(|error| ApiError::new(Code::NoLocks, error.to_string()))?;
 
-    let mut before = reload::hosted_before(&peers.page.name);
-    before.hosted.retain(|id| members.contains(id));
     let is_free = |id: &u64| !peers.state().is_running(*id);
     // The former tab is this one, whose workers may not have ended yet, or the one that it was
     // duplicated from.
@@ -80,7 +90,9 @@ async fn host_automatically(control: &'static Control, members: Vec<u64>) -> Res
     let deadline = wall_ms() + RELOAD_MS;
     let ids = loop {
         peers.query_locks().await;
-        if members.iter().all(is_free) {
+        if let Some(members) = &members
+            && members.iter().all(is_free)
+        {
             break members.clone();
         }
         if before
@@ -100,7 +112,7 @@ async fn host_automatically(control: &'static Control, members: Vec<u64>) -> Res
         }
     }
     join_all(ids.iter().map(|id| local.try_start(*id, false))).await;
-    if ids.len() == members.len() {
+    if members.is_some_and(|members| ids.len() == members.len()) {
         local.elect_at_once();
         notify_of_healed_links(peers);
     }

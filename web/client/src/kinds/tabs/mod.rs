@@ -41,7 +41,7 @@ pub const CAPABILITIES: Capabilities = Capabilities {
     reset: true,
     words: Words {
         place: "",
-        nodes: "Each node here is real, and has its own disk.",
+        nodes: "",
         position: "index",
         measured: "tabraft",
         link: "In another browser, it opens a new cluster with the same size, settings and experiment. \
@@ -108,7 +108,10 @@ impl TabCluster {
                 ),
             );
         }
-        lost_cluster::reload_when_replaced(&page.name, record.identity);
+        lost_cluster::on_replaced(&page.name, record.identity, || control.on_replacing());
+        if let Some(error) = reload::take_error(&page.name) {
+            page.notices.add_error(&error);
+        }
         control.settings.restore(record.identity);
         // If there are no locks, later steps report that. It matters more than the missing name.
         let tab_name = tab_name.unwrap_or_default();
@@ -122,7 +125,12 @@ impl TabCluster {
         control.watch_locks();
         peers.follow_nodes();
         join(peers.hold_tab_lock(), peers.query_locks()).await;
-        hosting::decide(control, &record).await
+        join(
+            hosting::decide(control, &record),
+            control.counter.join(self.data),
+        )
+        .await
+        .0
     }
 
     /// The similar cluster has the same settings and number of voters, but no data. It has a name

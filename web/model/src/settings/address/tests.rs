@@ -206,3 +206,14 @@ fn a_run_survives_a_wrapped_line() {
         assert_eq!(Address::read(link).get(RUN), Some("eJyV"), "{link}");
     }
 }
+
+#[test]
+fn a_question_whose_escapes_were_encoded_again_is_mended() {
+    for text in ["Who can win, and why?", "Is %2C a comma", "谁 + 5%"] {
+        let link = with_question("?logs=1-1", text, "");
+        let again = link.replace('%', "%25");
+        for link in [again.replace('+', "%2B"), again, link] {
+            assert_eq!(open(&link).0.question, text, "{link}");
+        }
+    }
+}

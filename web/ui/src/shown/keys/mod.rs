@@ -250,7 +250,8 @@ impl KeySource {
     /// Reads the keys, then shows and records the answer. Returns whether that must be done again,
     /// because it failed or nobody can see the page.
     async fn read(self, ask: &Ask) -> bool {
-        if document().hidden() {
+        // If the majority is gone when this tab is shown again, a far older count would look like a loss.
+        if document().hidden() && !self.shown.live.ledger.read_untracked().is_on {
             return true;
         }
         let cluster = self.client.cluster();

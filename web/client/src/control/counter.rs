@@ -1,0 +1,206 @@
+//! *Keep writing*: takes the steps of the [`Ledger`] once a second, and tells all tabs of its changes.
+
+use std::cell::{Cell, RefCell};
+
+use bytes::Bytes;
+use tabraft::check::journal::hash;
+use tabraft::client::Input;
+use wasm_bindgen::prelude::*;
+use wasm_bindgen_futures::spawn_local;
+use web_sys::Worker;
+
+use super::peers::Peers;
+use super::store::NodeStore;
+use crate::data::Data;
+use crate::data::store::Store;
+use crate::error::browser_error;
+use crate::page::files;
+use browser::clock::wall_ms;
+use model::ledger::{Ledger, Outcome, Step, TICK_MS};
+use model::notice::Cause;
+use model::protocol::TabMessage;
+use model::{ApiError, CallOptions, Update};
+
+pub struct Counter {
+    peers: &'static Peers,
+    data: Cell<Option<&'static Data>>,
+    ledger: RefCell<Ledger>,
+    /// Only exists while the counter is on.
+    timer: RefCell<Option<Timer>>,
+    is_ticking: Cell<bool>,
+    is_writing: Cell<bool>,
+}
+
+impl Counter {
+    pub(super) fn new(peers: &'static Peers) -> Self {
+        Self {
+            peers,
+            data: Cell::default(),
+            ledger: RefCell::default(),
+            timer: RefCell::default(),
+            is_ticking: Cell::default(),
+            is_writing: Cell::default(),
+        }
+    }
+
+    /// Reads the ledger, and goes on counting if it is on.
+    pub(crate) async fn join(&'static self, data: &'static Data) {
+        self.data.set(Some(data));
+        data.before_write(Box::new(move |key| {
+            let key = self.ledger.borrow().uses(key).then(|| key.to_owned())?;
+            Some(Box::pin(async move {
+                self.change(&|ledger| ledger.leave_key(&key)).await
+            }))
+        }));
+        match storage::ledger::read(&self.peers.page.name).await {
+            Ok(ledger) => self.on_ledger(ledger),
+            Err(error) => self.report(Err(error.into())),
+        }
+    }
+
+    pub fn ledger(&self) -> Ledger {
+        self.ledger.borrow().clone()
+    }
+
+    /// Switches it on or off for all tabs.
+    pub async fn switch(&'static self, is_on: bool) -> Result<(), ApiError> {
+        self.change(&|ledger| ledger.switch(is_on)).await?;
+        spawn_local(self.tick());
+        Ok(())
+    }
+
+    async fn change(&'static self, change: &dyn Fn(&mut Ledger)) -> Result<(), ApiError> {
+        let identity = self.peers.connected().await?.identity;
+        let ledger = storage::ledger::change(&self.peers.page.name, identity, change).await?;
+        self.peers.send(TabMessage::Ledger(ledger.clone()));
+        self.on_ledger(ledger);
+        Ok(())
+    }
+
+    pub(super) fn on_ledger(&'static self, ledger: Ledger) {
+        if ledger.revision <= self.ledger.borrow().revision {
+            return;
+        }
+        if !ledger.is_on {
+            self.timer.take();
+        } else if self.timer.borrow().is_none() {
+            let timer = Timer::start(|| spawn_local(self.tick()))
+                .map_err(browser_error("Its timer did not start"));
+            self.report(timer.map(|timer| *self.timer.borrow_mut() = Some(timer)));
+        }
+        // No tab's history has the counter's writes. The ledger checks them.
+        if let Some(checker) = self.data.get().and_then(Data::checker) {
+            checker.others_write([hash(&ledger.key())]);
+        }
+        self.ledger.replace(ledger);
+        self.peers.page.updates.publish(Update::Ledger);
+    }
+
+    async fn tick(&'static self) {
+        let Ok(connection) = self.peers.connected().await else {
+            return;
+        };
+        let (tab, requests) = (&connection.tabs.tab, connection.requests);
+        if !self.ledger.borrow().is_due(tab, wall_ms()) || self.is_ticking.replace(true) {
+            return;
+        }
+        // In a hidden page, the client's own timer stalls.
+        requests.handle(Input::Tick);
+        let tick = |ledger: &mut Ledger| {
+            ledger.tick(tab, wall_ms(), self.reason_to_wait());
+            if self.is_writing.get() {
+                ledger.node = requests.asked_node();
+            }
+        };
+        self.report(self.change(&tick).await);
+        self.is_ticking.set(false);
+        if self.is_writing.replace(true) {
+            return;
+        }
+        // After an error, the next tick tries again.
+        while let Some(step) = self.ledger().step_for(tab)
+            && let Ok(value) = self.perform(&step).await
+        {
+            let node = requests.asked_node();
+            let record = |ledger: &mut Ledger| {
+                ledger.on_value(&step, value.as_deref());
+                ledger.node = node;
+            };
+            if self.change(&record).await.is_err() {
+                break;
+            }
+        }
+        self.is_writing.set(false);
+    }
+
+    /// Returns the key's value after the step.
+    async fn perform(&self, step: &Step) -> Result<Option<Bytes>, ApiError> {
+        let store = NodeStore(self.peers);
+        let (bytes, options) = (
+            |number: u64| Bytes::from(number.to_string()),
+            CallOptions::default(),
+        );
+        if let Some((expected, next)) = step.swap
+            && store
+                .cas(&step.key, expected.map(bytes), bytes(next), options)
+                .await?
+                .effect
+        {
+            return Ok(Some(bytes(next)));
+        }
+        store.get(&step.key, options).await
+    }
+
+    fn reason_to_wait(&self) -> Outcome {
+        let state = self.peers.state();
+        if state.check_quorum("").is_err() {
+            Outcome::NoMajority
+        } else if state.links.faults().iter().any(|link| link.fault.is_cut()) {
+            Outcome::LinksCut
+        } else if state.leader().is_none() {
+            Outcome::NoLeader
+        } else {
+            Outcome::NoAnswer
+        }
+    }
+
+    fn report(&self, result: Result<(), ApiError>) {
+        let page = self.peers.page;
+        match result {
+            Err(error) if !page.is_closed() => page.notices.add(
+                Cause::Counter,
+                &format!("“Keep writing” can't go on. {}", error.message),
+            ),
+            _ => page.notices.remove_cause(Cause::Counter),
+        }
+    }
+}
+
+/// Ticks in a worker until it is dropped.
+struct Timer {
+    worker: Worker,
+    _listener: Closure<dyn Fn()>,
+}
+
+impl Timer {
+    fn start(tick: impl Fn() + 'static) -> Result<Self, JsValue> {
+        let (worker, listener) = (
+            Worker::new(&files::address("timer.js"))?,
+            Closure::<dyn Fn()>::new(tick),
+        );
+        files::explain_errors(&worker, &["timer.js"]);
+        worker.set_onmessage(Some(listener.as_ref().unchecked_ref()));
+        worker.post_message(&TICK_MS.into())?;
+        Ok(Self {
+            worker,
+            _listener: listener,
+        })
+    }
+}
+
+impl Drop for Timer {
+    fn drop(&mut self) {
+        self.worker.set_onmessage(None);
+        self.worker.terminate();
+    }
+}

@@ -1,0 +1,276 @@
+//! The ledger of *Keep writing*: what the cluster has acknowledged, kept outside of it.
+//!
+//! Each write is a compare-and-swap from the last acknowledged number to the next. So it overwrites nothing else, and it is
+//! refused if that number was lost. A read then finds out what the key has.
+//!
+//! Any tab can take a [`Step`], also at the same time as another. Its result counts only if it is still the ledger's next step.
+
+use std::collections::VecDeque;
+
+use serde::{Deserialize, Serialize};
+
+use crate::names::TabId;
+
+pub const TICK_MS: f64 = 1_000.0;
+/// Another tab takes over if the writer has been silent for this long.
+const LEASE_MS: f64 = 1_500.0;
+/// A longer time between two ticks means that no tab was open. That is no wait.
+const GAP_MAX_MS: f64 = 3_000.0;
+pub const PERIODS_MAX: usize = 30;
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub struct Ledger {
+    /// Counts the changes, because their announcements can overtake each other.
+    pub revision: u64,
+    pub is_on: bool,
+    /// How many writes were acknowledged, and how many of those were missing later.
+    pub saved: u64,
+    pub lost: u64,
+    /// The last acknowledged number.
+    pub count: u64,
+    /// The node that was asked last, or 0.
+    pub node: u64,
+    /// What happened, oldest first, each with its length in seconds.
+    pub periods: VecDeque<(Outcome, u64)>,
+    /// How many keys were left to the user.
+    skipped_keys: u64,
+    /// `count` when the key was found to be free. `None` before that.
+    base: Option<u64>,
+    /// Whether the last tick's write has no answer yet.
+    is_pending: bool,
+    writer: TabId,
+    tick_ms: f64,
+}
+
+/// What became of a second's write. All but the first two are reasons to wait.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Outcome {
+    Saved,
+    Lost,
+    NoMajority,
+    LinksCut,
+    NoLeader,
+    NoAnswer,
+}
+
+impl Outcome {
+    pub fn is_wait(self) -> bool {
+        !matches!(self, Self::Saved | Self::Lost)
+    }
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Step {
+    pub key: String,
+    /// The expected number and the new one. Without them, or if the swap is refused, the key is read.
+    pub swap: Option<(Option<u64>, u64)>,
+}
+
+impl Ledger {
+    pub fn key(&self) -> String {
+        match self.skipped_keys {
+            0 => "count".to_owned(),
+            skipped => format!("count{}", skipped + 1),
+        }
+    }
+
+    /// The last number that was acknowledged under the present key.
+    pub fn stored_count(&self) -> Option<u64> {
+        (self.count > self.base?).then_some(self.count)
+    }
+
+    /// Whether a user's write of this key needs [`Self::leave_key`] first.
+    pub fn uses(&self, key: &str) -> bool {
+        (self.is_on || self.base.is_some()) && key == self.key()
+    }
+
+    /// From now on, the key is the user's. Counting goes on under another.
+    pub fn leave_key(&mut self, key: &str) {
+        if self.uses(key) {
+            self.skipped_keys += 1;
+            self.base = None;
+        }
+    }
+
+    pub fn switch(&mut self, is_on: bool) {
+        if is_on && !self.is_on {
+            self.periods.clear();
+        }
+        (self.is_on, self.is_pending, self.tick_ms) = (is_on, false, 0.0);
+    }
+
+    /// Whether it is this tab's job to write.
+    pub fn is_due(&self, tab: &str, now_ms: f64) -> bool {
+        self.is_on && (self.writer == tab || (now_ms - self.tick_ms).abs() > LEASE_MS)
+    }
+
+    /// Begins the next write. If the last one has no answer, that waits for this `reason`.
+    pub fn tick(&mut self, tab: &str, now_ms: f64, reason: Outcome) {
+        if !self.is_due(tab, now_ms) {
+            return;
+        }
+        let passed_ms = now_ms - self.tick_ms;
+        if self.is_pending && (TICK_MS / 2.0..GAP_MAX_MS).contains(&passed_ms) {
+            self.record(reason, (passed_ms / TICK_MS).round() as u64);
+        }
+        (self.writer, self.tick_ms, self.is_pending) = (tab.to_owned(), now_ms, true);
+    }
+
+    /// What this tab has to do until the next tick.
+    pub fn step_for(&self, tab: &str) -> Option<Step> {
+        (self.is_pending && self.writer == tab).then(|| self.step())
+    }
+
+    fn step(&self) -> Step {
+        Step {
+            key: self.key(),
+            swap: self.base.map(|_| (self.stored_count(), self.count + 1)),
+        }
+    }
+
+    /// Takes the value that a step has written, or else has read linearizably.
+    pub fn on_value(&mut self, step: &Step, value: Option<&[u8]>) {
+        if *step != self.step() {
+            return;
+        }
+        let parse = |bytes| str::from_utf8(bytes).ok()?.parse::<u64>().ok();
+        match (self.base, value.map_or(self.base, parse)) {
+            (None, _) if value.is_none() => self.base = Some(self.count),
+            // This includes a write whose answer never came.
+            (Some(_), Some(found)) if found == self.count + 1 => {
+                (self.count, self.is_pending) = (found, false);
+                self.saved += 1;
+                self.record(Outcome::Saved, 1);
+            }
+            (Some(base), Some(found)) if (base..self.count).contains(&found) => {
+                self.lost += self.count - found;
+                self.count = found;
+                self.record(Outcome::Lost, 1);
+            }
+            _ => self.leave_key(&step.key),
+        }
+    }
+
+    fn record(&mut self, outcome: Outcome, seconds: u64) {
+        match self.periods.back_mut() {
+            Some((last, length)) if *last == outcome => *length += seconds,
+            _ => self.periods.push_back((outcome, seconds)),
+        }
+        if self.periods.len() > PERIODS_MAX {
+            self.periods.pop_front();
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+
+    use super::*;
+
+    #[derive(Default)]
+    struct Run {
+        ledger: Ledger,
+        store: BTreeMap<String, String>,
+        now_ms: f64,
+    }
+
+    impl Run {
+        fn after(seconds: u64) -> Self {
+            let mut run = Self {
+                now_ms: 1e6,
+                ..Self::default()
+            };
+            run.ledger.switch(true);
+            (0..seconds).for_each(|_| run.second());
+            run
+        }
+
+        fn tick(&mut self, tab: &str) -> Option<Step> {
+            self.now_ms += TICK_MS;
+            self.ledger.tick(tab, self.now_ms, Outcome::NoMajority);
+            self.ledger.step_for(tab)
+        }
+
+        fn apply(&mut self, step: &Step) {
+            if let Some((expected, next)) = step.swap
+                && self.store.get(&step.key).cloned() == expected.map(|number| number.to_string())
+            {
+                self.store.insert(step.key.clone(), next.to_string());
+            }
+        }
+
+        fn second(&mut self) {
+            self.tick("A");
+            while let Some(step) = self.ledger.step_for("A") {
+                self.apply(&step);
+                self.ledger
+                    .on_value(&step, self.store.get(&step.key).map(String::as_bytes));
+            }
+        }
+
+        fn totals(&self) -> (u64, u64) {
+            (self.ledger.saved, self.ledger.lost)
+        }
+    }
+
+    #[test]
+    fn each_lost_write_is_reported_once() {
+        let mut run = Run::after(5);
+        assert_eq!(run.store.insert("count".into(), "3".into()).unwrap(), "5");
+        run.second();
+        assert_eq!(run.totals(), (6, 2));
+        run.store.clear();
+        run.second();
+        assert_eq!(run.totals(), (7, 6));
+    }
+
+    #[test]
+    fn a_write_without_an_answer_is_no_loss() {
+        for takes_effect in [false, true] {
+            let mut run = Run::after(2);
+            let step = run.tick("A").unwrap();
+            if takes_effect {
+                run.apply(&step);
+            }
+            run.second();
+            run.second();
+            // The request and its answer arrive very late.
+            run.apply(&step);
+            run.ledger.on_value(&step, Some(b"3"));
+            assert_eq!((run.totals(), &*run.store["count"]), ((4, 0), "4"));
+            assert_eq!(
+                run.ledger.periods,
+                [
+                    (Outcome::Saved, 2),
+                    (Outcome::NoMajority, 1),
+                    (Outcome::Saved, 2)
+                ]
+            );
+        }
+    }
+
+    #[test]
+    fn a_key_of_the_user_stays_and_is_no_loss() {
+        let mut run = Run::after(0);
+        run.store.insert("count".into(), "1".into());
+        run.second();
+        run.second();
+        run.ledger.leave_key("count2");
+        run.store.insert("count2".into(), "1".into());
+        run.second();
+        assert_eq!(run.totals(), (3, 0));
+        assert_eq!(Vec::from_iter(run.store.values()), ["1", "1", "3"]);
+    }
+
+    #[test]
+    fn another_tab_takes_over_and_a_closed_browser_is_no_wait() {
+        let mut run = Run::after(1);
+        assert!(run.tick("B").is_none() && run.tick("B").is_some());
+        assert!(run.tick("A").is_none());
+        run.now_ms += 60_000.0;
+        run.second();
+        assert_eq!(run.ledger.periods, [(Outcome::Saved, 2)]);
+    }
+}

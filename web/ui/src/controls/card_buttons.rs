@@ -1,0 +1,108 @@
+//! The two buttons on a node's card: what makes it fail, or what brings it back.
+
+use leptos::prelude::*;
+
+use super::Controls;
+use super::sides::SideChange;
+use crate::parts::action::ActionStatus;
+use model::State;
+use view_model::map::sides::sides;
+use view_model::nodes::verb::Verb;
+
+#[derive(Clone, Copy, PartialEq)]
+enum Button {
+    Verb(Verb),
+    Reopen,
+    RestartHere,
+    CutOff,
+    Reconnect,
+}
+
+impl Button {
+    /// Its label and its test id.
+    fn words(self) -> (&'static str, &'static str) {
+        match self {
+            Self::Verb(verb) => (verb.label(), verb.hook()),
+            Self::Reopen => ("Reopen tab", "reopen"),
+            Self::RestartHere => ("Restart here", Verb::Start.hook()),
+            Self::CutOff => ("Cut off", "cut-off"),
+            Self::Reconnect => ("Reconnect", "reconnect"),
+        }
+    }
+}
+
+#[component]
+pub fn CardButtons(
+    controls: Controls,
+    id: u64,
+    action: ActionStatus,
+    is_tab_closed: Memo<bool>,
+    is_wiped: Memo<bool>,
+) -> impl IntoView {
+    let (live, has_tabs) = (controls.live, controls.client.capabilities().disks);
+    let all_sides = move || sides(&live.members.read(), &live.faults.read());
+    let buttons = Memo::new(move |_| {
+        let status = live.status.read();
+        let Some(node) = status.node(id) else {
+            return [None; 2];
+        };
+        let shares_tab = status
+            .nodes
+            .iter()
+            .any(|other| other.id != id && other.is_hosted() && other.tab == node.tab);
+        let second = match all_sides() {
+            all if all.contains(&vec![id]) => (all.len() > 1).then_some(Button::Reconnect),
+            _ if has_tabs && shares_tab => Some(Button::Verb(Verb::OpenTab)),
+            _ => Some(Button::CutOff),
+        };
+        match node.state {
+            State::Running => [Some(Button::Verb(Verb::Crash)), second],
+            State::Paused if node.problem_code == Some(model::Code::TabAsleep) => [None; 2],
+            State::Paused => [Some(Button::Verb(Verb::Resume)), second],
+            // What helps a node without a disk depends on the others, so the header offers it.
+            _ if node.has_lost_its_disk() || is_wiped.get() => [None; 2],
+            _ if has_tabs && is_tab_closed.get() => {
+                [Some(Button::Reopen), Some(Button::RestartHere)]
+            }
+            _ => [Some(Button::Verb(Verb::Start)), None],
+        }
+    });
+    let press = move |button| {
+        action.run(async move {
+            match button {
+                Button::Verb(verb) => controls.run(verb, id, action).await?,
+                Button::Reopen => controls.run(Verb::OpenTab, id, action).await?,
+                Button::RestartHere => controls.run(Verb::Start, id, action).await?,
+                Button::CutOff => {
+                    controls
+                        .change_side(id, SideChange::CutOffWith(Vec::new()))
+                        .await?
+                }
+                Button::Reconnect => {
+                    let largest = untrack(all_sides)
+                        .into_iter()
+                        .filter(|side| !side.contains(&id))
+                        .max_by_key(Vec::len);
+                    controls
+                        .change_side(id, SideChange::Join(largest.unwrap_or_default()))
+                        .await?
+                }
+            };
+            // The card shows the result.
+            Ok(String::new())
+        })
+    };
+    // Each stays the same element, so that it keeps the focus.
+    let button = move |place: usize| {
+        let words = move || buttons.get()[place].map(Button::words);
+        view! {
+            <button type="button" hidden=move || words().is_none() data-testid=move || words().map(|(_, hook)| format!("card-{hook}-{id}"))
+                class:primary=move || matches!(buttons.get()[place], Some(Button::Reopen | Button::Verb(Verb::Start | Verb::Resume)))
+                aria-label=move || words().map(|(label, _)| format!("{label}: node {id}"))
+                on:click=move |_| _ = buttons.get_untracked()[place].map(press)>
+                {move || words().map(|(label, _)| label)}
+            </button>
+        }
+    };
+    view! { <p class="card-buttons" on:pointerdown=|event| event.stop_propagation()>{[0, 1].map(button)}</p> }
+}

@@ -1,0 +1,62 @@
+//! *Keep writing*: its switch, a bar for each second, and how many writes were saved or lost.
+
+use leptos::prelude::*;
+
+use crate::live::Client;
+use crate::parts::action::{ActionMessage, ActionStatus};
+use crate::shown::Shown;
+use model::ledger::{Ledger, Outcome};
+use view_model::counter::{bars, is_waiting, last_wait, total};
+
+/// `is_guided` says whether an experiment runs. It needs the log for itself.
+#[component]
+pub fn Counter(
+    client: Client,
+    shown: Shown,
+    ledger: RwSignal<Ledger>,
+    is_guided: RwSignal<bool>,
+) -> impl IntoView {
+    let action = ActionStatus::passing();
+    let is_on = Memo::new(move |_| ledger.read().is_on);
+    let switch = move |is_on| {
+        action.run(async move {
+            client.cluster().control()?.counter.switch(is_on).await?;
+            Ok(String::new())
+        })
+    };
+    Effect::new(move |_| {
+        if is_guided.get() && is_on.get_untracked() {
+            switch(false);
+        }
+    });
+    let tone = move || match &*ledger.read() {
+        ledger if ledger.lost > 0 => "bad",
+        ledger if is_waiting(ledger) => "warn",
+        _ => "good",
+    };
+    let claims = move || {
+        ledger.with(|ledger| {
+            format!(
+                "on={} saved={} lost={} {:?}",
+                ledger.is_on,
+                ledger.saved,
+                ledger.lost,
+                ledger.periods.back().map(|last| last.0)
+            )
+        })
+    };
+    let bar = |outcome: Outcome| view! { <i class:waits=outcome.is_wait() class:lost=outcome == Outcome::Lost></i> };
+    view! {
+        <div class="counter" class:past=move || shown.is_past() data-testid="counter" data-claims=claims>
+            <button type="button" role="switch" aria-checked=move || is_on.get().to_string() aria-disabled=move || action.disabled()
+                data-testid="keep-writing" title="Counts up once a second, and checks that no saved number is lost"
+                on:click=move |_| switch(!is_on.get_untracked())>"Keep writing"</button>
+            <Show when=move || { ledger.read().revision > 0 }>
+                <b class=tone>{move || total(&ledger.read())}</b>
+                <p class="seconds" aria-hidden="true">{move || bars(&ledger.read()).into_iter().map(bar).collect_view()}</p>
+                <p class="wait">{move || last_wait(&ledger.read())}</p>
+            </Show>
+            <ActionMessage action />
+        </div>
+    }
+}
