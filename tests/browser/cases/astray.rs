@@ -111,13 +111,26 @@ pub async fn wrong_tab_closed(case: &Case) -> Result<()> {
     first.press("put").await?;
     done(&first, 0).await?;
     waits(&first, 1).await?;
-    first.execute("window.open = () => null").await?;
+    first
+        .execute("harness.blocked = 0; window.open = () => void harness.blocked++")
+        .await?;
     first.press("next-it").await?;
     let link = "document.querySelector('.missing a')?.href";
     first.until(&format!("!!{link}")).await?;
     let url: String = first.query(&format!("return {link}")).await?;
+    eventually("a second try", Duration::from_secs(8), async || {
+        first.press("next-it").await?;
+        ensure!(first.query::<bool>("return harness.blocked > 1").await?);
+        Ok(())
+    })
+    .await?;
     let second = case.open_at(&url).await?;
     let third = open_tab(case, &second).await?;
+    waits(&third, 2).await?;
+    // The experiment follows a person who passes quickly through the tabs.
+    for tab in [&first, &second, &third] {
+        tab.execute("").await?;
+    }
     waits(&third, 2).await?;
     first.put("greeting", "again").await?;
     second.close().await?;

@@ -237,6 +237,7 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, keyboard::experiment_by_keys),
     entry!(CHROMIUM, tabs::tab_opens_at_once),
     entry!(CHROMIUM, sides::walls),
+    entry!(CHROMIUM, way_back::nothing_unasked_happens),
     entry!(CHROMIUM of ALL, puzzles::puzzle_by_keyboard),
     entry!(CHROMIUM, puzzles::puzzle_by_finger),
     entry!(NONE of CHROMIUM, puzzles::pictures_of_a_puzzle),

@@ -152,3 +152,33 @@ pub async fn clusters_and_repairs(case: &Case) -> Result<()> {
     hosts(&tab, &[2, 3, 4]).await?;
     tab.ensure_value("k", "v").await
 }
+
+/// Editing the logs of an exercise keeps its faults, and Escape cancels a drag.
+pub async fn nothing_unasked_happens(case: &Case) -> Result<()> {
+    let tab = case
+        .open("main", "&question=Who+wins&down=3,4,5&logs=1-1-1-1-1")
+        .await?;
+    tab.shows_absent(&[3, 4, 5], Absence::Stopped).await?;
+    tab.press("edit-logs").await?;
+    tab.fill("logs-text", "1 1\n1\n1\n1\n1").await?;
+    tab.press("logs-begin").await?;
+    tab.claims("log-1", "last=2").await?;
+    tab.shows_absent(&[3, 4, 5], Absence::Stopped).await?;
+
+    let look = "const { x, y } = document.querySelector('[data-testid=map-open-1]').getBoundingClientRect(); return [x + 20, y + 10]";
+    let [x, y]: [f64; 2] = tab.query(look).await?;
+    let mouse = |phase, x| {
+        tab.cdp(
+            "Input.dispatchMouseEvent",
+            json!({ "type": phase, "x": x, "y": y, "button": "left", "clickCount": 1 }),
+        )
+    };
+    mouse("mousePressed", x).await?;
+    mouse("mouseMoved", x + 90.0).await?;
+    tab.until("the('map-open-1').dataset.drop").await?;
+    tab.press_key(Key::Escape).await?;
+    tab.until("!the('map-open-1').dataset.drop").await?;
+    mouse("mouseReleased", x + 90.0).await?;
+    ensure!(tab.call("links", json!([])).await? == json!([]));
+    Ok(())
+}

@@ -108,7 +108,7 @@ impl Write {
                     Some("") => "empty".to_owned(),
                     Some(value) => show(value),
                 };
-                format!("if {expected}: {key} = {}", show(value))
+                format!("{key} = {} if {expected}", show(value))
             }
         }
     }

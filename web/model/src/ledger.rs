@@ -14,7 +14,7 @@ use crate::names::TabId;
 pub const TICK_MS: f64 = 1_000.0;
 /// Another tab takes over if the writer has been silent for this long.
 const LEASE_MS: f64 = 1_500.0;
-/// A longer time between two ticks means that no tab was open. That is no wait.
+/// A longer time between two ticks means that no tab was open, or that the browser was too busy. That is no fault of the cluster.
 const GAP_MAX_MS: f64 = 3_000.0;
 pub const PERIODS_MAX: usize = 30;
 
@@ -43,11 +43,13 @@ pub struct Ledger {
     tick_ms: f64,
 }
 
-/// What became of a second's write. All but the first two are reasons to wait.
+/// What became of a second's write. All but the first three are reasons to wait.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Outcome {
     Saved,
     Lost,
+    /// The browser let no tab write.
+    Skipped,
     NoMajority,
     LinksCut,
     NoLeader,
@@ -56,7 +58,7 @@ pub enum Outcome {
 
 impl Outcome {
     pub fn is_wait(self) -> bool {
-        !matches!(self, Self::Saved | Self::Lost)
+        !matches!(self, Self::Saved | Self::Lost | Self::Skipped)
     }
 }
 
@@ -105,13 +107,19 @@ impl Ledger {
         self.is_on && (self.writer == tab || (now_ms - self.tick_ms).abs() > LEASE_MS)
     }
 
+    pub fn is_stalled(&self, now_ms: f64) -> bool {
+        self.tick_ms > 0.0 && now_ms - self.tick_ms >= GAP_MAX_MS
+    }
+
     /// Begins the next write. If the last one has no answer, that waits for this `reason`.
     pub fn tick(&mut self, tab: &str, now_ms: f64, reason: Outcome) {
         if !self.is_due(tab, now_ms) {
             return;
         }
         let passed_ms = now_ms - self.tick_ms;
-        if self.is_pending && (TICK_MS / 2.0..GAP_MAX_MS).contains(&passed_ms) {
+        if self.is_stalled(now_ms) {
+            self.record(Outcome::Skipped, 1);
+        } else if self.is_pending && (TICK_MS / 2.0..GAP_MAX_MS).contains(&passed_ms) {
             self.record(reason, (passed_ms / TICK_MS).round() as u64);
         }
         (self.writer, self.tick_ms, self.is_pending) = (tab.to_owned(), now_ms, true);
@@ -271,6 +279,13 @@ mod tests {
         assert!(run.tick("A").is_none());
         run.now_ms += 60_000.0;
         run.second();
-        assert_eq!(run.ledger.periods, [(Outcome::Saved, 2)]);
+        assert_eq!(
+            run.ledger.periods,
+            [
+                (Outcome::Saved, 1),
+                (Outcome::Skipped, 1),
+                (Outcome::Saved, 1)
+            ]
+        );
     }
 }

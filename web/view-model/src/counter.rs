@@ -31,14 +31,24 @@ pub fn total(ledger: &Ledger) -> String {
     match (ledger.lost, ledger.periods.back()) {
         (1.., _) => format!("{saved} saved, {} lost", grouped(ledger.lost)),
         _ if is_waiting(ledger) => format!("{saved} saved, 1 waiting"),
-        (_, Some(_)) if ledger.is_on => format!("{saved} saved, none lost"),
+        (_, Some((Outcome::Saved, _))) if ledger.is_on => format!("{saved} saved, none lost"),
         _ if ledger.saved == 0 => String::new(),
         _ => format!("{saved} saved"),
     }
 }
 
+/// The line below the bars.
+pub fn remark(ledger: &Ledger, now_ms: f64) -> Option<String> {
+    if ledger.is_stalled(now_ms) {
+        return Some("Paused until a tab gets to write".to_owned());
+    }
+    let (first, key) = (Ledger::default().key(), ledger.key());
+    last_wait(ledger)
+        .or_else(|| (key != first).then(|| format!("“{first}” is yours, so it writes “{key}”")))
+}
+
 /// The last wait among the bars, with its present reason or, once it is over, its main one.
-pub fn last_wait(ledger: &Ledger) -> Option<String> {
+fn last_wait(ledger: &Ledger) -> Option<String> {
     bars(ledger).iter().find(|outcome| outcome.is_wait())?;
     let periods = ledger
         .periods

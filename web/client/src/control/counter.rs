@@ -100,6 +100,9 @@ impl Counter {
         let Ok(connection) = self.peers.connected().await else {
             return;
         };
+        if self.ledger.borrow().is_stalled(wall_ms()) {
+            self.peers.page.updates.publish(Update::Ledger);
+        }
         let (tab, requests) = (&connection.tabs.tab, connection.requests);
         if !self.ledger.borrow().is_due(tab, wall_ms()) || self.is_ticking.replace(true) {
             return;

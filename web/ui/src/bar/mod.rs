@@ -13,7 +13,7 @@ use leptos::prelude::*;
 use crate::controls::Controls;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus::focus_where_it_is;
-use crate::parts::input::guard_double_clicks;
+use crate::parts::input::once_per_click;
 use crate::parts::time::time_of_day;
 use crate::shown::Shown;
 use crate::shown::as_of::AsOf;
@@ -51,9 +51,8 @@ pub fn Bar(
     let action = ActionStatus::passing().until_any_action();
     // Another tab may have solved the problem.
     Effect::new(move |_| {
-        if badge.get() == Badge::Healthy {
-            action.forget_failure();
-        }
+        help.with(|_| ());
+        action.forget_failure();
     });
     let words = NodeRef::<html::P>::new();
     let tab = Memo::new(move |_| {
@@ -90,7 +89,7 @@ pub fn Bar(
                 </span>
             </h1>
             {clusters}
-            <div class="state" on:click:capture=guard_double_clicks()>
+            <div class="state">
                 <span class=move || format!("badge {}", class(badge.get())) data-testid="badge"
                     data-claims=move || format!("{:?}", badge.get())>
                     <svg viewBox="-8 -8 16 16" aria-hidden="true">
@@ -134,7 +133,7 @@ fn Remedy(
         }
         button.set_hidden(idle);
     });
-    let act = move |_| {
+    let act = move || {
         if let Some(help) = help.get_untracked() {
             controls.help(action, help);
         }
@@ -142,7 +141,7 @@ fn Remedy(
     let claims = move || help.get().map(|help| format!("{help:?}"));
     let label = move || help.get().map(Help::label).unwrap_or_default();
     view! {
-        <button type="button" data-testid="help" data-claims=claims node_ref=button on:click=act>
+        <button type="button" data-testid="help" data-claims=claims node_ref=button on:click=once_per_click(act)>
             {label}
         </button>
     }

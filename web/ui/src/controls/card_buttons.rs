@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use super::Controls;
 use super::sides::SideChange;
 use crate::parts::action::ActionStatus;
+use crate::parts::input::once_per_click;
 use model::State;
 use view_model::map::sides::sides;
 use view_model::nodes::verb::Verb;
@@ -99,7 +100,7 @@ pub fn CardButtons(
             <button type="button" hidden=move || words().is_none() data-testid=move || words().map(|(_, hook)| format!("card-{hook}-{id}"))
                 class:primary=move || matches!(buttons.get()[place], Some(Button::Reopen | Button::Verb(Verb::Start | Verb::Resume)))
                 aria-label=move || words().map(|(label, _)| format!("{label}: node {id}"))
-                on:click=move |_| _ = buttons.get_untracked()[place].map(press)>
+                on:click=once_per_click(move || _ = buttons.get_untracked()[place].map(press))>
                 {move || words().map(|(label, _)| label)}
             </button>
         }

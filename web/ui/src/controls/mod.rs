@@ -94,11 +94,7 @@ impl Controls {
                     control.nodes.restart_each(&[id]).await.map(|()| "")
                 }
                 Help::Replace(id) => return verb::run(Verb::Replace, cluster, id).await,
-                Help::Resume(id) => {
-                    return verb::run(Verb::Resume, cluster, id)
-                        .await
-                        .map(|_| format!("Resumed node {id}."));
-                }
+                Help::Resume(id) => control.nodes.resume(id).await.map(|()| ""),
                 // A node may turn out to have lost its disk. The status says which ones run.
                 Help::StartAll => control.nodes.start_all().await.map(|_| ""),
                 Help::Heal => control.links.heal().await.map(|_| "All links work."),

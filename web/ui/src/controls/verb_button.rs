@@ -9,6 +9,7 @@ use super::question::{Asked, Question};
 use super::selected::Actions;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus::focus;
+use crate::parts::input::once_per_click;
 use model::State;
 use view_model::nodes::allowed_verbs::AllowedVerbs;
 use view_model::nodes::verb::Verb;
@@ -154,7 +155,7 @@ fn VerbItem(node: NodeControls, verb: Signal<Verb>, actions: Actions) -> impl In
         obstacle.with(|_| ());
         actions.inside.forget_success();
     });
-    let act = move |_| {
+    let act = move || {
         if let Some(why) = obstacle.get_untracked() {
             return actions.inside.say(format!("Node {id} {why}."));
         }
@@ -166,7 +167,7 @@ fn VerbItem(node: NodeControls, verb: Signal<Verb>, actions: Actions) -> impl In
     };
     view! {
             <div>
-                <button type="button" on:click=act data-testid=move || format!("{}-{id}", verb.get().hook())
+                <button type="button" on:click=once_per_click(act) data-testid=move || format!("{}-{id}", verb.get().hook())
                     aria-disabled=move || obstacle.get().map(|_| "true")>
                     {move || verb.get().label()}
                 </button>

@@ -41,7 +41,7 @@ use crate::controls::link_buttons::{Heal, LinkButtons};
 use crate::controls::selected::Selected;
 use crate::details::MAP_DETAILS;
 use crate::parts::action::{ActionMessage, ActionStatus};
-use crate::parts::input::{guard_double_clicks, is_touch_screen};
+use crate::parts::input::is_touch_screen;
 use crate::parts::program::Later;
 use crate::parts::save::Picture;
 use crate::parts::size::size_of;
@@ -73,7 +73,7 @@ pub fn Map(
     let follows = shown.follows(in_sight(stage));
     let size = size_of(stage);
     let note = Memo::new(move |_| {
-        (shown.capabilities.disks && !shown.is_past())
+        (shown.capabilities.disks && !shown.is_past() && sides.read().len() < 2)
             .then(|| shown.faults(|links| shown.status(|status| own_tab(status, links))))
             .flatten()
             .or_else(|| match sides.read().len() {
@@ -162,7 +162,7 @@ pub fn Map(
     view! {
         <section class="map" class:wide=move || { size.get().0 >= CENTRED_FROM } aria-labelledby="map-title">
             <h2 class="unseen" id="map-title">"Cluster"</h2>
-            <div class="stage" node_ref=stage on:click:capture=guard_double_clicks()>{ring}</div>
+            <div class="stage" node_ref=stage>{ring}</div>
             <Show when=move || shown.has_inside() && !is_row.get() && !shown.viewing.get()><ClientLabel request /></Show>
             {shown.capabilities.control.then(|| view! {
                 <div class="corner">

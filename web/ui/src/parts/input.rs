@@ -40,6 +40,15 @@ pub fn guard_double_clicks() -> impl FnMut(MouseEvent) {
     }
 }
 
+/// A handler of clicks that acts once for a double click.
+pub fn once_per_click(act: impl Fn()) -> impl Fn(MouseEvent) {
+    move |event| {
+        if event.detail() < 2 {
+            act();
+        }
+    }
+}
+
 /// From now on, drops the rest of a double click whose first click has closed a dialog. It would press what lay behind.
 pub fn guard_behind_dialogs() {
     let began_inside = Cell::new(false);

@@ -6,7 +6,7 @@ use crate::live::Client;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::shown::Shown;
 use model::ledger::{Ledger, Outcome};
-use view_model::counter::{bars, is_waiting, last_wait, total};
+use view_model::counter::{bars, is_waiting, remark, total};
 
 /// `is_guided` says whether an experiment runs. It needs the log for itself.
 #[component]
@@ -45,7 +45,7 @@ pub fn Counter(
             )
         })
     };
-    let bar = |outcome: Outcome| view! { <i class:waits=outcome.is_wait() class:lost=outcome == Outcome::Lost></i> };
+    let bar = |outcome: Outcome| view! { <i class:waits=outcome.is_wait() class:skipped=outcome == Outcome::Skipped class:lost=outcome == Outcome::Lost></i> };
     view! {
         <div class="counter" class:past=move || shown.is_past() data-testid="counter" data-claims=claims>
             <button type="button" role="switch" aria-checked=move || is_on.get().to_string() aria-disabled=move || action.disabled()
@@ -54,7 +54,7 @@ pub fn Counter(
             <Show when=move || { ledger.read().revision > 0 }>
                 <b class=tone>{move || total(&ledger.read())}</b>
                 <p class="seconds" aria-hidden="true">{move || bars(&ledger.read()).into_iter().map(bar).collect_view()}</p>
-                <p class="wait">{move || last_wait(&ledger.read())}</p>
+                <p class="wait">{move || remark(&ledger.read(), browser::clock::wall_ms())}</p>
             </Show>
             <ActionMessage action />
         </div>

@@ -82,7 +82,7 @@ fn a_cell_leaves_out_the_path_of_a_key_and_shows_its_spaces() {
         ("a ", put(" "), "a␣ = ␣"),
         ("if a = b/c", put("1"), "…/c = 1"),
         (" a", Write::Delete, "delete ␣a"),
-        ("config/x", cas, "if some/9: …/x = 1"),
+        ("config/x", cas, "…/x = 1 if some/9"),
     ] {
         let (key, skipped) = (key.to_owned(), None);
         assert_eq!(

@@ -27,9 +27,10 @@ pub fn line(ring: &Ring, id: u64) -> Vec<Point> {
     let (left, right) = side.map_or((0.0, ring.width), |side| {
         (side.area.left + GAP, side.area.right - GAP)
     });
+    let best = body.middle().x.min(ring.width / 2.0).max(start.x);
     let offsets = (0..(ring.width / GAP) as i32).flat_map(|steps| [steps, -steps]);
     let entries = offsets
-        .map(|steps| ring.width / 2.0 + f64::from(steps) * GAP)
+        .map(|steps| best + f64::from(steps) * GAP)
         .filter(|x| (left..=right).contains(x));
     let lines_from = |x: f64| {
         let beside = at(
