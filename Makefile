@@ -49,6 +49,7 @@ release = cargo build --quiet --release $(WASM) -p ui -p host --bins && trunk bu
 
 # Splits and packages that build.
 TOOL := cargo run --quiet --bin tabraft-release --
+BUILT_TOOL := "$(or $(CARGO_TARGET_DIR),target)/debug/tabraft-release"
 
 .PHONY: help
 help: ## List these commands
@@ -98,36 +99,37 @@ test-page:
 	$(call compile,test)
 	@trunk build $(DEV_FEATURES) --dist target/page
 
-# The release build often keeps only one core busy, and browsers often wait. So each of them has other work beside it.
+# Installing, building a release and splitting it often keep only one core busy, and browsers often wait. So each of them has other work beside it.
 # Beside browsers, that work may get no processor for minutes, and so must have no time limits.
 .PHONY: test-ci
-test-ci: ## Test what each change must pass: also lints, and a release build in all browsers, without the slow cases
-	$(call stage,tools,web/setup.sh serve --no-wasm-bindgen && \
-	  $(call both,web/setup.sh test-all --no-wasm-bindgen,web/setup.sh serve))
+test-ci: ## Test what each change must pass: also lints, and the quick cases of a release build in all browsers
+	$(call stage,tools; meanwhile lints of the page,web/setup.sh serve --no-wasm-bindgen && \
+	  $(call both,web/setup.sh test-all --no-wasm-bindgen && $(MAKE) lint-page,web/setup.sh serve,0))
 	@# Otherwise the program's build script would read the old page while Trunk replaces it.
 	@rm -rf dist target/browser-failures.txt
 	$(call stage,release build and unit tests in Chromium; meanwhile native tests, \
 	  $(call both,$(release) && $(MAKE) test-wasm,$(MAKE) START=$(START) test-native test-programs,2))
-	$(call stage,splitting the release; meanwhile lints of the page,$(call both,$(TOOL) split,$(MAKE) lint-page))
+	$(call stage,splitting the release; meanwhile native lints,$(call both,$(BUILT_TOOL) split,$(MAKE) lint-crates))
 	$(call stage,main browser tests,$(MAIN_CASES))
 	@# Clippy holds Cargo's lock, which the browser tests need to start. The check of the format comes before it.
-	$(call stage,browser tests of the release; meanwhile other lints, \
-	  $(call both,$(RELEASE_CASES) --quick,$(MAKE) lint-native) $(OR_REASONS))
+	$(call stage,browser tests of the release; meanwhile the other lints, \
+	  $(call both,$(RELEASE_CASES) --quick,$(MAKE) lint-rest) $(OR_REASONS))
 	@echo "== make test-ci passed"
 
 .PHONY: test-all
-test-all: test-ci ## Test everything: also the slow cases and the installation
-	$(call stage,package,$(TOOL) package target/package)
+test-all: test-ci ## Test everything: also all other browser cases, more simulated runs and the installation
+	$(call stage,more simulated runs,SEEDS=5000 PAPER_SEEDS=5000 ALL_CUTS=1 cargo test --test sim --test core --test way_back)
+	@cargo test --no-run --test install
+	$(call stage,package,$(BUILT_TOOL) package target/package)
 	$(call stage,slow browser tests; meanwhile the installation, \
 	  $(call both,$(RELEASE_CASES) --slow,$(MAKE) test-builds) $(OR_REASONS))
 	$(call stage,the installed programs,cargo test --test install -- --skip builds)
 	@echo "== make test-all passed"
 
-# Compiles what later stages run.
+# Compiles what later stages run. With another profile or without a test, Cargo would compile the core again.
 .PHONY: test-programs
 test-programs:
-	@cargo test --no-run --test browser --test install
-	@cargo build --bin tabraft-release
+	@cargo build --profile test --test browser --bin tabraft-release
 
 .PHONY: test-builds
 test-builds:
@@ -143,16 +145,19 @@ test-wasm:
 	  cargo test --profile dev $(addprefix -p ,$(filter-out simulation,$(WEB))) $(DEV_FEATURES) $(WASM); \
 	  cargo test --profile dev -p simulation --test replay $(WASM)
 
-.PHONY: lint lint-page lint-native
-lint: lint-page lint-native ## Check the format, run clippy for native code and wasm32, build the library's docs, and run ESLint and tsc
+.PHONY: lint lint-page lint-native lint-crates lint-rest
+lint: lint-page lint-native ## Check the format, run clippy for native code and wasm32, build the library's docs, and run ESLint, tsc and the tests of scripts
 lint-page:
 	@web/setup.sh lint
 	@NODE_PATH="$(SHARE)/eslint/node_modules" "$(SHARE)/eslint/node_modules/.bin/eslint" --config web/eslint.config.cjs www web tests
 	@"$(SHARE)/typescript/node_modules/.bin/tsc" --project web
+	@node --test --test-reporter=spec tests/scripts/*.test.mjs
 	@cargo clippy $(addprefix -p ,$(WEB)) --all-targets $(WASM) -- -D warnings
-lint-native: setup-rust
-	@cargo fmt --all --check
+lint-native: lint-crates lint-rest
+lint-crates: setup-rust
 	@cargo clippy --workspace $(addprefix --exclude ,$(WEB)) --all-targets -- -D warnings
+lint-rest: setup-rust
+	@cargo fmt --all --check
 	@cargo clippy --workspace $(addprefix --exclude ,$(WEB)) --test browser --test install -- -D warnings
 	@cargo clippy -p protobuf-build --all-features -- -D warnings
 	@RUSTDOCFLAGS="-D warnings" cargo doc --no-deps -p tabraft

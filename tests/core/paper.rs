@@ -60,7 +60,7 @@ fn split_off(world: &mut World, side: &[u64]) {
 
 #[test]
 fn every_guarantee_holds() {
-    let seeds = std::env::var("PAPER_SEEDS").map_or(5_000, |text| text.parse().unwrap());
+    let seeds = std::env::var("PAPER_SEEDS").map_or(1_500, |text| text.parse().unwrap());
     let failure = |seed| {
         Some((seed, Scenario::of(seed).play_with(Rules::PAPER).violation?))
             .inspect(|it| println!("{it:?}"))

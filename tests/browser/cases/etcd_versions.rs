@@ -20,11 +20,9 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, etcd_versions::etcd_tokens_lost),
     entry!(CHROMIUM, etcd_versions::etcd_member_cut_off),
     entry!(CHROMIUM, etcd_versions::etcd_learners),
-    entry!(CHROMIUM, etcd_versions::etcd_many_watches).slow(),
+    entry!(CHROMIUM, etcd_versions::etcd_many_watches),
     entry!(CHROMIUM, etcd_versions::etcd_watch_of_some_keys),
-    entry!(CHROMIUM, etcd_versions::etcd_limits)
-        .waiting()
-        .slow(),
+    entry!(CHROMIUM, etcd_versions::etcd_limits).waiting(),
 ];
 
 const RANGE: &str = "/v3/kv/range";

@@ -9,7 +9,7 @@ use tabraft_browser_tests::{entry, storage};
 use super::inside;
 
 pub const CASES: &[Entry] = &[
-    entry!(BOTH, inside::inside_shows_indexed_db),
+    entry!(BOTH, inside::inside_shows_indexed_db).quick(),
     entry!(CHROMIUM, inside::inside_of_broken_disks),
     entry!(CHROMIUM, inside::inside_a_simulated_node),
     entry!(CHROMIUM, inside::read_disk_in_bounded_pages),

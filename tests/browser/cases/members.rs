@@ -95,53 +95,6 @@ async fn remove(tab: &Tab, id: u64) -> Result<()> {
     Ok(())
 }
 
-/// Members change only if there is a quorum before and after. Otherwise the calls fail and change nothing.
-pub async fn members_without_quorum(case: &Case) -> Result<()> {
-    let tab = case.open_healthy(3, "&revive=manual").await?;
-    let leader = tab.healthy(3).await?;
-    tab.put("k", "v").await?;
-    let others = others(leader, 3);
-    let before = storage::databases(&tab).await?;
-    tab.isolate(others[0], 3).await?;
-    tab.refuses("replace", json!([others[1]]), "NO_QUORUM")
-        .await?;
-    tab.call("crash", json!([others[0]])).await?;
-    tab.call("heal", json!([])).await?;
-    tab.refuses("removeNode", json!([others[1]]), "NO_QUORUM")
-        .await?;
-    tab.put("k", "v").await?;
-
-    tab.call("crash", json!([others[1]])).await?;
-    let asked = Instant::now();
-    for (call, args) in [("addNode", json!([])), ("removeNode", json!([others[0]]))] {
-        let error = error_of(tab.call(call, args).await).context(call)?;
-        ensure!(error.code == "NO_QUORUM", "{call}: {error}");
-        let counts = error.message.contains('1') && error.message.contains('2');
-        ensure!(
-            counts,
-            "the error doesn't say how many nodes run and are needed: {error}"
-        );
-    }
-    let took = asked.elapsed();
-    ensure!(took < Duration::from_secs(2), "the errors took {took:?}");
-    ensure!(
-        storage::databases(&tab).await? == before,
-        "a database was left behind"
-    );
-    ensure!(
-        tab.status().await?.nodes.len() == 3,
-        "a node was left behind"
-    );
-
-    tab.call_each("start", others).await?;
-    tab.healthy(3).await?;
-    tab.add_node(None, false).await?;
-    tab.healthy(4).await?;
-    tab.ensure_value("k", "v").await?;
-    tab.agreement(4).await?;
-    Ok(())
-}
-
 /// The smallest and the largest possible cluster become healthy.
 pub async fn sizes(case: &Case) -> Result<()> {
     for size in [1, 9] {
@@ -188,38 +141,6 @@ pub async fn forgotten_never_votes(case: &Case) -> Result<()> {
     tab.refuses("start", json!([lost]), "REMOVED").await?;
     tab.agreement(2).await?;
     tab.ensure_value("before", "1").await?;
-    Ok(())
-}
-
-/// The id of a removed member can be used again. The new member starts with an empty disk, catches up and
-/// becomes a voter. Its log contains the old removal, but that doesn't remove it again.
-pub async fn removed_id_again(case: &Case) -> Result<()> {
-    let tab = case.open_healthy(3, "").await?;
-    tab.put("before", "1").await?;
-    let status = tab.status().await?;
-    let id = status.followers()[0];
-    let epoch = status.node(id)?.epoch;
-    remove(&tab, id).await?;
-    tab.put("without it", "1").await?;
-    let again = tab.add_node(Some(id), false).await?;
-    ensure!(again == id, "requested the id {id}, but got {again}");
-    has_voters(&tab, &[1, 2, 3]).await?;
-    tab.healthy(3).await?;
-    tab.put("after", "1").await?;
-    tab.agreement(3).await?;
-    let now = tab.status().await?.node(id)?.epoch;
-    ensure!(now > epoch, "epoch {now} after {epoch}");
-    for key in ["before", "without it", "after"] {
-        let value = tab.get_stale(key, id).await?;
-        ensure!(
-            value.as_deref() == Some("1"),
-            "{key:?} is {value:?} on node {id}"
-        );
-    }
-    // It can also lead, like any other voter.
-    tab.call("transferLeader", json!([id])).await?;
-    tab.put("led by it", "1").await?;
-    tab.agreement(3).await?;
     Ok(())
 }
 

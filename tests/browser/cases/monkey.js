@@ -127,7 +127,7 @@
     const [badge, sentence] = [claims("badge"), text("sentence")];
     const members = nodes.filter((node) => node.member);
     const running = nodes.filter((node) => node.state === "running");
-    const { node: id, term } = JSON.parse(claims("sentence")).map((claim) => claim.Leads ?? claim.CanCommit).find(Boolean) ?? {};
+    const { node: id, term } = JSON.parse(claims("sentence")).map((/** @type {Record<string, object>} */ claim) => claim.Leads ?? claim.CanCommit).find(Boolean) ?? {};
     const leader = running.find((node) => node.id === id && node.term === term && node.role === "leader");
     const says = `The status line says “${badge}: ${sentence}”`;
     if (!BADGES.includes(badge) || !sentence) yield says;

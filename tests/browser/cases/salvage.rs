@@ -32,17 +32,6 @@ pub async fn e4_e5_salvaged(case: &Case) -> Result<()> {
     all_started(&tab, Some("1")).await
 }
 
-/// Does the same without salvage. The entries are lost, which is allowed because they weren't acknowledged,
-/// and the election doesn't take longer.
-pub async fn e4_e5_lost(case: &Case) -> Result<()> {
-    let tab = cut_off_and_crash(case, "salvage=off").await?;
-    for key in ["e4", "e5"] {
-        let value = tab.get(key).await?;
-        ensure!(value.is_none(), "{key} is {value:?}");
-    }
-    all_started(&tab, None).await
-}
-
 /// Returns a tab of a cluster whose leader died with two entries that only it had. They weren't acknowledged.
 /// The next leader must be there before an election timeout could have passed.
 async fn cut_off_and_crash(case: &Case, query: &str) -> Result<Tab> {

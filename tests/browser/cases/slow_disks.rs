@@ -8,13 +8,9 @@ use tabraft_browser_tests::runner::{CHROMIUM, Entry};
 use super::slow_disks;
 
 pub const CASES: &[Entry] = &[
-    entry!(CHROMIUM, slow_disks::slow_and_hung_disks)
-        .waiting()
-        .slow(),
+    entry!(CHROMIUM, slow_disks::slow_and_hung_disks).waiting(),
     entry!(CHROMIUM, slow_disks::one_of_two_removed),
-    entry!(CHROMIUM, slow_disks::stopped_after_a_long_pause)
-        .waiting()
-        .slow(),
+    entry!(CHROMIUM, slow_disks::stopped_after_a_long_pause).waiting(),
 ];
 
 /// With slow disks, writes take longer, but the leader stays. A leader whose disk hangs hands over.

@@ -12,14 +12,10 @@ use super::static_hosts;
 use crate::builds::Build;
 
 pub const CASES: &[Entry] = &[
-    entry!(CHROMIUM of BOTH, static_hosts::another_project_at_the_address)
-        .waiting()
-        .slow(),
-    entry!(BOTH, static_hosts::causes_of_no_start)
-        .waiting()
-        .slow(),
-    entry!(CHROMIUM, static_hosts::hosts_that_change_files).slow(),
-    entry!(BOTH of ALL, static_hosts::left_and_shown_again).slow(),
+    entry!(CHROMIUM of BOTH, static_hosts::another_project_at_the_address).waiting(),
+    entry!(BOTH, static_hosts::causes_of_no_start).waiting(),
+    entry!(CHROMIUM, static_hosts::hosts_that_change_files),
+    entry!(BOTH of ALL, static_hosts::left_and_shown_again),
     entry!(BOTH, static_hosts::in_a_frame),
     entry!(CHROMIUM, static_hosts::prerendered),
     entry!(CHROMIUM, static_hosts::links_changed_by_others),

@@ -15,7 +15,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, storage::closed_databases),
     entry!(CHROMIUM, storage::cleared_site),
     entry!(CHROMIUM of BOTH, storage::newer_database),
-    entry!(CHROMIUM, storage::sqlite_has_no_log).slow(),
+    entry!(CHROMIUM, storage::sqlite_has_no_log),
     entry!(CHROMIUM, storage::data_is_kept),
     entry!(CHROMIUM, storage::dead_connection),
 ];

@@ -4,8 +4,8 @@
 //! cargo test --test browser                          all tests, in default browsers
 //! cargo test --test browser -- --main                only the most important tests, in Chromium
 //! cargo test --test browser -- --rest                all that `--main` leaves out
-//! cargo test --test browser -- --slow                only the tests that are marked `slow()`
-//! cargo test --test browser -- --quick               all that `--slow` leaves out
+//! cargo test --test browser -- --slow                all that `--quick` leaves out
+//! cargo test --test browser -- --quick               the most important tests, and those that are marked `quick()`
 //! cargo test --test browser -- --everywhere          all tests, in every browser that they support
 //! cargo test --test browser -- kill_leader           only tests whose name contains `kill_leader`
 //! cargo test --test browser -- firefox/ --jobs 1     only in Firefox, one at a time
@@ -51,7 +51,7 @@ pub struct Entry {
     /// The browsers in which it runs by default. For most tests, the browser makes little difference.
     pub usual: &'static [Kind],
     pub demand: Demand,
-    pub is_slow: bool,
+    pub is_quick: bool,
     pub seeds: Option<Seeds>,
     pub body: Body,
 }
@@ -78,9 +78,9 @@ impl Entry {
         seed.map_or(self.name.to_owned(), |seed| format!("{}_{seed}", self.name))
     }
 
-    /// Leaves the test to `make test-all`, because it takes long and rarely fails.
-    pub const fn slow(mut self) -> Self {
-        self.is_slow = true;
+    /// Runs the test for each change, and not only in `make test-all`.
+    pub const fn quick(mut self) -> Self {
+        self.is_quick = true;
         self
     }
 
@@ -114,7 +114,7 @@ macro_rules! entry {
             kinds: $kinds,
             usual: $usual,
             demand: $crate::runner::Demand::Share,
-            is_slow: false,
+            is_quick: false,
             seeds: None,
             body: |case| Box::pin($module::$case(case)),
         }
@@ -150,10 +150,10 @@ struct Options {
     /// Run all that `--main` leaves out.
     #[arg(long)]
     rest: bool,
-    /// Run only the tests that are marked as slow.
+    /// Run all that `--quick` leaves out.
     #[arg(long, conflicts_with = "quick")]
     slow: bool,
-    /// Run all that `--slow` leaves out.
+    /// Run the most important tests, and those that are marked as quick.
     #[arg(long)]
     quick: bool,
     /// Run each test in every browser that it supports.
@@ -207,7 +207,8 @@ pub fn run(main: &'static [Entry], rest: &[&'static [Entry]]) -> ExitCode {
     let (mut beside, mut alone) = (vec![], vec![]);
     let entries = main.iter().chain(rest.iter().copied().flatten());
     for (position, entry) in entries.enumerate() {
-        if options.quick && entry.is_slow || options.slow && !entry.is_slow {
+        let is_quick = entry.is_quick || position < main.len();
+        if options.quick && !is_quick || options.slow && is_quick {
             continue;
         }
         let seeds = match entry.seeds.map(|seeds| seeds()) {

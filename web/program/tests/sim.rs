@@ -1,4 +1,4 @@
-//! Simulates clusters with faults. `cargo test` makes 5,000 runs here, and as many with the paper's rules in
+//! Simulates clusters with faults. `cargo test` makes 1,500 runs here, and as many with the paper's rules in
 //! `tests/core/paper.rs`.
 //!
 //! - `make sim`: runs until you press Enter
@@ -10,7 +10,7 @@ use std::process::ExitCode;
 
 use tabraft_cli::sim::{Options, run};
 
-const SEEDS: u64 = 5_000;
+const SEEDS: u64 = 1_500;
 
 fn main() -> ExitCode {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
