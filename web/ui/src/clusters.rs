@@ -145,7 +145,7 @@ fn Menu(client: Client, shown: Shown, guide: GuideState) -> impl IntoView {
         }
     };
     view! {
-        <div class="menu over-map" role="dialog" aria-label="Clusters" on:click:capture=guard_double_clicks()>
+        <div class="menu over-map" role="dialog" aria-label="Clusters" hidden=move || stored.read().is_none() on:click:capture=guard_double_clicks()>
             {move || stored.get().map(content)}
             <ActionMessage action hook="clusters-told" />
         </div>

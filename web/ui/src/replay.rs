@@ -16,6 +16,7 @@ use crate::preference::REPLAYS;
 use crate::shown::player::Player;
 use gloo_timers::future::TimeoutFuture;
 use model::{ApiError, Code, NodeStatus, State};
+use view_model::replay::Claim;
 use view_model::replay::{Scene, election, write};
 use view_model::text::figures::duration;
 
@@ -109,8 +110,11 @@ impl Replay {
                     // The first election formed the cluster. A write may be kept before it, but happened later.
                     if is_watched || replay.latest.with_untracked(Option::is_none) {
                         let scenes = election::scenes(&live.history.read_value());
-                        // Who keeps writing watches the present.
-                        let opens = is_watched && !live.ledger.read_untracked().is_on;
+                        // Who keeps writing, or brings nodes back, watches the present.
+                        let mut claims = scenes.iter().flat_map(|scene| &scene.claims);
+                        let is_repair = !guide.runs.get_untracked()
+                            && claims.any(|claim| matches!(claim, Claim::Returns(_)));
+                        let opens = is_watched && !is_repair && !live.ledger.read_untracked().is_on;
                         replay.keep(Tape::new(What::Election, scenes), opens);
                     }
                 });

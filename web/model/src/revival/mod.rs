@@ -310,11 +310,7 @@ impl Tab<'_> {
     }
 
     fn revives(&self) -> bool {
-        match self.settings.revival() {
-            Revive::Manual => false,
-            Revive::All => true,
-            Revive::Auto => self.cluster.voters().len() == 2,
-        }
+        self.settings.revives(self.cluster.voters().len())
     }
 
     fn should_restart(&self, id: u64) -> bool {

@@ -31,6 +31,15 @@ impl Settings {
         }
     }
 
+    /// Whether pages restart crashed nodes in a cluster with this many voters.
+    pub fn revives(&self, voters: usize) -> bool {
+        match self.revival() {
+            Revive::Manual => false,
+            Revive::All => true,
+            Revive::Auto => voters == 2,
+        }
+    }
+
     pub fn conditions(&self) -> Conditions {
         Conditions {
             rules: self.rules(),

@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 
-use super::Controls;
 use super::sides::SideChange;
+use super::{Controls, REVIVED};
 use crate::parts::action::ActionStatus;
 use crate::parts::input::once_per_click;
 use model::State;
@@ -89,8 +89,13 @@ pub fn CardButtons(
                         .await?
                 }
             };
-            // The card shows the result.
-            Ok(String::new())
+            // The card shows the result, unless that is over before anybody can see it.
+            let is_undone = button == Button::Verb(Verb::Crash) && controls.revives();
+            Ok(if is_undone {
+                format!("Node {id} was crashed. {REVIVED}")
+            } else {
+                String::new()
+            })
         })
     };
     // Each stays the same element, so that it keeps the focus.

@@ -44,6 +44,9 @@ use view_model::nodes::allowed_verbs::AllowedVerbs;
 use view_model::nodes::verb::Verb;
 use view_model::summary::Help;
 
+const REVIVED: &str =
+    "This cluster restarts crashed nodes at once. To keep one down, click it and press Stop.";
+
 /// Acts on the cluster. Cheap to copy.
 #[derive(Clone, Copy)]
 pub struct Controls {
@@ -120,6 +123,17 @@ impl Controls {
 
     pub fn stop_load(self) {
         self.client.cluster().load.stop();
+    }
+
+    fn revives(self) -> bool {
+        let voters = self
+            .live
+            .status
+            .read_untracked()
+            .newest_quorum()
+            .voters()
+            .len();
+        self.client.capabilities().disks && self.settings.read_untracked().revives(voters)
     }
 
     /// To Raft, the end of a tab is a crash.

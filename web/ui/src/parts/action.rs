@@ -112,6 +112,15 @@ impl ActionStatus {
 
     /// Also clears a failure when an action begins elsewhere. This is for places whose own button may be gone.
     pub fn until_any_action(self) -> Self {
+        let situation = use_context::<Situation>();
+        // A tab that was only slow has done it by now.
+        Effect::new(move |_| {
+            situation.inspect(|situation| situation.0.with(|_| ()));
+            if matches!(&*self.outcome.read_untracked(), Outcome::Failed(error) if matches!(error.code, Code::PopupBlocked | Code::Timeout))
+            {
+                self.clear();
+            }
+        });
         Effect::new(move |_| {
             self.viewing.inspect(|viewing| viewing.acted.track());
             self.forget_failure();

@@ -60,9 +60,6 @@ fn old_commands_keep_their_words() {
     for text in [
         "a = b = c",
         "again: delete a",
-        "ignored: if absent: a = ",
-        "if empty: a = 1",
-        "if 1: a = 2",
         "new client",
         "new members",
         "voter 4",
@@ -70,6 +67,13 @@ fn old_commands_keep_their_words() {
         "4 leaves",
     ] {
         assert_eq!(parse(text).unwrap().to_string(), text);
+    }
+    for (old, new) in [
+        ("ignored: if absent: a = ", "ignored: a =  if absent"),
+        ("if empty: a = 1", "a = 1 if empty"),
+        ("if 1: a = 2", "a = 2 if 1"),
+    ] {
+        assert_eq!(parse(old).unwrap().to_string(), new);
     }
     assert_eq!(parse("term 2 begins"), Some(Command::NoOp));
 }

@@ -168,7 +168,7 @@ impl Claim {
                 format!("{running} of {voters} voters {is} running. Writes need {missing} more.")
             }
             Self::MajorityLost { newest: Some(id) } => format!(
-                "New nodes can continue with node {id}'s data. Saved writes that it lacks are lost."
+                "New nodes can continue with node {id}'s data. Saved writes that node {id} lacks are lost."
             ),
             Self::MajorityLost { newest: None } => {
                 "New nodes can begin without the saved writes.".to_owned()
