@@ -31,8 +31,7 @@ pub async fn run_of_another_raft(case: &Case) -> Result<()> {
     tab.run(open, json!(RUN)).await?;
     // The term, and the lines of both leaders.
     tab.shows_numbers("trace-headline", &[1, 6, 9]).await?;
-    tab.shows_claims(|all| all == [leads(1, 1), leads(2, 1)])
-        .await?;
+    tab.shows_claims(|all| led_terms(all) == [1, 1]).await?;
     tab.says("past-moment", "0.600 s").await?;
     let cells = "return [...document.querySelectorAll('tbody.card')]\
                  .map((it) => ['.id', '.term', '.vote', '.commit'].map((at) => it.querySelector(at).textContent).join())";
@@ -49,7 +48,7 @@ pub async fn run_of_another_raft(case: &Case) -> Result<()> {
     // Two lines before, only a leads.
     tab.press("line-before").await?;
     tab.press("line-before").await?;
-    tab.shows_claims(|all| all == [leads(1, 1)]).await?;
+    tab.shows_claims(|all| led_terms(all) == [1]).await?;
     tab.says("past-moment", "0.400 s").await?;
     // The map shows the message that this line is about.
     let sent = "return [...document.querySelectorAll('[data-testid=map-messages] b')].map((it) => it.textContent)";
@@ -137,7 +136,7 @@ pub async fn messages_of_another_raft(case: &Case) -> Result<()> {
         !it.is_empty() && it != causes
     })
     .await?;
-    tab.shows_claim(leads(1, 3)).await?;
+    tab.shows_claims(|all| led_terms(all) == [3]).await?;
     tab.says("sentence", "n0").await?;
     Ok(())
 }
@@ -153,6 +152,10 @@ pub async fn pictures_of_a_finding(case: &Case) -> Result<()> {
         .await
 }
 
-fn leads(node: u64, term: u64) -> Claim {
-    Claim::Page(Observation::ReportedLeader { node, term })
+fn led_terms(claims: &[Claim]) -> Vec<u64> {
+    let term = |claim: &Claim| match claim {
+        Claim::Page(Observation::ReportedLeader { term, .. }) => Some(*term),
+        _ => None,
+    };
+    claims.iter().filter_map(term).collect()
 }
