@@ -73,6 +73,8 @@ pub async fn close_the_leaders_tab(case: &Case) -> Result<()> {
     let old = status.leader;
     ensure!(!tab.hosts(old).await?, "the new tab has the leader");
 
+    // The replay also opens if the guide's read is slow.
+    tab.execute("const { get } = tabraft; tabraft.get = async (...all) => { tabraft.get = get; await new Promise((over) => setTimeout(over, 1500)); return get(...all); }").await?;
     tab.allow_replays().await?;
     tab.press(&format!("close-tab-{old}")).await?;
     crate::one_time::replay_waits(&tab).await?;

@@ -251,7 +251,7 @@ pub async fn picture_of_the_screen(case: &Case) -> Result<()> {
         "<a> = &",
         "\u{2068}גיל\u{2069} = 42",
         "Messages",
-        "put <a>",
+        "write <a>",
     ] {
         ensure!(texts.contains(wanted), "no {wanted:?} in {texts}");
     }

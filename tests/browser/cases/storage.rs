@@ -41,7 +41,7 @@ pub async fn full_disks(case: &Case) -> Result<()> {
     }
     client.press("help").await?;
     client.healthy(3).await?;
-    ensure!(client.hosts(1).await?, "node 1 was started in another tab");
+    ensure!(tab.hosts(1).await?, "node 1 has left its tab");
     client.ensure_value("before", "1").await?;
 
     client

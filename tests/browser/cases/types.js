@@ -43,8 +43,9 @@ async function useTabs(endpoints) {
   await tabraftExperiments.obstacle("large", 0);
   await tabraft.stop(1);
   await tabraftExperiments.obstacle("write", 0);
+  await tabraft.corrupt(1, { what: "snapshot", where: "last" });
   await tabraft.start(1);
-  await tabraft.events({ since: 0 });
+  while (!(await tabraft.events({ since: 0 })).some(({ problemCode }) => problemCode)) await tabraft.status();
 
   for (const id of [1, 2]) {
     await tabraft.stop(id);

@@ -291,15 +291,15 @@ fn request_content(requests: &[Request]) -> Option<Content> {
             },
             _,
         ) => with_key("swap", key),
-        (Ask::Write { op, .. }, _) => with_key("put", op.key()),
+        (Ask::Write { op, .. }, _) => with_key("write", op.key()),
         (
             Ask::Get {
                 key,
                 read: Read::Stale,
             },
             _,
-        ) => with_key("get", key) + ", stale",
-        (Ask::Get { key, .. }, _) => with_key("get", key),
+        ) => with_key("read", key) + ", stale",
+        (Ask::Get { key, .. }, _) => with_key("read", key),
         (Ask::OpenSession, _) => "new client".to_owned(),
         _ => "change members".to_owned(),
     };

@@ -25,6 +25,8 @@ const REPORTED_MS: u32 = 500;
 /// If the guide waits for an action, this may be what it waits for. It notices that within this
 /// time.
 const NOTICED_MS: u32 = 800;
+/// How often to wait that long after an election. The step's first read can time out.
+const ELECTION_WAITS: u32 = 10;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum What {
@@ -106,7 +108,7 @@ impl Replay {
                 if guide.skips_replays.get_untracked() {
                     return replay.latest.set(None);
                 }
-                replay.soon(move || {
+                replay.soon(ELECTION_WAITS, move || {
                     // The first election formed the cluster. A write may be kept before it, but happened later.
                     if is_watched || replay.latest.with_untracked(Option::is_none) {
                         let scenes = election::scenes(&live.history.read_value());
@@ -227,17 +229,20 @@ impl Replay {
 
     /// Calls `f` once the nodes have reported what has just happened, and the page's whole program
     /// is there.
-    fn soon(self, f: impl FnOnce() + 'static) {
+    fn soon(self, waits: u32, f: impl FnOnce() + 'static) {
         // The guide holds back its answer until it is known whether there is a replay.
         let (guide, holds) = (self.guide, u32::from(REPLAYS.is_on().unwrap_or(true)));
         guide.replays_due.update(|count| *count += holds);
+        let step = guide.step.get_untracked();
         spawn_local(async move {
             TimeoutFuture::new(REPORTED_MS).await;
             while !is_whole() {
                 TimeoutFuture::new(REPORTED_MS).await;
             }
-            if guide.asks.get_untracked() {
-                TimeoutFuture::new(NOTICED_MS).await;
+            for _ in 0..waits {
+                if guide.asks.get_untracked() && guide.step.get_untracked() == step {
+                    TimeoutFuture::new(NOTICED_MS).await;
+                }
             }
             f();
             guide.replays_due.update(|count| *count -= holds);
@@ -272,7 +277,7 @@ impl Replay {
             return;
         }
         let (requests, writes) = (self.requests.get_value(), self.writes.get_value());
-        self.soon(move || {
+        self.soon(1, move || {
             if self.writes.get_value() != writes {
                 return;
             }

@@ -7,6 +7,7 @@ use super::{Controls, REVIVED};
 use crate::parts::action::ActionStatus;
 use crate::parts::input::once_per_click;
 use model::State;
+use model::settings::Hosting;
 use view_model::map::sides::sides;
 use view_model::nodes::verb::Verb;
 
@@ -41,6 +42,8 @@ pub fn CardButtons(
     is_wiped: Memo<bool>,
 ) -> impl IntoView {
     let (live, has_tabs) = (controls.live, controls.client.capabilities().disks);
+    // A tab keeps the nodes that it was opened for.
+    let is_pinned = matches!(&controls.settings.read_untracked().host, Hosting::Nodes(ids) if ids.contains(&id));
     let all_sides = move || sides(&live.members.read(), &live.faults.read());
     let buttons = Memo::new(move |_| {
         let status = live.status.read();
@@ -53,7 +56,7 @@ pub fn CardButtons(
             .any(|other| other.id != id && other.is_hosted() && other.tab == node.tab);
         let second = match all_sides() {
             all if all.contains(&vec![id]) => (all.len() > 1).then_some(Button::Reconnect),
-            _ if has_tabs && shares_tab => Some(Button::Verb(Verb::OpenTab)),
+            _ if has_tabs && shares_tab && !is_pinned => Some(Button::Verb(Verb::OpenTab)),
             _ => Some(Button::CutOff),
         };
         match node.state {

@@ -283,7 +283,7 @@ impl Trial {
         if let Some(now) = &mut self.progress.write().now {
             *now = Now {
                 step: now.step,
-                missing: "Ending…".to_owned(),
+                missing: "Leaving…".to_owned(),
                 ..Now::default()
             };
         }

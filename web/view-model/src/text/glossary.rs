@@ -74,7 +74,7 @@ pub const WORDS: [(&str, &str); 22] = [
     ),
     (
         "Succession",
-        "The browser reports that the leader has ended, so a follower starts an election at once. Ordinary Raft waits for a timeout.",
+        "The browser reports that the leader has crashed, so a follower starts an election at once. Ordinary Raft waits for a timeout.",
     ),
     (
         "Salvage",

@@ -26,7 +26,7 @@ pub async fn decide(control: &'static Control, record: &ClusterRecord) -> Result
     let mut before = reload::hosted_before(&peers.page.name);
     before.hosted.retain(|id| record.to_run().contains(id));
     let ids = match peers.page.settings().host {
-        Hosting::None => Vec::new(),
+        Hosting::None => return Ok(()),
         Hosting::Nodes(ids) => ids,
         Hosting::Auto if record.to_run().is_empty() => {
             peers
