@@ -400,7 +400,7 @@ const SLOW_DOWN: &str = "
 
 /// Whether the page has ended. If the browser doesn't let it close its tab, it leaves the tab empty.
 async fn is_gone(tab: &Tab) -> bool {
-    !tab.query("return location.protocol === 'http:'")
+    !tab.query("return location.protocol === 'http:' && !new URLSearchParams(location.search).has('closed')")
         .await
         .unwrap_or(false)
 }

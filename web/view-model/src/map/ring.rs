@@ -286,7 +286,9 @@ fn padded(count: usize, card: Card, width: f64, height: f64) -> Vec<Point> {
 /// Spreads cards evenly over an ellipse. Distances count in cards, which are wider than high.
 pub(super) fn on_ellipse(count: usize, card: Card, width: f64, height: f64) -> Vec<Point> {
     let scale = (height / USUAL_HEIGHT).max(1.0);
-    let widest = scale * (WIDTH_MAX.0 + WIDTH_MAX.1 * count.saturating_sub(3) as f64);
+    // Higher cards would leave too little of the links for their labels.
+    let for_links = if card.buttons > 0.0 { card.width } else { 0.0 };
+    let widest = scale * (WIDTH_MAX.0 + for_links + WIDTH_MAX.1 * count.saturating_sub(3) as f64);
     let (wide, high) = (
         width.min(widest) - card.width - 2.0 * MARGIN,
         height.min(widest * 0.6) - card.height - 2.0 * MARGIN,
