@@ -118,7 +118,7 @@ test-ci: ## Test what each change must pass: also lints, and the quick cases of 
 
 .PHONY: test-all
 test-all: test-ci ## Test everything: also all other browser cases, more simulated runs and the installation
-	$(call stage,more simulated runs,SEEDS=5000 PAPER_SEEDS=5000 ALL_CUTS=1 cargo test --test sim --test core --test way_back)
+	$(call stage,more simulated runs,SEEDS=5000 PAPER_SEEDS=5000 ALL_CUTS=1 ARCHIVE_SEEDS=10000 cargo test --test archive --test sim --test core --test way_back)
 	@cargo test --no-run --test install
 	$(call stage,package,$(BUILT_TOOL) package target/package)
 	$(call stage,slow browser tests; meanwhile the installation, \
@@ -192,6 +192,15 @@ nemesis: setup-browsers build ## Crash nodes and cut links in a browser for an h
 monkey: ## Press buttons at random in real tabs, and check what the page says (MONKEY_SEEDS=200, MONKEY_SEED=17: one)
 	@[ -n "$${TABRAFT_DIST:-}" ] || $(MAKE) setup-browsers build
 	@MONKEY_SEEDS=$(or $(MONKEY_SEEDS),$(if $(MONKEY_SEED),1,200)) $(BROWSER_TESTS) -- --jobs 4 monkey
+
+# The images are mounted in a namespace of their own, so that none stays mounted even after Ctrl-C.
+.PHONY: power-cuts
+power-cuts: ## Cut the power under Chromium and Firefox, and check that no write is lost; needs Linux and root (CUTS=30)
+	@[ "$$(uname -s) $$(id -u)" = "Linux 0" ] || { echo "make power-cuts needs Linux and root, because it mounts disk images."; exit 1; }
+	@{ command -v mkfs.ext4 && losetup --find && unshare --mount true; } >/dev/null || \
+	  { echo "make power-cuts needs mkfs.ext4, a free loop device and the right to mount it."; exit 1; }
+	@[ -n "$${TABRAFT_DIST:-}" ] || $(MAKE) setup-browsers build
+	@CUTS=$${CUTS:-30} CASE_SECONDS=$$(( $${CUTS:-30} * 120 + 900 )) unshare --mount $(BROWSER_TESTS) -- power_cuts
 
 .PHONY: room-nemesis
 room-nemesis: setup-browsers build ## Kill, freeze and cut off five browsers of a room and its server for ten minutes (ROOM_SECONDS, ROOM_SEED)

@@ -30,8 +30,8 @@ declare namespace Tabraft {
     start(id: number): Promise<void>;
     /** ° Stops a node cleanly; a leader hands over first. It stays stopped until you start it. */
     stop(id: number): Promise<void>;
-    /** ° Ends the node's worker at once. */
-    crash(id: number): Promise<void>;
+    /** ° Ends the node's worker at once. With `wipe`, its disk is gone before any tab can restart it. */
+    crash(id: number, options?: { wipe?: boolean }): Promise<void>;
     /** ° Makes a node stop reacting, for `ms` milliseconds or until you resume it. */
     pause(id: number, ms?: number): Promise<void>;
     /** ° Ends a pause. */
@@ -51,11 +51,11 @@ declare namespace Tabraft {
     /** ° Makes a running node's disk slow or full, or fails its next `failNext` writes. Without `fault` it works again. */
     disk(id: number, fault?: Partial<DiskFault>): Promise<void>;
     /** ° Reads the newest WAL records of a node and its snapshots, whether it runs or not. This changes nothing. */
-    readDisk(id: number, options?: DiskQuery): Promise<DiskPage>;
+    readDisk(id: number | "archive", options?: DiskQuery): Promise<DiskPage>;
     /** ° Flips one bit in a node's database (`wal` and `last` by default). The node notices when it next reads its disk. */
-    corrupt(id: number, options?: { what?: "wal" | "snapshot"; where?: "last" | "middle" }): Promise<void>;
-    /** ° Deletes the data of a node that isn't running. */
-    wipe(id: number): Promise<void>;
+    corrupt(id: number | "archive", options?: { what?: "wal" | "snapshot"; where?: "last" | "middle" }): Promise<void>;
+    /** ° Deletes the data of a node that isn't running, or of the archive. */
+    wipe(id: number | "archive"): Promise<void>;
     /** ° Changes settings in all tabs while the cluster runs. */
     configure(settings: Partial<LiveSettings>): Promise<void>;
 
@@ -78,6 +78,14 @@ declare namespace Tabraft {
     restore(file: Blob, options: { cluster: string; nodes?: number }): Promise<Restored>;
     /** ° If a majority has lost its data, replaces all nodes by new ones with the newest state left, and reloads the tabs. */
     continueWithRest(): Promise<{ from: number | null; keys: number; nodes: number[] }>;
+    /** ° The state of the archive, or `null` if the cluster has none. */
+    archive(): Promise<Archive | null>;
+    /** ° Keeps all nodes from reaching the archive, so that their replies wait. Its data stays. */
+    breakArchive(): Promise<void>;
+    /** ° Undoes that. */
+    repairArchive(): Promise<void>;
+    /** ° If a majority has lost its data, starts new nodes from the archive. It pauses after the step `until`, and the next call goes on. */
+    restoreFromArchive(options?: { until?: RestoreStep }): Promise<{ nodes: number[]; index: number; keys: number }>;
 
     /** The cluster and its nodes, after asking every running node. */
     status(): Promise<Status>;
@@ -157,6 +165,11 @@ declare namespace Tabraft {
     term: number; voters: number[]; outgoing: number[]; learners: number[];
     data: { keys: number; pairs: { key: string; value: string; bytes: number }[] };
   };
+  type Archive = {
+    state: "complete" | "empty" | "incomplete" | "damaged" | "broken";
+    snapshotIndex: number; lastIndex: number; bytes: number; leader: number; term: number;
+  };
+  type RestoreStep = "shut-out" | "snapshot" | "wal" | "start";
   type Restored = { cluster: string; url: string; index: number; keys: number };
   type Stored = { databases: string[]; stored: string[]; caches: string[] };
 
@@ -166,8 +179,7 @@ declare namespace Tabraft {
     rules: "production" | "paper"; preVote: "auto" | "on" | "off"; checkQuorum: "auto" | "on" | "off";
   };
   type Settings = LiveSettings & {
-    engine: "tabs" | "etcd" | "sim"; host: string; cluster: string; nodes: number;
-    durability: "strict" | "relaxed";
+    engine: "tabs" | "etcd" | "sim"; host: string; cluster: string; nodes: number; archive: boolean; durability: "strict" | "relaxed";
   };
 
   type Status = { cluster: string; quorum: number; leader: number; term: number; nodes: NodeStatus[] };
@@ -258,7 +270,7 @@ declare namespace Tabraft {
   /** The top of www/experiments/lab.js, in the sources, describes the fields of an experiment and of its steps. */
   type Experiment = {
     id: string; title: string; about: string; nodes: number; orMore?: boolean; query?: string;
-    settings?: Partial<LiveSettings>; destroys?: boolean; real?: boolean; salvages?: boolean; speed?: number;
+    settings?: Partial<LiveSettings>; destroys?: boolean; real?: boolean; salvages?: boolean; archive?: boolean; speed?: number;
     portable?: boolean; scripted?: boolean; labels?: string[]; steps: Step[]; outcome(lab: Lab): Awaitable<Finding[]>; after?(lab: Lab): unknown;
   };
   type Step = {

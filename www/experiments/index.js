@@ -4,6 +4,7 @@
 //
 // `lab.js` describes the fields of an experiment.
 
+import { bothDisks } from "./archive.js";
 import { aWrite } from "./log.js";
 import { damagedLog, fullDisk, twoNodes } from "./disks.js";
 import { firstElection, leaderCrash, pausedLeader, staleLeader } from "./elections.js";
@@ -32,6 +33,7 @@ const more = [
   farBehind,
   salvage,
   twoNodes,
+  bothDisks,
   endurance,
   sameId,
   fullDisk,
@@ -61,7 +63,7 @@ const taker = ({ act, page, stoppable }) => (act || stoppable ? "person" : page 
 
 /** The fields of an experiment and of its steps. A misspelt one of the first list would change what happens. */
 const FIELDS = {
-  experiment: [["id", "title", "about", "nodes", "orMore", "query", "destroys", "real", "speed", "steps", "outcome", "after", "settings"], ["salvages", "portable", "scripted", "labels"]],
+  experiment: [["id", "title", "about", "nodes", "orMore", "query", "destroys", "real", "speed", "steps", "outcome", "after", "settings"], ["archive", "salvages", "portable", "scripted", "labels"]],
   step: [["ask", "act", "seen", "page", "look", "broken"], ["wait", "before", "title", "predict", "why", "terms", "at", "button", "goesOn", "needs", "notice", "entry", "stoppable"]],
 };
 

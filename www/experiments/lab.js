@@ -12,6 +12,7 @@
 //   destroys     true if the cluster can't be used afterwards: it then runs only in a cluster of its own
 //   real         true if it needs real tabs or their storage, which simulated clusters and rooms don't have
 //   salvages     true if nodes must read each other's disks, which they can't in a room
+//   archive      true if its cluster needs an archive
 //   speed        if it is about single messages: its own cluster is simulated, and time passes this fast there
 //   scripted     true if its steps begin a new simulated run, and move time themselves: see script.js
 //   portable     true if a paced run goes on in whichever tab of the cluster is in front. Steps may then keep only
@@ -349,6 +350,11 @@ export const checkMajorityHasData = (status) => {
   if (membersOf(status).filter((node) => !isLost(node) && node.role !== "learner").length < status.quorum) throw new BeyondRepair();
 };
 
+/** Makes new nodes from the archive, if there is one and a majority has lost its data. */
+export const restoreIfLost = async (lab) => {
+  if ((await tabraft.settings()).archive && (await lab.refusal(tabraft.restoreFromArchive())) === "ARCHIVE_LOST") throw new BeyondRepair();
+};
+
 /** Repeats a call while it times out, because another tab is busy. @param {Lab} lab @param {() => Promise<unknown>} call */
 export const retryOnTimeout = (lab, call) => {
   const succeeds = () => call().then(() => true, (error) => error.code !== "TIMEOUT" && Promise.reject(error));
@@ -357,6 +363,8 @@ export const retryOnTimeout = (lab, call) => {
 
 /** Heals all links, starts all members that don't run, and replaces those whose data is lost. */
 export const restore = async (lab) => {
+  if ((await tabraft.settings()).archive && (await tabraft.archive()).state === "broken") await tabraft.repairArchive();
+  await restoreIfLost(lab);
   await retryOnTimeout(lab, () => tabraft.heal());
   await lab.until("the nodes do not agree", async (status) => {
     // People may go on pressing buttons meanwhile.
@@ -392,13 +400,16 @@ export const restoreWithDisks = async (lab) => {
 };
 
 /** As `obstacle`, without waiting. `isFinal` means that waiting won't help. */
-const inTheWay = async ({ nodes: wanted, orMore = false, destroys = false, real = false, salvages = false, scripted = false }, status) => {
+const inTheWay = async ({ nodes: wanted, orMore = false, destroys = false, real = false, salvages = false, scripted = false, archive = false }, status) => {
   if (scripted) return isSimulated() ? undefined : { words: "This experiment needs a simulated cluster.", help: "move", isFinal: true };
   if (salvages && !hasTabs() && !isSimulated()) {
     return { words: "Devices can't read each other's disks.", help: "move", isFinal: true };
   }
   if (real && !hasTabs()) {
     return { words: "This experiment needs real tabs.", help: "move", isFinal: true };
+  }
+  if (archive && !(await tabraft.settings()).archive) {
+    return { words: "This experiment needs a cluster with an archive.", help: "move", isFinal: true };
   }
   if (destroys && !status.cluster.startsWith(OWN)) {
     return { words: "This experiment ruins its cluster.", help: "move", isFinal: true };

@@ -11,7 +11,7 @@ import { Attempt } from "./step.js";
 const SETBACKS_MAX = 3;
 
 /** The settings that `tabraft.configure` can't change. */
-const FIXED = ["engine", "host", "cluster", "nodes", "durability"];
+const FIXED = ["engine", "host", "cluster", "nodes", "archive", "durability"];
 
 /** Waits until an experiment can start, and notes the settings that it will change. @param {Tabraft.Experiment} experiment @param {Lab} lab */
 const prepare = async (experiment, lab) => {

@@ -3,10 +3,11 @@
 //!
 //! - [`tabraft`], [`limit`], [`etcd`], [`databases`]: the same load for each of them
 //! - [`turns`]: runs the first three in turns; [`builds`]: does that with several builds of tabraft
-//! - [`failover`], [`pair`], [`idle`], [`restart`], [`long`], [`hidden`], [`front`], [`frames`], [`work`], [`download`]: everything else
+//! - [`failover`], [`pair`], [`archive`], [`idle`], [`restart`], [`long`], [`hidden`], [`front`], [`frames`], [`work`], [`download`]: everything else
 //! - [`cell`], [`results`], [`summary`]: the figures; [`report`]: prints them
 //! - [`stage`]: opens browsers and tabs, and checks the benchmark against the cluster
 
+mod archive;
 mod builds;
 mod cell;
 mod databases;
@@ -101,6 +102,7 @@ impl Bench {
             "dexie" => self.database(Who::Dexie).await,
             "failover" => self.failover().await,
             "pair" => self.pair().await,
+            "archive" => self.archive().await,
             "idle" => self.idle().await,
             "restart" => self.restart().await,
             "load" => self.load().await,
@@ -154,6 +156,13 @@ impl Bench {
             play(async |case| pair::measure(case, &self.options, &self.progress).await).await?;
         self.all.pair = rounds;
         self.all.checks.push(check);
+        Ok(())
+    }
+
+    async fn archive(&mut self) -> Result<()> {
+        let (rounds, checks) = archive::measure(&self.options, &self.progress).await?;
+        self.all.archive = rounds;
+        self.all.checks.extend(checks);
         Ok(())
     }
 

@@ -16,7 +16,7 @@ pub struct Options {
     pub run_ms: u64,
     /// `BENCH_RUNS`: the number of runs per cell.
     pub runs: u64,
-    /// `BENCH_ROUNDS`: how many turns the limit, tabraft and etcd each get.
+    /// `BENCH_ROUNDS`: how many turns the limit, tabraft and etcd each get, and the pairs with and without an archive.
     #[serde(default)]
     pub rounds: u64,
     /// `BENCH_KILLS`: the number of deaths of each kind.
@@ -30,7 +30,7 @@ pub struct Options {
 }
 
 /// The names of the parts, with descriptions.
-pub const PARTS: [(&str, &str); 18] = [
+pub const PARTS: [(&str, &str); 19] = [
     (
         "limit",
         "the limit of this browser, tabraft and etcd, in turns",
@@ -51,6 +51,10 @@ pub const PARTS: [(&str, &str); 18] = [
     (
         "pair",
         "two nodes: the leader, the follower and both killed",
+    ),
+    (
+        "archive",
+        "two nodes with and without an archive, in turns, and restores",
     ),
     ("idle", "a put after two idle seconds, beside the limit's"),
     ("restart", "a replica with a long log started again"),

@@ -9,7 +9,7 @@ use anyhow::{Context, Result};
 
 use crate::cell::{Cell, Durability, IN_FLIGHT, Op, SIZES, Shape, Who};
 use crate::results::Results;
-use crate::summary::{Row, figure, rows, waits};
+use crate::summary::{Row, archive_rows, figure, rows, waits};
 
 /// Prints what is being measured.
 pub struct Progress {
@@ -102,7 +102,11 @@ pub fn publish(path: &Path) -> Result<()> {
         .with_context(|| format!("{} isn't a run of this benchmark", path.display()))?;
 
     let project = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..");
-    for (mark, rows) in [("figures", rows(&all)), ("waits", waits(&all))] {
+    for (mark, rows) in [
+        ("figures", rows(&all)),
+        ("waits", waits(&all)),
+        ("archive", archive_rows(&all)),
+    ] {
         if rows.iter().any(|it| it.is_headline) {
             put(&project.join("README.md"), mark, &headlines(&all, &rows))?;
         }
@@ -191,7 +195,11 @@ fn summary(all: &Results, rows: &[Row]) -> String {
 
 /// All tables as Markdown.
 pub fn markdown(all: &Results) -> String {
-    let rows: Vec<Row> = rows(all).into_iter().chain(waits(all)).collect();
+    let rows: Vec<Row> = rows(all)
+        .into_iter()
+        .chain(waits(all))
+        .chain(archive_rows(all))
+        .collect();
     let mut text = summary(all, &rows);
     let mut say = |line: &str| {
         text.push_str(line);

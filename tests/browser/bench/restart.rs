@@ -70,7 +70,7 @@ pub async fn measure(
 }
 
 /// Puts `entries` pairs, each with its own key.
-async fn fill(stage: &Stage<'_>, entries: u64, progress: &Progress) -> Result<()> {
+pub async fn fill(stage: &Stage<'_>, entries: u64, progress: &Progress) -> Result<()> {
     const AT_ONCE: u64 = 10_000;
     let mut from = 0;
     while from < entries {

@@ -15,7 +15,7 @@ use crate::restart::Restart;
 use crate::stage::Check;
 use crate::turns::Round;
 use crate::work::Work;
-use crate::{builds, idle, pair};
+use crate::{archive, builds, idle, pair};
 
 /// What wasn't measured is `None` or missing.
 #[derive(Serialize, Deserialize)]
@@ -33,6 +33,8 @@ pub struct Results {
     pub failover_etcd: Option<Downtimes>,
     #[serde(default)]
     pub pair: Vec<pair::Round>,
+    #[serde(default)]
+    pub archive: Vec<archive::Round>,
     #[serde(default)]
     pub idle: Vec<idle::Round>,
     pub restart: Option<Restart>,
@@ -62,6 +64,7 @@ impl Results {
             failover_renderer: None,
             failover_etcd: None,
             pair: vec![],
+            archive: vec![],
             idle: vec![],
             restart: None,
             long: None,

@@ -79,7 +79,17 @@ impl<'a> Stage<'a> {
 
     /// Opens one tab for all replicas and the client.
     pub async fn one_tab(case: &'a Case, nodes: usize, durability: Durability) -> Result<Self> {
-        let query = format!("&nodes={nodes}&durability={}", durability.name());
+        Self::one_tab_with(case, nodes, durability, "").await
+    }
+
+    /// Does the same, and appends `query` to the tab's query string.
+    pub async fn one_tab_with(
+        case: &'a Case,
+        nodes: usize,
+        durability: Durability,
+        query: &str,
+    ) -> Result<Self> {
+        let query = format!("&nodes={nodes}&durability={}{query}", durability.name());
         let tab = case.open("main", &format!("{query}&host=auto")).await?;
         Self::ready(case, vec![tab.clone()], tab, nodes, query).await
     }

@@ -2,9 +2,9 @@
 
 use crate::cell::{Who, median, sorted};
 use crate::failover::Downtimes;
-use crate::pair;
 use crate::results::Results;
 use crate::turns::Turn;
+use crate::{archive, pair};
 
 pub struct Row {
     pub what: &'static str,
@@ -83,6 +83,37 @@ pub fn waits(all: &Results) -> Vec<Row> {
         ),
     ];
     measured(&headlines, &others)
+}
+
+/// The rows of the part `archive`, which have a table of their own, too.
+pub fn archive_rows(all: &Results) -> Vec<Row> {
+    let against_plain = |of: fn(&Turn) -> Option<f64>, unit| {
+        ratios(
+            &all.archive,
+            |round| of(&round.archived).zip(of(&round.plain)),
+            unit,
+        )
+    };
+    let restore = |of: fn(&archive::Round) -> f64| median(all.archive.iter().map(of)).map(ms);
+    let rows = [
+        (
+            "with an archive: puts/s with 256 in flight, relative to a plain pair",
+            against_plain(|turn| Some(turn.busy.per_second), "/s"),
+        ),
+        (
+            "with an archive: latency of a single put, p50, relative to a plain pair",
+            against_plain(|turn| turn.lone.p50_ms, " ms"),
+        ),
+        (
+            "restore of 1,000 keys, until the first acknowledged put",
+            restore(|round| round.small_restore_ms),
+        ),
+        (
+            "restore of 100,000 keys, until the first acknowledged put",
+            restore(|round| round.large_restore_ms),
+        ),
+    ];
+    measured(&[], &rows)
 }
 
 /// The rows of all other parts.

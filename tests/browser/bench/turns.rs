@@ -30,6 +30,14 @@ impl Turn {
         let [busy, lone] = [1, 2].map(|n| runs[n].clone());
         Ok(Self { busy, lone })
     }
+
+    pub fn in_short(&self) -> String {
+        format!(
+            "{}/s and {} ms",
+            figure(self.busy.per_second),
+            figure(self.lone.p50_ms.unwrap_or(f64::NAN))
+        )
+    }
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -60,18 +68,11 @@ pub async fn measure(
             )?);
             checks.push(check);
         }
-        let told = |it: &Turn| {
-            format!(
-                "{}/s and {} ms",
-                figure(it.busy.per_second),
-                figure(it.lone.p50_ms.unwrap_or(f64::NAN))
-            )
-        };
-        let of_etcd = etcd.as_ref().map(|it| format!(", etcd {}", told(it)));
+        let of_etcd = etcd.as_ref().map(|it| format!(", etcd {}", it.in_short()));
         progress.say(&format!(
             "limit {}, tabraft {}{}",
-            told(&limit),
-            told(&ours),
+            limit.in_short(),
+            ours.in_short(),
             of_etcd.unwrap_or_default()
         ));
         rounds.push(Round { limit, ours, etcd });
@@ -81,10 +82,15 @@ pub async fn measure(
 
 pub async fn of_tabraft(case: &Case, options: &Options) -> Result<(Turn, Check)> {
     let stage = Stage::tabs(case, 3, Durability::Strict, "").await?;
+    on(&stage, "tabraft, a turn", options).await
+}
+
+/// Measures a turn of any cluster. `what` names its check.
+pub async fn on(stage: &Stage<'_>, what: &str, options: &Options) -> Result<(Turn, Check)> {
     // The limit has nothing left to load either.
     stage.loaded().await?;
     let (turn, acked, keys) = runs(&stage.client, options).await?;
-    Ok((turn, stage.check("tabraft, a turn", acked, keys).await?))
+    Ok((turn, stage.check(what, acked, keys).await?))
 }
 
 /// Also returns the numbers of acknowledged puts and of their keys.

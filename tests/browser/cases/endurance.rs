@@ -21,7 +21,8 @@ struct Figures {
 struct Death {
     nodes: Vec<u64>,
     kind: String,
-    wait_ms: u64,
+    wiped: bool,
+    wait_ms: Option<u64>,
 }
 
 const KINDS: [&str; 3] = ["leader", "follower", "both"];
@@ -128,6 +129,54 @@ pub async fn endurance_reports_losses(case: &Case) -> Result<()> {
     Ok(())
 }
 
+/// A round of six kills also wipes the leader, the follower and both.
+pub async fn endurance_with_an_archive(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(2, "&archive=on").await?;
+    let (held, figures): (Vec<bool>, Figures) =
+        serde_json::from_value(tab.begin(RUN, json!(6)).await?.outcome(WHOLE).await?)?;
+    ensure!(
+        held == [true, true] && figures.deaths.len() == 6,
+        "{held:?}, {figures:?}"
+    );
+    for kind in KINDS {
+        ensure!(
+            figures
+                .deaths
+                .iter()
+                .any(|death| death.kind == kind && death.wiped),
+            "{figures:?}"
+        );
+    }
+    ensure!(stored_writes(&tab).await? == figures.acknowledged);
+    tab.until("the('endurance-plot').querySelectorAll('.wiped').length === 4")
+        .await
+}
+
+/// After a killed browser, the run knows its last writes: it reports them if they are gone, and doesn't write them again.
+pub async fn endurance_outlives_the_browser(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(2, "").await?;
+    tab.begin(RUN, json!(1_000)).await?;
+    reaches(&tab, 2).await?;
+    let spoil = "const { prefix, acknowledged } = harness.figures, key = `${prefix}${Math.floor((acknowledged - 1) / 100)}/${acknowledged - 1}`;
+        await tabraft.delete(key);
+        return [prefix, key]";
+    let [prefix, key]: [String; 2] = tab.query(spoil).await?;
+    case.browser.kill().await?;
+    case.browser.restart().await?;
+    let tab = case.open_healthy(2, "").await?;
+    // A script's run ends with its tab, so this takes the steps of one that goes on.
+    let go_on = "await tabraftEndurance.open(args);
+        await tabraftEndurance.write();
+        await tabraftEndurance.readBack(true);
+        return tabraftEndurance.show('done', '')";
+    let figures: Figures = tab.eval(go_on, json!(prefix)).await?;
+    ensure!(
+        figures.missing == [key] && stored_writes(&tab).await? == figures.acknowledged - 1,
+        "{figures:?}"
+    );
+    Ok(())
+}
+
 /// `DEATHS` deaths lose nothing, and the logs stay short. Prints waits, memory and disk for each tenth of them.
 pub async fn endurance_long(case: &Case) -> Result<()> {
     /// Twice the entries between the experiment's snapshots, and as many to spare.
@@ -166,14 +215,18 @@ pub async fn endurance_long(case: &Case) -> Result<()> {
         .query("return (await tabraft.status()).nodes[0].keys")
         .await?;
     ensure!(keys == figures.acknowledged, "there are {keys} keys");
-    let longest = figures.deaths.iter().map(|death| death.wait_ms).max();
+    let longest = figures
+        .deaths
+        .iter()
+        .filter_map(|death| death.wait_ms)
+        .max();
     println!("  longest wait: {} ms", longest.unwrap_or_default());
     Ok(())
 }
 
 fn median_wait(deaths: &[Death], kind: &str) -> String {
     let of_kind = deaths.iter().filter(|death| death.kind == kind);
-    let mut waits: Vec<u64> = of_kind.map(|death| death.wait_ms).collect();
+    let mut waits: Vec<u64> = of_kind.filter_map(|death| death.wait_ms).collect();
     waits.sort_unstable();
     match waits.get(waits.len() / 2) {
         Some(ms) => format!("{kind} {ms} ms"),

@@ -8,6 +8,7 @@
 
 mod accessible;
 mod app;
+mod archive;
 mod astray;
 mod away;
 mod backups;
@@ -60,6 +61,7 @@ mod paper;
 mod partitions;
 mod parts;
 mod people;
+mod power_cuts;
 mod pressure;
 mod puzzles;
 mod released;
@@ -185,6 +187,8 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, astray::experiment_cut_short),
     entry!(CHROMIUM, endurance::endurance_by_hand),
     entry!(CHROMIUM of ALL, endurance::endurance_reports_losses).quick(),
+    entry!(CHROMIUM, endurance::endurance_with_an_archive),
+    entry!(CHROMIUM, endurance::endurance_outlives_the_browser),
     entry!(CHROMIUM, experiments::experiments_of_ones_own),
     entry!(CHROMIUM, experiments::experiments_keep_the_rules),
     entry!(CHROMIUM, experiments::experiments_with_paper_rules),
@@ -329,6 +333,7 @@ const CASES: &[Entry] = &[
 const GROUPS: &[&[Entry]] = &[
     CASES,
     slow_disks::CASES,
+    archive::CASES,
     calls::CASES,
     storage::CASES,
     inside::CASES,
@@ -338,5 +343,5 @@ const GROUPS: &[&[Entry]] = &[
 ];
 
 fn main() -> std::process::ExitCode {
-    run(MAIN, GROUPS)
+    run(MAIN, &[GROUPS, &[power_cuts::cases()]].concat())
 }

@@ -170,9 +170,7 @@ pub async fn back_in_time(case: &Case) -> Result<()> {
     let cut = &link[..link.len() - 20];
     let damaged = case.open_at(cut).await?;
     damaged.healthy(3).await?;
-    damaged
-        .shows_notices(&[Cause::Error(model::Code::BadArgument)])
-        .await?;
+    damaged.shows_notices(&[Cause::BadParameter]).await?;
     damaged.ensure_absent("k").await?;
     Ok(())
 }

@@ -65,6 +65,12 @@ const NOT_PROVOKED = ["Api.check.reason", "Api.reset.left.name", "Api.reset.left
 const PAGES = {
   tabs: useTabs,
   etcd: () => tabraft.status(),
+  archive: async () => {
+    await tabraft.put("k", "v");
+    await tabraft.archive();
+    await tabraft.crash(1, { wipe: true });
+    await tabraft.restoreFromArchive();
+  },
   sim: async () => {
     await tabraft.time({ plays: false });
     await tabraft.time({ expire: 2 });

@@ -10,7 +10,8 @@ use tabraft_browser_tests::etcd::Trio;
 use crate::etcd::leave;
 
 /// The pages of `types.js`, and their engines.
-const PAGES: [(&str, &str); 4] = [
+const PAGES: [(&str, &str); 5] = [
+    ("archive", "tabs&nodes=1&archive=on"),
     ("etcd", "etcd"),
     ("tabs", "tabs"),
     ("sim", "sim"),

@@ -14,7 +14,7 @@ async fn open_by(case: &Case, tab: &Tab, button: &str, id: u64) -> Result<Tab> {
     Ok(new)
 }
 
-async fn hosts(tab: &Tab, ids: &[u64]) -> Result<()> {
+pub async fn hosts(tab: &Tab, ids: &[u64]) -> Result<()> {
     tab.sees(&format!("nodes {ids:?} here"), |status| {
         Ok(status
             .nodes

@@ -391,6 +391,14 @@ impl Browser {
         processes::kill(&processes::of_browser(driver_pid, &self.profile())).await
     }
 
+    /// Lets the browser shut down, like a user who quits it. `restart` uses its profile again.
+    pub async fn quit(&self) -> Result<()> {
+        let driver = self.driver().await?.clone();
+        driver.quit().await?;
+        // The driver's process is left.
+        self.kill().await
+    }
+
     /// The process that renders `window` and hosts its workers.
     pub async fn renderer_of(&self, window: &WindowHandle) -> Result<u32> {
         match self.kind {

@@ -16,6 +16,7 @@
 //! - [`room`]: `tabraft --share`, and browsers that join it; [`wifi`]: a bad network between them
 //! - [`axe`]: checks accessibility
 //! - [`storage`]: reads the origin's databases without tabraft
+//! - [`image`]: a file system that loses what wasn't flushed
 //! - [`load`]: writes while things are killed, then checks that no acknowledged write was lost
 //! - [`operations`]: reads and writes while things are killed, and records a history for the linearizability
 //!   checker
@@ -35,6 +36,7 @@ mod cores;
 pub mod etcd;
 pub mod facts;
 pub mod http;
+pub mod image;
 pub mod kind;
 pub mod load;
 mod locate;

@@ -28,7 +28,7 @@ const ASKED: &str = "tabraft.asked-to-keep";
 /// How long to wait before asking again, in milliseconds: one week.
 const ASK_EVERY_MS: f64 = 7.0 * 24.0 * 3_600_000.0;
 /// Prefixes of keys that experiments, loads and benchmarks write. These can be written again.
-const MADE_UP: [&str; 3] = ["experiment/", "load/", "bench/"];
+const MADE_UP: [&str; 4] = ["experiment/", "endurance/", "load/", "bench/"];
 
 thread_local! {
     /// Whether this page needn't ask any more.

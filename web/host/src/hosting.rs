@@ -6,6 +6,7 @@ use futures_util::future::join;
 use tabraft::node::{Config, Node};
 use tabraft::wal::{self, Recovered, Replay};
 
+use super::archive::Archive;
 use super::failure::{damaged, forgotten, no_channel, no_lock};
 use super::inbox::Inbox;
 use super::net::Net;
@@ -14,11 +15,13 @@ use super::replica::Replica;
 use super::to_page::send;
 use browser::clock;
 use browser::lock::{self, Held, LockError, Mode};
+use model::archive::Archiver;
 use model::event::Occurrence;
 use model::inside::DiskPage;
 use model::names;
 use model::protocol::{Assignment, FromWorker};
 use model::{ApiError, Code};
+use storage::disk::archive::ArchiveDisk;
 use storage::disk::{self, Disk, DiskReader, Opened};
 
 /// What the next host of a node starts with.
@@ -79,7 +82,11 @@ pub async fn host(took: Took) -> Result<Replica, ApiError> {
     let net = Net::new(cluster, assignment.node, inbox.links());
     net.set_faults(&assignment.faults);
     let locks = [lock].into_iter().chain(life_locks).collect();
-    let replica = Replica::new(&assignment, node, disk, page, net, publisher);
+    let archive = assignment.archive_first_id.map(|first_id| Archive {
+        archiver: Archiver::new(identity, first_id, disk.epoch()).into(),
+        disk: ArchiveDisk::new(cluster),
+    });
+    let replica = Replica::new(&assignment, node, disk, page, archive, net, publisher);
     replica.begin_life(inbox, locks)?;
     Ok(replica)
 }

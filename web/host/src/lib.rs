@@ -3,6 +3,7 @@
 //! - [`worker`]: exchanges messages with the page
 //! - [`hosting`]: takes a node's locks, opens its database and recovers its state
 //! - [`replica`]: runs the node with its database, inbox and timer
+//! - `archive`: holds its replies back until the archive has their entries
 //! - `ticks`: gives it its ticks, several at once while it is idle
 //! - [`commands`]: carries out what the page asks of a running node
 //! - [`spare`]: stands by to become the next host of a node that dies
@@ -16,6 +17,7 @@
 //! - [`read_disk`]: reads a disk for display, instead of hosting a node
 //! - [`failure`]: why a node can't run
 
+mod archive;
 mod commands;
 mod failure;
 mod hosting;

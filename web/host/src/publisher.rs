@@ -14,6 +14,7 @@ use wasm_bindgen::JsValue;
 
 use browser::channel::Channel;
 use browser::clock;
+use model::ApiError;
 use model::activity::{Activity, Heartbeat};
 use model::event::Occurrence;
 use model::names::{self, TabId};
@@ -132,13 +133,13 @@ impl Publisher {
         is_due.then_some(Audience::Followers)
     }
 
-    /// Publishes the node's status. `problem` is a sentence, or empty.
+    /// Publishes the node's status.
     pub fn publish(
         &mut self,
         audience: Audience,
         report: &Report,
         state: State,
-        problem: String,
+        problem: Option<ApiError>,
         activity: Activity,
         as_of: AsOf,
     ) {
@@ -148,10 +149,9 @@ impl Publisher {
             self.wanted.now.set(false);
         }
         let mut status = status_of(report, state, self.epoch);
-        if !problem.is_empty() {
-            status.problem_code = Some(model::Code::StorageStuck);
+        if let Some(error) = problem {
+            status.set_problem(error.code, error.message);
         }
-        status.problem = problem;
         // A status that hasn't changed keeps its turn, so that pages have nothing new to record.
         let last = self.sent.as_ref().map(|(last, _)| last);
         status.as_of = AsOf {

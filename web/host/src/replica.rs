@@ -14,6 +14,7 @@ use tabraft::wire::{Address, Envelope};
 use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::spawn_local;
 
+use super::archive::Archive;
 use super::failure::no_channel;
 use super::inbox::Inbox;
 use super::links;
@@ -39,6 +40,7 @@ use model::protocol::{Assignment, FromWorker};
 use model::turn::{Cause, Turn};
 use model::{ApiError, Code};
 use storage::disk::{self, Disk};
+use storage::quota;
 
 /// How long a write may take before the user is told, in milliseconds.
 const STUCK_AFTER_MS: f64 = 3_000.0;
@@ -56,6 +58,7 @@ pub(super) struct Host {
     pub(super) disk_at_start: DiskPage,
     /// The batch that is being written.
     pub(super) writing: RefCell<Weak<WriteBatch>>,
+    pub(super) archive: Option<Rc<Archive>>,
     pub(super) net: Net,
     publisher: RefCell<Publisher>,
     pub(super) steps: RefCell<Steps>,
@@ -107,6 +110,7 @@ impl Replica {
         node: Node,
         disk: Disk,
         disk_at_start: DiskPage,
+        archive: Option<Archive>,
         net: Net,
         publisher: Publisher,
     ) -> Self {
@@ -119,6 +123,7 @@ impl Replica {
             disk,
             disk_at_start,
             writing: RefCell::default(),
+            archive: archive.map(Rc::new),
             net,
             publisher: RefCell::new(publisher),
             steps: RefCell::default(),
@@ -233,6 +238,9 @@ impl Replica {
             self.0.publisher.borrow().sample_heartbeat(&node, envelope);
         }
         let has_stored = matches!(input, Input::Persisted(_));
+        if let Some(archive) = &self.0.archive {
+            archive.archiver.borrow_mut().on_input(&input);
+        }
         node.handle(input);
         if departure.is_some_and(|departure| departure.node == node.leader()) {
             self.0.succession.borrow_mut().heard = departure;
@@ -285,7 +293,7 @@ impl Replica {
         let mut again = false;
         let mut node = self.0.node.borrow_mut();
         recorder.look(&node, self.state(), has_stored);
-        while let Some(output) = node.poll() {
+        while let Some(output) = self.poll(&mut node) {
             match output {
                 Output::Persist(batch) => self.persist(batch),
                 Output::Send { body, .. }
@@ -398,7 +406,7 @@ impl Replica {
                         Ending::Unknown,
                         stored,
                     );
-                    me.fail(error.into());
+                    me.fail(quota::explain(error.into()).await);
                 }
             }
         });
@@ -440,6 +448,10 @@ impl Replica {
         lived
     }
 
+    pub(super) fn is_paused(&self) -> bool {
+        self.state() == State::Paused
+    }
+
     fn state(&self) -> State {
         match *self.0.backlog.borrow() {
             Some(_) => State::Paused,
@@ -447,16 +459,25 @@ impl Replica {
         }
     }
 
-    /// A sentence that tells the user about a problem of the running node, or an empty string.
-    fn problem(&self) -> String {
+    /// What keeps the running node from doing its work.
+    fn problem(&self) -> Option<ApiError> {
         let since = self.0.writing_since_ms.get();
         match since.map(|since| clock::ticking_ms() - since) {
-            Some(ms) if ms >= STUCK_AFTER_MS => format!(
-                "Its disk has not finished a write for {:.0} s. Until it does, this node cannot \
+            Some(ms) if ms >= STUCK_AFTER_MS => Some(ApiError::new(
+                Code::StorageStuck,
+                format!(
+                    "Its disk has not finished a write for {:.0} s. Until it does, this node cannot \
                  store anything or vote.",
-                ms / 1_000.0
-            ),
-            _ => String::new(),
+                    ms / 1_000.0
+                ),
+            )),
+            _ => self
+                .0
+                .archive
+                .as_ref()?
+                .archiver
+                .borrow()
+                .problem(clock::ticking_ms(), &self.0.node.borrow()),
         }
     }
 

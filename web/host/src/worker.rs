@@ -82,9 +82,10 @@ async fn begin(assignment: Assignment, slot: &Slot) {
 }
 
 async fn host(took: Took, slot: &Slot) {
-    let started = hosting::host(took)
-        .await
-        .map(|replica| slot.replace(Some(replica)));
+    let started = match hosting::host(took).await {
+        Ok(replica) => Ok(slot.replace(Some(replica))),
+        Err(error) => Err(storage::quota::explain(error).await),
+    };
     reply(START_CALL, started.map(|_| CommandResult::Nothing));
 }
 

@@ -3,6 +3,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::archive::ArchiveState;
 use crate::faults::{DiskFault, FaultyLink, Stored};
 use crate::status::Role;
 use crate::{ApiError, Code};
@@ -111,6 +112,13 @@ pub enum Occurrence {
     HandedOver,
     /// The tab with this name, which hosted the node, has returned after a reload.
     TabReloaded(String),
+    /// Somebody has broken, repaired, damaged or wiped the archive.
+    Archive(ArchiveState),
+    /// These new nodes have the archive's state up to this index.
+    Restored {
+        nodes: Vec<u64>,
+        index: u64,
+    },
 }
 
 /// An event. Events are in the order in which this tab received them.
@@ -188,9 +196,11 @@ impl Occurrence {
         match self {
             Self::Role { .. } | Self::SteppedDown { .. } => "role",
             Self::SnapshotTaken { .. } | Self::SnapshotInstalled { .. } => "snapshot",
-            Self::Members { .. } | Self::Removed { .. } => "conf",
+            Self::Members { .. } | Self::Removed { .. } | Self::Restored { .. } => "conf",
             Self::Recovered { .. } => "recovered",
-            Self::Disk(_) | Self::Wiped { .. } | Self::Corrupted { .. } => "disk",
+            Self::Disk(_) | Self::Wiped { .. } | Self::Corrupted { .. } | Self::Archive(_) => {
+                "disk"
+            }
             Self::Links { .. } => "link",
             Self::Configured(_) => "page",
             Self::Endpoint {
@@ -232,6 +242,8 @@ impl Occurrence {
             Self::TabClosed(_) => "tab-closed",
             Self::TabReloaded(_) => "tab-reloaded",
             Self::Paused => "paused",
+            Self::Archive(_) => "archive",
+            Self::Restored { .. } => "restored",
             Self::Resumed => "resumed",
             Self::Stopped => "stopped",
             Self::HandedOver => "handed-over",
@@ -317,6 +329,11 @@ impl Occurrence {
                 format!("Tab {tab} of node {node} was closed.")
             }
             Self::TabReloaded(tab) => format!("Tab {tab} of node {node} was reloaded."),
+            Self::Archive(state) => format!("The archive is now {}.", state.word()),
+            Self::Restored { nodes, index } => format!(
+                "The archive was restored up to index {index}, into the new {}.",
+                members("node", nodes)
+            ),
             Self::Crashed => format!("Node {node} crashed."),
             Self::Paused => format!("Node {node} was paused."),
             Self::Resumed => format!("Node {node} was resumed."),

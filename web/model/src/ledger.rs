@@ -1,9 +1,13 @@
-//! The ledger of *Keep writing*: what the cluster has acknowledged, kept outside of it.
+//! The ledger: what the cluster has acknowledged, kept outside of it. [`Ledger`] is the row of *Keep writing*. The endurance run
+//! adds its [`writes`] and its [`deaths`].
 //!
-//! Each write is a compare-and-swap from the last acknowledged number to the next. So it overwrites nothing else, and it is
+//! Each write of *Keep writing* is a compare-and-swap from the last acknowledged number to the next. So it overwrites nothing else, and it is
 //! refused if that number was lost. A read then finds out what the key has.
 //!
 //! Any tab can take a [`Step`], also at the same time as another. Its result counts only if it is still the ledger's next step.
+
+pub mod deaths;
+pub mod writes;
 
 use std::collections::VecDeque;
 
@@ -54,6 +58,7 @@ pub enum Outcome {
     LinksCut,
     NoLeader,
     NoAnswer,
+    ArchiveFailed,
 }
 
 impl Outcome {

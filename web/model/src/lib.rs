@@ -11,6 +11,8 @@
 //!
 //! - [`membership`]: adds, promotes, removes and replaces members
 //! - [`revival`]: starts nodes that have died or failed
+//! - [`archive`]: keeps the committed log outside the nodes, and makes new nodes from it
+//! - [`ledger`]: what a cluster has acknowledged, kept outside of it
 //! - [`load`]: the operations of a load generator, and its results
 //! - [`difference`]: what a copy to or from etcd must write
 //! - [`host`]: what a worker keeps beside its node
@@ -37,6 +39,7 @@
 //! - [`report`]: a node's report in the words of the console API
 
 pub mod activity;
+pub mod archive;
 pub mod calls;
 pub mod change;
 pub mod cluster;

@@ -121,6 +121,11 @@ pub fn replacing_lock(cluster: &str) -> String {
     format!("tabraft:{cluster}:replacing")
 }
 
+/// Held while a tab restores from the archive.
+pub fn restoring_lock(cluster: &str) -> String {
+    format!("tabraft:{cluster}:restoring")
+}
+
 /// Held while a tab changes the membership and records the result.
 pub fn membership_lock(cluster: &str) -> String {
     format!("tabraft:{cluster}:membership")

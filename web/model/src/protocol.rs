@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::ApiError;
 use crate::activity::{Activity, Heartbeat};
+use crate::archive::RestoreStatus;
 use crate::change::{Conditions, Live};
 use crate::command::CommandAt;
 use crate::entry::EntryAt;
@@ -24,7 +25,7 @@ use crate::turn::AsOf;
 
 /// The version of the messages between page and worker: raise it when one of them changes. Both
 /// must come from the same build, but a cached worker can be older than its page.
-pub const BUILD: &str = concat!(env!("CARGO_PKG_VERSION"), "+13");
+pub const BUILD: &str = concat!(env!("CARGO_PKG_VERSION"), "+14");
 
 /// Everything that a worker needs to host a node.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -39,6 +40,8 @@ pub struct Assignment {
     pub live: Live,
     /// Whether hosts can read each other's disks.
     pub shared_store: bool,
+    /// If the cluster has an archive: the first id that no restore has replaced.
+    pub archive_first_id: Option<u64>,
     pub faults: Vec<FaultyLink>,
     /// Whether to wait for the node's lock if another host holds it, or to give up.
     pub wait: bool,
@@ -159,7 +162,7 @@ pub struct TabEnvelope {
 }
 
 /// The version of the messages between tabs.
-pub const TAB_PROTOCOL: u32 = 14;
+pub const TAB_PROTOCOL: u32 = 15;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum TabMessage {
@@ -201,6 +204,8 @@ pub enum TabMessage {
     Restart { tab: TabId, node: u64 },
     /// New nodes are about to take the place of all.
     Replacing,
+    /// A restore from the archive has taken a step.
+    Restore(RestoreStatus),
     /// The ledger of *Keep writing* has changed.
     Ledger(Ledger),
     /// All data of this node was deleted.

@@ -138,6 +138,8 @@ pub struct Settings {
     pub cluster: String,
     /// The size of a cluster that doesn't exist yet.
     pub nodes: u64,
+    /// Whether the cluster has an archive, or gets one if it is new.
+    pub archive: bool,
     pub host: Hosting,
     pub durability: Durability,
     pub tick_ms: u64,
@@ -170,6 +172,7 @@ impl Default for Settings {
             simulation: Simulation::default(),
             cluster: "demo".into(),
             nodes: 3,
+            archive: false,
             host: Hosting::Auto,
             durability: Durability::Strict,
             tick_ms: 50,
@@ -268,6 +271,12 @@ impl Settings {
             };
             (settings.simulation.story, settings.simulation.is_stopped) = (Some(story), true);
         }
+        if let Some(reason) = settings.refuses_archive().filter(|_| settings.archive) {
+            settings.archive = false;
+            notices.push(format!(
+                "The address says archive=on. It was ignored, because {reason}."
+            ));
+        }
         if settings.engine == Engine::Etcd {
             settings.cluster = "etcd".into();
         }
@@ -275,6 +284,19 @@ impl Settings {
             settings.cluster.clone_from(&settings.simulation.copy);
         }
         (settings, notices, has_invalid)
+    }
+
+    /// Why such a cluster can't have an archive.
+    pub fn refuses_archive(&self) -> Option<&'static str> {
+        match (self.engine, self.durability) {
+            (Engine::Tabs, Durability::Strict) => None,
+            (Engine::Tabs, Durability::Relaxed) => Some(
+                "with durability=relaxed, a power cut could take committed entries from the nodes and leave them in the archive",
+            ),
+            (Engine::Room, _) => Some("the devices of a room share no storage"),
+            (Engine::Etcd, _) => Some("etcd has its own storage"),
+            (Engine::Simulated, _) => Some("a simulation stores nothing"),
+        }
     }
 
     /// The values of [`ALL`] settings, as in the URL.

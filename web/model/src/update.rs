@@ -45,6 +45,10 @@ pub enum Update {
     Kept,
     /// The ledger of *Keep writing* has changed.
     Ledger,
+    /// The archive's status has changed.
+    Archive,
+    /// The board of the endurance run has changed.
+    Endurance,
     /// A benchmark has results.
     Measured(Load, Figures),
 }

@@ -37,6 +37,8 @@ pub enum DiskError {
     Full,
     #[error("This node's disk has no room left. A restart gives it room again.")]
     Filled,
+    #[error("The archive is broken. Repair it.")]
+    Broken,
     #[error("Another tab or worker has taken over this node (epoch {found}, after {ours}).")]
     LostEpoch { ours: u64, found: u64 },
     /// A write in progress may have been stored.
@@ -68,6 +70,7 @@ impl DiskError {
             DiskError::Full | DiskError::Filled => Code::StorageFull,
             DiskError::LostEpoch { .. } => Code::LostEpoch,
             DiskError::Closed => Code::StorageClosed,
+            DiskError::Broken => Code::ArchiveFailed,
             DiskError::Nothing => Code::NothingStored,
             DiskError::Unreadable(_) => Code::Damaged,
             DiskError::Exists

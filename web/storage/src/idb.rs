@@ -78,6 +78,14 @@ impl Connection {
     /// `Unavailable`, `Newer` or `Full`; `Unopened` after three attempts; `Blocked` after ten seconds;
     /// `Closed` if this page or worker has stopped opening databases.
     pub async fn open(name: &str, stores: &'static [&'static str]) -> Result<Self, DiskError> {
+        Self::retry_open(name, Some(stores)).await
+    }
+
+    /// Without `stores`, a database that doesn't exist isn't created.
+    async fn retry_open(
+        name: &str,
+        stores: Option<&'static [&'static str]>,
+    ) -> Result<Self, DiskError> {
         for wait in RETRIES_MS {
             match Self::try_open(name, stores).await {
                 Err(DiskError::Unopened(_)) => TimeoutFuture::new(wait).await,
@@ -87,11 +95,18 @@ impl Connection {
         Self::try_open(name, stores).await
     }
 
-    async fn try_open(name: &str, stores: &'static [&'static str]) -> Result<Self, DiskError> {
+    async fn try_open(
+        name: &str,
+        stores: Option<&'static [&'static str]>,
+    ) -> Result<Self, DiskError> {
         if CLOSED.get() {
             return Err(DiskError::Closed);
         }
         let create = move |_: VersionChangeEvent, db: Database| {
+            // Closing the connection during the upgrade would still create the database. Aborting doesn't.
+            let Some(stores) = stores else {
+                return Ok(db.as_sys().create_object_store("")?.transaction().abort()?);
+            };
             for store in stores {
                 db.create_object_store(*store).build()?;
             }
@@ -120,13 +135,14 @@ impl Connection {
     ///
     /// # Errors
     /// As [`Connection::open`].
-    pub async fn open_existing(
-        name: &str,
-        stores: &'static [&'static str],
-    ) -> Result<Option<Self>, DiskError> {
-        match exists(name).await? {
-            true => Self::open(name, stores).await.map(Some),
-            false => Ok(None),
+    pub async fn open_existing(name: &str) -> Result<Option<Self>, DiskError> {
+        if !exists(name).await? {
+            return Ok(None);
+        }
+        match Self::retry_open(name, None).await {
+            // It was deleted in between.
+            Err(_) if !exists(name).await? => Ok(None),
+            opened => opened.map(Some),
         }
     }
 

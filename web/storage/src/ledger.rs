@@ -10,12 +10,31 @@ use crate::idb::{self, Connection};
 use crate::registry::record::{self, META, STORES};
 use crate::registry::{RegistryError, database_name};
 use model::ledger::Ledger;
+use model::ledger::deaths::Deaths;
+use model::ledger::writes::Writes;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 
-const KEY: &str = "ledger";
+/// A part of the ledger that is stored under a key of its own.
+pub trait Row: Default + Serialize + DeserializeOwned {
+    const KEY: &str;
+}
+
+impl Row for Ledger {
+    const KEY: &str = "ledger";
+}
+
+impl Row for Writes {
+    const KEY: &str = "writes";
+}
+
+impl Row for Deaths {
+    const KEY: &str = "deaths";
+}
 
 /// # Errors
 /// The browser's, or `Unreadable`.
-pub async fn read(cluster: &str) -> Result<Ledger, DiskError> {
+pub async fn read<T: Row>(cluster: &str) -> Result<T, DiskError> {
     let connection = Connection::open(&database_name(cluster), STORES).await?;
     let transaction = connection.read([META])?;
     let ledger = get(&transaction).await?;
@@ -23,15 +42,15 @@ pub async fn read(cluster: &str) -> Result<Ledger, DiskError> {
     Ok(ledger)
 }
 
-/// Reads, changes and writes the ledger in one strict transaction, and returns it.
+/// Reads, changes and writes a row in one strict transaction, and returns it.
 ///
 /// # Errors
 /// `NoSuchCluster` unless the cluster has this identity; storage errors.
-pub async fn change(
+pub async fn change<T: Row>(
     cluster: &str,
     identity: u64,
-    change: &dyn Fn(&mut Ledger),
-) -> Result<Ledger, RegistryError> {
+    change: &dyn Fn(&mut T),
+) -> Result<T, RegistryError> {
     let connection = Connection::open(&database_name(cluster), STORES).await?;
     let transaction = connection.write(&[META], Durability::Strict)?;
     if record::get(&transaction)
@@ -41,28 +60,26 @@ pub async fn change(
         return Err(RegistryError::NoSuchCluster);
     }
     let mut ledger = get(&transaction).await?;
-    let revision = ledger.revision + 1;
     change(&mut ledger);
-    ledger.revision = revision;
     put(&transaction, &ledger)?;
     idb::commit(transaction).await?;
     Ok(ledger)
 }
 
-async fn get(transaction: &TransactionRef<'_>) -> Result<Ledger, DiskError> {
+async fn get<T: Row>(transaction: &TransactionRef<'_>) -> Result<T, DiskError> {
     let meta = transaction.object_store(META)?;
-    match meta.get::<JsValue, &str, _>(KEY).primitive()?.await? {
+    match meta.get::<JsValue, &str, _>(T::KEY).primitive()?.await? {
         Some(stored) => serde_wasm_bindgen::from_value(stored).map_err(unreadable),
-        None => Ok(Ledger::default()),
+        None => Ok(T::default()),
     }
 }
 
-fn put(transaction: &TransactionRef<'_>, ledger: &Ledger) -> Result<(), DiskError> {
+fn put<T: Row>(transaction: &TransactionRef<'_>, ledger: &T) -> Result<(), DiskError> {
     let value = serde_wasm_bindgen::to_value(ledger).map_err(unreadable)?;
     let _put = transaction
         .object_store(META)?
         .put(value)
-        .with_key(KEY)
+        .with_key(T::KEY)
         .primitive()?;
     Ok(())
 }

@@ -129,7 +129,14 @@ fn Menu(client: Client, shown: Shown, guide: GuideState) -> impl IntoView {
             link(
                 format!("new-cluster-{nodes}"),
                 new_link(client, &all, nodes),
-                format!("{nodes} nodes"),
+                format!(
+                    "{nodes} nodes{}",
+                    if has_archive(client, nodes) {
+                        " + archive"
+                    } else {
+                        ""
+                    }
+                ),
             )
         });
         all.retain(|(name, _)| !is_own(name));
@@ -152,6 +159,11 @@ fn Menu(client: Client, shown: Shown, guide: GuideState) -> impl IntoView {
     }
 }
 
+/// One lost disk is enough to end a pair, so it gets an archive if it can.
+fn has_archive(client: Client, nodes: u64) -> bool {
+    nodes == 2 && client.cluster().page.settings().refuses_archive().is_none()
+}
+
 /// A link to a cluster with this one's settings, and a name that none of the `stored` ones has.
 fn new_link(client: Client, stored: &[(String, usize)], nodes: u64) -> Option<String> {
     let mut settings = client.cluster().page.settings();
@@ -161,6 +173,7 @@ fn new_link(client: Client, stored: &[(String, usize)], nodes: u64) -> Option<St
         .chain((1..=stored.len()).map(|number| format!("lab{number}")));
     settings.cluster = names.find(|name| stored.iter().all(|(other, _)| other != name))?;
     settings.nodes = nodes;
+    settings.archive = has_archive(client, nodes);
     let mut parameters = settings.unusual();
     parameters.extend(
         client

@@ -11,7 +11,7 @@
 //! [`write`](mod@write) and [`keys`], and below them the bar of [`timeline`]. [`tools`] has everything
 //! else: [`nodes`], [`load`], [`settings`], [`files`], the [`room`], and so on. [`parts`] has what
 //! several panels use.
-//! A [`story`] has a page of its own.
+//! A [`story`] has a page of its own, and the [`endurance`] run a board.
 //! What needs no browser is in [`view_model`].
 //!
 //! `tests/core/imports.rs` checks that modules don't import each other in a circle, and that those
@@ -22,6 +22,7 @@ mod clusters;
 mod controls;
 mod details;
 mod diagram;
+mod endurance;
 mod escape;
 mod files;
 mod guide;
@@ -95,6 +96,7 @@ use self::write::Write;
 use self::write::counter::Counter;
 use self::write::judge::Verdict;
 use self::write::requests::Requests;
+use crate::endurance::Endurance;
 use client::Cluster;
 use model::story::StoryLink;
 
@@ -178,6 +180,7 @@ fn App(client: Client) -> impl IntoView {
     let selected = Selected::new();
     pointer::follow(guide.pointed, live.status, tools, selected);
     live::commands::follow(client, live);
+    live::archive::follow(client, live);
     open_dropped(client);
     let linked = cluster.page.settings().open;
     if !linked.is_empty() {
@@ -234,8 +237,7 @@ fn App(client: Client) -> impl IntoView {
             <Later or=move || capabilities.time || shown.viewing.get() || details.get()>
                 <Diagram player client selection selected details is_open=diagram.is_open />
             </Later>
-            // An experiment's script may draw here.
-            <div id="experiment-view" hidden></div>
+            <Endurance client board=live.endurance guide />
             <div class="column" class:begun=has_begun>
                 <Show when=move || shown.foreign.get()><Findings player selection /></Show>
                 <Show when=move || virtual_time.with(|moment| moment.game.is_some())><PuzzlePanel client virtual_time marked named=guide.entry /></Show>

@@ -66,6 +66,7 @@ fn last_wait(ledger: &Ledger) -> Option<String> {
         Outcome::NoMajority => "no majority",
         Outcome::LinksCut => "links cut",
         Outcome::NoLeader => "no leader",
+        Outcome::ArchiveFailed => "the archive fails",
         _ => "no answer",
     };
     Some(format!("{verb} {seconds} s: {reason}"))

@@ -8,8 +8,10 @@
 //!   [`term_colours`] their colours for terms.
 //! - Each other module belongs to the panel of its name.
 
+pub mod archive;
 pub mod counter;
 pub mod diagram;
+pub mod endurance;
 pub mod guide;
 pub mod history;
 pub mod inside;

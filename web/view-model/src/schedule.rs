@@ -169,6 +169,8 @@ impl Due {
             Update::Reset
             | Update::Kept
             | Update::Ledger
+            | Update::Archive
+            | Update::Endurance
             | Update::Heartbeat(_)
             | Update::Moment
             | Update::Jumped { .. }

@@ -172,6 +172,7 @@ impl Run {
                         .change(Goal::Replace(id), TIMEOUT_MS)
                         .map_err(|error| error.message)?
                 }
+                Some(Help::Restore | Help::RepairArchive) => check(false, "there is no archive")?,
                 Some(Help::CrashAndStart(_)) => check(false, "no disk hangs")?,
                 // What follows is a new cluster, which the browser case `lost_majority` covers.
                 Some(Help::Continue(newest)) => {

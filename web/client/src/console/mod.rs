@@ -3,8 +3,10 @@
 //!
 //! `arguments.rs` reads their arguments, and `results.rs` makes their results. The other files have the calls.
 
+mod archive;
 mod arguments;
 mod data;
+mod endurance;
 mod history;
 mod load;
 mod members;
@@ -117,12 +119,19 @@ pub fn open() -> Cluster {
     data::install(&api);
     replicas::install(&api);
     members::install(&api);
+    archive::install(&api);
     history::install(&api);
     moving::install(&api);
     load::install(&api);
     page::install(&api);
     time::install(&api);
     set(&js_sys::global(), "tabraft", &api.object);
+    let api = Api {
+        cluster,
+        object: Object::new(),
+    };
+    endurance::install(&api);
+    set(&js_sys::global(), "tabraftEndurance", &api.object);
     // Some scripts are loaded earlier, and wait for this.
     if let (Some(window), Ok(event)) = (web_sys::window(), web_sys::Event::new("tabraft")) {
         warn_if_failed(

@@ -3,8 +3,14 @@
 use super::Api;
 use super::arguments::Options;
 use super::results::{done, plain};
+use model::archive::ARCHIVE;
 use model::{ApiError, FaultyLink, Place, Stored};
 
+const CRASH: Options = Options {
+    decisive: &["wipe"],
+    other: &[],
+    optional: false,
+};
 const CORRUPT: Options = Options {
     decisive: &["what", "where"],
     other: &[],
@@ -19,7 +25,15 @@ pub fn install(api: &Api) {
         done(me.nodes.stop(args.node(0, "id")?).await)
     });
     api.add_for_nodes("crash", |me, args| async move {
-        done(me.nodes.crash(args.node(0, "id")?).await)
+        let id = args.node(0, "id")?;
+        // `ids.map(tabraft.crash)` passes a number here.
+        if args.0.get(1).is_object() {
+            args.check_options(1, &CRASH)?;
+            if args.flag(1, "wipe")? == Some(true) {
+                return done(me.members.crash_and_wipe(id).await);
+            }
+        }
+        done(me.nodes.crash(id).await)
     });
     api.add_for_nodes("pause", |me, args| async move {
         let ms = match args.0.get(1) {
@@ -57,14 +71,17 @@ pub fn install(api: &Api) {
         done(me.disks.set_fault(id, args.disk_fault(1)?).await)
     });
     api.add_for_nodes("readDisk", |me, args| async move {
-        let id = args.node(0, "id")?;
+        let id = args.disk(0)?;
         plain(&me.disks.read(id, args.disk_query(1)?).await?)
     });
     api.add_for_nodes("wipe", |me, args| async move {
-        done(me.members.wipe(args.node(0, "id")?).await)
+        done(match args.disk(0)? {
+            ARCHIVE => me.archive.wipe().await,
+            id => me.members.wipe(id).await,
+        })
     });
     api.add_for_nodes("corrupt", |me, args| async move {
-        let id = args.node(0, "id")?;
+        let id = args.disk(0)?;
         args.check_options(1, &CORRUPT)?;
         let what = args.choice(
             1,

@@ -5,18 +5,18 @@ use std::cell::{Cell, RefCell};
 use bytes::Bytes;
 use tabraft::check::journal::hash;
 use tabraft::client::Input;
-use wasm_bindgen::prelude::*;
+
 use wasm_bindgen_futures::spawn_local;
-use web_sys::Worker;
 
 use super::peers::Peers;
 use super::store::NodeStore;
+use super::timer::Timer;
 use crate::data::Data;
 use crate::data::store::Store;
 use crate::error::browser_error;
-use crate::page::files;
+
 use browser::clock::wall_ms;
-use model::ledger::{Ledger, Outcome, Step, TICK_MS};
+use model::ledger::{Ledger, Outcome, Step};
 use model::notice::Cause;
 use model::protocol::TabMessage;
 use model::{ApiError, CallOptions, Update};
@@ -71,7 +71,11 @@ impl Counter {
 
     async fn change(&'static self, change: &dyn Fn(&mut Ledger)) -> Result<(), ApiError> {
         let identity = self.peers.connected().await?.identity;
-        let ledger = storage::ledger::change(&self.peers.page.name, identity, change).await?;
+        let revise = |ledger: &mut Ledger| {
+            change(ledger);
+            ledger.revision += 1;
+        };
+        let ledger = storage::ledger::change(&self.peers.page.name, identity, &revise).await?;
         self.peers.send(TabMessage::Ledger(ledger.clone()));
         self.on_ledger(ledger);
         Ok(())
@@ -160,6 +164,8 @@ impl Counter {
             Outcome::NoMajority
         } else if state.links.faults().iter().any(|link| link.fault.is_cut()) {
             Outcome::LinksCut
+        } else if state.archive_problem().is_some() {
+            Outcome::ArchiveFailed
         } else if state.leader().is_none() {
             Outcome::NoLeader
         } else {
@@ -176,34 +182,5 @@ impl Counter {
             ),
             _ => page.notices.remove_cause(Cause::Counter),
         }
-    }
-}
-
-/// Ticks in a worker until it is dropped.
-struct Timer {
-    worker: Worker,
-    _listener: Closure<dyn Fn()>,
-}
-
-impl Timer {
-    fn start(tick: impl Fn() + 'static) -> Result<Self, JsValue> {
-        let (worker, listener) = (
-            Worker::new(&files::address("timer.js"))?,
-            Closure::<dyn Fn()>::new(tick),
-        );
-        files::explain_errors(&worker, &["timer.js"]);
-        worker.set_onmessage(Some(listener.as_ref().unchecked_ref()));
-        worker.post_message(&TICK_MS.into())?;
-        Ok(Self {
-            worker,
-            _listener: listener,
-        })
-    }
-}
-
-impl Drop for Timer {
-    fn drop(&mut self) {
-        self.worker.set_onmessage(None);
-        self.worker.terminate();
     }
 }

@@ -1,10 +1,12 @@
 //! Reads disks, makes them slow, full or faulty, and damages them.
 
+use super::archive::Archive;
 use super::nodes::Nodes;
 use super::peers::Peers;
 use crate::tabs::CALL_TIMEOUT_MS;
 use crate::workers::reader::Reader;
 use browser::clock::within;
+use model::archive::ARCHIVE;
 use model::event::Occurrence;
 use model::inside::{DiskPage, DiskQuery, RecordRow};
 use model::protocol::{Action, CommandResult, DiskRequest, NodeCommand};
@@ -18,6 +20,7 @@ const READ_TIMEOUT_MS: u32 = 30_000;
 pub struct Disks {
     pub(super) peers: &'static Peers,
     pub(super) nodes: &'static Nodes,
+    pub(super) archive: &'static Archive,
     pub(crate) reader: &'static Reader,
 }
 
@@ -26,7 +29,7 @@ impl Disks {
     pub async fn read(self, id: u64, mut query: DiskQuery) -> Result<DiskPage, ApiError> {
         let peers = self.peers;
         let connection = peers.connected().await?;
-        peers.state().check_listed(id)?;
+        self.check_exists(id).await?;
         // No host waits while such a disk is read as a whole.
         query.finds_damage = query.skip_pairs.is_some()
             && peers.state().node(id).problem_code == Some(Code::Damaged);
@@ -55,6 +58,15 @@ impl Disks {
         }
     }
 
+    /// Reading and damaging also work for the [`ARCHIVE`].
+    async fn check_exists(self, id: u64) -> Result<(), ApiError> {
+        if id == ARCHIVE {
+            self.archive.record().await.map(drop)
+        } else {
+            self.peers.state().check_listed(id)
+        }
+    }
+
     /// The record that a node's disk has refused, if the node is down for that reason.
     pub fn failed_write(self, id: u64) -> Option<RecordRow> {
         self.peers.state().failure(id)?.record.as_deref().cloned()
@@ -76,8 +88,11 @@ impl Disks {
             .page
             .check_offered(peers.backend.has_disk(id), "Damaging a disk")?;
         peers.connected().await?;
-        peers.state().check_listed(id)?;
+        self.check_exists(id).await?;
         let at = disk::corrupt(&peers.page.name, id, what, at).await?;
+        if id == ARCHIVE {
+            return self.archive.report_change().await;
+        }
         peers.report(id, Occurrence::Corrupted { what, at });
         Ok(())
     }

@@ -78,7 +78,7 @@ impl Peers {
 
     /// Forgets what a node has reported, because its disk was emptied.
     #[inline(never)]
-    pub(super) fn forget_node(&self, id: u64) {
+    pub fn forget_node(&self, id: u64) {
         self.state.borrow_mut().forget_node(id);
         let last = self.epochs.borrow_mut().remove(&id);
         let point = Point::new(

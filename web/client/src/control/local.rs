@@ -75,7 +75,21 @@ impl LocalNodes {
     pub fn assignment(&self, id: u64) -> Result<Assignment, ApiError> {
         let connection = self.peers.connection().ok_or_else(ApiError::closed)?;
         let settings = self.peers.page.settings();
+        let state = self.peers.state();
+        if state.record.restoring_id().is_some() {
+            return Err(ApiError::new(
+                Code::Removed,
+                format!(
+                    "A restore has shut node {id} out. Finish it with the button beside the status."
+                ),
+            ));
+        }
+        // A newer node would get an old `first_id`.
+        if state.record.archive.is_some() && !state.record.members.contains(&id) {
+            return Err(ApiError::no_such_node(id));
+        }
         Ok(Assignment {
+            archive_first_id: state.record.archive.map(|archive| archive.first_id),
             identity: format!("{:016x}", connection.identity),
             node: id,
             tab: connection.tabs.tab.clone(),

@@ -8,6 +8,7 @@ use super::Control;
 use crate::workers::WorkerEvent;
 use browser::clock::within;
 use model::activity::Timer;
+use model::event::Occurrence;
 use model::names::TabId;
 use model::point::Point;
 use model::protocol::{Action, TabMessage};
@@ -67,7 +68,12 @@ impl Control {
                 term,
                 at_ms,
                 what,
-            } => peers.page.events.add(Event::of(node, term, at_ms, &what)),
+            } => {
+                if let Occurrence::Archive(_) = what {
+                    self.archive.on_changed();
+                }
+                peers.page.events.add(Event::of(node, term, at_ms, &what))
+            }
             TabMessage::Ended { node, problem } => {
                 peers.state.borrow_mut().on_ended(node, problem);
                 peers.on_state_changed();
@@ -98,13 +104,19 @@ impl Control {
             TabMessage::Restart { tab, node } => {
                 if peers.connection().is_some_and(|own| own.tabs.tab == tab) {
                     // If the node fails, all tabs hear of it.
-                    spawn_local(async move { _ = self.nodes.start(node).await });
+                    spawn_local(async move {
+                        if !peers.state().record.members.contains(&node) {
+                            peers.read_record().await;
+                        }
+                        _ = self.nodes.start(node).await
+                    });
                 }
             }
             // Devices of a room share no storage.
             TabMessage::Replacing | TabMessage::Ledger(_) if !peers.page.capabilities.disks => {}
             TabMessage::Replacing => self.on_replacing(),
             TabMessage::Ledger(ledger) => self.counter.on_ledger(ledger),
+            TabMessage::Restore(status) => self.archive.on_progress(status),
             TabMessage::Links(links) => self.links.merge(links),
             TabMessage::Configured(changes) => self.settings.merge(changes),
             TabMessage::Record => spawn_local(peers.read_record()),

@@ -10,11 +10,13 @@
 //! `messages.rs` passes each message from a tab or a worker to its handle, and `store.rs` sends
 //! reads and writes.
 
+pub mod archive;
 pub(crate) mod backend;
 pub mod counter;
 mod deaths;
 pub mod disks;
 mod ends;
+pub mod endurance;
 pub mod links;
 pub(crate) mod local;
 pub mod members;
@@ -28,15 +30,18 @@ pub mod settings;
 pub mod snapshots;
 mod store;
 mod tab_ends;
+mod timer;
 
 use std::rc::Rc;
 
 use gloo_timers::callback::Interval;
 use wasm_bindgen_futures::spawn_local;
 
+use self::archive::Archive;
 use self::backend::Backend;
 use self::counter::Counter;
 use self::disks::Disks;
+use self::endurance::Endurance;
 use self::links::Links;
 use self::local::LocalNodes;
 use self::members::Members;
@@ -71,6 +76,8 @@ pub struct Control {
     pub members: &'static Members,
     pub links: Links,
     pub counter: &'static Counter,
+    pub endurance: &'static Endurance,
+    pub archive: &'static Archive,
     pub disks: Disks,
     pub snapshots: Snapshots,
     pub settings: LiveSettings,
@@ -89,7 +96,10 @@ impl Control {
         let local = leak(LocalNodes::new(peers));
         let nodes = leak(Nodes { peers, local });
         let members = leak(Members::new(peers, local, nodes));
+        let archive = leak(Archive::new(peers));
         let control = leak(Self {
+            archive,
+            endurance: Endurance::new(peers),
             nodes,
             members,
             links: Links { peers, nodes },
@@ -97,6 +107,7 @@ impl Control {
             disks: Disks {
                 peers,
                 nodes,
+                archive,
                 reader: leak(Default::default()),
             },
             snapshots: Snapshots {
@@ -112,6 +123,7 @@ impl Control {
         local
             .workers
             .listen(Box::new(|id, event| control.on_worker_event(id, event)));
+        peers.set_record_listener(Box::new(|renamed| control.on_record(renamed)));
         peers.set_revival_listener(Box::new(|input| control.reviver.on_peers(input)));
         control
     }
@@ -144,6 +156,7 @@ impl Control {
             tabs,
             requests,
         });
+        self.on_record(&[]);
         peers.send(TabMessage::Hello);
         self.settings.share_named_rules();
         Ok(())

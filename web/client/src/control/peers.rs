@@ -4,6 +4,7 @@ use std::cell::{Cell, OnceCell, Ref, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 
 use futures_util::future::join_all;
+use futures_util::lock::Mutex;
 use tabraft::client::{Input, Operation, Writes};
 use tabraft::wire::{Answer, Ask};
 use wasm_bindgen_futures::spawn_local;
@@ -33,6 +34,8 @@ use storage::registry;
 const STATUS_TIMEOUT_MS: f64 = 300.0;
 
 type RevivalListener = Box<dyn Fn(revival::Input)>;
+/// Gets the result of [`ClusterState::set_record`].
+type RecordListener = Box<dyn Fn(&[(u64, u64)])>;
 
 pub(crate) struct Peers {
     pub page: &'static PageState,
@@ -44,6 +47,8 @@ pub(crate) struct Peers {
     pub(super) watched_tabs: RefCell<Vec<TabId>>,
     connection: OnceCell<Connection>,
     revival: OnceCell<RevivalListener>,
+    on_record: OnceCell<RecordListener>,
+    reading_record: Mutex<()>,
     pub wants_heartbeats: Cell<bool>,
 }
 
@@ -70,12 +75,18 @@ impl Peers {
             watched_tabs: RefCell::default(),
             connection: OnceCell::new(),
             revival: OnceCell::new(),
+            on_record: OnceCell::new(),
+            reading_record: Mutex::default(),
             wants_heartbeats: Cell::new(false),
         }
     }
 
     pub(super) fn set_revival_listener(&self, listener: RevivalListener) {
         self.revival.get_or_init(|| listener);
+    }
+
+    pub(super) fn set_record_listener(&self, listener: RecordListener) {
+        self.on_record.get_or_init(|| listener);
     }
 
     pub(super) fn connect(&self, connection: Connection) {
@@ -263,12 +274,15 @@ impl Peers {
     }
 
     pub async fn read_record(&self) {
+        // An earlier read must not end after a later one.
+        let _turn = self.reading_record.lock().await;
         match registry::find(&self.page.name).await {
             Ok(Some(record)) => {
                 for id in &record.removed {
                     self.page.notices.remove_cause(Cause::Start(*id));
                 }
-                self.state.borrow_mut().record = record;
+                let renamed = self.state.borrow_mut().set_record(record);
+                self.on_record.get().inspect(|listener| listener(&renamed));
                 self.on_state_changed();
             }
             // It was deleted while this page is open. The nodes will notice.

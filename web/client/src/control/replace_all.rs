@@ -12,6 +12,7 @@ use super::snapshots::TIMEOUT_MS;
 use crate::page::{address, lost_cluster, reload, stored_data, window};
 use browser::deadline::Deadline;
 use browser::lock::{self, Mode};
+use model::archive::ARCHIVE;
 use model::protocol::TabMessage;
 use model::settings::Hosting;
 use model::{ApiError, Code, Continued, State, names};
@@ -30,11 +31,13 @@ impl Control {
         let (peers, page) = (self.peers, self.peers.page);
         page.check_offered(page.capabilities.disks, "Replacing all nodes")?;
         peers.refresh().await?;
-        let kept = self.newest_state().await?;
-        if peers.state().survivors().is_none() {
-            let why = "A majority of the nodes still have their data. Restart them instead.";
-            return Err(ApiError::new(Code::NotLost, why));
-        }
+        let of_nodes = self.newest_state().await?;
+        self.check_majority_lost()?;
+        let archived = self.archive.remains().await?.map(|state| (ARCHIVE, state));
+        let kept = archived
+            .into_iter()
+            .chain(of_nodes)
+            .max_by_key(|(_, state)| state.index);
         let (identity, voters) = self.identity_and_size().await?;
         let state = kept.as_ref().map(|(_, state)| state);
         let record = self
@@ -57,13 +60,21 @@ impl Control {
             .map(drop)
     }
 
-    async fn identity_and_size(&self) -> Result<(u64, u64), ApiError> {
+    pub(super) fn check_majority_lost(&self) -> Result<(), ApiError> {
+        let why = "A majority of the nodes still have their data. Restart them instead.";
+        self.archive
+            .is_needed()
+            .then_some(())
+            .ok_or_else(|| ApiError::new(Code::NotLost, why))
+    }
+
+    pub(super) async fn identity_and_size(&self) -> Result<(u64, u64), ApiError> {
         let identity = self.peers.connected().await?.identity;
         Ok((identity, self.peers.state().voters().len().max(1) as u64))
     }
 
     /// The newest state of any member. On the way, this learns of lost disks that no node has reported yet.
-    async fn newest_state(&self) -> Result<Option<(u64, Snapshot)>, ApiError> {
+    pub(super) async fn newest_state(&self) -> Result<Option<(u64, Snapshot)>, ApiError> {
         let (peers, deadline) = (self.peers, Deadline::after(TIMEOUT_MS));
         let mut newest: Option<(u64, Snapshot)> = None;
         if peers.state().check_quorum("").is_ok() {

@@ -45,9 +45,14 @@ impl ClusterState {
         let cause = if let Some(id) = self.asleep.iter().find(|id| self.is_running(**id)) {
             format!(". {}", self.asleep_sentence(*id))
         } else if self.survivors().is_some() {
-            ", but fewer still have their data. Press the button beside the status, or call \
-             tabraft.continueWithRest()."
-                .to_owned()
+            let call = if self.record.archive.is_some() {
+                "restoreFromArchive"
+            } else {
+                "continueWithRest"
+            };
+            format!(
+                ", but fewer still have their data. Press the button beside the status, or call tabraft.{call}()."
+            )
         } else if let Some((id, failure)) = voters(State::Failed).into_iter().find_map(|id| {
             Some((
                 id,
@@ -84,6 +89,17 @@ impl ClusterState {
             quorum.voters().len()
         );
         Err(ApiError::new(Code::NoQuorum, sentence).with_past("Too few voters were running."))
+    }
+
+    /// What a running node says if its replies wait for the archive.
+    pub fn archive_problem(&self) -> Option<String> {
+        let mut reports = self.running().filter_map(|id| self.report(id));
+        Some(
+            reports
+                .find(|node| node.problem_code == Some(Code::ArchiveFailed))?
+                .problem
+                .clone(),
+        )
     }
 
     fn has_faulty_links(&self) -> bool {
@@ -124,6 +140,8 @@ impl ClusterState {
         let cause =
             if let Some(unreached) = unreached.or_else(|| self.check_quorum("to answer").err()) {
                 unreached.message
+            } else if let Some(problem) = self.archive_problem() {
+                problem
             } else if let Some(id) = silent {
                 self.asleep_sentence(id)
             } else if error != Error::SendWindowFull && self.has_faulty_links() {

@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use tabraft::client::Target;
 use tabraft::node::Role as RaftRole;
 
-pub use self::record::ClusterRecord;
+pub use self::record::{ArchiveRecord, ClusterRecord};
 use crate::merged::Links;
 use crate::names::TabId;
 use crate::turn::Turn;
@@ -38,6 +38,8 @@ pub struct ClusterState {
     pub awaited: BTreeSet<u64>,
     /// Nodes that this tab is waiting to host, and what it is waiting for.
     pub waiting: BTreeMap<u64, String>,
+    /// The highest term that any node has reported, even if it is gone.
+    pub highest_term: u64,
     reports: BTreeMap<u64, Report>,
     hosts: BTreeMap<u64, Host>,
     /// Nodes whose lock is held.
@@ -72,12 +74,45 @@ struct Host {
 
 /// Inputs. Times are those of a clock that never goes back.
 impl ClusterState {
+    /// After a restore from the archive, the new nodes inherit the tabs of the old ones. Returns each old id with its new one.
+    pub fn set_record(&mut self, record: ClusterRecord) -> Vec<(u64, u64)> {
+        let mut old = self.voters().to_vec();
+        old.retain(|id| record.is_replaced(*id));
+        old.sort_unstable();
+        // A new node's status may have come first.
+        if old.is_empty() {
+            old.extend(
+                self.record
+                    .members
+                    .iter()
+                    .filter(|id| record.is_replaced(**id)),
+            );
+        }
+        let pairs = Vec::from_iter(old.into_iter().zip(record.members.iter().copied()));
+        for (old, new) in &pairs {
+            if let Some(tab) = self.open_tab_of(*old).cloned() {
+                self.on_hosted(*new, tab);
+            }
+        }
+        let is_kept = |id: &u64| !record.is_replaced(*id);
+        self.reports.retain(|id, _| is_kept(id));
+        self.hosts.retain(|id, _| is_kept(id));
+        self.failed.retain(|id, _| is_kept(id));
+        for ids in [&mut self.running, &mut self.wiped, &mut self.recovered] {
+            ids.retain(is_kept);
+        }
+        self.record = record;
+        pairs
+    }
+
     pub fn on_status(&mut self, at_ms: f64, tab: TabId, status: NodeStatus) {
         let id = status.id;
-        if self
-            .failed
-            .get(&id)
-            .is_some_and(|(epoch, _)| status.epoch <= *epoch)
+        self.highest_term = self.highest_term.max(status.term);
+        if self.record.is_replaced(id)
+            || self
+                .failed
+                .get(&id)
+                .is_some_and(|(epoch, _)| status.epoch <= *epoch)
         {
             return;
         }
@@ -157,7 +192,8 @@ impl ClusterState {
     }
 
     /// Sets which nodes have a host. Returns whether that has changed.
-    pub fn set_running(&mut self, running: BTreeSet<u64>) -> bool {
+    pub fn set_running(&mut self, mut running: BTreeSet<u64>) -> bool {
+        running.retain(|id| !self.record.is_replaced(*id));
         std::mem::replace(&mut self.running, running) != self.running
     }
 

@@ -28,6 +28,26 @@ pub struct ClusterRecord {
     pub restoring: bool,
     /// Whether every founder has its first batch.
     pub complete: bool,
+    pub archive: Option<ArchiveRecord>,
+}
+
+/// What only a cluster with an archive needs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct ArchiveRecord {
+    /// A restore has replaced all nodes with lower ids. These are never used again.
+    pub first_id: NodeId,
+    /// The first new id of a restore that has begun. No node may run meanwhile.
+    pub restoring_id: Option<NodeId>,
+}
+
+impl ArchiveRecord {
+    pub fn new(first_id: NodeId) -> Self {
+        Self {
+            first_id,
+            restoring_id: None,
+        }
+    }
 }
 
 impl ClusterRecord {
@@ -40,6 +60,25 @@ impl ClusterRecord {
             restoring,
             ..Self::default()
         }
+    }
+
+    /// Whether a restore from the archive has replaced this node.
+    pub fn is_replaced(&self, id: NodeId) -> bool {
+        self.archive.is_some_and(|archive| id < archive.first_id)
+    }
+
+    /// See [`ArchiveRecord::restoring_id`].
+    pub fn restoring_id(&self) -> Option<NodeId> {
+        self.archive?.restoring_id
+    }
+
+    /// The node itself or, for an address from before a restore, a member in its place.
+    pub fn current_id(&self, id: NodeId) -> NodeId {
+        let position = id.saturating_sub(1) % self.members.len().max(1) as u64;
+        self.members
+            .get(position as usize)
+            .filter(|_| self.is_replaced(id))
+            .map_or(id, |member| *member)
     }
 
     /// The members that should run by default.

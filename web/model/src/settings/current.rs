@@ -59,6 +59,12 @@ impl CurrentSettings {
         })
     }
 
+    /// Changes settings that aren't live, because the stored cluster differs from the URL.
+    pub fn overrule(&mut self, change: impl Fn(&mut Settings)) {
+        change(&mut self.url);
+        change(&mut self.current);
+    }
+
     pub fn restore(&mut self, stored: Change) -> Result<(), String> {
         self.url.changed(&stored)?;
         self.stored = stored;

@@ -47,7 +47,7 @@ const AUTO: [(&str, Option<bool>); 3] = [("auto", None), ("on", Some(true)), ("o
 /// The maximum is half a day with the longest tick.
 const PAUSE_TICKS: Bounds = 2..=43_200;
 
-pub static ALL: [Setting; 16] = [
+pub static ALL: [Setting; 17] = [
     Setting {
         name: "cluster",
         label: "Cluster",
@@ -61,6 +61,13 @@ pub static ALL: [Setting; 16] = [
         description: "Number of nodes in a new cluster.",
         is_live: false,
         values: Values::Number(1..=NODES_MAX, (|s| &s.nodes, |s| &mut s.nodes)),
+    },
+    Setting {
+        name: "archive",
+        label: "Archive",
+        description: "A new cluster also keeps its committed log outside the nodes, so that new nodes can continue when the disks are lost.",
+        is_live: false,
+        values: Values::Switch((|s| &s.archive, |s| &mut s.archive)),
     },
     Setting {
         name: "durability",

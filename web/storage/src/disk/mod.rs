@@ -11,6 +11,7 @@
 //! - this module: the disk as its host uses it
 //! - [`read_ahead`]: reads it before it is taken over
 //! - [`reader`]: reads it while its host keeps running
+//! - [`archive`]: the same for the archive, which has no host
 //! - [`tools`]: wipes and damages it
 //! - `rows`: keys and values of the tables
 //!
@@ -40,19 +41,21 @@ use indexed_db_futures::transaction::{Transaction, TransactionRef};
 use indexed_db_futures::typed_array::Uint8ArraySlice;
 use tabraft::wal::{Replay, Tables, WriteBatch};
 
+pub mod archive;
 pub mod read_ahead;
 pub mod reader;
 mod rows;
 pub mod tools;
 
 use read_ahead::{Known, Stamp};
-pub use reader::{DiskReader, read_snapshot, read_tables};
+pub use reader::{DiskReader, is_empty, read_snapshot, read_tables};
 use rows::{key, whole};
 pub use tools::{corrupt, destroy, wipe};
 
 pub use super::error::DiskError;
 use super::idb::{self, Connection};
 use model::DiskFault;
+use model::archive::ARCHIVE;
 pub use model::settings::Durability;
 
 const WAL: &str = "wal";
@@ -66,9 +69,12 @@ const EPOCH: &str = "epoch";
 /// How long to wait before each retry of an aborted write, in milliseconds.
 const RETRIES_MS: [u32; 3] = [10, 40, 160];
 
-/// The name of a node's database.
+/// The name of a node's database, or of the archive's.
 pub fn database_name(cluster: &str, node: u64) -> String {
-    format!("tabraft:{cluster}:{node}")
+    match node {
+        ARCHIVE => format!("tabraft:{cluster}:archive"),
+        _ => format!("tabraft:{cluster}:{node}"),
+    }
 }
 
 /// A node's open database, owned under its own epoch.
@@ -141,7 +147,7 @@ async fn own(
 
 /// Opens a second connection beside the host's. Returns `None` if there is no such database.
 async fn existing(cluster: &str, node: u64) -> Result<Option<Connection>, DiskError> {
-    Connection::open_existing(&database_name(cluster, node), STORES).await
+    Connection::open_existing(&database_name(cluster, node)).await
 }
 
 /// Raises the epoch, then reads what earlier hosts can no longer add to. The read transaction includes the

@@ -192,6 +192,17 @@ pub async fn read_tables(cluster: &str, node: u64) -> Result<Tables, DiskError> 
     }
 }
 
+/// Whether a node has no records, or no database.
+///
+/// # Errors
+/// As [`open`](super::open).
+pub async fn is_empty(cluster: &str, node: u64) -> Result<bool, DiskError> {
+    match DiskReader::open(cluster, node).await? {
+        Some(reader) => Ok(reader.tail(1).await?.records.is_empty()),
+        None => Ok(true),
+    }
+}
+
 /// Reads a node's snapshot at an index, as bytes.
 ///
 /// # Errors

@@ -31,9 +31,11 @@ use tabraft::wire::{Membership, NodeId};
 use super::record::{ClusterRecord, Registry};
 use super::repair::record_from_nodes;
 use super::{RegistryError, is_foreign};
+use crate::disk::archive::ArchiveDisk;
 use crate::disk::{self, Durability};
 use crate::error::DiskError;
 use browser::lock::{self, Mode};
+use model::cluster::ArchiveRecord;
 
 pub(super) fn lock_name(cluster: &str) -> String {
     format!("tabraft:{cluster}:registry")
@@ -44,16 +46,24 @@ pub(super) fn lock_name(cluster: &str) -> String {
 ///
 /// # Errors
 /// Storage or lock errors; an unreadable record; a member with data of another cluster; `IncompleteRestore`.
-pub async fn open_or_create(cluster: &str, nodes: u64) -> Result<ClusterRecord, RegistryError> {
+pub async fn open_or_create(
+    cluster: &str,
+    nodes: u64,
+    archive: bool,
+) -> Result<ClusterRecord, RegistryError> {
     let held = lock::acquire(&lock_name(cluster), Mode::Wait).await?;
-    let record = create_under_lock(cluster, nodes).await;
+    let record = create_under_lock(cluster, nodes, archive).await;
     drop(held);
     record
 }
 
-async fn create_under_lock(cluster: &str, nodes: u64) -> Result<ClusterRecord, RegistryError> {
+async fn create_under_lock(
+    cluster: &str,
+    nodes: u64,
+    archive: bool,
+) -> Result<ClusterRecord, RegistryError> {
     let registry = Registry::open(cluster).await?;
-    let record = begin(cluster, &registry, nodes).await?;
+    let record = begin(cluster, &registry, nodes, archive).await?;
     if record.complete {
         return Ok(record);
     }
@@ -75,18 +85,23 @@ async fn create_under_lock(cluster: &str, nodes: u64) -> Result<ClusterRecord, R
 /// Returns the existing record, or a new and incomplete one. This takes one transaction, so only one identity
 /// is ever chosen.
 ///
-/// If the browser has lost the record, but not the nodes, it is made again.
+/// If the browser has lost the record, but not the nodes or the archive, it is made again.
 async fn begin(
     cluster: &str,
     registry: &Registry,
     nodes: u64,
+    archive: bool,
 ) -> Result<ClusterRecord, RegistryError> {
     if let Some(record) = registry.read().await? {
         return Ok(record);
     }
     let new = match record_from_nodes(cluster).await? {
         Some(record) => record,
-        None => ClusterRecord::new(random()?, nodes, false),
+        // The first leader fills the archive.
+        None => ClusterRecord {
+            archive: archive.then(|| ArchiveRecord::new(1)),
+            ..ClusterRecord::new(random()?, nodes, false)
+        },
     };
     let get_or_insert = |found: &mut Option<_>| Ok(found.get_or_insert(new).clone());
     registry.change(get_or_insert).await
@@ -137,6 +152,9 @@ pub async fn create_restored(
     let _held = lock::acquire(&lock_name(cluster), Mode::Wait).await?;
     let registry = Registry::open(cluster).await?;
     discard(cluster, &registry).await?;
+    if ArchiveDisk::existing(cluster).await?.is_some() {
+        return Err(RegistryError::ClusterExists);
+    }
     for node in 1..=nodes {
         if !disk::read_tables(cluster, node).await?.is_empty() {
             return Err(RegistryError::Foreign { node });

@@ -5,8 +5,14 @@ use super::create::{lock_name, random};
 use super::record::{ClusterRecord, Registry};
 use super::repair::stored_nodes;
 use super::{RegistryError, database_name};
+use crate::disk::archive::ArchiveDisk;
+use crate::error::DiskError;
 use crate::{disk, idb, ledger};
 use browser::lock::{self, Mode};
+use futures_util::future::{join, join_all};
+use model::archive::ARCHIVE;
+use model::cluster::ArchiveRecord;
+use model::ledger::Ledger;
 
 /// Empties the cluster with this `identity`, and begins one with members 1 to `nodes`. Opening it completes it.
 ///
@@ -19,14 +25,22 @@ pub async fn start_over(
 ) -> Result<ClusterRecord, RegistryError> {
     let _held = lock::acquire(&lock_name(cluster), Mode::Wait).await?;
     let registry = Registry::open(cluster).await?;
-    if registry.read_unless_replaced(identity).await?.is_some() {
-        ledger::change(cluster, identity, &|ledger| *ledger = Default::default()).await?;
+    let old = registry.read_unless_replaced(identity).await?;
+    if old.is_some() {
+        ledger::change(cluster, identity, &|ledger: &mut Ledger| {
+            *ledger = Ledger::default()
+        })
+        .await?;
     }
     // The databases stay, because their epochs fence off hosts in frozen tabs.
     for node in stored_nodes(cluster).await {
         disk::wipe(cluster, node).await?;
     }
-    let new = ClusterRecord::new(random()?, nodes, false);
+    let mut new = ClusterRecord::new(random()?, nodes, false);
+    if old.is_some_and(|old| old.archive.is_some()) {
+        ArchiveDisk::new(cluster).wipe().await?;
+        new.archive = Some(ArchiveRecord::new(1));
+    }
     registry
         .change(|record| Ok(record.insert(new).clone()))
         .await
@@ -38,8 +52,29 @@ pub async fn start_over(
 /// Storage or lock errors.
 pub async fn delete(cluster: &str) -> Result<(), RegistryError> {
     let _held = lock::acquire(&lock_name(cluster), Mode::Wait).await?;
-    for node in stored_nodes(cluster).await {
+    for node in stored_nodes(cluster).await.into_iter().chain([ARCHIVE]) {
         disk::destroy(cluster, node).await?;
     }
     Ok(idb::delete(&database_name(cluster)).await?)
+}
+
+/// Deletes the disks of the nodes that restores from the archive have replaced, or have left unfinished.
+///
+/// # Errors
+/// Storage errors. The browser finishes a deletion that a frozen tab blocks.
+pub async fn delete_replaced(cluster: &str) -> Result<(), RegistryError> {
+    // Starting over uses the ids again.
+    let held = lock::acquire(&lock_name(cluster), Mode::IfAvailable).await?;
+    let (mut nodes, record) = (
+        stored_nodes(cluster).await,
+        super::record::read(cluster).await?,
+    );
+    nodes.retain(|node| held.is_some() && record.is_replaced(*node));
+    // The lock is released once all deletions are queued.
+    let deletions = join_all(nodes.into_iter().map(|node| disk::destroy(cluster, node)));
+    let (results, ()) = join(deletions, async { drop(held) }).await;
+    Ok(results
+        .into_iter()
+        .filter(|result| *result != Err(DiskError::Blocked))
+        .collect::<Result<_, _>>()?)
 }

@@ -87,6 +87,12 @@ fn join(record: &mut ClusterRecord, id: NodeId) -> Result<NodeId, RegistryError>
     if !(1..=ID_MAX).contains(&id) {
         return Err(RegistryError::BadId { node: id });
     }
+    if record.is_replaced(id) {
+        return Err(RegistryError::IdReplaced { node: id });
+    }
+    if record.restoring_id().is_some() {
+        return Err(RegistryError::Replaced);
+    }
     record.take_off(id);
     ClusterRecord::put_on(&mut record.joining, id);
     Ok(id)
@@ -197,7 +203,7 @@ pub async fn mark_removed(cluster: &str, id: NodeId, index: u64) -> Result<(), R
         if !(1..=ID_MAX).contains(&id) {
             return Err(RegistryError::BadId { node: id });
         }
-        if record.removals.get(&id).is_none_or(|noted| *noted < index) {
+        if !record.is_replaced(id) && record.removals.get(&id).is_none_or(|noted| *noted < index) {
             record.take_off(id);
             ClusterRecord::put_on(&mut record.removed, id);
             record.removals.insert(id, index);

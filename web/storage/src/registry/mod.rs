@@ -29,7 +29,7 @@ pub mod remote;
 mod repair;
 
 pub use create::{create_restored, discard_restore, open_or_create};
-pub use delete::{delete, start_over};
+pub use delete::{delete, delete_replaced, start_over};
 pub use members::{
     admit, forget, mark_joined, mark_removed, mark_stopped, prepare_joiner, reserve,
 };
@@ -69,6 +69,8 @@ pub enum RegistryError {
          the same id. Choose another id, or remove node {node} from the cluster first."
     )]
     IdUsed { node: NodeId },
+    #[error("Id {node} was used before the last restore from the archive. Choose a higher one.")]
+    IdReplaced { node: NodeId },
     #[error("{node} is not a valid node id. Ids are whole numbers from 1 to {ID_MAX}.")]
     BadId { node: NodeId },
     #[error("Node {node} is still running. Stop it first.")]
@@ -91,7 +93,7 @@ impl RegistryError {
             RegistryError::NoSuchCluster => Code::NoSuchCluster,
             RegistryError::ClusterExists | RegistryError::Replaced => Code::ClusterExists,
             RegistryError::IncompleteRestore => Code::IncompleteRestore,
-            RegistryError::IdUsed { .. } => Code::IdUsed,
+            RegistryError::IdUsed { .. } | RegistryError::IdReplaced { .. } => Code::IdUsed,
             RegistryError::BadId { .. } => Code::BadArgument,
             RegistryError::Running { .. } => Code::AlreadyRunning,
         }

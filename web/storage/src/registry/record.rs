@@ -16,13 +16,15 @@ use crate::disk::Durability;
 use crate::error::DiskError;
 use crate::idb::{self, Connection};
 use browser::lock::{self, Mode};
-pub use model::cluster::ClusterRecord;
+pub use model::cluster::{ArchiveRecord, ClusterRecord};
 
 pub(crate) const META: &str = "meta";
 pub(crate) const STORES: &[&str] = &[META];
 const RECORD: &str = "cluster";
 /// Version 1 had only the identity, the members and `complete`, because no other ids were ever used.
 const VERSION: u32 = 2;
+/// Builds that know no archive must refuse a cluster that has one, or it would fall behind.
+const ARCHIVE_VERSION: u32 = 3;
 
 /// Returns the record, if the cluster is complete.
 pub(super) fn completed(record: ClusterRecord) -> Result<ClusterRecord, RegistryError> {
@@ -56,6 +58,8 @@ struct Stored {
     #[serde(default)]
     restoring: bool,
     complete: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    archive: Option<ArchiveRecord>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -68,7 +72,11 @@ impl From<&ClusterRecord> for Stored {
     fn from(record: &ClusterRecord) -> Self {
         let removals = record.removals.iter();
         Self {
-            version: VERSION,
+            version: if record.archive.is_some() {
+                ARCHIVE_VERSION
+            } else {
+                VERSION
+            },
             identity: format!("{:016x}", record.identity),
             members: record.members.clone(),
             joining: record.joining.clone(),
@@ -81,16 +89,17 @@ impl From<&ClusterRecord> for Stored {
             next_id: record.next_id,
             restoring: record.restoring,
             complete: record.complete,
+            archive: record.archive,
         }
     }
 }
 
 impl Stored {
     fn record(self) -> Result<ClusterRecord, RegistryError> {
-        if !(1..=VERSION).contains(&self.version) {
+        if !(1..=ARCHIVE_VERSION).contains(&self.version) {
             let found = self.version;
             return Err(RegistryError::Unreadable(format!(
-                "it has version {found} and this build reads versions up to {VERSION}"
+                "it has version {found} and this build reads versions up to {ARCHIVE_VERSION}"
             )));
         }
         let identity = u64::from_str_radix(&self.identity, 16)
@@ -111,6 +120,7 @@ impl Stored {
             },
             restoring: self.restoring,
             complete: self.complete,
+            archive: self.archive,
         })
     }
 }
@@ -151,7 +161,7 @@ impl Registry {
         if let Some(remote) = Self::remote(cluster) {
             return Ok(Some(remote));
         }
-        let connection = Connection::open_existing(&database_name(cluster), STORES).await?;
+        let connection = Connection::open_existing(&database_name(cluster)).await?;
         Ok(connection.map(Place::Database).map(Self))
     }
 

@@ -7,8 +7,11 @@ use tabraft::wire::{MemberChange, Membership, NodeId};
 use super::create::{first_batch, lock_name, random};
 use super::record::{ClusterRecord, Registry};
 use super::{ID_MAX, RegistryError, database_name, is_foreign};
+use crate::disk::archive::ArchiveDisk;
 use crate::{disk, idb};
 use browser::lock::{self, Mode};
+use model::archive::ARCHIVE;
+use model::cluster::ArchiveRecord;
 
 /// The ids of the nodes that have a database.
 pub(super) async fn stored_nodes(cluster: &str) -> Vec<NodeId> {
@@ -22,7 +25,7 @@ pub(super) async fn stored_nodes(cluster: &str) -> Vec<NodeId> {
     ids
 }
 
-/// Makes the record of a cluster again if its own database is gone, but its nodes' databases are there.
+/// Makes the record of a cluster again if its own database is gone, but its nodes' databases or its archive are there.
 /// `None` if there are none. Nodes that aren't members any more count as removed.
 ///
 /// # Errors
@@ -30,10 +33,23 @@ pub(super) async fn stored_nodes(cluster: &str) -> Vec<NodeId> {
 pub(super) async fn record_from_nodes(
     cluster: &str,
 ) -> Result<Option<ClusterRecord>, RegistryError> {
-    let ids = stored_nodes(cluster).await;
-    let mut identity = None;
+    let archive = ArchiveDisk::existing(cluster).await?;
+    let archived = match &archive {
+        Some(archive) => archive.look().await?.0.and_then(|head| head.content),
+        None => None,
+    };
+    let first_id = archived.as_ref().map_or(1, |content| content.first_id);
+    let mut ids = stored_nodes(cluster).await;
+    ids.retain(|id| *id >= first_id);
+    let mut identity = archived.as_ref().map(|content| content.cluster);
     let mut newest: Option<(u64, Vec<NodeId>)> = None;
-    for &node in &ids {
+    // Without a head, the archive's rows still name the cluster.
+    for &node in ids.iter().chain(
+        archive
+            .as_ref()
+            .filter(|_| archived.is_none())
+            .map(|_| &ARCHIVE),
+    ) {
         let tables = disk::read_tables(cluster, node).await?;
         let first = tables.records.first();
         let Some(record) = first.and_then(|(_, it)| Record::decode(it).ok()) else {
@@ -54,8 +70,9 @@ pub(super) async fn record_from_nodes(
     let Some(identity) = identity else {
         return Ok(None);
     };
-    let mut members = ids.clone();
+    let mut members = archived.map_or_else(|| ids.clone(), |content| content.voters);
     let mut record = ClusterRecord::new(identity, 0, false);
+    record.archive = archive.map(|_| ArchiveRecord::new(first_id));
     if let Some((index, known)) = newest.filter(|(_, known)| !known.is_empty()) {
         members = known;
         for id in ids.iter().filter(|id| !members.contains(id)) {
@@ -126,6 +143,10 @@ pub async fn replace_all(
             None => bootstrap(new.identity, node, membership.clone()),
         };
         first_batch(cluster, &new, node, &batch).await?;
+    }
+    if old.archive.is_some() {
+        ArchiveDisk::new(cluster).wipe().await?;
+        new.archive = Some(ArchiveRecord::new(1));
     }
     let replace = |record: &mut Option<ClusterRecord>| match *record == before {
         true => Ok(record.insert(new).clone()),

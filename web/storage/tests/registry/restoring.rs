@@ -126,7 +126,7 @@ async fn an_interrupted_restore_is_not_opened_as_an_empty_cluster() {
         assert!(before.restoring && !before.complete);
         let incomplete = RegistryError::IncompleteRestore;
         assert_eq!(incomplete.code(), Code::IncompleteRestore);
-        let opened = registry::open_or_create(&cluster, 3).await;
+        let opened = registry::open_or_create(&cluster, 3, false).await;
         assert_eq!(opened, Err(incomplete.clone()));
         let reserved = registry::reserve(&cluster, None).await;
         assert_eq!(reserved, Err(incomplete));

@@ -195,7 +195,7 @@ fn class(badge: Badge) -> &'static str {
     match badge {
         Badge::Healthy => "good",
         Badge::Degraded => "",
-        Badge::Electing => "warn",
+        Badge::Electing | Badge::Waiting | Badge::Restoring => "warn",
         Badge::NoQuorum | Badge::Broken => "bad",
         Badge::Starting | Badge::Recorded | Badge::Offline => "off",
     }
@@ -205,8 +205,10 @@ fn class(badge: Badge) -> &'static str {
 fn mark(badge: Badge) -> &'static str {
     match badge {
         Badge::Healthy => "M-5 0-1.5 4 5-4",
-        Badge::Degraded => "M0-5.5 6 5H-6ZM0-1.5V1.5",
-        Badge::Electing => "M-6 0A6 6 0 0 1 5-3.5M6 0A6 6 0 0 1-5 3.5M5-6.5V-3.5H2M-5 6.5V3.5H-2",
+        Badge::Degraded | Badge::Waiting => "M0-5.5 6 5H-6ZM0-1.5V1.5",
+        Badge::Electing | Badge::Restoring => {
+            "M-6 0A6 6 0 0 1 5-3.5M6 0A6 6 0 0 1-5 3.5M5-6.5V-3.5H2M-5 6.5V3.5H-2"
+        }
         Badge::NoQuorum | Badge::Broken => "M-4.5-4.5 4.5 4.5M-4.5 4.5 4.5-4.5",
         Badge::Starting | Badge::Recorded | Badge::Offline => "M-5 0H-4.9M0 0H.1M5 0H5.1",
     }

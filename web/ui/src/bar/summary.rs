@@ -20,6 +20,13 @@ pub fn follow(
             });
             return summary.without_tabs();
         }
+        // What new nodes could do depends on the archive.
+        if shown.archive().is_none() && (shown.has_archive.get() || shown.viewing.get()) {
+            summary = summary.without_tabs();
+        }
+        if shown.has_archive.get() || shown.viewing.get() {
+            summary = shown.status(|status| summary.with_archive(status, shown.archive().as_ref()));
+        }
         // A node whose tab was closed needs another step.
         let is_unexplained = |claim: &Claim| {
             matches!(
@@ -30,7 +37,10 @@ pub fn follow(
                 }
             )
         };
-        if !is_informed.get() && summary.claims.iter().any(is_unexplained) {
+        if !is_informed.get()
+            && summary.help != Some(Help::Restore)
+            && summary.claims.iter().any(is_unexplained)
+        {
             summary.help = None;
         }
         summary

@@ -8,12 +8,14 @@
 //!   a tab.
 //! - [`link_buttons`] and [`link_list`] change single links; [`sides`] separates
 //!   nodes. [`selected`] knows which of their menus is open.
+//! - [`archive`] lists, breaks and wipes the archive.
 //! - [`rules`] chooses the rules. [`stop_time`] leads to a simulated copy, and [`exercise`] has the forms for
 //!   logs and questions.
 //! - [`read_target`] chooses the node to ask, and [`simulation`] changes the single events of a
 //!   simulated cluster.
 
 pub mod add_nodes;
+pub mod archive;
 pub mod card_buttons;
 pub mod close_tab;
 pub mod exercise;
@@ -35,6 +37,7 @@ use leptos::prelude::*;
 use crate::live::{Client, Live};
 use crate::parts::action::ActionStatus;
 use client::page::address::for_host;
+use model::archive::RestoreStep;
 use model::point::Ending;
 use model::settings::Settings;
 use model::{ApiError, FaultyLink, LinkFault};
@@ -101,6 +104,11 @@ impl Controls {
                 // A node may turn out to have lost its disk. The status says which ones run.
                 Help::StartAll => control.nodes.start_all().await.map(|_| ""),
                 Help::Heal => control.links.heal().await.map(|_| "All links work."),
+                Help::RepairArchive => control.archive.set_broken(false).await.map(|()| ""),
+                Help::Restore => control
+                    .restore_from_archive(RestoreStep::Start)
+                    .await
+                    .map(|_| ""),
                 Help::Continue(_) => control
                     .continue_with_rest()
                     .await

@@ -21,6 +21,7 @@ pub enum Selection {
     Event(u64),
     /// A recorded message, by the time of one of its points.
     Message(f64),
+    Archive,
     Clusters,
     Rules,
     Logs,
@@ -35,6 +36,7 @@ impl Selection {
             Self::Link(a, b) => format!("[data-testid=link-{a}-{b}]"),
             Self::Event(id) => format!("[data-testid=coming-{id}]"),
             Self::Message(_) => "#diagram-cursor".to_owned(),
+            Self::Archive => "[data-testid=archive-inside]".to_owned(),
             Self::Clusters => "[data-testid=clusters]".to_owned(),
             Self::Rules => "[data-testid=rules]".to_owned(),
             Self::Logs => "[data-testid=edit-logs]".to_owned(),
@@ -49,7 +51,7 @@ impl Selection {
                 ".menu, .node-buttons, .link-buttons, .in-flight, .coming"
             }
             Self::Message(_) => ".menu, .paper, .flights",
-            Self::Clusters | Self::Rules => ".menu, .opens-form",
+            Self::Archive | Self::Clusters | Self::Rules => ".menu, .opens-form",
             // People look at the cluster while they type.
             Self::Logs | Self::Question => "body",
         }

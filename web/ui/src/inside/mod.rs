@@ -26,9 +26,10 @@ use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus::focus_first;
 use crate::parts::input::on_escape;
 use crate::parts::size::size_of;
+use crate::parts::styled::Styled;
 use crate::shown::Shown;
 use crate::signal::set_if_changed;
-use client::page::files;
+
 use model::Code;
 use view_model::inside::memory::why_empty;
 use view_model::inside::recovery::Step;
@@ -65,11 +66,10 @@ pub fn Inside(
         set_if_changed(open, Some(number(0)).filter(|id| *id > 0));
     });
     let was_opened = Memo::new(move |was| was == Some(&true) || open.get().is_some());
-    let has_styles = RwSignal::new(false);
+
     move || {
         was_opened.get().then(|| view! {
-            <link rel="stylesheet" href=files::address("inside.css") on:load=move |_| has_styles.set(true) on:error=move |_| has_styles.set(true) />
-            <Show when=move || has_styles.get()><Panel client shown controls open requested guide_step /></Show>
+            <Styled file="inside.css"><Panel client shown controls open requested guide_step /></Styled>
         }.into_any())
     }
 }

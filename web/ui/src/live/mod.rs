@@ -2,6 +2,7 @@
 //!
 //! Views that draw the cluster get nothing from here. They get [`Shown`](crate::shown::Shown).
 
+pub mod archive;
 pub mod commands;
 pub mod recent;
 pub mod updates;
@@ -15,9 +16,12 @@ use tabraft::check::journal::Standing;
 use crate::signal::set_if_changed;
 use browser::clock;
 use client::Cluster;
+use client::control::endurance::Board;
 use client::kinds::facts::NodeFacts;
 use client::state::capabilities::Capabilities;
 use model::activity::Timer;
+use model::archive::ArchiveStatus;
+use model::inside::DiskPage;
 use model::ledger::Ledger;
 use model::message::Message;
 use model::notice::Notice;
@@ -95,6 +99,10 @@ pub struct Live {
     pub pace: RwSignal<Pace>,
     /// That of *Keep writing*.
     pub ledger: RwSignal<Ledger>,
+    /// The archive's status and its newest rows, if the cluster has one.
+    pub archive: RwSignal<Option<ArchiveStatus>>,
+    pub archive_rows: RwSignal<Option<DiskPage>>,
+    pub endurance: RwSignal<Option<Board>>,
     /// Whether the cluster is busy, so that views are updated less often.
     pub busy: RwSignal<bool>,
     /// Whether there are more calls than anybody can follow. That begins long before `busy`.
@@ -129,6 +137,9 @@ impl Live {
             virtual_time: VirtualTime(RwSignal::new(cluster.time.moment())),
             pace: RwSignal::default(),
             ledger: RwSignal::default(),
+            archive: RwSignal::default(),
+            archive_rows: RwSignal::default(),
+            endurance: RwSignal::default(),
             busy: RwSignal::default(),
             has_load: RwSignal::default(),
             history: StoredValue::default(),

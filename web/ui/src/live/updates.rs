@@ -79,6 +79,19 @@ pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl F
                     live.ledger.set(control.counter.ledger());
                 }
             }
+            model::Update::Archive => set_if_changed(
+                live.archive,
+                cluster
+                    .kind
+                    .control()
+                    .and_then(|control| control.archive.status()),
+            ),
+            model::Update::Endurance => live.endurance.set(
+                cluster
+                    .kind
+                    .control()
+                    .and_then(|control| control.endurance.board()),
+            ),
             model::Update::Moment => updates.set_moment(),
             model::Update::Measured(load, figures) => reports.measured.set(Some((*load, *figures))),
             model::Update::Jumped { keeps_ms, past } => {

@@ -5,6 +5,7 @@ use leptos::prelude::*;
 
 use super::fields::{MessageFields, NodeFields};
 use crate::controls::Controls;
+use crate::controls::archive::ArchiveMenu;
 use crate::controls::exercise::{LogsForm, QuestionForm};
 use crate::controls::link_buttons::LinkMenu;
 use crate::controls::rules::RulesForm;
@@ -92,6 +93,11 @@ pub fn Menu(
             }
             // It opens in the bar.
             Selection::Clusters => return None,
+            Selection::Archive if shown.is_past() => return None,
+            Selection::Archive => (
+                "Inside the archive".to_owned(),
+                view! { <ArchiveMenu controls action=actions.inside /> }.into_any(),
+            ),
             Selection::Rules => (
                 "Rules".to_owned(),
                 view! { <RulesForm controls /> }.into_any(),

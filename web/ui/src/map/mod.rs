@@ -3,8 +3,9 @@
 //! [`frames`] draws the tabs, [`node`] a node and [`label`] its words. [`links`] draws the links and
 //! [`messages`] and [`heartbeats`] what travels there, or [`in_flight`] the messages of a simulated cluster. A click
 //! on a node's [`buttons`] or a link opens its [`menu`], with the paper's [`fields`]. People [`drag`] nodes to make [`walls`].
-//! The [`client`] is below them.
+//! The [`client`] and the [`archive`] are below them.
 
+mod archive;
 mod buttons;
 pub mod client;
 mod drag;
@@ -23,6 +24,7 @@ mod walls;
 use leptos::html;
 use leptos::prelude::*;
 
+use self::archive::{Archive, ArchiveLine};
 use self::buttons::NodeButtons;
 use self::client::{ClientLabel, ClientLine, Request};
 use self::frames::Frames;
@@ -45,6 +47,7 @@ use crate::parts::input::is_touch_screen;
 use crate::parts::program::Later;
 use crate::parts::save::Picture;
 use crate::parts::size::size_of;
+use crate::parts::styled::Styled;
 use crate::parts::visibility::in_sight;
 use crate::replay::Replay;
 use crate::shown::Shown;
@@ -134,6 +137,7 @@ pub fn Map(
             <div class=class>
                 <svg viewBox=view_box.clone() translate="no" aria-hidden="true">{is_split.then(|| view! { <Walls shown ring has_words=has_links /> })}{has_links.then(|| view! { <Links shown ring /> })}
                     {has_links.then(|| view! { <ClientLine shown ring request /> })}
+                    {(has_links && shown.has_archive.get()).then(|| view! { <ArchiveLine shown ring /> }.into_any())}
                 </svg>
                 <Frames shown controls all=frames filled=has_links.then_some(size) action />
                 <div class="labels" aria-hidden="true" translate="no">
@@ -164,6 +168,7 @@ pub fn Map(
             <h2 class="unseen" id="map-title">"Cluster"</h2>
             <div class="stage" node_ref=stage>{ring}</div>
             <Show when=move || shown.has_inside() && !is_row.get() && !shown.viewing.get()><ClientLabel request /></Show>
+            {move || shown.has_archive.get().then(|| view! { <Styled file="archive.css"><Archive shown controls selected action size /></Styled> }.into_any())}
             {shown.capabilities.control.then(|| view! {
                 <div class="corner">
                     <Heal controls action />

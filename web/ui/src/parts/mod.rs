@@ -22,6 +22,7 @@ pub mod progress;
 pub mod reveal;
 pub mod save;
 pub mod size;
+pub mod styled;
 pub mod swipe;
 pub mod time;
 pub mod visibility;

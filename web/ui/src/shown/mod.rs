@@ -22,7 +22,9 @@ use crate::parts::visibility::page_visible;
 use client::kinds::facts::NodeFacts;
 use client::state::capabilities::Capabilities;
 use model::activity::Heartbeat;
+use model::archive::ArchiveStatus;
 use model::command::Command;
+use model::inside::DiskPage;
 use model::message::Message;
 use model::point::{Ending, What};
 use model::preview::Preview;
@@ -81,6 +83,8 @@ pub struct Shown {
     /// Whether the live cluster adds neither pre-vote nor check quorum to them.
     pub has_only_paper_rules: Memo<bool>,
     pub is_puzzle: bool,
+    /// Whether the live cluster is shown, and has an archive.
+    pub has_archive: Memo<bool>,
     pub term_colours: Memo<TermColours>,
 }
 
@@ -99,6 +103,7 @@ impl Shown {
             run,
             heartbeats: RwSignal::default(),
             is_visible: page_visible(),
+            has_archive: Memo::new(move |_| settings.read().archive && run.with(Option::is_none)),
             capabilities,
             is_paper: Memo::new(move |_| settings.read().is_paper && run.with(Option::is_none)),
             has_only_paper_rules: Memo::new(move |_| settings.read().rules() == Rules::PAPER),
@@ -186,6 +191,15 @@ impl Shown {
             Some(past) => read(&past.faults),
             None => read(&self.live.faults.read()),
         }
+    }
+
+    /// The archive isn't recorded, so the past has neither its status nor its rows.
+    pub fn archive(self) -> Option<ArchiveStatus> {
+        self.live.archive.get().filter(|_| !self.is_past())
+    }
+
+    pub fn archive_rows(self) -> Option<DiskPage> {
+        self.live.archive_rows.get().filter(|_| !self.is_past())
     }
 
     /// The nodes that this tab is starting. That isn't recorded, so the past has none.

@@ -10,6 +10,8 @@ use model::{FaultyLink, NodeStatus};
 
 /// The most nodes that get a lane. Files and other tabs may name any number of them.
 pub const NODES_MAX: usize = 1_024;
+/// With more lanes than this, those of nodes that ended before the record begins are dropped.
+const ENDED_KEPT: usize = 64;
 
 /// What the points up to a moment say about a node.
 #[derive(Clone, Debug, Default)]
@@ -193,6 +195,16 @@ impl Lanes {
                 lane.pop_front();
             }
         }
+        // Each restore from the archive brings new ids.
+        let mut excess = self.nodes.len().saturating_sub(ENDED_KEPT);
+        self.nodes.retain(|_, lane| {
+            let is_dropped = excess > 0
+                && lane
+                    .back()
+                    .is_some_and(|last| last.ending.is_some() && last.at_ms < at_ms);
+            excess -= usize::from(is_dropped);
+            !is_dropped
+        });
         while self
             .links
             .get(1)

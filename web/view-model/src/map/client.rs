@@ -1,10 +1,11 @@
-//! The line from the client, which is below the map, to the node that it has asked.
+//! The line from the client, which is below the map, to the node that it has asked, and the leader's line to the archive.
 
 use super::ring::{Link, Point, Ring};
 
 /// On a narrower map, the client is at the left, so that the caption has room.
 pub const CENTRED_FROM: f64 = 800.0;
 const LEFT: f64 = 40.0;
+const CLIENT_HEIGHT: f64 = 48.0;
 /// The room between the map and the client, and between a line and a wall.
 const GAP: f64 = 6.0;
 
@@ -52,6 +53,27 @@ pub fn line(ring: &Ring, id: u64) -> Vec<Point> {
     let mut lines = entries.flat_map(lines_from);
     let clear = lines.clone().find(|line| is_clear(ring, id, line));
     clear.or_else(|| lines.next()).unwrap_or_default()
+}
+
+/// The line from a node straight down past the client to the archive, unless cards are in the way.
+pub fn archive_line(ring: &Ring, id: u64) -> Option<(Point, Point)> {
+    let body = ring.body(ring.ids().find(|other| *other == id)?);
+    let (left, right) = (body.left + 3.0 * GAP, body.right - 3.0 * GAP);
+    let outer_first = if body.middle().x < ring.width / 2.0 {
+        [left, right]
+    } else {
+        [right, left]
+    };
+    let mut lines = outer_first.into_iter().map(|x| {
+        (
+            Point { x, y: body.bottom },
+            Point {
+                x,
+                y: ring.height + CLIENT_HEIGHT,
+            },
+        )
+    });
+    lines.find(|(from, to)| is_clear(ring, id, &[*from, *to]))
 }
 
 fn is_clear(ring: &Ring, id: u64, line: &[Point]) -> bool {

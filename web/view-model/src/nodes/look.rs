@@ -24,6 +24,7 @@ pub fn is_deposed(status: &Status, id: u64) -> bool {
 pub fn failure(code: Code) -> &'static str {
     match code {
         Code::StorageFull => "disk is full",
+        Code::StorageMiscounted => "restart the browser",
         Code::Damaged => "disk is damaged",
         Code::Forgotten => "disk is wiped",
         Code::StorageClosed => "disk was closed",

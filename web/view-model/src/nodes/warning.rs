@@ -14,8 +14,8 @@ pub fn warning(verb: Verb, of: &AllowedVerbs) -> Option<String> {
              the data from the others."
         ),
         Verb::Wipe if of.member => format!(
-            "Wipe node {id}? It loses its log, snapshots and vote. Then you can only remove or \
-             replace it."
+            "Wipe node {id}? It loses its log, snapshots and vote. It can never \
+             run again."
         ),
         Verb::Wipe => format!("Wipe node {id}? It was removed, so the cluster loses nothing."),
         Verb::DamageWalLast | Verb::DamageWalMiddle => {

@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::nodes::look::failure;
 use crate::text::node_names::{are, name, nodes, with_verb};
 use model::Code;
+use model::archive::{ARCHIVE, ArchiveState};
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Claim {
@@ -106,6 +107,15 @@ pub enum Observation {
     Silent {
         ids: Vec<u64>,
     },
+    /// What the page has found in the archive after a majority was lost.
+    Archive(ArchiveState),
+    /// A leader has yet to fill it.
+    ArchiveRefills(ArchiveState),
+    /// With the leader's words, unless it is simply broken.
+    ArchiveFails(Option<String>),
+    Restoring {
+        ids: Vec<u64>,
+    },
 }
 
 /// The next thing worth trying.
@@ -152,7 +162,8 @@ impl Claim {
                     "in a tab that doesn't answer. Show that tab to wake it.",
                 ),
                 Absence::Paused => are(ids, "paused."),
-                Absence::Failed(code) => format!(
+                Absence::Failed(Code::StorageMiscounted) => "The browser has miscounted this site's storage. Quit it and start it again. Don't clear the site's data.".to_owned(),
+Absence::Failed(code) => format!(
                     "{} failed: {}.",
                     with_verb(ids, "has", "have"),
                     failure(*code)
@@ -167,7 +178,8 @@ impl Claim {
                 let is = if *running == 1 { "is" } else { "are" };
                 format!("{running} of {voters} voters {is} running. Writes need {missing} more.")
             }
-            Self::MajorityLost { newest: Some(id) } => format!(
+            Self::MajorityLost { newest: Some(ARCHIVE) } => "New nodes can continue with what is left in it. Other saved writes are lost.".to_owned(),
+Self::MajorityLost { newest: Some(id) } => format!(
                 "New nodes can continue with node {id}'s data. Saved writes that node {id} lacks are lost."
             ),
             Self::MajorityLost { newest: None } => {
@@ -199,6 +211,22 @@ impl Claim {
 impl Observation {
     fn sentence(&self) -> String {
         match self {
+            Self::Archive(ArchiveState::Complete) => {
+                "The archive has every saved write.".to_owned()
+            }
+            Self::Archive(state) => format!("The archive is {}.", state.word()),
+            Self::ArchiveRefills(state) => format!(
+                "The archive is {} until the leader has filled it.",
+                state.word()
+            ),
+            Self::ArchiveFails(None) => {
+                "The archive is broken, so replies to reads and writes wait.".to_owned()
+            }
+            Self::ArchiveFails(Some(problem)) => problem.clone(),
+            Self::Restoring { ids } => format!(
+                "The old nodes are shut out. {} from the archive.",
+                with_verb(ids, "continues", "continue")
+            ),
             Self::NoReports => "No node has reported yet.".to_owned(),
             Self::Unheard { ids } => format!("This tab has not heard from {} yet.", nodes(ids)),
             Self::StartingNodes => "This tab is starting its nodes.".to_owned(),

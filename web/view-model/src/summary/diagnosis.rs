@@ -253,9 +253,11 @@ impl Facts<'_> {
     fn revive(&self, missing: usize) -> Option<Help> {
         let useful = |state| {
             self.status.ids(|node| {
-                // No button wakes a tab or a device, and a learner brings no majority back.
-                let is_away =
-                    matches!(node.problem_code, Some(Code::TabAsleep | Code::Unreachable));
+                // No button wakes a tab or a device or restarts the browser, and a learner brings no majority back.
+                let is_away = matches!(
+                    node.problem_code,
+                    Some(Code::TabAsleep | Code::Unreachable | Code::StorageMiscounted)
+                );
                 node.state == state
                     && !is_away
                     && !node.has_lost_its_disk()

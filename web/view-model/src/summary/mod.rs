@@ -1,5 +1,6 @@
 //! Sums up the cluster in a few [`Claim`]s: its state, the reason, and what helps.
 
+mod archive;
 mod claim;
 mod diagnosis;
 mod facts;
@@ -23,6 +24,10 @@ pub enum Badge {
     Electing,
     /// No leader has a majority, and none can be elected.
     NoQuorum,
+    /// Raft works, but replies wait for the archive.
+    Waiting,
+    /// New nodes are being made from the archive.
+    Restoring,
     /// A simulated cluster has broken a promise of Raft.
     Broken,
     /// This is the run of another program.
@@ -39,6 +44,8 @@ impl Badge {
             Self::Degraded => "Degraded",
             Self::Electing => "Electing",
             Self::NoQuorum => "No majority",
+            Self::Waiting => "Waiting",
+            Self::Restoring => "Restoring",
             Self::Broken => "Broken",
             Self::Recorded => "Recorded",
             Self::Offline => "Offline",
@@ -62,6 +69,9 @@ pub enum Help {
     Heal,
     /// Continues with this node's data, or with none, because too few others have theirs.
     Continue(Option<u64>),
+    /// Makes new nodes from the archive.
+    Restore,
+    RepairArchive,
 }
 
 impl Help {
@@ -74,6 +84,8 @@ impl Help {
             Self::StartAll => "Restart them".to_owned(),
             Self::Resume(id) => format!("Resume node {id}"),
             Self::Heal => "Heal all links".to_owned(),
+            Self::Restore => "Restore from the archive".to_owned(),
+            Self::RepairArchive => "Repair the archive".to_owned(),
             Self::Continue(Some(_)) => "Continue anyway".to_owned(),
             Self::Continue(None) => "Begin anew".to_owned(),
         }
@@ -106,7 +118,7 @@ impl Summary {
         Self { help, hint, ..self }
     }
 
-    /// Leaves out what only a cluster in tabs can do.
+    /// Leaves out what only a live cluster in tabs can do.
     pub fn without_tabs(mut self) -> Self {
         self.claims
             .retain(|claim| !matches!(claim, Claim::MajorityLost { .. }));

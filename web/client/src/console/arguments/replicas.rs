@@ -4,11 +4,21 @@ use js_sys::Array;
 use wasm_bindgen::JsCast;
 
 use super::{Arguments, Options, WHOLE_MAX, whole};
+use model::archive::ARCHIVE;
 use model::inside::{DiskQuery, RECORDS_MAX};
 use model::settings::{Setting, Values};
 use model::{ApiError, Change, DiskFault, LinkFault};
 
 impl Arguments {
+    /// The id of a node, or "archive".
+    pub fn disk(&self, at: u32) -> Result<u64, ApiError> {
+        if self.0.get(at) == "archive" {
+            Ok(ARCHIVE)
+        } else {
+            self.node(at, "id")
+        }
+    }
+
     pub fn disk_fault(&self, at: u32) -> Result<DiskFault, ApiError> {
         self.check_names(at, &["delayMs", "failNext", "full"])?;
         Ok(DiskFault {

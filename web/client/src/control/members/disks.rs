@@ -3,6 +3,7 @@
 use gloo_timers::future::TimeoutFuture;
 
 use super::Members;
+use browser::deadline::Deadline;
 use browser::lock::{self, Mode};
 use model::event::Occurrence;
 use model::protocol::TabMessage;
@@ -15,6 +16,8 @@ const CREATE_TRIES: usize = 20;
 const CREATE_RETRY_MS: u32 = 50;
 /// How long confirming a removal may take before the disk is wiped, in milliseconds.
 const CONFIRM_MS: f64 = 2_000.0;
+/// How long a crashed node may keep its lock, in milliseconds.
+const CRASH_MS: f64 = 10_000.0;
 
 impl Members {
     /// Gives a node that is to join an empty disk, and starts it in this tab.
@@ -61,6 +64,33 @@ impl Members {
         self.erase(id).await
     }
 
+    /// Crashes a node if it runs, and wipes its disk before any tab can restart it.
+    pub async fn crash_and_wipe(&self, id: u64) -> Result<(), ApiError> {
+        let peers = self.peers;
+        peers.connected().await?;
+        peers
+            .page
+            .check_offered(peers.backend.has_disk(id), "Wiping a disk")?;
+        peers.state().check_listed(id)?;
+        self.nodes.set_stopped(id, true).await?;
+        // A spare worker may still have the order to take the node.
+        let deadline = Deadline::after(CRASH_MS);
+        loop {
+            if let Err(error) = self.nodes.crash(id).await
+                && error.code != Code::NotRunning
+            {
+                self.nodes.set_stopped(id, false).await?;
+                return Err(error);
+            }
+            match self.erase(id).await {
+                Err(error)
+                    if error.code == Code::AlreadyRunning
+                        && deadline.pause(CREATE_RETRY_MS).await => {}
+                erased => return erased,
+            }
+        }
+    }
+
     pub(super) async fn erase(&self, id: u64) -> Result<(), ApiError> {
         let (peers, cluster) = (self.peers, &self.peers.page.name);
         if let Some(wiped) = peers.backend.delegate(peers, "wipe", id) {
@@ -76,7 +106,9 @@ impl Members {
             let sentence = format!("Node {id} is running. Stop it before you wipe its disk.");
             return Err(ApiError::new(Code::AlreadyRunning, sentence));
         };
-        disk::wipe(cluster, id).await?;
+        if let Err(error) = disk::wipe(cluster, id).await {
+            return Err(storage::quota::explain(error.into()).await);
+        }
         held.release();
         registry::forget(cluster, id).await?;
         peers.send(TabMessage::Wiped { node: id });

@@ -186,7 +186,7 @@ impl Backend for Keeper {
 async fn record(page: &PageState) -> Result<ClusterRecord, ApiError> {
     let damaged = || ApiError::bad_argument("The room's address is damaged. Scan the QR code.");
     if server::room().ok_or_else(damaged)?.is_teacher {
-        return Ok(registry::open_or_create(&page.name, page.settings().nodes).await?);
+        return Ok(registry::open_or_create(&page.name, page.settings().nodes, false).await?);
     }
     loop {
         if let Some(record) = registry::find(&page.name)

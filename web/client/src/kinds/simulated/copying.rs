@@ -29,7 +29,7 @@ pub fn stopped_copy_link(
     has_crashed: impl Fn(u64) -> bool,
 ) -> Result<String, ApiError> {
     let mut parameters = settings.unusual();
-    parameters.retain(|(name, _)| !matches!(*name, "cluster" | "nodes"));
+    parameters.retain(|(name, _)| !matches!(*name, "cluster" | "nodes" | "archive"));
     let ids = |wanted: &dyn Fn(&NodeStatus) -> bool| {
         Vec::from_iter(
             status

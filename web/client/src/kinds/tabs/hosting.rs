@@ -15,6 +15,7 @@ use model::notice::Cause;
 use model::protocol::Action;
 use model::settings::Hosting;
 use model::{ApiError, Code, names};
+use storage::disk;
 
 /// How long a reloaded tab waits for its former workers to release their locks, in milliseconds.
 const RELOAD_MS: f64 = 2_000.0;
@@ -23,11 +24,22 @@ const DECISION_MS: u32 = 10_000;
 
 pub async fn decide(control: &'static Control, record: &ClusterRecord) -> Result<(), ApiError> {
     let peers = control.peers;
+    // Other nodes report a wiped disk when they try to start.
+    for &id in &record.stopped {
+        if disk::is_empty(&peers.page.name, id).await == Ok(true) {
+            peers.forget_node(id);
+        }
+    }
     let mut before = reload::hosted_before(&peers.page.name);
     before.hosted.retain(|id| record.to_run().contains(id));
     let ids = match peers.page.settings().host {
         Hosting::None => return Ok(()),
+        // The header offers to finish the restore.
+        _ if record.restoring_id().is_some() => return Ok(()),
         Hosting::Nodes(ids) => ids,
+        Hosting::Auto if record.to_run().is_empty() && peers.state().survivors().is_some() => {
+            return Ok(());
+        }
         Hosting::Auto if record.to_run().is_empty() => {
             peers
                 .page

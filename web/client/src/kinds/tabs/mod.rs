@@ -22,6 +22,7 @@ use crate::workers;
 use browser::frame;
 use model::event::Occurrence;
 use model::notice::Cause;
+use model::settings::Durability;
 use model::settings::{Hosting, NODES_MAX, Settings};
 use model::{ApiError, Code};
 use storage::{registry, rotation};
@@ -71,7 +72,10 @@ impl ClusterKind for TabCluster {
         Box::pin(async {
             let joined = self.join_tabs().await;
             spawn_local(count_page());
-            joined.map_err(explain)
+            match joined {
+                Err(error) => Err(explain(storage::quota::explain(error).await)),
+                joined => joined,
+            }
         })
     }
 
@@ -95,7 +99,8 @@ impl TabCluster {
     async fn join_tabs(&self) -> Result<(), ApiError> {
         let (control, peers, page) = (self.control, self.control.peers, self.control.peers.page);
         let former = reload::hosted_before(&page.name);
-        let record = registry::open_or_create(&page.name, page.settings().nodes);
+        let record =
+            registry::open_or_create(&page.name, page.settings().nodes, page.settings().archive);
         let (record, tab_name) = join(record, tab_name::claim(&page.name, &former.tab)).await;
         let record = record?;
         if lost_cluster::remember(&page.name, record.identity) {
@@ -111,6 +116,10 @@ impl TabCluster {
         lost_cluster::on_replaced(&page.name, record.identity, || control.on_replacing());
         if let Some(error) = reload::take_error(&page.name) {
             page.notices.add_error(&error);
+        }
+        follow_archive(page, record.archive.is_some());
+        if record.is_replaced(1) {
+            control.delete_replaced();
         }
         control.settings.restore(record.identity);
         // If there are no locks, later steps report that. It matters more than the missing name.
@@ -152,6 +161,32 @@ impl TabCluster {
         parameters.push(("nodes", settings.nodes.to_string()));
         address::with(&parameters)
     }
+}
+
+/// Whether a cluster has an archive is decided when it is made.
+fn follow_archive(page: &PageState, has_archive: bool) {
+    let Settings {
+        archive,
+        durability,
+        ..
+    } = page.settings();
+    if archive && !has_archive {
+        page.notices.add(
+            Cause::BadParameter,
+            "This cluster was made without an archive. For archive=on, use a new cluster name.",
+        );
+    } else if has_archive && durability == Durability::Relaxed {
+        page.notices.add(
+            Cause::BadParameter,
+            "This cluster has an archive, so its durability stays strict.",
+        );
+    }
+    page.settings.borrow_mut().overrule(|settings| {
+        settings.archive = has_archive;
+        if has_archive {
+            settings.durability = Durability::Strict;
+        }
+    });
 }
 
 /// Counts this page for the rotation of the browser's log.

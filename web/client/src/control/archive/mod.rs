@@ -1,0 +1,229 @@
+//! Watches the cluster's archive, and breaks or wipes it. `restore.rs` makes new nodes from it.
+
+mod restore;
+
+use std::cell::{Cell, RefCell};
+
+use browser::clock::ticking_ms;
+use model::archive::{
+    ArchiveState, ArchiveStatus, Head, Restore, RestoreStatus, RestoreStep, Storage, is_damaged,
+    remains,
+};
+use model::cluster::ArchiveRecord;
+use model::event::Occurrence;
+use model::{ApiError, Code, Update};
+use storage::disk::archive::ArchiveDisk;
+use tabraft::wal::Snapshot;
+
+use super::peers::Peers;
+
+/// How often to read the head while the archive seems to be up to date, in milliseconds.
+const IDLE_MS: f64 = 1_000.0;
+
+pub struct Archive {
+    peers: &'static Peers,
+    disk: ArchiveDisk,
+    status: RefCell<Option<ArchiveStatus>>,
+    next_read_ms: Cell<f64>,
+    /// The last reading of all rows, and whether somebody has changed them since.
+    verified: RefCell<Option<Verified>>,
+    is_suspect: Cell<bool>,
+    /// The last step of a restore in any tab.
+    progress: RefCell<Option<RestoreStatus>>,
+    /// A restore that this tab takes step by step.
+    paused: RefCell<Option<Restore>>,
+}
+
+struct Verified {
+    head: Option<Head>,
+    is_damaged: bool,
+    has_remains: bool,
+}
+
+impl Archive {
+    pub(super) fn new(peers: &'static Peers) -> Self {
+        Self {
+            peers,
+            disk: ArchiveDisk::new(&peers.page.name),
+            status: RefCell::default(),
+            next_read_ms: Cell::default(),
+            verified: RefCell::default(),
+            is_suspect: Cell::default(),
+            progress: RefCell::default(),
+            paused: RefCell::default(),
+        }
+    }
+
+    /// The last known status. `None` if the cluster has no archive.
+    pub fn status(&self) -> Option<ArchiveStatus> {
+        let mut status = self.status.borrow().clone()?;
+        let (state, progress) = (self.peers.state(), self.progress.borrow());
+        let is_electing = |last: &RestoreStatus| {
+            last.nodes == state.record.members
+                && state.survivors().is_none()
+                && last
+                    .nodes
+                    .iter()
+                    .all(|id| state.node(*id).last_index <= last.index)
+        };
+        status.restore = match state.record.restoring_id() {
+            Some(first) => progress
+                .clone()
+                .filter(|last| last.nodes.first() == Some(&first))
+                .or_else(|| {
+                    Some(RestoreStatus {
+                        step: RestoreStep::ShutOut,
+                        nodes: (first..state.record.next_id).collect(),
+                        index: 0,
+                        data: Default::default(),
+                    })
+                }),
+            None => progress.clone().filter(is_electing),
+        };
+        Some(status)
+    }
+
+    pub async fn fresh_status(&self) -> Result<Option<ArchiveStatus>, ApiError> {
+        let identity = self.peers.connected().await?.identity;
+        if self.peers.state().record.archive.is_none() {
+            return Ok(None);
+        }
+        let (head, is_broken) = self.disk.look().await?;
+        // While there is a leader, it verifies the archive itself.
+        let is_unverified = self
+            .verified
+            .borrow()
+            .as_ref()
+            .is_none_or(|last| last.head != head);
+        if !is_broken && (self.is_suspect.take() || (is_unverified && self.is_needed())) {
+            let (head, tables) = self.disk.read().await?;
+            let is_damaged = is_damaged(head.as_ref(), &tables);
+            let is_lost = is_damaged || head.as_ref().is_none_or(|head| head.content.is_none());
+            self.verified.replace(Some(Verified {
+                head,
+                is_damaged,
+                has_remains: is_lost && remains(identity, tables).is_some(),
+            }));
+        }
+        let mut status = ArchiveStatus::new(identity, head.as_ref());
+        // Only a new snapshot replaces rows.
+        let rows = |head: &Option<Head>| {
+            head.as_ref().map(|head| {
+                (
+                    head.fill,
+                    head.content.as_ref().map(|content| content.snapshot_index),
+                )
+            })
+        };
+        if let Some(verified) = self
+            .verified
+            .borrow()
+            .as_ref()
+            .filter(|last| rows(&last.head) == rows(&head))
+        {
+            status.has_remains = verified.has_remains;
+            if verified.is_damaged {
+                status.state = ArchiveState::Damaged;
+            }
+        }
+        if is_broken {
+            status.state = ArchiveState::Broken;
+        }
+        self.status.replace(Some(status));
+        self.peers.page.updates.publish(Update::Archive);
+        Ok(self.status())
+    }
+
+    /// Fails unless a restore would bring every acknowledged write back.
+    pub async fn check_complete(&self) -> Result<(), ApiError> {
+        let (head, tables) = self.disk.read().await?;
+        match ArchiveStatus::new(self.peers.connected().await?.identity, head.as_ref()).state {
+            ArchiveState::Complete if is_damaged(head.as_ref(), &tables) => {
+                Err(ArchiveState::Damaged.error())
+            }
+            ArchiveState::Complete => Ok(()),
+            state => Err(state.error()),
+        }
+    }
+
+    /// Whether the present nodes can't go on.
+    pub fn is_needed(&self) -> bool {
+        let state = self.peers.state();
+        state.record.restoring_id().is_some() || state.survivors().is_some()
+    }
+
+    /// Keeps the status current for views. Call it several times a second.
+    pub async fn poll(&self) {
+        let applied = self
+            .peers
+            .state()
+            .leader()
+            .map(|id| self.peers.state().node(id).applied);
+        let is_current = self
+            .status
+            .borrow()
+            .as_ref()
+            .is_some_and(|status| applied.is_none_or(|applied| applied == status.last_index));
+        if !is_current || self.is_suspect.get() || ticking_ms() >= self.next_read_ms.get() {
+            self.next_read_ms.set(ticking_ms() + IDLE_MS);
+            // The nodes and a restore report what is wrong with the database.
+            _ = self.fresh_status().await;
+        }
+    }
+
+    /// Fails with `UNSUPPORTED` if the cluster has no archive.
+    pub(super) async fn record(&self) -> Result<ArchiveRecord, ApiError> {
+        self.peers.connected().await?;
+        let sentence =
+            "This cluster has no archive. A new cluster gets one with archive=on in its address.";
+        self.peers
+            .state()
+            .record
+            .archive
+            .ok_or_else(|| ApiError::new(Code::Unsupported, sentence))
+    }
+
+    pub async fn set_broken(&self, is_broken: bool) -> Result<(), ApiError> {
+        self.record().await?;
+        self.disk.set_broken(is_broken).await?;
+        self.report_change().await
+    }
+
+    pub async fn wipe(&self) -> Result<(), ApiError> {
+        self.record().await?;
+        self.disk.wipe().await?;
+        self.report_change().await
+    }
+
+    pub(super) async fn report_change(&self) -> Result<(), ApiError> {
+        self.on_changed();
+        let status = self.fresh_status().await?.unwrap_or_default();
+        self.peers.report(0, Occurrence::Archive(status.state));
+        Ok(())
+    }
+
+    pub(super) fn on_changed(&self) {
+        self.is_suspect.set(true);
+    }
+
+    pub(super) fn on_progress(&self, status: RestoreStatus) {
+        self.progress.replace(Some(status));
+        self.peers.page.updates.publish(Update::Archive);
+    }
+
+    /// What is left in an archive that has lost data. Fails with `NOT_LOST` if it has everything.
+    pub(super) async fn remains(&self) -> Result<Option<Snapshot>, ApiError> {
+        self.on_changed();
+        match self.fresh_status().await?.map(|status| status.state) {
+            None => Ok(None),
+            Some(ArchiveState::Complete) => Err(ApiError::new(
+                Code::NotLost,
+                "The archive has every saved write. Restore from it instead.",
+            )),
+            Some(_) => Ok(remains(
+                self.peers.connected().await?.identity,
+                self.disk.read().await?.1,
+            )),
+        }
+    }
+}

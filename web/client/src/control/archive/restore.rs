@@ -1,0 +1,206 @@
+//! Takes the steps of a [`Restore`], and lets all tabs go on with the new nodes. No page reloads, so calls that wait are retried.
+
+use browser::clock::within;
+use browser::lock::{self, Mode};
+use futures_util::future::join;
+use model::archive::{ArchiveState, Plan, Restore, RestoreStatus, RestoreStep};
+use model::event::Occurrence;
+use model::names;
+use model::notice::Cause;
+use model::point::Ending;
+use model::protocol::TabMessage;
+use model::settings::Hosting;
+use model::{ApiError, Code, Update};
+use storage::{quota, registry};
+use wasm_bindgen_futures::spawn_local;
+
+use crate::control::Control;
+use crate::page::address;
+
+/// How long to wait for another tab's restore before overtaking it, in milliseconds. That tab may be frozen.
+const OTHER_TAB_MS: u32 = 15_000;
+
+impl Control {
+    /// Replaces all nodes by new ones with the archive's state. It pauses after the step `until`, and the next call goes on.
+    ///
+    /// # Errors
+    /// `NOT_LOST`, `ARCHIVE_LOST`, `ARCHIVE_FAILED`, `CONFLICT`; storage errors.
+    pub async fn restore_from_archive(
+        &'static self,
+        until: RestoreStep,
+    ) -> Result<RestoreStatus, ApiError> {
+        let (peers, archive) = (self.peers, self.archive);
+        let first_id = archive.record().await?.first_id;
+        // The lock only saves work.
+        let name = names::restoring_lock(&peers.page.name);
+        let _held = within(lock::acquire(&name, Mode::Wait), OTHER_TAB_MS).await;
+        peers.read_record().await;
+        if peers.state().record.is_replaced(first_id)
+            && let Some(done) = archive
+                .progress
+                .borrow()
+                .clone()
+                .filter(|last| last.nodes == peers.state().record.members)
+        {
+            return Ok(done);
+        }
+        match self.take_steps(first_id, until).await {
+            Err(error) if error.code != Code::NotLost => {
+                archive.on_changed();
+                peers.record_changed().await;
+                Err(quota::explain(error).await)
+            }
+            result => result,
+        }
+    }
+
+    async fn take_steps(
+        &'static self,
+        first_id: u64,
+        until: RestoreStep,
+    ) -> Result<RestoreStatus, ApiError> {
+        let (peers, archive) = (self.peers, self.archive);
+        let paused = archive.paused.take().filter(|paused| {
+            paused.status.nodes.first().copied() == peers.state().record.restoring_id()
+        });
+        let mut restore = match paused {
+            Some(paused) => paused,
+            None => self.begin_restore(first_id).await?,
+        };
+        while restore.status.step < until {
+            restore = restore.advance(&archive.disk).await?;
+            peers.send(TabMessage::Restore(restore.status.clone()));
+            archive.on_progress(restore.status.clone());
+        }
+        let status = restore.status.clone();
+        if status.step == RestoreStep::Start {
+            drop(restore);
+            self.start_new_nodes(&status).await?;
+        } else {
+            archive.paused.replace(Some(restore));
+        }
+        Ok(status)
+    }
+
+    async fn begin_restore(&'static self, first_id: u64) -> Result<Restore, ApiError> {
+        let (peers, archive) = (self.peers, self.archive);
+        if !archive.is_needed() {
+            peers.refresh().await?;
+            self.newest_state().await?;
+            self.check_majority_lost()?;
+        }
+        // Nobody is shut out for an archive that is known to be damaged.
+        if archive
+            .status()
+            .is_some_and(|status| status.state == ArchiveState::Damaged)
+        {
+            return Err(ArchiveState::Damaged.error());
+        }
+        let (cluster, voters) = self.identity_and_size().await?;
+        let term = peers.state().highest_term;
+        let restore = Restore::begin(
+            &archive.disk,
+            Plan {
+                cluster,
+                first_id,
+                voters,
+                term,
+            },
+        )
+        .await?;
+        peers.record_changed().await;
+        Ok(restore)
+    }
+
+    async fn start_new_nodes(&'static self, status: &RestoreStatus) -> Result<(), ApiError> {
+        let peers = self.peers;
+        peers.record_changed().await;
+        peers.report(
+            0,
+            Occurrence::Restored {
+                nodes: status.nodes.clone(),
+                index: status.index,
+            },
+        );
+        // The faults of links name the old nodes.
+        let has_faults = !peers.state().links.faults().is_empty();
+        let heal = async {
+            if has_faults {
+                self.links.heal().await
+            } else {
+                Ok(())
+            }
+        };
+        let (started, healed) = join(self.nodes.restart_each(&status.nodes), heal).await;
+        self.local.elect_at_once();
+        self.delete_replaced();
+        started.and(healed)
+    }
+
+    pub(crate) fn delete_replaced(&'static self) {
+        spawn_local(async {
+            if let Err(error) = registry::delete_replaced(&self.peers.page.name).await {
+                let sentence = format!("The disks of replaced nodes were not deleted. {error}");
+                self.peers.report(
+                    0,
+                    Occurrence::Problem(ApiError::new(Code::StorageError, sentence)),
+                );
+            }
+        });
+    }
+
+    /// Ends the nodes here that a restore has shut out. `renamed` has the old and the new ids, if it has just finished.
+    pub(in crate::control) fn on_record(&self, renamed: &[(u64, u64)]) {
+        let (peers, page, record) = (
+            self.peers,
+            self.peers.page,
+            self.peers.state().record.clone(),
+        );
+        if record.archive.is_none() {
+            return;
+        }
+        for id in self
+            .local
+            .workers
+            .list()
+            .into_iter()
+            .map(|worker| worker.node)
+        {
+            if record.is_replaced(id) || record.restoring_id().is_some() {
+                peers.announce_end(id, peers.running_epoch(id), Ending::Stopped);
+                self.local.terminate(id);
+            }
+        }
+        // A node in a frozen tab doesn't end, but it is no part of the cluster any more.
+        for (id, epoch) in peers
+            .running_epochs()
+            .into_iter()
+            .filter(|(id, _)| record.is_replaced(*id))
+        {
+            peers.record_end(id, epoch, Ending::Stopped);
+        }
+        peers
+            .epochs
+            .borrow_mut()
+            .retain(|id, _| !record.is_replaced(*id));
+        for (old, _) in renamed {
+            page.notices.remove_cause(Cause::Start(*old));
+        }
+        if let Hosting::Nodes(ids) = page.settings().host
+            && ids.iter().any(|id| record.is_replaced(*id))
+        {
+            let new_id = |id| {
+                renamed
+                    .iter()
+                    .find(|(old, _)| *old == id)
+                    .map_or(record.current_id(id), |(_, new)| *new)
+            };
+            let ids = Vec::from_iter(ids.into_iter().map(new_id));
+            address::set_host(&ids);
+            page.settings
+                .borrow_mut()
+                .overrule(|settings| settings.host = Hosting::Nodes(ids.clone()));
+        }
+        page.updates.publish(Update::Archive);
+    }
+}

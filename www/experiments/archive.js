@@ -1,0 +1,110 @@
+// Both nodes lose their disks, and new nodes continue from the archive.
+
+import { Astray, isLost, membersOf, restore, restoreIfLost } from "./lab.js";
+import { HEALTHY } from "./needs.js";
+import { chooseKeys, joined, pairs, readBack, write } from "./writes.js";
+
+/** @type {(status: Tabraft.Status) => Tabraft.NodeStatus[]} */
+const members = membersOf;
+
+/** @type {Tabraft.Need} */
+const archiveWorks = async () =>
+  (await tabraft.archive())?.state === "broken" && { words: "This step needs the archive. Repair it.", at: "break-archive", repair: () => tabraft.repairArchive() };
+
+/** @param {Tabraft.NodeStatus} node */
+const isWiped = (node) => isLost(node) || (node.state === "stopped" && !node.lastIndex);
+
+/** Before their step, wiped nodes would be a dead end. @type {Tabraft.Need} */
+const disksAreThere = (lab, status) => members(status).some(isWiped) && { words: "This step needs both disks. The page can restore them from the archive.", repair: () => restoreIfLost(lab) };
+
+const INTACT = [archiveWorks, disksAreThere, ...HEALTHY];
+
+/** @param {Tabraft.RestoreStep} until */
+const restoreUntil = (until) =>
+  tabraft.restoreFromArchive({ until }).catch((error) => {
+    if (error.code === "NOT_LOST") throw new Astray("The cluster has been restored already.", 0);
+    // Another try wouldn't help.
+    throw error.code === "ARCHIVE_LOST" ? new Error(error.message) : error;
+  });
+
+/** @type {Tabraft.Experiment} */
+export const bothDisks = {
+  id: "both-disks",
+  title: "Both disks are lost",
+  about: "Two nodes crash, and their disks are wiped. Raft can't survive that. An archive outside the nodes can.",
+  nodes: 2,
+  real: true,
+  archive: true,
+  query: "&archive=on",
+  steps: [
+    {
+      title: "Fill the archive",
+      needs: INTACT,
+      page: "The page writes two keys, has the leader take a snapshot, and writes twice more.",
+      at: "archive",
+      why: "The leader answered each write only when the archive had it. That isn't part of Raft: the archive is a third party that must be up.",
+      terms: ["snapshot", "WAL"],
+      look: async (lab) => {
+        const note = await chooseKeys(lab, ["x", "y", "z"]);
+        const first = await write(lab, "x=1 y=2");
+        const { index } = await tabraft.snapshot((await lab.leader()).id);
+        await lab.until("the archive has no new snapshot", async () => ((await tabraft.archive())?.snapshotIndex ?? 0) >= index);
+        const later = await write(lab, "z=3 x=4");
+        lab.writes = [later[1], first[1], later[0]];
+        return `${note}The archive's snapshot got ${pairs(first)}. Its WAL got ${pairs(later)}.`;
+      },
+    },
+    {
+      title: "Wipe both nodes",
+      needs: [archiveWorks],
+      ask: "Press Wipe both nodes.",
+      at: "wipe-disks",
+      why: "They have forgotten their votes and their logs, so they must never run again.",
+      act: async (lab) => {
+        await lab.until("the archive isn't complete", async () => (await tabraft.archive())?.state === "complete");
+        await Promise.all(members(await lab.status()).map(({ id }) => tabraft.crash(id, { wipe: true })));
+      },
+      seen: (_, status) => members(status).every(isWiped) && "No node has any data now.",
+    },
+    {
+      title: "Shut out the old nodes",
+      needs: [archiveWorks],
+      page: "The page begins a restore. It takes two new ids, and tells the archive to refuse all older ones.",
+      why: "An old node that still runs somewhere can't answer a client any more.",
+      look: async () => `The archive now accepts nodes ${joined((await restoreUntil("shut-out")).nodes.map(String))}.`,
+    },
+    {
+      title: "Load the snapshot",
+      needs: [archiveWorks],
+      predict: "Does the snapshot have every saved write?",
+      page: "The page copies the archive's snapshot to the disks of the new nodes.",
+      why: "A snapshot has the data as of one log entry.",
+      look: async () => {
+        const [{ index }, last] = [await restoreUntil("snapshot"), (await tabraft.archive())?.lastIndex];
+        return index === last ? `Yes. A later snapshot has replaced the WAL, up to index ${index}.` : `No. It ends at index ${index}, and the archive at ${last}.`;
+      },
+    },
+    {
+      title: "Apply the WAL",
+      needs: [archiveWorks],
+      page: "The page adds the entries after the snapshot, in their order.",
+      why: "All of them were committed, so there is nothing to decide.",
+      look: async () => `The new nodes have everything up to index ${(await restoreUntil("wal")).index}.`,
+    },
+    {
+      title: "Elect a leader",
+      needs: [archiveWorks],
+      predict: "Is a saved write missing?",
+      page: "The page starts the new nodes, and reads the keys.",
+      why: "This archive is in the same browser profile. It survives the loss of nodes, not of the machine.",
+      look: async (lab) => {
+        await restoreUntil("start");
+        const { leader: id, term } = await lab.settled();
+        lab.found = await readBack(lab, id, lab.writes);
+        return `${lab.found.isRight ? "No" : "Yes"}. Node ${id} leads in term ${term}, with ${lab.found.words}.`;
+      },
+    },
+  ],
+  outcome: ({ found }) => [{ theory: "With an archive, no acknowledged write is lost.", seen: `The new nodes had ${found.words}.`, holds: found.isRight }],
+  after: restore,
+};
