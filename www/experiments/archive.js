@@ -15,7 +15,7 @@ const archiveWorks = async () =>
 const isWiped = (node) => isLost(node) || (node.state === "stopped" && !node.lastIndex);
 
 /** Before their step, wiped nodes would be a dead end. @type {Tabraft.Need} */
-const disksAreThere = (lab, status) => members(status).some(isWiped) && { words: "This step needs both disks. The page can restore them from the archive.", repair: () => restoreIfLost(lab) };
+const disksAreThere = (lab, status) => members(status).some(isWiped) && { words: "That was too early. Press Do it for me to restore the nodes.", repair: () => restoreIfLost(lab) };
 
 const INTACT = [archiveWorks, disksAreThere, ...HEALTHY];
 
@@ -50,8 +50,8 @@ export const bothDisks = {
         const { index } = await tabraft.snapshot((await lab.leader()).id);
         await lab.until("the archive has no new snapshot", async () => ((await tabraft.archive())?.snapshotIndex ?? 0) >= index);
         const later = await write(lab, "z=3 x=4");
-        lab.writes = [later[1], first[1], later[0]];
-        return `${note}The archive's snapshot got ${pairs(first)}. Its WAL got ${pairs(later)}.`;
+        lab.saved = [later[1], first[1], later[0]];
+        return `${note}The archive's snapshot got ${pairs(first)}. Its write-ahead log (WAL) got ${pairs(later)}.`;
       },
     },
     {
@@ -81,14 +81,14 @@ export const bothDisks = {
       why: "A snapshot has the data as of one log entry.",
       look: async () => {
         const [{ index }, last] = [await restoreUntil("snapshot"), (await tabraft.archive())?.lastIndex];
-        return index === last ? `Yes. A later snapshot has replaced the WAL, up to index ${index}.` : `No. It ends at index ${index}, and the archive at ${last}.`;
+        return index === last ? "A later snapshot has replaced the WAL, so the new nodes have every write." : "The new nodes still lack the writes after the snapshot. Those are in the WAL.";
       },
     },
     {
       title: "Apply the WAL",
       needs: [archiveWorks],
       page: "The page adds the entries after the snapshot, in their order.",
-      why: "All of them were committed, so there is nothing to decide.",
+      why: "The archive has only committed entries, so all of them count.",
       look: async () => `The new nodes have everything up to index ${(await restoreUntil("wal")).index}.`,
     },
     {
@@ -96,12 +96,12 @@ export const bothDisks = {
       needs: [archiveWorks],
       predict: "Is a saved write missing?",
       page: "The page starts the new nodes, and reads the keys.",
-      why: "This archive is in the same browser profile. It survives the loss of nodes, not of the machine.",
+      why: "A write only counted as saved once the archive had it. This archive is in the same browser, so it would be lost with the machine.",
       look: async (lab) => {
         await restoreUntil("start");
         const { leader: id, term } = await lab.settled();
-        lab.found = await readBack(lab, id, lab.writes);
-        return `${lab.found.isRight ? "No" : "Yes"}. Node ${id} leads in term ${term}, with ${lab.found.words}.`;
+        lab.found = await readBack(lab, id, lab.saved);
+        return `${lab.found.isRight ? "No" : "A"} write is missing. Node ${id} leads in term ${term}, with ${lab.found.words}.`;
       },
     },
   ],

@@ -244,7 +244,7 @@ export const outcome = ({ state, figures }) => {
     holds: !missing.length,
     figures,
   };
-  const waits = medianWaitMs === null ? "" : ` The median wait was ${ms(medianWaitMs)}, and the longest ${ms(longestWaitMs)}.`;
+  const waits = medianWaitMs === null ? "" : ` The median wait was ${ms(medianWaitMs)}, and the longest measured one ${ms(longestWaitMs)}.`;
   const goesOn = {
     theory: "With shared storage and revival, writes go on.",
     seen: state.problem ? `The run ended while it waited for the cluster: “${state.problem}”` : `They went on after ${counted(deaths.length, "death")}.${waits}`,

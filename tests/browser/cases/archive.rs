@@ -148,6 +148,7 @@ async fn archive_outlives_tabs_and_records(case: &Case) -> Result<()> {
         tab.reload().await?;
         tab.shows_badge("Restoring").await?;
     }
+    has_only_disks(&tab, &[1, 2, 7, 8]).await?;
     tab.press("help").await?;
     tab.ensure_value("x", "1").await?;
     has_only_disks(&tab, &[9, 10]).await?;

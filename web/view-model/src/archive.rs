@@ -33,7 +33,8 @@ pub fn remark(status: &ArchiveStatus) -> String {
 pub fn data_line(data: &Preview, letters: usize) -> String {
     match Strip::new(data, letters) {
         Strip { text, .. } if text.is_empty() => "no keys".to_owned(),
-        Strip { text, more } => format!("{text} {more}"),
+        Strip { text, more } if more.is_empty() => text,
+        Strip { text, .. } => text + ", …",
     }
 }
 

@@ -37,7 +37,7 @@ impl Control {
         let kept = archived
             .into_iter()
             .chain(of_nodes)
-            .max_by_key(|(_, state)| state.index);
+            .max_by_key(|(_, state)| (state.term, state.index));
         let (identity, voters) = self.identity_and_size().await?;
         let state = kept.as_ref().map(|(_, state)| state);
         let record = self
@@ -68,7 +68,7 @@ impl Control {
             .ok_or_else(|| ApiError::new(Code::NotLost, why))
     }
 
-    pub(super) async fn identity_and_size(&self) -> Result<(u64, u64), ApiError> {
+    async fn identity_and_size(&self) -> Result<(u64, u64), ApiError> {
         let identity = self.peers.connected().await?.identity;
         Ok((identity, self.peers.state().voters().len().max(1) as u64))
     }
@@ -81,19 +81,20 @@ impl Control {
             return Ok(None);
         }
         for node in self.status().nodes.into_iter().filter(|node| node.member) {
-            // A running node knows of more commits than its disk.
-            let mut state = Err(ApiError::not_running(node.id));
-            if node.state == State::Running {
-                state = self.snapshots.state_of_running(node.id, deadline).await;
-            }
-            if state.is_err() {
-                state = self.snapshots.state_on_disk(node.id).await;
+            // A write can be acknowledged before this node learns of its commit.
+            let mut state = self.snapshots.state_after_log(node.id).await;
+            if state.is_err() && node.state == State::Running {
+                state = self
+                    .snapshots
+                    .state_of_running(node.id, deadline)
+                    .await
+                    .or(state);
             }
             match state {
                 Ok(state)
-                    if newest
-                        .as_ref()
-                        .is_some_and(|(_, other)| other.index > state.index) => {}
+                    if newest.as_ref().is_some_and(|(_, other)| {
+                        (other.term, other.index) > (state.term, state.index)
+                    }) => {}
                 Ok(state) => newest = Some((node.id, state)),
                 Err(error) if !matches!(error.code, Code::Damaged | Code::NothingStored) => {
                     return Err(error);

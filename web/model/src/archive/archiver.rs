@@ -276,7 +276,9 @@ impl Archiver {
             _ if !self.is_needed(node) => return None,
             Some(error) => &error.message,
             None if self.is_shut_out(node) => "It belongs to other nodes.",
-            None if now_ms - self.in_flight_ms? >= STUCK_MS => "It doesn't answer.",
+            None if now_ms - self.in_flight_ms? >= STUCK_MS => {
+                "It doesn't answer. If a tab is frozen, show it or close it."
+            }
             None => return None,
         };
         Some(ApiError::new(

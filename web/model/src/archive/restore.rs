@@ -32,7 +32,7 @@ pub struct Plan {
     /// These two name the nodes to replace, as the caller has found them in the record.
     pub cluster: ClusterId,
     pub first_id: NodeId,
-    pub voters: u64,
+
     /// The highest term that the caller has seen. No term should have two leaders.
     pub term: u64,
 }
@@ -50,11 +50,11 @@ impl Restore {
     /// `ARCHIVE_LOST` unless the archive is complete; `CONFLICT` if another restore has overtaken this one.
     pub async fn begin(storage: &impl Storage, mut plan: Plan) -> Result<Self, ApiError> {
         let mut head = storage.transact(&Request::ReadHead).await?.head;
-        complete(plan, head.as_ref())?;
+        let voters = complete(plan, head.as_ref())?.1.voters.len() as u64;
         let first_id = storage
-            .change_record(|record| reserve_ids(plan, record))
+            .change_record(|record| reserve_ids(plan, voters, record))
             .await?;
-        let nodes = Vec::from_iter(first_id..first_id + plan.voters);
+        let nodes = Vec::from_iter(first_id..first_id + voters);
         // An old node may still append in between.
         while let (old, content) = complete(plan, head.as_ref())?
             && content.first_id < first_id
@@ -191,10 +191,10 @@ impl Restore {
 }
 
 /// Returns the first of the new ids. From now on, no tab starts an old node.
-fn reserve_ids(plan: Plan, record: &mut ClusterRecord) -> Result<NodeId, ApiError> {
+fn reserve_ids(plan: Plan, count: u64, record: &mut ClusterRecord) -> Result<NodeId, ApiError> {
     let first_id = record.next_id;
     expected(plan, record)?.restoring_id = Some(first_id);
-    record.next_id += plan.voters;
+    record.next_id += count;
     record.stopped.clone_from(&record.members);
     Ok(first_id)
 }

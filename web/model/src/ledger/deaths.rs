@@ -122,7 +122,17 @@ impl Deaths {
                 });
             }
         }
-        let mut counts = Vec::from_iter(self.hosts.iter().map(|host| ends.deaths(host, status)));
+        // A restore also ends the node that has kept its disk, and that node may notice first.
+        let is_shut_out =
+            |id| self.wipes && !self.victims.is_empty() && !self.victims.contains(&id);
+        let deaths = |host: &Host| {
+            if is_shut_out(host.id) {
+                0
+            } else {
+                ends.deaths(host, status)
+            }
+        };
+        let mut counts = Vec::from_iter(self.hosts.iter().map(deaths));
         self.add(&mut counts, true, &mut wait_ms);
         while self.add(&mut counts, false, &mut wait_ms) {}
         let members = status.nodes.iter().filter(|node| node.member);

@@ -40,6 +40,7 @@ fn good_parameters_are_taken() {
     ]);
     assert_eq!(notices, Vec::<String>::new());
     let wanted = Settings {
+        archive: false,
         is_paper: true,
         pre_vote: Some(true),
         check_quorum: None,
@@ -295,7 +296,11 @@ fn what_is_unusual_can_be_read_back() {
     settings.limits.sit_out_ticks = 9;
     settings.limits.step_down_ticks = 99;
     let unusual = settings.unusual();
-    assert_eq!(unusual.len(), ALL.len(), "every one differs");
+    assert_eq!(
+        unusual.len(),
+        ALL.len() - 1,
+        "all differ but the archive, which needs strict durability"
+    );
     let said = unusual
         .into_iter()
         .map(|(name, value)| (name.to_owned(), value));
@@ -331,5 +336,25 @@ fn the_manual_has_each_setting_with_its_default() {
         for choice in setting.values.choices() {
             assert!(cells[2].contains(choice), "{} lacks {choice}", setting.name);
         }
+    }
+}
+
+#[test]
+fn only_durable_tabs_have_an_archive() {
+    for (other, is_kept) in [
+        (("nodes", "2"), true),
+        (("durability", "relaxed"), false),
+        (("room", "a"), false),
+        (("engine", "etcd"), false),
+        (("engine", "sim"), false),
+    ] {
+        let (settings, notices) = Settings::from_parameters(
+            [("archive", "on"), other].map(|(name, value)| (name.to_owned(), value.to_owned())),
+        );
+        assert_eq!(
+            (settings.archive, notices.is_empty()),
+            (is_kept, is_kept),
+            "{other:?}"
+        );
     }
 }

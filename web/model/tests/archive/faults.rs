@@ -120,7 +120,7 @@ impl World {
             let plan = Plan {
                 cluster: CLUSTER,
                 first_id: record.archive.unwrap().first_id,
-                voters: record.members.len() as u64,
+
                 term: self.highest_term * self.random.u64(..2),
             };
             self.schedule_soon(Event::Restore(Box::pin(async move {

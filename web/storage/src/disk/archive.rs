@@ -14,7 +14,8 @@ use model::cluster::ClusterRecord;
 use tabraft::wal::{Tables, WriteBatch};
 use wasm_bindgen::JsValue;
 
-use super::rows::{self, Snapshots, bytes_of};
+use super::reader::all_keys;
+use super::rows::{self, Row, Snapshots, bytes_of, key};
 use super::{
     DiskError, Durability, LOG_STORES, OWNER, SNAPSHOTS, STORES, WAL, clear_all, database_name,
     put_all,
@@ -88,6 +89,17 @@ impl ArchiveDisk {
         idb::commit(transaction).await
     }
 
+    /// Makes it count as lost. Its rows stay until a leader fills it.
+    pub(crate) async fn delete_head(&self) -> Result<(), DiskError> {
+        let connection = self.connection().await?;
+        let transaction = connection.write(&[OWNER], Durability::Strict)?;
+        let _deleted = transaction
+            .object_store(OWNER)?
+            .delete::<&str, _>(HEAD)
+            .primitive()?;
+        idb::commit(transaction).await
+    }
+
     async fn read_all(&self) -> Result<(Option<Head>, Tables), DiskError> {
         let connection = self.connection().await?;
         let transaction = connection.read([WAL, SNAPSHOTS, OWNER])?;
@@ -100,8 +112,13 @@ impl ArchiveDisk {
         )
         .await
         {
-            // The file of a large row is gone, which is damage like any other.
-            Err(DiskError::Unreadable(_)) => Ok((head, Tables::default())),
+            Err(DiskError::Unreadable(_)) => Ok((
+                head,
+                Tables {
+                    records: read_each(&connection, WAL).await?,
+                    snapshots: read_each(&connection, SNAPSHOTS).await?,
+                },
+            )),
             tables => Ok((head, tables?)),
         }
     }
@@ -174,6 +191,25 @@ impl Storage for ArchiveDisk {
         put_all(&transaction, &batch).map_err(DiskError::from)?;
         Ok(idb::commit(transaction).await?)
     }
+}
+
+/// A large row whose file is gone has no bytes, and so counts as damaged. Reading it aborts its transaction.
+async fn read_each(connection: &Connection, store: &str) -> Result<Vec<Row>, DiskError> {
+    let keys = all_keys(&connection.read([store])?.object_store(store)?).await?;
+    let mut found = Vec::new();
+    for at in keys {
+        let transaction = connection.read([store])?;
+        let value = transaction
+            .object_store(store)?
+            .get::<JsValue, f64, _>(key(at))
+            .primitive()?
+            .await;
+        found.push(match value.map_err(DiskError::from) {
+            Err(DiskError::Unreadable(_)) => (at, Vec::new()),
+            value => (at, value?.map(bytes_of).unwrap_or_default()),
+        });
+    }
+    Ok(found)
 }
 
 async fn read_owner(transaction: &TransactionRef<'_>) -> Result<(Option<Head>, bool), DiskError> {

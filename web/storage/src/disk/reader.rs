@@ -231,7 +231,7 @@ pub async fn tables_of(connection: &Connection) -> Result<Tables, DiskError> {
     Ok(tables)
 }
 
-async fn all_keys(store: &ObjectStore<'_>) -> Result<Vec<u64>, DiskError> {
+pub(super) async fn all_keys(store: &ObjectStore<'_>) -> Result<Vec<u64>, DiskError> {
     let keys = store.get_all_keys::<f64>().primitive()?.await?;
     keys.map(|key| whole(key?)).collect()
 }

@@ -37,7 +37,9 @@ pub async fn start_over(
         disk::wipe(cluster, node).await?;
     }
     let mut new = ClusterRecord::new(random()?, nodes, false);
-    if old.is_some_and(|old| old.archive.is_some()) {
+    if old.is_some_and(|old| old.archive.is_some())
+        || ArchiveDisk::existing(cluster).await?.is_some()
+    {
         ArchiveDisk::new(cluster).wipe().await?;
         new.archive = Some(ArchiveRecord::new(1));
     }
@@ -69,7 +71,12 @@ pub async fn delete_replaced(cluster: &str) -> Result<(), RegistryError> {
         stored_nodes(cluster).await,
         super::record::read(cluster).await?,
     );
-    nodes.retain(|node| held.is_some() && record.is_replaced(*node));
+    let is_unfinished = |node| {
+        Some(node) < record.restoring_id()
+            && !record.members.contains(&node)
+            && !record.removed.contains(&node)
+    };
+    nodes.retain(|node| held.is_some() && (record.is_replaced(*node) || is_unfinished(*node)));
     // The lock is released once all deletions are queued.
     let deletions = join_all(nodes.into_iter().map(|node| disk::destroy(cluster, node)));
     let (results, ()) = join(deletions, async { drop(held) }).await;

@@ -56,6 +56,10 @@ pub(super) async fn record_from_nodes(
             continue;
         };
         if is_foreign(&tables, *identity.get_or_insert(record.cluster)) {
+            // These are from before all nodes were replaced.
+            if archived.is_some() || node == ARCHIVE {
+                continue;
+            }
             return Err(RegistryError::Foreign { node });
         }
         // A damaged node will say so itself.
@@ -132,7 +136,9 @@ pub async fn replace_all(
     new.next_id = first + nodes;
     new.complete = true;
     for id in stored.into_iter().chain(old.members).chain(old.removed) {
-        ClusterRecord::put_on(&mut new.removed, id);
+        if disk::is_empty(cluster, id).await != Ok(true) {
+            ClusterRecord::put_on(&mut new.removed, id);
+        }
         // The new log begins after that.
         new.removals.insert(id, 0);
     }
@@ -144,8 +150,8 @@ pub async fn replace_all(
         };
         first_batch(cluster, &new, node, &batch).await?;
     }
-    if old.archive.is_some() {
-        ArchiveDisk::new(cluster).wipe().await?;
+    if old.archive.is_some() || ArchiveDisk::existing(cluster).await?.is_some() {
+        ArchiveDisk::new(cluster).delete_head().await?;
         new.archive = Some(ArchiveRecord::new(1));
     }
     let replace = |record: &mut Option<ClusterRecord>| match *record == before {

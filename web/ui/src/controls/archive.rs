@@ -16,6 +16,14 @@ use crate::parts::input::once_per_click;
 use crate::parts::visible_text::data;
 
 impl Controls {
+    fn needs_restore(self) -> bool {
+        self.live.status.track();
+        self.client
+            .cluster()
+            .control()
+            .is_ok_and(|control| control.archive.is_needed())
+    }
+
     fn archive_state(self) -> ArchiveState {
         self.live
             .archive
@@ -71,7 +79,7 @@ pub fn WipeDisksButton(controls: Controls, action: ActionStatus) -> impl IntoVie
         })
     };
     view! {
-        <button type="button" data-testid="wipe-disks" title="Crashes the nodes and wipes their disks. The archive stays" on:click=once_per_click(wipe)>
+        <button type="button" data-testid="wipe-disks" class:idle=move || controls.needs_restore() title="Crashes the nodes and wipes their disks. The archive stays" on:click=once_per_click(wipe)>
             {move || if members.read().len() == 2 { "Wipe both nodes" } else { "Wipe all nodes" }}
         </button>
     }
@@ -126,7 +134,7 @@ pub fn ArchiveMenu(controls: Controls, action: ActionStatus) -> impl IntoView {
             <button type="button" hidden=move || keys() <= PAIRS_MAX as u64 on:click=move |_| { let skip = next_skip().or(Some(0)); query.write().skip_pairs = skip; }>
                 {move || if next_skip().is_some() { "Next keys" } else { "First keys" }}
             </button>
-            <h3>"WAL: the entries after it"</h3>
+            <h3>"Write-ahead log (WAL): the entries after it"</h3>
             <ul>{move || page.read().records.iter().flat_map(record).collect_view()}</ul>
             <button type="button" hidden=move || older().or(query.get().before).is_none() on:click=move |_| query.write().before = older()>
                 {move || if older().is_some() { "Older entries" } else { "Newest entries" }}
@@ -155,9 +163,7 @@ fn snapshot(row: &SnapshotRow) -> AnyView {
 
 fn record(row: &RecordRow) -> Vec<AnyView> {
     let Some(content) = &row.content else {
-        return vec![
-            view! { <li class="bad">{format!("Record {} is damaged.", row.seq)}</li> }.into_any(),
-        ];
+        return vec![view! { <li class="bad">"This record is damaged."</li> }.into_any()];
     };
     let line = |place: String, text: &str| {
         view! { <li><small>{place}</small><span class="data" translate="no">{data(text)}</span></li> }.into_any()
@@ -219,28 +225,31 @@ fn Destroy(controls: Controls, action: ActionStatus) -> impl IntoView {
                 }
                 Harm::Wipe => control.archive.wipe().await?,
             }
-            Ok(String::new())
+            Ok(match harm {
+                Harm::Damage => "You damaged the archive.",
+                Harm::Wipe => "You wiped the archive.",
+            }
+            .to_owned())
         });
     };
     let question = move |harm| {
         let (what, verb) = match harm {
-            Harm::Damage => ("Damage the last record of the archive's WAL?", "Damage"),
+            Harm::Damage => (
+                "Flip a bit in the last record of the archive's WAL?",
+                "Damage",
+            ),
             Harm::Wipe => ("Wipe the archive?", "Wipe"),
         };
-        controls.live.status.track();
-        let is_last_copy = controls
-            .client
-            .cluster()
-            .control()
-            .is_ok_and(|control| control.archive.is_needed());
-        let then = if is_last_copy {
-            "Saved writes that no node has are then lost for good."
-        } else {
-            "A leader fills it again when it notices."
+        let then = move || {
+            if controls.needs_restore() {
+                "Saved writes that no node has are then lost for good."
+            } else {
+                "When a leader notices, it fills the archive with a new snapshot."
+            }
         };
         view! {
             <div class="question" role="group" aria-labelledby="ask-archive">
-                <p id="ask-archive">{format!("{what} {then}")}</p>
+                <p id="ask-archive">{what}" "{then}</p>
                 <div class="acts">
                     <button class="danger" type="button" data-testid="confirm-archive" on:click=move |_| confirm(harm)>{verb}</button>
                     <button type="button" data-testid="keep-archive" aria-describedby="ask-archive" on:click=move |_| ask(None)>"Keep"</button>

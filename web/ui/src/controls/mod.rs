@@ -180,8 +180,22 @@ impl NodeControls {
         self.controls.run(verb, self.id, action).await
     }
 
+    /// Adds why a crashed node is back at once.
+    fn explain(self, verb: Verb, said: String) -> String {
+        if verb == Verb::Crash && self.controls.revives() {
+            format!("{said} {REVIVED}")
+        } else {
+            said
+        }
+    }
+
     /// Runs a verb, and shows the result at `action`.
     fn order(self, action: ActionStatus, verb: Verb) {
-        action.run(async move { Ok(action.about_node(self.id, self.run(verb, action).await?)) });
+        action.run(async move {
+            Ok(self.explain(
+                verb,
+                action.about_node(self.id, self.run(verb, action).await?),
+            ))
+        });
     }
 }

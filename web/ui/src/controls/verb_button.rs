@@ -4,9 +4,9 @@
 use leptos::html;
 use leptos::prelude::*;
 
+use super::NodeControls;
 use super::question::{Asked, Question};
 use super::selected::Actions;
-use super::{NodeControls, REVIVED};
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus::focus;
 use crate::parts::input::once_per_click;
@@ -162,12 +162,7 @@ fn VerbItem(node: NodeControls, verb: Signal<Verb>, actions: Actions) -> impl In
         let verb = verb.get_untracked();
         actions.run(async move {
             let said = node.run(verb, actions.inside).await?;
-            let said = done(verb, id).unwrap_or(said);
-            Ok(if verb == Verb::Crash && node.controls.revives() {
-                format!("{said} {REVIVED}")
-            } else {
-                said
-            })
+            Ok(node.explain(verb, done(verb, id).unwrap_or(said)))
         });
     };
     view! {

@@ -29,7 +29,11 @@ pub fn follow(client: Client, live: Live) {
         let mut last = None;
         while cluster.page.ready().await.is_ok() {
             let began_ms = ticking_ms();
-            if !document().hidden() {
+            if document().hidden() {
+                // They would be old when the tab is shown again.
+                set_if_changed(live.archive_rows, None);
+                last = None;
+            } else {
                 control.archive.poll().await;
                 let status = control.archive.status();
                 set_if_changed(live.archive, status.clone());
@@ -49,7 +53,7 @@ pub fn follow(client: Client, live: Live) {
                     last = status;
                 }
             }
-            let rest_ms = if live.has_load.get_untracked() || document().hidden() {
+            let rest_ms = if live.has_load.get_untracked() {
                 REST_MAX_MS
             } else {
                 (REST * (ticking_ms() - began_ms)) as u32

@@ -103,6 +103,10 @@ pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl F
                 if let model::Update::Points(points) = update {
                     updates.add_points(points);
                 }
+                // The first election of new nodes is no failover.
+                if matches!(update, model::Update::Event(event) if event.code == "restored") {
+                    updates.has_seen_leader.set(false);
+                }
                 let now = clock::ticking_ms();
                 let needs_frame = updates.due.borrow_mut().note(update, now);
                 if needs_frame {

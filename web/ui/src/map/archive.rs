@@ -18,7 +18,9 @@ use crate::shown::Shown;
 
 /// How much of the map's width gives room for one letter of the WAL, and for one of the snapshot.
 const WAL_LETTER_WIDTH: f64 = 17.5;
-const SNAPSHOT_LETTER_WIDTH: f64 = 30.0;
+const SNAPSHOT_LETTER_WIDTH: f64 = 38.0;
+/// A narrow map leaves out the index.
+const SNAPSHOT_LETTERS_MIN: usize = 15;
 
 #[component]
 pub fn Archive(
@@ -35,16 +37,26 @@ pub fn Archive(
         if shown.is_past() {
             Some("isn't recorded for the past".to_owned())
         } else {
-            shown.archive().as_ref().map(remark)
+            shown
+                .archive_rows()
+                .and(shown.archive().as_ref().map(remark))
+                .or(Some("is being read…".to_owned()))
         }
     };
     let snapshot = move || {
         let row = shown.archive_rows()?.snapshots.pop()?;
+        let is_empty = row
+            .content
+            .as_ref()
+            .is_some_and(|content| content.data.keys == 0);
         let text = row.content.map_or("damaged".to_owned(), |content| {
-            snapshot_line(&content, (size.get().0 / SNAPSHOT_LETTER_WIDTH) as usize)
+            snapshot_line(
+                &content,
+                SNAPSHOT_LETTERS_MIN.max((size.get().0 / SNAPSHOT_LETTER_WIDTH) as usize),
+            )
         });
         Some(
-            view! { <b class="data" translate="no">{isolated(&text)}</b><small>{format!("up to index {}", grouped(row.index))}</small> },
+            view! { <b class=if is_empty { "none" } else { "data" } translate="no">{isolated(&text)}</b><small>{format!("up to index {}", grouped(row.index))}</small> },
         )
     };
     let cell = move |entry: Option<&Entry>| {
@@ -77,7 +89,7 @@ pub fn Archive(
             </div>
             <span class="label">"Snapshot"</span>
             <p class="snapshot" class:used=move || step() == Some(RestoreStep::Snapshot) data-testid="archive-snapshot">{snapshot}</p>
-            <span class="label">"WAL"</span>
+            <span class="label" title="Write-ahead log: the entries after the snapshot">"WAL"</span>
             <p class="wal" class:used=move || step() == Some(RestoreStep::Wal) data-testid="archive-wal">{wal}</p>
         </section>
     }

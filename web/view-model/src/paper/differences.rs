@@ -43,7 +43,7 @@ impl Difference {
                 "Node {node} read entries from the old leader's disk. In the paper, only messages carry entries."
             ),
             Self::Retry => format!(
-                "A client sent its request again, to node {node}. Section 8 adds this to figure 2."
+                "A client sent its request again, to node {node}. That is in section 8 of the Raft paper."
             ),
         }
     }

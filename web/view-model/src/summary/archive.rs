@@ -51,6 +51,10 @@ impl Summary {
             .retain(|claim| matches!(claim, Claim::Absent { .. }));
         self.claims
             .push(Claim::Page(Observation::Archive(archive.state)));
+        if let (ArchiveState::Complete, Some(Help::Continue(Some(_)))) = (archive.state, self.help)
+        {
+            self.claims.push(Claim::Page(Observation::ReplacesAll));
+        }
         let help = match (archive.state, self.help) {
             (ArchiveState::Complete, _) => Help::Restore,
             (ArchiveState::Broken, _) => Help::RepairArchive,

@@ -116,6 +116,8 @@ pub enum Observation {
     Restoring {
         ids: Vec<u64>,
     },
+    /// A restore also replaces the nodes that have their disks.
+    ReplacesAll,
 }
 
 /// The next thing worth trying.
@@ -227,6 +229,7 @@ impl Observation {
                 "The old nodes are shut out. {} from the archive.",
                 with_verb(ids, "continues", "continue")
             ),
+            Self::ReplacesAll => "A restore replaces all nodes.".to_owned(),
             Self::NoReports => "No node has reported yet.".to_owned(),
             Self::Unheard { ids } => format!("This tab has not heard from {} yet.", nodes(ids)),
             Self::StartingNodes => "This tab is starting its nodes.".to_owned(),

@@ -96,19 +96,34 @@ impl Control {
         {
             return Err(ArchiveState::Damaged.error());
         }
-        let (cluster, voters) = self.identity_and_size().await?;
+        let blocked = || {
+            ApiError::new(
+                Code::ArchiveFailed,
+                "The archive doesn't answer. If a tab is frozen, show it or close it.",
+            )
+        };
+        within(archive.disk.look(), OTHER_TAB_MS)
+            .await
+            .ok_or_else(blocked)??;
+        let (cluster, is_retry) = (
+            peers.connected().await?.identity,
+            peers.state().record.restoring_id().is_some(),
+        );
         let term = peers.state().highest_term;
         let restore = Restore::begin(
             &archive.disk,
             Plan {
                 cluster,
                 first_id,
-                voters,
                 term,
             },
         )
         .await?;
         peers.record_changed().await;
+        // The last try may have failed for lack of space.
+        if is_retry {
+            registry::delete_replaced(&peers.page.name).await?;
+        }
         Ok(restore)
     }
 

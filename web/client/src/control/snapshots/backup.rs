@@ -77,13 +77,28 @@ impl Snapshots {
     /// The state that a node knows to be committed, read from its disk without its host. Later
     /// entries may have been discarded by the cluster.
     pub(crate) async fn state_on_disk(self, id: u64) -> Result<Snapshot, ApiError> {
+        self.read_disk(id, |recovered| recovered.hard_state.commit)
+            .await
+    }
+
+    /// The same after its whole log, whether that is committed or not.
+    pub(crate) async fn state_after_log(self, id: u64) -> Result<Snapshot, ApiError> {
+        self.read_disk(id, |_| u64::MAX).await
+    }
+
+    async fn read_disk(
+        self,
+        id: u64,
+        last_index: fn(&wal::Recovered) -> u64,
+    ) -> Result<Snapshot, ApiError> {
         let identity = self.peers.connected().await?.identity;
         let tables = disk::read_tables(&self.peers.page.name, id).await?;
         if tables.is_empty() {
             return Err(nothing(id));
         }
-        let recovered =
+        let mut recovered =
             wal::replay(identity, id, &tables).map_err(|damage| damaged(id, &damage))?;
+        recovered.hard_state.commit = last_index(&recovered);
         let state = recovered.committed();
         if state.is_nothing() {
             return Err(nothing(id));
