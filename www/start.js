@@ -156,6 +156,7 @@ async function complete(loadRest) {
   completed();
   announceWhole();
   if (!build || !navigator.serviceWorker) return;
+  if (isSimulated) navigator.serviceWorker.ready.then(({ active }) => active?.postMessage("lessons"));
   const idle = window.requestIdleCallback ?? ((then) => setTimeout(then, 1000));
   // If the server has ended meanwhile, the next visit looks for new versions.
   idle(() => import(here(`version.js?build=${build}`)).then((version) => version.watch(build), () => {}));

@@ -25,6 +25,10 @@ const PATIENCE_MS = 1_500;
 const LONG_PATIENCE_MS = 30_000;
 /// How long to keep the files while the address shows something else, in milliseconds.
 const KEPT_MS = 86_400_000;
+/// The files that are only kept once somebody has opened a story, a puzzle or a simulation.
+const LESSONS = /^(simulation|story|puzzle)/;
+/// Teachers and translators edit these on the server.
+const EDITABLE = ["story.txt", "course.json", "exercises.json"];
 let chosen = false;
 
 addEventListener("install", (event) => event.waitUntil(BUILD ? keep() : skipWaiting()));
@@ -32,6 +36,7 @@ addEventListener("activate", (event) => event.waitUntil(BUILD ? begin() : retire
 addEventListener("message", (event) => {
   if (event.data === "which") event.ports[0]?.postMessage(BUILD);
   if (event.data === "tidy") event.waitUntil(tidy());
+  if (event.data === "lessons") event.waitUntil(navigator.locks.request(LOCK, keepLessons));
   if (event.data === "claim") event.waitUntil(claim());
   if (event.data !== "use") return;
   chosen = true;
@@ -50,7 +55,8 @@ addEventListener("fetch", (event) => {
   }
   const own = Object.hasOwn(FILES, name);
   const build = searchParams.get("build");
-  if (own && (hasHash(name) || build === BUILD)) event.respondWith(fromOwn(event.request, name));
+  if (build === BUILD && EDITABLE.includes(name)) event.respondWith(fromEditable(event.request, name));
+  else if (own && (hasHash(name) || build === BUILD)) event.respondWith(fromOwn(event.request, name));
   // Requested by an open page of another build.
   else if (build || hasHash(name)) event.respondWith(fromOthers(event.request, name, build));
   // Another project may have a file with this name.
@@ -165,7 +171,27 @@ async function fromServer(request, name) {
 
 async function fromOwn(request, name) {
   const kept = await caches.match(name, { cacheName: CACHE });
-  return kept ?? giveUp(request);
+  return kept ?? (LESSONS.test(name) ? fetch(request) : giveUp(request));
+}
+
+/// Keeps the server's newest text. A sign-in page is no such text.
+async function fromEditable(request, name) {
+  const response = await fromServer(request, name);
+  if (!response.ok || response.headers.get("content-type")?.includes("html")) return (await caches.match(name, { cacheName: CACHE })) ?? response;
+  const bytes = await response.arrayBuffer();
+  // The disk may be full.
+  if (await caches.has(CACHE)) await (await caches.open(CACHE)).put(name, new Response(bytes)).catch(() => {});
+  return new Response(bytes);
+}
+
+/// What can't be stored now comes from the server, and is tried again with the next lesson.
+async function keepLessons() {
+  if (!(await caches.has(CACHE))) return;
+  const cache = await caches.open(CACHE);
+  await Promise.allSettled(Object.keys(FILES).filter((name) => LESSONS.test(name)).map(async (name) => {
+    const file = !(await cache.match(name)) && (await get(name, FILES[name]));
+    if (file) await cache.put(name, file);
+  }));
 }
 
 /// If one file is missing, deletes all of them. The next visit starts again.
@@ -185,19 +211,21 @@ async function fromOthers(request, name, build) {
   return fetch(request);
 }
 
-/// Stores all files or none. Each must be as it was built, because the server may just be receiving another
+/// Stores all of the page's own files or none. Each must be as it was built, because the server may just be receiving another
 /// build.
 async function keep() {
   await navigator.locks.request(LOCK, async () => {
     const cache = await caches.open(CACHE);
     try {
-      const results = await Promise.allSettled(Object.entries(FILES).map(async ([name, digest]) => {
+      const results = await Promise.allSettled(Object.entries(FILES).filter(([name]) => !LESSONS.test(name)).map(async ([name, digest]) => {
         const file = await get(name, digest);
         if (file) await cache.put(name, file);
       }));
       // The first in the list, not in time. Otherwise a notice that was dismissed would return with another file.
       const failed = results.find(({ status }) => status === "rejected");
       if (failed) throw failed.reason;
+      // An earlier build has kept them.
+      if (await caches.match("simulation.js")) await keepLessons();
     } catch (error) {
       await caches.delete(CACHE);
       // The page tells the user that it won't open without its server, and why.

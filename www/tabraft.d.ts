@@ -295,7 +295,7 @@ declare namespace Tabraft {
   type Details = { notice?: string; isDetour?: boolean; atMs?: number; entry?: number };
   type Obstacle = { words: string; help: string; node?: number; isFinal?: boolean };
   type Listed = {
-    id: string; title: string; about: string; link: string; basic: boolean; elsewhere: boolean; portable: boolean; scripted: boolean;
+    id: string; title: string; about: string; link: string; lesson: string; basic: boolean; elsewhere: boolean; portable: boolean; scripted: boolean;
     labels: string[]; stoppable: boolean;
     steps: { taker: "person" | "page" | "nobody"; words: string; title: string; predict: string; terms: string[]; button: string }[];
   };

@@ -9,9 +9,8 @@ use sha2::{Digest, Sha256};
 
 pub(crate) const PAGE: &str = "index.html";
 const SERVICE_WORKER: &str = "sw.js";
-/// A page needs the simulation, the story and the puzzles only if somebody asks for them, and a room needs its server anyway.
-/// The types are for editors.
-const NOT_STORED: [&str; 5] = ["simulation", "story", "puzzle", "room/", "tabraft.d.ts"];
+/// A room needs its server anyway, and the types are for editors.
+const NOT_STORED: [&str; 2] = ["room/", "tabraft.d.ts"];
 
 /// Numbers the build in this folder, even if it already has a number. Returns the number.
 pub fn number(folder: &Path) -> Result<String> {

@@ -81,7 +81,7 @@ export const bothDisks = {
       why: "A snapshot has the data as of one log entry.",
       look: async () => {
         const [{ index }, last] = [await restoreUntil("snapshot"), (await tabraft.archive())?.lastIndex];
-        return index === last ? "A later snapshot has replaced the WAL, so the new nodes have every write." : "The new nodes still lack the writes after the snapshot. Those are in the WAL.";
+        return index === last ? "Yes. A later snapshot has replaced the WAL, so the new nodes have every write." : "No. The new nodes still lack the writes after the snapshot. Those are in the WAL.";
       },
     },
     {
@@ -101,7 +101,7 @@ export const bothDisks = {
         await restoreUntil("start");
         const { leader: id, term } = await lab.settled();
         lab.found = await readBack(lab, id, lab.saved);
-        return `${lab.found.isRight ? "No" : "A"} write is missing. Node ${id} leads in term ${term}, with ${lab.found.words}.`;
+        return `${lab.found.isRight ? "No, none" : "Yes, one"} is missing. Node ${id} leads in term ${term}, with ${lab.found.words}.`;
       },
     },
   ],

@@ -112,6 +112,8 @@ globalThis.tabraftExperiments = {
       about,
       // The name is new each time, and so is the cluster.
       link: `?cluster=${OWN}${id}-${Date.now().toString(36)}&nodes=${nodes}${query}${engineOf({ real, speed })}&experiment=${id}`,
+      // The course uses its cluster again, and real tabs where it can.
+      lesson: `?cluster=${OWN}${id}-${destroys ? Date.now().toString(36) : "lesson"}&nodes=${nodes}${query}${engineOf({ real: real || isSecureContext, speed })}&experiment=${id}`,
       // So the ones that were added are visible at once.
       basic: !more.some((it) => it.id === id),
       elsewhere:

@@ -5,5 +5,5 @@
  * @param {number} [step] A step of the node's recovery, from 1 to 4.
  */
 export const showInside = (id = 0, step = 0) => {
-  dispatchEvent(new CustomEvent("tabraftinside", { detail: [id, step] }));
+  dispatchEvent(new CustomEvent("tabraftinside", { detail: { id, step } }));
 };

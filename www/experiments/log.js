@@ -53,7 +53,7 @@ export const aWrite = {
         lab.steps = await orBack(complete, 0, "Not all nodes can tell when they stored that write.");
         // All clocks are on one machine, and are accurate to about a millisecond.
         lab.stored = lab.steps.filter(({ step, atMs }) => step === "persisted" && atMs <= lab.committed).length;
-        return `No. The leader waited only for a majority: ${lab.quorum} of ${lab.size} nodes.`;
+        return `No. All ${lab.size} nodes have it by now, but the leader only waited for ${lab.quorum}: a majority.`;
       },
     },
   ],

@@ -58,7 +58,7 @@ const writeAlone = (scene, texts) => ({
 
 /** Keeps its result as `lab[name]`. @param {number} scene @param {string} name @param {Tabraft.Step} texts @returns {Tabraft.Step} */
 const crashAlone = (scene, name, texts) => ({
-  title: "Crash the leader",
+  title: "Crash the node that has them",
   needs: arranged(scene, ended("old")),
   ask: "Crash the node that has the two entries. The page then heals the links, and looks inside the new leader.",
   at: ({ old, crashed }) => (crashed ? `map-node-${old.id}` : `crash-${old.id}`),

@@ -9,7 +9,7 @@ use anyhow::{Context, Result};
 
 use crate::cell::{Cell, Durability, IN_FLIGHT, Op, SIZES, Shape, Who};
 use crate::results::Results;
-use crate::summary::{Row, archive_rows, figure, rows, waits};
+use crate::summary::{Row, archive_rows, figure, headlines, rows, waits};
 
 /// Prints what is being measured.
 pub struct Progress {
@@ -102,14 +102,14 @@ pub fn publish(path: &Path) -> Result<()> {
         .with_context(|| format!("{} isn't a run of this benchmark", path.display()))?;
 
     let project = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..");
+    if let Some(table) = headlines(&all) {
+        put(&project.join("README.md"), "figures", &table)?;
+    }
     for (mark, rows) in [
         ("figures", rows(&all)),
         ("waits", waits(&all)),
         ("archive", archive_rows(&all)),
     ] {
-        if rows.iter().any(|it| it.is_headline) {
-            put(&project.join("README.md"), mark, &headlines(&all, &rows))?;
-        }
         if !rows.is_empty() {
             put(&project.join("docs/speed.md"), mark, &summary(&all, &rows))?;
         }
@@ -132,19 +132,6 @@ fn put(page: &Path, mark: &str, figures: &str) -> Result<()> {
         parts.with_context(|| format!("{} has no marks for the {mark}", page.display()))?;
     std::fs::write(page, format!("{before}{begin}\n{figures}\n{end}{after}"))?;
     Ok(())
-}
-
-/// The date, the machine, and the figures for the README.
-fn headlines(all: &Results, rows: &[Row]) -> String {
-    let machine = &all.machine;
-    let mut text = format!(
-        "{}, {} x {}, {}.\n\n| | |\n|---|---|\n",
-        machine.date, machine.processors, machine.processor, machine.browser
-    );
-    for row in rows.iter().filter(|it| it.is_headline) {
-        text += &format!("| {} | {} |\n", row.what, row.got);
-    }
-    text
 }
 
 /// The date, the machine, and the main figures.

@@ -9,8 +9,6 @@ use crate::{archive, pair};
 pub struct Row {
     pub what: &'static str,
     pub got: String,
-    /// Whether the README has it, too.
-    pub is_headline: bool,
 }
 
 /// Formats a number with three significant digits.
@@ -57,7 +55,7 @@ pub fn waits(all: &Results) -> Vec<Row> {
         waits.ok().map(|it| it.in_short())
     };
     let p50 = |latencies: &[f64]| median(latencies.iter().copied());
-    let headlines = [
+    let rows = [
         (
             "two nodes: wait after the leader's crash",
             after(|it| it.leader_ms),
@@ -67,8 +65,6 @@ pub fn waits(all: &Results) -> Vec<Row> {
             after(|it| it.follower_ms),
         ),
         ("two nodes: wait after both crash", after(|it| it.both_ms)),
-    ];
-    let others = [
         (
             "that wait, relative to the one after the leader's crash",
             ratios(&all.pair, |it| Some((it.both_ms, it.leader_ms)), " ms"),
@@ -82,7 +78,7 @@ pub fn waits(all: &Results) -> Vec<Row> {
             ),
         ),
     ];
-    measured(&headlines, &others)
+    measured(&rows)
 }
 
 /// The rows of the part `archive`, which have a table of their own, too.
@@ -113,7 +109,7 @@ pub fn archive_rows(all: &Results) -> Vec<Row> {
             restore(|round| round.large_restore_ms),
         ),
     ];
-    measured(&[], &rows)
+    measured(&rows)
 }
 
 /// The rows of all other parts.
@@ -142,7 +138,7 @@ pub fn rows(all: &Results) -> Vec<Row> {
         all.front.as_ref(),
     );
     let three = all.busy(Who::ThreeTabs);
-    let headlines = [
+    let rows = [
         (
             "puts/s with 256 in flight, relative to the limit",
             against_limit(|it| Some(it.busy.per_second), "/s"),
@@ -180,8 +176,6 @@ pub fn rows(all: &Results) -> Vec<Row> {
                 "/s",
             ),
         ),
-    ];
-    let others = [
         (
             "wait for a node in a new tab with `make serve`, relative to the release",
             ratios(
@@ -315,24 +309,60 @@ pub fn rows(all: &Results) -> Vec<Row> {
             ratio(all.busy(Who::NineTabs), three, "/s"),
         ),
     ];
-    measured(&headlines, &others)
+    measured(&rows)
 }
 
 /// What a row is about, and its figures if they were measured.
 type Labelled = (&'static str, Option<String>);
 
-fn measured(headlines: &[Labelled], others: &[Labelled]) -> Vec<Row> {
-    let marked = headlines
-        .iter()
-        .map(|it| (it, true))
-        .chain(others.iter().map(|it| (it, false)));
-    marked
-        .filter_map(|((what, got), is_headline)| {
+fn measured(rows: &[Labelled]) -> Vec<Row> {
+    rows.iter()
+        .filter_map(|(what, got)| {
             Some(Row {
                 what,
                 got: got.clone()?,
-                is_headline,
             })
         })
         .collect()
+}
+
+/// The table of the README, if the run has all of its figures.
+pub fn headlines(all: &Results) -> Option<String> {
+    let ours = |of: fn(&Turn) -> Option<f64>| {
+        median(all.rounds.iter().filter_map(|round| of(&round.ours)))
+    };
+    let etcd = |of: fn(&Turn) -> Option<f64>| {
+        median(
+            all.rounds
+                .iter()
+                .filter_map(|round| of(round.etcd.as_ref()?)),
+        )
+    };
+    let rows = [
+        (
+            "Writes per second, 256 at a time",
+            figure(ours(|it| Some(it.busy.per_second))?),
+            figure(etcd(|it| Some(it.busy.per_second))?),
+        ),
+        (
+            "A single write",
+            ms(ours(|it| it.lone.p50_ms)?),
+            ms(etcd(|it| it.lone.p50_ms)?),
+        ),
+        (
+            "Wait after the leader's process is killed",
+            ms(all.failover_renderer.as_ref()?.p50_ms),
+            ms(all.failover_etcd.as_ref()?.p50_ms),
+        ),
+        (
+            "Wait after *Crash* on the leader",
+            ms(all.failover_worker.as_ref()?.p50_ms),
+            "–".to_owned(),
+        ),
+    ];
+    let lines = rows.map(|(what, ours, etcd)| format!("| {what} | {ours} | {etcd} |\n"));
+    Some(format!(
+        "| | tabraft | etcd |\n|---|---|---|\n{}",
+        lines.concat()
+    ))
 }

@@ -225,6 +225,33 @@ pub async fn without_server(case: &Case) -> Result<()> {
     case.forget_unreachable().await
 }
 
+/// One opened lesson brings all of them, and an edited story still shows.
+pub async fn lessons_without_server(case: &Case) -> Result<()> {
+    let build = Build::first(&case.folder().join("first"))?;
+    case.server.serve_build(&build.folder);
+    let tab = case.open("main", "&story=raft").await?;
+    eventually("the lessons to be stored", FOUND, async || {
+let look = "return (await Promise.all(['simulation_bg.wasm', 'simulation.js', 'simulation_loader.js', 'story.txt', 'story.css', 'puzzle.css'].map((name) => caches.match(name)))).every(Boolean)";
+ensure!(tab.query::<bool>(look).await?, "not yet");
+Ok(()) }).await?;
+    let text = "story: raft\nsay: x = 1 נשמר 2*f\nstart: nodes 1\nword: server => שרת";
+    std::fs::write(build.folder.join("story.txt"), text)?;
+    for is_online in [true, false] {
+        if !is_online {
+            case.server.switch_off().await?;
+        }
+        tab.reload().await?;
+        tab.says("map-role-1", "שרת").await?;
+        tab.until("the('story-text').querySelector('[dir=rtl]').textContent.endsWith('2*f')")
+            .await?;
+    }
+    tab.go_to(&case.url("main", "&puzzle=one-vote&solution=T1X12T3X32"))
+        .await?;
+    tab.claims("puzzle", "won=true").await?;
+    case.server.switch_on().await?;
+    case.forget_unreachable().await
+}
+
 /// Has the browser look for another build until `sign` is true in the page.
 async fn looks_for_update(tab: &Tab, what: &str, sign: &str) -> Result<()> {
     // The promise of `update` may take long, and the call fails while a worker is starting.

@@ -52,22 +52,34 @@ pub async fn experiment_by_hand(case: &Case) -> Result<()> {
     tab.until("the('experiment-leader-crash').closest('.done') && !the('experiment-close-tab').closest('.done')").await
 }
 
-/// A link of *Learn* leaves the page only if no other tab needs it, and the list shows what was finished.
+/// An exercise is ticked once it was answered.
 pub async fn learn(case: &Case) -> Result<()> {
     let tab = case.open("main", "#learn").await?;
-    tab.until("the('learn')?.open && the('learn-exercise-10') && document.querySelector('#learn-questions a')").await?;
+    tab.until("the('learn')?.open && the('learn-continue')")
+        .await?;
     tab.bring_axe().await?;
     crate::accessible::look(&tab, "Learn").await?;
     let client = case.open("main", "&host=none&view=none").await?;
     client.healthy(3).await?;
     let before = case.browser.windows().await?;
-    tab.press("learn-exercise-3").await?;
+    tab.press("learn-story-no-majority").await?;
     let exercise = case.opened_tab(&before).await?;
-    exercise.press("show-answer").await?;
+    for button in ["story-next", "story-next"] {
+        exercise.press(button).await?;
+    }
+    exercise.claims("story-step", "step=2").await?;
+    ensure!(
+        exercise
+            .query::<bool>("return !localStorage['tabraft.story.no-majority']")
+            .await?
+    );
+    for button in ["story-back", "story-next", "story-answer-1"] {
+        exercise.press(button).await?;
+    }
+    exercise.claims("story-verdict", "right=false").await?;
+    // As released builds have stored it.
     exercise
-        .until(
-            "Object.keys(localStorage).some((key) => key.startsWith('tabraft.finished.exercise'))",
-        )
+        .execute("localStorage['tabraft.finished.exercise.Repair'] = 'yes'")
         .await?;
     exercise.close().await?;
     client.close().await?;
@@ -76,7 +88,7 @@ pub async fn learn(case: &Case) -> Result<()> {
     example_changes(&tab).await?;
     tab.press("experiments").await?;
     tab.until(
-        "the('learn-exercise-3').closest('.done') && !the('learn-exercise-1').closest('.done')",
+        "['no-majority', 'repair'].every((id) => the(`learn-story-${id}`).closest('.done')) && !the('learn-story-tie').closest('.done')",
     )
     .await?;
     // The second half of a double click doesn't press what lay behind the dialog.

@@ -38,10 +38,14 @@ pub async fn experiment_by_keys(case: &Case) -> Result<()> {
     // *Learn* begins with the story, and the experiments follow.
     tab.focus("experiments").await?;
     tab.press_key(Key::Enter).await?;
-    tab.until_focused("learn-story").await?;
-    tab.until("the('experiment-close-tab')").await?;
+    tab.until_focused("course-story-raft").await?;
+    tab.until("the('course-experiment-close-tab')").await?;
     tab.press_key(Key::Tab).await?;
-    tab.until_focused("experiment-close-tab").await?;
+    tab.until_focused("course-experiment-close-tab").await?;
+    tab.focus("learn-all").await?;
+    tab.press_key(Key::Enter).await?;
+    tab.until("!document.getElementById('learn-all').hidden")
+        .await?;
     tab.focus("experiment-leader-crash").await?;
     for next in ["let-me", "next-it"] {
         tab.press_key(Key::Enter).await?;

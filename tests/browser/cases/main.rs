@@ -19,6 +19,7 @@ mod by_hand;
 mod calls;
 mod cards;
 mod close_tab;
+mod course;
 mod deaths;
 mod diagram;
 mod differences;
@@ -138,6 +139,7 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, keyboard::keys_alone).quick(),
     entry!(CHROMIUM of BOTH, app::new_version),
     entry!(BOTH, app::without_server).quick(),
+    entry!(BOTH, app::lessons_without_server),
     entry!(CHROMIUM, snapshots::wal_bounded),
     entry!(CHROMIUM of ALL, timeline::look_back),
     entry!(CHROMIUM of BOTH, deaths::kill_two_at_once),
@@ -171,6 +173,8 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, snapshots::configure_live),
     entry!(CHROMIUM, guided::experiments_by_hand),
     entry!(CHROMIUM, guided::learn),
+    entry!(CHROMIUM, course::whole_course),
+    entry!(CHROMIUM of ALL, course::lesson_hands_nodes_over).quick(),
     entry!(CHROMIUM, astray::experiments_gone_astray),
     entry!(CHROMIUM, astray::wrong_tab_closed),
     entry!(CHROMIUM, close_tab::close_the_tab_of_a_crashed_node),
@@ -236,6 +240,7 @@ const CASES: &[Entry] = &[
     entry!(NONE of CHROMIUM, puzzles::pictures_of_a_puzzle),
     entry!(CHROMIUM of ALL, story::story_by_keyboard).quick(),
     entry!(CHROMIUM, story::story_by_finger),
+    entry!(CHROMIUM, story::story_takes_answers).quick(),
     entry!(CHROMIUM, story::story_fits_every_screen),
     entry!(NONE of CHROMIUM, story::pictures_of_the_story),
     entry!(CHROMIUM, paper::rules_in_tabs),

@@ -27,7 +27,7 @@
     byIds("break", "reset-confirm", "measure", "open-run"),
     "input[type=file]",
     // These leave the cluster for a page without one.
-    "a[href^='?story='], .learn a",
+    "a[href^='?story='], .learn a, [data-testid=next-experiment]",
     // The monkey stays with one cluster.
     ".clusters a",
   ].join(",");

@@ -68,16 +68,66 @@ pub async fn story_by_finger(case: &Case) -> Result<()> {
     Ok(())
 }
 
+/// Questions by keyboard and finger, and what a slide player takes.
+pub async fn story_takes_answers(case: &Case) -> Result<()> {
+    let tab = case.open("main", "&story=who-can-win").await?;
+    tab.claims("story-step", "drawn=true").await?;
+    for (picks, verdict) in [([1, 2, 3], "right=false"), ([4, 3, 1], "right=true")] {
+        for key in [Key::Home, Key::Space] {
+            tab.press_key(key).await?;
+        }
+        tab.claims(
+            "story-step",
+            "step=1 tried=none drawn=true playing=false asks=true",
+        )
+        .await?;
+        for id in picks {
+            tab.focus(&format!("story-pick-{id}")).await?;
+            tab.press_key(Key::Space).await?;
+        }
+        tab.bring_axe().await?;
+        look(&tab, "an exercise").await?;
+        tab.press_key(Key::Enter).await?;
+        tab.claims("story-verdict", verdict).await?;
+    }
+    tab.go_to(&case.url("main", "&story=raft")).await?;
+    tab.press("story-chapter-5").await?;
+    for key in [Key::Down, Key::Space] {
+        tab.press_key(key).await?;
+    }
+    tab.claims("story-step", "step=7 ").await?;
+    tab.with_fingers().await?;
+    tab.touch(&[
+        ("story-text", 0.8),
+        ("story-text", 0.5),
+        ("story-text", 0.2),
+    ])
+    .await?;
+    tab.claims("story-step", "asks=true").await?;
+    tab.press("story-answer-1").await?;
+    tab.claims("story-verdict", "right=true").await?;
+    Ok(())
+}
+
 /// At the end of each step, nothing scrolls, overlaps or has moved.
 pub async fn story_fits_every_screen(case: &Case) -> Result<()> {
     let book = std::fs::read_to_string(workspace().join("www/story.txt"))?;
     let tab = case.open("main", "&story=raft").await?;
     let mut faults = Vec::new();
-    for id in book.lines().filter_map(|line| line.strip_prefix("story: ")) {
+    for id in book.lines().filter_map(|line| {
+        line.strip_prefix("story: ")
+            .or(line.strip_prefix("exercise: "))
+    }) {
         tab.go_to(&case.url("main", &format!("&story={id}")))
             .await?;
         tab.claims("story-step", "drawn=true").await?;
-        for (width, height) in [(1280, 800), (390, 664), (800, 580), (1920, 1080)] {
+        for (width, height) in [
+            (1280, 800),
+            (390, 664),
+            (800, 580),
+            (1920, 1080),
+            (844, 340),
+        ] {
             tab.on_screen(Screen::new(width, height, false)).await?;
             let found: Vec<String> = tab
                 .query(concat!(include_str!("story.js"), "return faults"))

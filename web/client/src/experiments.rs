@@ -54,6 +54,8 @@ pub struct Experiment {
     pub about: String,
     /// The page's URL with a separate cluster for this experiment.
     pub link: String,
+    /// The same for the course, which uses that cluster again.
+    pub lesson: String,
     /// Whether it needs a separate cluster and this isn't one.
     pub elsewhere: bool,
     /// Whether it opens tabs, and goes on in the one that is in front.

@@ -45,6 +45,7 @@ pub mod change;
 pub mod cluster;
 pub mod code;
 pub mod command;
+pub mod course;
 pub mod difference;
 pub mod entry;
 pub mod error;

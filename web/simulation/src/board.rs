@@ -92,7 +92,7 @@ pub fn get(client: ClientId, id: u64, read: Read) -> Envelope {
     request(client, id, Ask::Get { key, read })
 }
 
-fn request(client: ClientId, id: u64, ask: Ask) -> Envelope {
+pub fn request(client: ClientId, id: u64, ask: Ask) -> Envelope {
     Envelope {
         cluster: IDENTITY,
         from: Address::Client(client),
@@ -132,6 +132,8 @@ pub fn revoke_commit(board: &mut impl Board, from: u64, to: u64) -> Option<()> {
         .node()
         .filter(|sender| sender.is_leader() && sender.term() >= node.term())?;
     let conflict = (2..=node.commit())
+        // A snapshot has replaced the entries before these.
+        .skip_while(|index| index + 1 < node.log().first().max(leader.log().first()))
         .find(|index| node.log().term_at(*index) != leader.log().term_at(*index))?;
     world.crash(to, true);
     for (_, bytes) in &mut world.hosts.get_mut(&to)?.disk.tables.records {

@@ -262,7 +262,7 @@ fn App(client: Client) -> impl IntoView {
                     measured=reports.measured history=live.history experiment=guide.experiment />
             </Show>
         </main>
-        {(capabilities.control && !shown.is_puzzle).then(|| view! { <Learn guide shown /> })}
+        {(capabilities.control && !shown.is_puzzle).then(|| view! { <Learn guide client shown /> })}
         <Show when=all><ShortcutsDialog shortcuts /></Show>
         <Show when=all><ResetScreen reset=reports.reset /></Show>
     }

@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 
+use crate::learn::course::{LEARN, Place};
 use crate::live::{Client, VirtualTime};
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::copy_link::copy;
@@ -12,7 +13,6 @@ use client::page::address;
 use model::puzzle::{GameView, Move, NAMES, Name, Position, parse, to_text};
 use model::simulated::ToSimulation;
 
-const LEARN: &str = "?#learn";
 /// How many earlier games *Undo* can return to.
 const LEFT_MAX: usize = 32;
 
@@ -63,18 +63,21 @@ fn position(id: &str, moves: &[Move]) -> Position {
 /// What the button that leads on does.
 #[derive(Clone, Copy, PartialEq)]
 enum Next {
-    /// It is the player's turn.
+    /// It is the player's turn. In the course, they can skip the puzzle.
     Nothing,
     Move(Move),
     Replay,
     Puzzle(Name),
     Learn,
+    /// The next lesson of the course.
+    Continue,
 }
 
 #[derive(Clone, Copy)]
 struct Session {
     client: Client,
     game: Memo<GameView>,
+    course: Memo<Option<Place>>,
     wants_solution: RwSignal<bool>,
     /// The game before the solution or the replay began.
     kept: StoredValue<Position>,
@@ -170,6 +173,7 @@ impl Session {
             Some([next, ..]) => Next::Move(*next),
             _ if game.has_harm() => Next::Replay,
             _ if game.win.is_none() && !game.is_rule_restored => Next::Nothing,
+            _ if self.course.read().is_some() => Next::Continue,
             _ => NAMES
                 .get(game.place + 1)
                 .map_or(Next::Learn, |name| Next::Puzzle(*name)),
@@ -178,7 +182,11 @@ impl Session {
 
     fn go_on(self, next: Next) {
         match next {
-            Next::Nothing => {}
+            Next::Nothing | Next::Continue => {
+                if let Some(place) = self.course.get_untracked() {
+                    _ = window().location().set_href(&place.next_link());
+                }
+            }
             Next::Move(next) => self.client.direct(&ToSimulation::Move(next)),
             Next::Replay => {
                 self.kept.set_value(self.position());
@@ -236,6 +244,7 @@ pub fn PuzzlePanel(
     let session = Session {
         client,
         game,
+        course: Place::of(move || format!("puzzle={}", NAMES[game.read().place].id)),
         wants_solution: RwSignal::new(false),
         kept: StoredValue::default(),
         left: RwSignal::default(),
@@ -369,6 +378,8 @@ fn Buttons(session: Session, hints: RwSignal<usize>) -> impl IntoView {
     let words = move || match next.get() {
         Next::Move(_) => ("puzzle-step", "Next move"),
         Next::Replay => ("puzzle-replay", "Replay with the rule"),
+        Next::Nothing if session.course.read().is_some() => ("puzzle-next", "Skip this puzzle"),
+        Next::Continue => ("puzzle-next", "Continue"),
         Next::Nothing | Next::Puzzle(_) => ("puzzle-next", "Next puzzle"),
         Next::Learn => ("puzzle-learn", "Back to Learn"),
     };
@@ -383,7 +394,7 @@ fn Buttons(session: Session, hints: RwSignal<usize>) -> impl IntoView {
             <button type="button" data-testid="puzzle-watch" hidden=move || !is_playing() on:click=move |_| session.show_solution()>"Solution"</button>
             <button class="copy-solution" type="button" data-testid="puzzle-share" hidden=is_playing on:click=share>"Copy solution"</button>
             <button class="go-on" class:primary=move || !is_idle() type="button" data-testid=move || words().0
-                aria-disabled=move || is_idle().to_string() on:click=go_on>{move || words().1}</button>
+                aria-disabled=move || (is_idle() && session.course.read().is_none()).to_string() on:click=go_on>{move || words().1}</button>
         </div>
     }
 }

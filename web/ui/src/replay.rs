@@ -71,7 +71,7 @@ pub struct Replay {
 
 impl Replay {
     /// Opens the replay of the first election from now on, in a room of all elections, and in an
-    /// experiment also of its first write. That doesn't happen while the page is busy, shows the
+    /// experiment also of the first write. That doesn't happen while the page is busy, shows the
     /// past or waits for an action, or simulated time is slow.
     pub fn new(
         client: Client,
@@ -172,14 +172,7 @@ impl Replay {
             }
             now
         });
-        Effect::new(move |_| {
-            if guide.runs.get() {
-                replay
-                    .seen
-                    .write_value()
-                    .retain(|what| *what != What::Write);
-            }
-        });
+
         let log_end = Memo::new(move |_| {
             live.status
                 .with(|status| Some(status.node(status.leader)?.last_index))
@@ -321,6 +314,8 @@ impl Replay {
             && !live.busy.get_untracked()
             && !self.guide.asks.get_untracked()
             && !self.guide.skips_replays.get_untracked()
+// The course has shown both already, so its clusters only offer replays.
+&& !self.client.cluster().page.name.ends_with("-lesson")
             && !self.tools.get_untracked()
             && self.selected.inside.get_untracked().is_none()
             && !document().hidden();

@@ -22,6 +22,7 @@ pub mod logs;
 pub mod map;
 pub mod nodes;
 pub mod paper;
+pub mod prediction;
 pub mod replay;
 pub mod reset;
 pub mod run;

@@ -14,8 +14,9 @@ pub struct Scene {
     pub frames: Vec<Frame>,
     /// The last frame in words, for screen readers.
     pub description: String,
-    /// For a reader who has taken over: what has happened, and what is possible now.
+    /// For a reader who has taken over: their last move, its result, and what is possible now.
     pub remark: String,
+    pub result: String,
     pub choices: Vec<Choice>,
     /// Why a move could not be played.
     pub error: String,
@@ -58,6 +59,8 @@ pub struct NodeView {
     /// The time until it starts an election, from 0 to 1.
     pub timer: Option<f64>,
 
+    /// The data of the snapshot that its log begins with.
+    pub snapshot: Option<String>,
     pub log: Vec<EntryView>,
     /// How many nodes have a leader's last entry, or vote for a candidate, and whether they are enough.
     pub count: Option<(String, bool)>,

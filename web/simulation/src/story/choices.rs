@@ -7,6 +7,7 @@ use super::player::Player;
 use crate::board::nodes;
 use model::message::shortened;
 use model::story::scene::Choice;
+use model::word;
 
 const TRIED_MAX: usize = 40;
 
@@ -29,32 +30,36 @@ impl Player {
         }
         let mut all = vec![Choice {
             node: 0,
-            label: "Let time pass".to_owned(),
+            label: word!("Let time pass"),
             name: "wait".to_owned(),
         }];
-        let write = format!("Write x = {}", self.highest_value + 1);
+        let write = word!("Write x = {value}", value = self.highest_value + 1);
         for &node in self.world.hosts.keys() {
             let is_up = self.node(node).is_some();
             let is_linked = |&other: &u64| {
                 other != node && self.knows(node, other) && !self.cuts.contains(&(node, other))
             };
             let verbs = [
-                ("put", write.as_str(), is_up),
-                ("get", "Read x", is_up),
-                ("crash", "Crash", is_up),
-                ("restart", "Restart", !is_up),
+                ("put", write.clone(), is_up),
+                ("get", word!("Read x"), is_up),
+                ("crash", word!("Crash"), is_up),
+                ("restart", word!("Restart"), !is_up && !self.is_wiped(node)),
                 (
                     "timeout",
-                    "Start election",
+                    word!("Start election"),
                     self.parts.timers && self.ticks_left(node).is_some(),
                 ),
-                ("cut", "Cut off", self.world.hosts.keys().any(is_linked)),
-                ("heal", "Heal all links", !self.cuts.is_empty()),
+                (
+                    "cut",
+                    word!("Cut off"),
+                    self.world.hosts.keys().any(is_linked),
+                ),
+                ("heal", word!("Heal all links"), !self.cuts.is_empty()),
             ];
             let possible = verbs.into_iter().filter(|(.., is_possible)| *is_possible);
             all.extend(possible.map(|(verb, label, _)| Choice {
                 node,
-                label: label.to_owned(),
+                label,
                 name: format!("{verb}-{node}"),
             }));
         }
@@ -69,6 +74,7 @@ impl Player {
             ));
         }
         self.stalled.clear();
+        self.elections.clear();
         self.settle();
         let (verb, id) = split(name);
         // A backup answers from its own copy, as in the story.
@@ -127,53 +133,74 @@ impl Player {
     }
 
     /// A sentence about the last choice, and then its result.
-    pub fn remark(&self, tried: &[String]) -> String {
-        let noun = if self.world.hosts.len() < 3 {
-            "server"
+    pub fn remark(&self, tried: &[String]) -> (String, String) {
+        let (noun, nouns) = if self.world.hosts.len() < 3 {
+            (word!("server"), word!("servers"))
         } else {
-            "node"
+            (word!("node"), word!("nodes"))
         };
         let Some((verb, id)) = tried.last().map(|name| split(name)) else {
-            return format!("Your turn. Press a {noun}, and choose what happens to it.");
+            return (
+                word!(
+                    "Your turn. Press a {node}, and choose what happens to it.",
+                    node = noun
+                ),
+                String::new(),
+            );
         };
         if tried.len() >= TRIED_MAX {
-            return format!("The limit is {TRIED_MAX} moves. Undo one, or go back to the story.");
+            return (
+                word!(
+                    "The limit is {count} moves. Undo one, or go back to the story.",
+                    count = TRIED_MAX
+                ),
+                String::new(),
+            );
         }
+        let node = format!("{noun} {id}");
+        let remark = match verb {
+            "put" => word!(
+                "The client sends x = {value} to {node}.",
+                value = self.highest_value,
+                node = node
+            ),
+            "get" => word!("The client asks {node} for x.", node = node),
+            "crash" => word!("You crashed {node}.", node = node),
+            "restart" => word!("You restarted {node}.", node = node),
+            "timeout" => word!("The timer of {node} ran out.", node = node),
+            "cut" => word!("You cut off {node}.", node = node),
+            "heal" => word!("All links work again."),
+            _ => word!("Time passes."),
+        };
         let answer = self
             .clients
             .get(&client_of(id))
             .and_then(|client| client.answer.as_ref());
-        let (write, read) = (
-            format!(
-                "The client sends x = {} to {noun} {id}.",
-                self.highest_value
-            ),
-            format!("The client asks {noun} {id} for x."),
-        );
         let result = match (verb, answer) {
-            ("put", Some(Answer::Applied(_))) => return format!("{write} The write is saved."),
-            ("get", Some(Answer::Value(_))) => return format!("{read} It has its answer."),
-            ("put", None) => {
-                return format!("{write} It waits, because too few {noun}s have that write.");
+            ("put", Some(Answer::Applied(_))) => word!("The write is saved."),
+            ("get", Some(Answer::Value(_))) => word!("It has its answer."),
+            ("put", None) => word!(
+                "It waits, because too few {nodes} have that write.",
+                nodes = nouns
+            ),
+            ("get", None) => word!(
+                "It waits, because {node} can't confirm that its value is the newest.",
+                node = node
+            ),
+            ("put", _) if self.clients[&client_of(id)].was_logged => {
+                word!("It isn't told whether the write has happened.")
             }
-            ("get", None) => {
-                return format!(
-                    "{read} It waits, because {noun} {id} can't confirm that its value is the newest."
-                );
-            }
-            ("put", _) => format!("{write} It is told to try again."),
-            ("get", _) => format!("{read} It is told to try again."),
-            ("crash", ..) => format!("You crashed {noun} {id}."),
-            ("restart", ..) => format!("You restarted {noun} {id}."),
-            ("timeout", ..) => format!("The timer of {noun} {id} ran out."),
-            ("cut", ..) => format!("You cut off {noun} {id}."),
-            ("heal", ..) => "All links work again.".to_owned(),
-            _ => "Time passes.".to_owned(),
+            ("put" | "get", _) => format!(
+                "{} {}",
+                word!("It is told to try again."),
+                self.leadership(&noun, &nouns)
+            ),
+            _ => self.leadership(&noun, &nouns),
         };
-        format!("{result} {}", self.leadership(noun))
+        (remark, result)
     }
 
-    fn leadership(&self, noun: &str) -> String {
+    fn leadership(&self, noun: &str, nouns: &str) -> String {
         let all = nodes(&self.world);
         let leaders = Vec::from_iter(
             all.iter()
@@ -191,17 +218,25 @@ impl Player {
         };
         match (&leaders[..], self.parts.roles) {
             _ if !all.iter().any(can_win) && all.len() > 1 => {
-                format!("Too few {noun}s reach each other to save a write.")
+                word!(
+                    "Too few {nodes} reach each other to save a write.",
+                    nodes = nouns
+                )
             }
-            _ if !all.iter().any(can_win) => "No write can be saved now.".to_owned(),
-            ([], true) => "Nobody leads. Let time pass for an election.".to_owned(),
-            ([], false) => "Nobody takes writes now. Let time pass.".to_owned(),
-            ([id], true) => format!("The leader is {noun} {id}."),
-            (_, true) => format!(
-                "Now {noun}s {} each think that they lead.",
-                leaders.join(" and ")
+            _ if !all.iter().any(can_win) => word!("No write can be saved now."),
+            ([], true) => word!("Nobody leads. Let time pass for an election."),
+            ([], false) => word!("Nobody takes writes now. Let time pass."),
+            ([id], true) => word!("The leader is {node} {id}.", node = noun, id = id),
+            (_, true) => word!(
+                "Now {nodes} {ids} each think that they lead.",
+                nodes = nouns,
+                ids = leaders.join(&format!(" {} ", word!("and")))
             ),
-            (_, false) => format!("Writes go to {noun} {}.", leaders.join(" or ")),
+            (_, false) => word!(
+                "Writes go to {node} {ids}.",
+                node = noun,
+                ids = leaders.join(&format!(" {} ", word!("or")))
+            ),
         }
     }
 }

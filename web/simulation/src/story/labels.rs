@@ -6,6 +6,7 @@ use tabraft::wire::{Address, Answer, Ask, Body, RaftKind, RaftMessage};
 
 use super::player::{Pending, Player};
 use model::story::scene::Tone;
+use model::word;
 
 pub type Label = (String, Tone);
 
@@ -26,24 +27,31 @@ pub fn write_of(data: &[u8]) -> Option<String> {
     }
 }
 
-pub fn answer(answer: &Answer) -> Label {
+pub fn answer(answer: &Answer, was_logged: bool) -> Label {
     match answer {
-        Answer::Applied(_) => ("saved".to_owned(), Tone::Good),
+        Answer::Applied(_) => (word!("saved"), Tone::Good),
         Answer::Value(Some(value)) => (assignment(value), Tone::Reply),
-        Answer::Value(None) => ("no value".to_owned(), Tone::Reply),
-        _ => ("try again".to_owned(), Tone::Bad),
+        Answer::Value(None) => (word!("no value"), Tone::Reply),
+        _ if was_logged => (word!("unknown"), Tone::Bad),
+        _ => (word!("try again"), Tone::Bad),
     }
 }
 
 impl Player {
     /// `None` if entries of its kind aren't visible.
     pub fn entry_text(&self, data: &[u8]) -> Option<String> {
-        write_of(data).or_else(|| self.parts.no_ops.then(|| "no-op".to_owned()))
+        write_of(data).or_else(|| (self.parts.no_ops || self.parts.rows).then(|| word!("no-op")))
     }
 
     /// `None` if the message isn't drawn, and an empty text for a dot.
     pub fn label(&self, message: &Pending) -> Option<Label> {
         match &message.envelope.body {
+            _ if matches!(message.to, Address::Client(id) if !self.clients.contains_key(&id)) => {
+                None
+            }
+            Body::Snapshot { .. } if self.parts.snapshots => {
+                Some((word!("snapshot"), Tone::Request))
+            }
             Body::Requests(requests) => Some(match &requests.first()?.ask {
                 Ask::Write {
                     op: Op::Put { value, .. },
@@ -51,7 +59,15 @@ impl Player {
                 } => (assignment(value), Tone::Request),
                 _ => (QUESTION.to_owned(), Tone::Request),
             }),
-            Body::Replies { replies, .. } => Some(answer(&replies.last()?.answer)),
+            Body::Replies { replies, .. } => {
+                let reply = replies.last()?;
+                Some(answer(
+                    &reply.answer,
+                    self.clients
+                        .values()
+                        .any(|client| client.request == reply.id && client.was_logged),
+                ))
+            }
             Body::Raft(all) => {
                 let requests = all.iter().filter_map(|request| self.request_text(request));
                 let request = requests
@@ -72,8 +88,14 @@ impl Player {
         );
         match entries.len() {
             0 => None,
+            1 if self.parts.rows => Some(word!("entry {index}", index = request.index + 1)),
+            count if self.parts.rows => Some(word!(
+                "entries {first}–{last}",
+                first = request.index + 1,
+                last = request.index + count as u64
+            )),
             1 | 2 => Some(entries.join(", ")),
-            count => Some(format!("{count} entries")),
+            count => Some(word!("{count} entries", count = count)),
         }
     }
 
@@ -104,16 +126,19 @@ impl Player {
             RaftKind::Append if self.entries_text(request).is_some() => {
                 return self.entries_text(request);
             }
-            RaftKind::Heartbeat if self.confirms_read(request) => "still leader?",
-            RaftKind::Append | RaftKind::Heartbeat if self.commits(request) => "committed",
-            RaftKind::Append | RaftKind::Heartbeat if self.parts.heartbeats => "",
-            RaftKind::RequestVote => "vote?",
-            RaftKind::RequestPreVote => "pre-vote?",
-            RaftKind::ReadIndex => "how far?",
-            RaftKind::ReadIndexResp => return Some(format!("up to entry {}", request.index)),
+            RaftKind::Heartbeat if self.confirms_read(request) => word!("still leader?"),
+            RaftKind::Append | RaftKind::Heartbeat if self.commits(request) => word!("committed"),
+            RaftKind::Append | RaftKind::Heartbeat if self.parts.heartbeats => String::new(),
+            RaftKind::Append if self.parts.rows => {
+                word!("same entry {index}?", index = request.index)
+            }
+            RaftKind::RequestVote => word!("vote?"),
+            RaftKind::RequestPreVote => word!("pre-vote?"),
+            RaftKind::ReadIndex => word!("how far?"),
+            RaftKind::ReadIndexResp => word!("up to entry {index}", index = request.index),
             _ => return None,
         };
-        Some(text.to_owned())
+        Some(text)
     }
 
     /// What the receiver's reply will say. Replies to plain heartbeats aren't drawn.
@@ -127,12 +152,13 @@ impl Player {
                 return Some((self.refusal(refused.reason, request), Tone::Bad));
             }
             let reply = match request.kind {
-                RaftKind::RequestVote | RaftKind::RequestPreVote => "yes",
-                _ if self.confirms_read(request) => "yes",
-                _ if self.entries_text(request) == Some(text) => "got it",
+                RaftKind::RequestVote | RaftKind::RequestPreVote => word!("yes"),
+                _ if self.confirms_read(request) => word!("yes"),
+                _ if self.entries_text(request) == Some(text) => word!("got it"),
+                RaftKind::Append if self.parts.rows && !self.commits(request) => word!("yes"),
                 _ => return None,
             };
-            Some((reply.to_owned(), Tone::Reply))
+            Some((reply, Tone::Reply))
         })
     }
 
@@ -142,15 +168,14 @@ impl Player {
             Vec::from_iter(entries.filter_map(|entry| self.entry_text(&entry.data)))
         });
         match reason {
-            Reason::LaterTerm(term) if self.parts.terms => return format!("no: term {term}"),
-            Reason::VotedFor(_) => "no: voted",
+            Reason::LaterTerm(term) if self.parts.terms => word!("no: term {term}", term = term),
+            Reason::VotedFor(_) => word!("no: voted"),
             // The difference is not on the screen.
-            _ if sender == receiver => "no",
-            Reason::NewerLog { .. } => "no: behind",
-            Reason::MissingEntry => "I missed some",
-            Reason::OtherTerm(_) => "logs differ",
-            _ => "no",
+            _ if sender == receiver && !self.parts.rows && !self.parts.snapshots => word!("no"),
+            Reason::NewerLog { .. } => word!("no: behind"),
+            Reason::MissingEntry => word!("I missed some"),
+            Reason::OtherTerm(_) => word!("logs differ"),
+            _ => word!("no"),
         }
-        .to_owned()
     }
 }

@@ -1,8 +1,9 @@
 //! Plays a step of a story on real nodes, from the beginning of its cluster.
 //!
-//! [`moves`] reads the moves of `www/story.txt`, and [`player`] makes them. [`picture`] and [`labels`] turn nodes and
+//! [`moves`] reads the moves of `www/story.txt`, and [`apply`] makes them with the [`player`]. [`picture`] and [`labels`] turn nodes and
 //! messages into frames, as far as their [`parts`] are visible. [`choices`] lets the reader take over.
 
+mod apply;
 mod choices;
 mod labels;
 mod moves;
@@ -19,8 +20,8 @@ use self::player::Player;
 use crate::points::Points;
 use crate::stage::Stage;
 use crate::travel::Repetition;
-use model::story::Script;
 use model::story::scene::Scene;
+use model::story::{Script, words};
 
 impl Stage {
     /// The step's cluster replaces the stage's, so that `tabraft.status()` describes it.
@@ -43,6 +44,7 @@ impl Stage {
 }
 
 fn play(script: Script) -> (Scene, Player) {
+    words::set(&script.words);
     let mut player = Player::new();
     let played = play_moves(&mut player, &script);
     planted::omit(None);
@@ -55,10 +57,12 @@ fn play(script: Script) -> (Scene, Player) {
     let description = picture::describe(&last);
     frames.push(last);
     let tried = script.tried.as_deref();
+    let (remark, result) = tried.map(|tried| player.remark(tried)).unwrap_or_default();
     let scene = Scene {
         frames,
         description,
-        remark: tried.map(|tried| player.remark(tried)).unwrap_or_default(),
+        remark,
+        result,
         choices: tried
             .map(|tried| player.choices(tried.len()))
             .unwrap_or_default(),

@@ -1,5 +1,7 @@
 //! What a step makes visible. `docs/story.md` says what each part shows.
 
+use model::story::Item;
+
 #[derive(Clone, Copy, Default)]
 pub struct Parts {
     pub backup: bool,
@@ -14,13 +16,16 @@ pub struct Parts {
     pub commit_index: bool,
     pub progress: bool,
     pub members: bool,
+    pub rows: bool,
+    pub snapshots: bool,
+    pub snapshot_fields: bool,
 }
 
 impl Parts {
-    pub fn parse(names: &[String]) -> Result<Self, String> {
+    pub fn parse(names: &[Item]) -> Result<Self, String> {
         let mut parts = Self::default();
         for name in names {
-            *match name.as_str() {
+            *match name.text.as_str() {
                 "backup" => &mut parts.backup,
                 "count" => &mut parts.count,
                 "roles" => &mut parts.roles,
@@ -33,9 +38,12 @@ impl Parts {
                 "commit-index" => &mut parts.commit_index,
                 "progress" => &mut parts.progress,
                 "members" => &mut parts.members,
+                "rows" => &mut parts.rows,
+                "snapshots" => &mut parts.snapshots,
+                "snapshot-fields" => &mut parts.snapshot_fields,
                 // Only the page needs these.
-                "indexes" | "disk" | "majorities" => continue,
-                _ => return Err(format!("There is no part “{name}” to show.")),
+                "indexes" | "disk" | "majorities" | "sites" => continue,
+                _ => return Err(name.error("There is no such part to show.")),
             } = true;
         }
         Ok(parts)

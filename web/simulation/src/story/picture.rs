@@ -11,6 +11,7 @@ use model::Role;
 use model::report::role_of;
 use model::simulated::IDENTITY;
 use model::story::scene::{ClientView, EntryView, Frame, NodeView, Tone};
+use model::word;
 
 /// The stylesheet's colours for terms, in the order of their use.
 const COLOURS: [usize; 6] = [2, 3, 1, 4, 0, 5];
@@ -23,6 +24,10 @@ impl Player {
 
     fn disk(&self, id: u64) -> Option<Recovered> {
         wal::replay(IDENTITY, id, &self.world.hosts.get(&id)?.disk.tables).ok()
+    }
+
+    pub fn is_wiped(&self, id: u64) -> bool {
+        self.world.hosts[&id].disk.tables.is_empty()
     }
 
     pub fn knows(&self, id: u64, other: u64) -> bool {
@@ -76,16 +81,71 @@ impl Player {
     fn crashed_view(&self, id: u64) -> NodeView {
         let commit = self.commits_at_crash.get(&id).copied().unwrap_or(0);
         let log = self.disk(id).map(|disk| {
-            let entries = disk.entries.iter();
-            entries
-                .filter_map(|it| self.entry_view((it.index, it.term), &it.data, commit))
+            let entries = disk
+                .entries
+                .iter()
+                .filter_map(|it| self.entry_view((it.index, it.term), &it.data, commit));
+            self.first_entry()
+                .into_iter()
+                .chain(entries.filter(|entry| entry.index > disk.snapshot.0))
                 .collect()
         });
         NodeView {
-            word: "crashed".to_owned(),
+            word: if self.is_wiped(id) {
+                word!("wiped")
+            } else {
+                word!("crashed")
+            },
+            snapshot: self
+                .disk(id)
+                .and_then(|disk| self.snapshot_view(disk.snapshot.0)),
             log: log.unwrap_or_default(),
             ..NodeView::default()
         }
+    }
+
+    /// All nodes begin with entry 1 of term 1 in their first snapshot. Only rows show it.
+    fn first_entry(&self) -> Option<EntryView> {
+        self.entry_view((1, 1), &[], 1).filter(|_| self.parts.rows)
+    }
+
+    fn snapshot_view(&self, index: u64) -> Option<String> {
+        let text = self
+            .snapshots
+            .get(&index)
+            .map_or(word!("snapshot"), |data| {
+                word!("snapshot {data}", data = data)
+            });
+        (self.parts.snapshots && index > 1).then_some(text)
+    }
+
+    fn notes(&self, node: &Node) -> Vec<String> {
+        if let Some(disk) = self.disk(node.id()).filter(|disk| {
+            self.parts.snapshot_fields && self.snapshots.contains_key(&disk.snapshot.0)
+        }) {
+            let (index, term) = disk.snapshot;
+            return vec![word!(
+                "up to entry {index} of term {term}, members {ids}",
+                index = index,
+                term = term,
+                ids = id_range(&disk.membership.voters)
+            )];
+        }
+        let followers = node
+            .report()
+            .progress
+            .into_iter()
+            .filter(|it| self.parts.progress && it.id != node.id());
+        followers
+            .map(|it| {
+                format!(
+                    "{}: matchIndex {}, nextIndex {}",
+                    word!("node {id}", id = it.id),
+                    it.matched,
+                    it.next
+                )
+            })
+            .collect()
     }
 
     fn entry_view(&self, (index, term): (u64, u64), data: &[u8], commit: u64) -> Option<EntryView> {
@@ -95,6 +155,11 @@ impl Player {
             .position(|other| *other == term)
             .filter(|_| self.parts.terms);
         let text = self.entry_text(data).filter(|_| self.parts.log)?;
+        let (text, place) = if self.parts.rows {
+            (term.to_string(), Some(term as usize - 1))
+        } else {
+            (text, place)
+        };
         Some(EntryView {
             index,
             term,
@@ -113,26 +178,26 @@ impl Player {
         };
         let is_deposed = role == Role::Leader && self.terms.iter().any(|term| *term > node.term());
         let word = match role {
-            _ if is_deposed => "old leader",
-            Role::Leader => "leader",
-            Role::Candidate => "candidate",
-            Role::Precandidate => "pre-vote",
-            _ if parts.roles => "follower",
-            _ if parts.backup && id > 1 => "backup",
-            _ if self.world.hosts.len() < 3 => "server",
-            _ => "node",
+            _ if is_deposed => word!("old leader"),
+            Role::Leader => word!("leader"),
+            Role::Candidate => word!("candidate"),
+            Role::Precandidate => word!("pre-vote"),
+            _ if parts.roles => word!("follower"),
+            _ if parts.backup && id > 1 => word!("backup"),
+            _ if self.world.hosts.len() < 3 => word!("server"),
+            _ => word!("node"),
         };
         let (data, has_data) = self.data(node);
         let voters = node.membership().quorum().voters().len();
-        let followers = node
-            .report()
-            .progress
-            .into_iter()
-            .filter(|it| parts.progress && it.id != id);
+        let entries = node
+            .log()
+            .iter()
+            .filter_map(|it| self.entry_view((it.index, it.term), &it.data, node.commit()));
         NodeView {
             role: Some(role),
             is_deposed,
-            word: word.to_owned(),
+            word,
+            snapshot: self.snapshot_view(node.log().first() - 1),
             lines: self.lines(node),
             has_data,
             data,
@@ -140,23 +205,30 @@ impl Player {
                 .ticks_left(id)
                 .filter(|_| parts.timers)
                 .map(|left| (f64::from(left) / f64::from(TIMEOUT_MAX)).min(1.0)),
-            log: node
-                .log()
-                .iter()
-                .filter_map(|it| self.entry_view((it.index, it.term), &it.data, node.commit()))
-                .collect(),
-            count: match role {
-                Role::Candidate => Some((format!("{} of {voters} votes", election.granted), false)),
+            log: self.first_entry().into_iter().chain(entries).collect(),
+            count: match (self.elections.get(&id), role) {
+                (Some((ids, wins)), _) => {
+                    let ids = Vec::from_iter(ids.iter().map(u64::to_string)).join(", ");
+                    Some((
+                        if *wins {
+                            word!("wins with votes from {ids}", ids = ids)
+                        } else {
+                            word!("loses with votes from {ids}", ids = ids)
+                        },
+                        *wins,
+                    ))
+                }
+                (_, Role::Candidate) => Some((
+                    word!(
+                        "{count} of {all} votes",
+                        count = election.granted,
+                        all = voters
+                    ),
+                    false,
+                )),
                 _ => self.count(node).filter(|_| parts.count),
             },
-            notes: followers
-                .map(|it| {
-                    format!(
-                        "node {}: matchIndex {}, nextIndex {}",
-                        it.id, it.matched, it.next
-                    )
-                })
-                .collect(),
+            notes: self.notes(node),
         }
     }
 
@@ -167,24 +239,28 @@ impl Player {
                 format!("lastApplied {}", node.applied()),
             ];
         }
-        let term = self.parts.terms.then(|| format!("term {}", node.term()));
+        let term = self
+            .parts
+            .terms
+            .then(|| word!("term {term}", term = node.term()));
         let vote = self.parts.votes.then(|| match node.vote() {
-            0 => "not voted".to_owned(),
-            id => format!("voted for {id}"),
+            0 => word!("not voted"),
+            id => word!("voted for {id}", id = id),
         });
         term.into_iter().chain(vote).collect()
     }
 
     /// Until logs are visible, a node shows the newest value that it has stored. Then it shows the applied one.
     /// Also returns whether the text is a value that counts.
-    fn data(&self, node: &Node) -> (String, bool) {
+    pub fn data(&self, node: &Node) -> (String, bool) {
         if self.parts.members {
             let members = node.membership();
             let groups = [members.voters_outgoing, members.voters]
                 .into_iter()
                 .filter(|ids| !ids.is_empty());
             return (
-                Vec::from_iter(groups.map(|ids| id_range(&ids))).join(" and "),
+                Vec::from_iter(groups.map(|ids| id_range(&ids)))
+                    .join(&format!(" {} ", word!("and"))),
                 true,
             );
         }
@@ -197,11 +273,11 @@ impl Player {
             (Some((entry, write)), _) if !self.parts.log => {
                 match self.committed.contains(&(entry.index, entry.term)) {
                     true => (write, true),
-                    false => (format!("{write}, not saved"), false),
+                    false => (word!("{write}, not saved", write = write), false),
                 }
             }
             (_, Some(value)) => (assignment(value), true),
-            (_, None) => ("empty".to_owned(), false),
+            (_, None) => (word!("empty"), false),
         }
     }
 
@@ -224,7 +300,12 @@ impl Player {
             })
             .count();
         Some((
-            format!("{count} of {} have {text}", members.len()),
+            word!(
+                "{count} of {all} have {write}",
+                count = count,
+                all = members.len(),
+                write = text
+            ),
             entry.index <= node.commit(),
         ))
     }
@@ -240,14 +321,14 @@ fn id_range(ids: &[u64]) -> String {
 fn client_view(id: u64, client: &Client, is_lost: bool) -> ClientView {
     let (outcome, tone) = match &client.answer {
         _ if client.request == 0 => (String::new(), Tone::Reply),
-        _ if is_lost => ("is lost".to_owned(), Tone::Bad),
-        Some(answer) => labels::answer(answer),
-        None => ("waiting…".to_owned(), Tone::Request),
+        _ if is_lost => (word!("is lost"), Tone::Bad),
+        Some(answer) => labels::answer(answer, client.was_logged),
+        None => (word!("waiting…"), Tone::Request),
     };
     let request = match client.value {
         Some(value) => format!("x = {value}"),
         None if client.request == 0 => String::new(),
-        None if tone == Tone::Reply => "got".to_owned(),
+        None if tone == Tone::Reply => word!("got"),
         None => QUESTION.to_owned(),
     };
     let tone = if client.is_outdated && tone == Tone::Reply {
@@ -268,40 +349,39 @@ fn client_view(id: u64, client: &Client, is_lost: bool) -> ClientView {
 pub fn describe(frame: &Frame) -> String {
     let nodes = (1..).zip(&frame.nodes).map(|(id, node)| {
         let entries = node.log.iter().map(|entry| {
-            format!(
-                "{}{}",
-                entry.text,
-                if entry.is_committed {
-                    ""
-                } else {
-                    " (not committed)"
-                }
-            )
+            if entry.is_committed {
+                entry.text.clone()
+            } else {
+                word!("{entry} (not committed)", entry = entry.text)
+            }
         });
-        let log =
-            (!node.log.is_empty()).then(|| format!("log: {}", Vec::from_iter(entries).join(", ")));
+        let log = (!node.log.is_empty())
+            .then(|| format!("{}: {}", word!("log"), Vec::from_iter(entries).join(", ")));
         let facts = [&node.word, &node.data]
             .into_iter()
             .chain(&node.lines)
+            .chain(&node.snapshot)
             .chain(&log)
+            .chain(node.count.iter().map(|(count, _)| count))
             .chain(&node.notes);
-        format!(
-            "Number {id}: {}.",
-            Vec::from_iter(facts.filter(|fact| !fact.is_empty()).cloned()).join("; ")
+        word!(
+            "Number {id}: {facts}.",
+            id = id,
+            facts = Vec::from_iter(facts.filter(|fact| !fact.is_empty()).cloned()).join("; ")
         )
     });
     let clients = frame
         .clients
         .iter()
         .filter(|it| !it.request.is_empty())
-        .map(|it| format!("Client: {} {}.", it.request, it.outcome));
+        .map(|it| format!("{}: {} {}.", word!("client"), it.request, it.outcome));
     let cuts = Vec::from_iter(
         frame
             .links
             .iter()
             .filter(|link| link.2)
-            .map(|(a, b, _)| format!("{a} to {b}")),
+            .map(|(a, b, _)| word!("{from} to {to}", from = a, to = b)),
     );
-    let cuts = (!cuts.is_empty()).then(|| format!("Cut links: {}.", cuts.join(", ")));
+    let cuts = (!cuts.is_empty()).then(|| word!("Cut links: {links}.", links = cuts.join(", ")));
     Vec::from_iter(nodes.chain(clients).chain(cuts)).join(" ")
 }

@@ -1,4 +1,4 @@
-//! Makes the moves of a story, and records a frame for each thing to see. Messages wait until a move delivers them.
+//! Runs the cluster of a story, and records a frame for each thing to see. Messages wait until a move delivers them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,7 +8,8 @@ use tabraft::sim::agenda::{EventId, Happening};
 use tabraft::sim::meddling::Meddling;
 use tabraft::wire::{Address, Answer, Body, Envelope, Read};
 
-use super::labels::Label;
+use super::labels::{Label, write_of};
+use super::moves::Move;
 use super::parts::Parts;
 use crate::board::{self, meddle_all, nodes};
 use model::story::scene::{Fate, Frame, MessageView};
@@ -35,6 +36,8 @@ pub struct Client {
     pub answer: Option<Answer>,
     /// Of a stale read: whether its node lacked a write that had been saved.
     pub is_outdated: bool,
+    /// Of a write: whether a log has had it. Then it can still be committed.
+    pub was_logged: bool,
 }
 
 /// A message on its way.
@@ -65,7 +68,13 @@ pub struct Player {
     pub replies: BTreeMap<EventId, Label>,
     /// The messages that stand in the picture, mostly because others have overtaken them.
     held: BTreeSet<EventId>,
-    requests: u64,
+    /// The moves so far.
+    pub history: Vec<Move>,
+    /// After the move `elections`: who would vote for each node, and whether it would win.
+    pub elections: BTreeMap<u64, (Vec<u64>, bool)>,
+    /// The data of each snapshot, by its index.
+    pub snapshots: BTreeMap<u64, String>,
+    pub requests: u64,
     /// The highest index of a saved write.
     saved: u64,
 }
@@ -85,6 +94,9 @@ impl Player {
             terms: Vec::new(),
             replies: BTreeMap::new(),
             held: BTreeSet::new(),
+            history: Vec::new(),
+            elections: BTreeMap::new(),
+            snapshots: BTreeMap::new(),
             requests: 0,
             saved: 0,
         }
@@ -133,6 +145,14 @@ impl Player {
                 .filter(|entry| entry.index <= node.commit());
             self.committed
                 .extend(committed.map(|entry| (entry.index, entry.term)));
+            for client in self.clients.values_mut() {
+                let write = client.value.map(|value| format!("x = {value}"));
+                client.was_logged |= write.is_some()
+                    && node
+                        .log()
+                        .iter()
+                        .any(|entry| write_of(&entry.data) == write);
+            }
             if node.is_leader() && !self.terms.contains(&node.term()) {
                 self.terms.push(node.term());
             }
@@ -187,12 +207,13 @@ impl Player {
         );
     }
 
-    /// Their messages that haven't arrived are lost.
+    /// Their messages that haven't arrived are lost, and so is a stalled write.
     pub fn crash(&mut self, ids: &[u64]) {
         for &id in ids {
             let commit = self.node(id).map(|node| (id, node.commit()));
             self.commits_at_crash.extend(commit);
-            self.world.crash(id, true);
+            self.world.crash(id, !self.stalled.contains(&id));
+            self.stalled.retain(|other| *other != id);
         }
         self.pause();
         for message in self.pending() {
@@ -376,7 +397,7 @@ impl Player {
         self.settle();
     }
 
-    fn running(&self) -> Vec<u64> {
+    pub fn running(&self) -> Vec<u64> {
         nodes(&self.world).iter().map(|node| node.id()).collect()
     }
 

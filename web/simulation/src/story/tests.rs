@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use tabraft::wire::Address;
 
 use super::*;
+use model::story::question::Question;
 use model::story::scene::Fate;
 use model::story::{Story, parse};
 
@@ -17,7 +18,14 @@ fn stories() -> Vec<Story> {
         .nth(1)
         .unwrap()
         .trim_start_matches("text");
-    parse(&(std::fs::read_to_string(path).unwrap() + example)).unwrap()
+    // Facts are in English, also in a translation.
+    parse(
+        &(std::fs::read_to_string(path)
+            .unwrap()
+            .replace("\nword:", "\n#")
+            + example),
+    )
+    .unwrap()
 }
 
 fn name(address: Address) -> String {
@@ -43,7 +51,35 @@ fn facts(scene: &Scene, player: &Player) -> BTreeSet<String> {
             view.data.clone(),
             format!("log{}", String::from_iter(log)),
         ];
-        own.extend(view.lines.iter().chain(&view.notes).cloned());
+        own.extend(
+            view.lines
+                .iter()
+                .chain(&view.notes)
+                .chain(&view.snapshot)
+                .cloned(),
+        );
+        own.extend(
+            player
+                .elections
+                .get(&id)
+                .map(|(_, wins)| if *wins { "can win" } else { "can't win" }.to_owned()),
+        );
+        for old in scene.frames[0]
+            .nodes
+            .get(id as usize - 1)
+            .iter()
+            .flat_map(|before| &before.log)
+        {
+            let is_kept = view
+                .log
+                .iter()
+                .any(|new| (new.index, new.term) == (old.index, old.term));
+            all.insert(format!(
+                "{id}:{} {}",
+                old.index,
+                if is_kept { "kept" } else { "deleted" }
+            ));
+        }
         own.extend(
             view.count
                 .iter()
@@ -111,6 +147,82 @@ fn violation(note: &str, player: &Player) -> Option<String> {
         .cloned()
 }
 
+/// Where a question and the run disagree.
+fn question_faults(question: &Question, found: &BTreeSet<String>) -> Vec<String> {
+    let misjudged = question
+        .answers
+        .iter()
+        .filter(|answer| answer.fact.is_empty() || answer.is_right != found.contains(&answer.fact));
+    let mut faults = Vec::from_iter(
+        misjudged.map(|answer| format!("The run disagrees about “{}”.", answer.text)),
+    );
+    let picks = Vec::from_iter(found.iter().filter_map(|fact| {
+        fact.strip_suffix(&question.fact)?
+            .strip_suffix(' ')?
+            .parse()
+            .ok()
+    }));
+    faults.extend((!question.accepts(&picks)).then(|| format!("The run picks {picks:?}.")));
+    let right = question
+        .answers
+        .iter()
+        .filter(|answer| answer.is_right)
+        .count()
+        + usize::from(!picks.is_empty());
+    faults.extend((right != 1).then(|| format!("It has {right} right answers.")));
+    faults
+}
+
+#[test]
+fn a_wrong_answer_that_is_called_right_is_caught() {
+    for step in stories().into_iter().flat_map(|story| story.steps) {
+        let Some(mut question) = step.question else {
+            continue;
+        };
+        let (scene, player) = play(step.script);
+        question.picks.pop();
+        let mut marks = Vec::from_iter(question.answers.iter().map(|answer| answer.is_right));
+        marks.rotate_left(question.answers.len().min(1));
+        question
+            .answers
+            .iter_mut()
+            .zip(marks)
+            .for_each(|(answer, mark)| answer.is_right = mark);
+        assert!(
+            !question_faults(&question, &facts(&scene, &player)).is_empty(),
+            "{}",
+            question.text
+        );
+    }
+}
+
+#[test]
+fn the_file_has_all_words_of_the_screen() {
+    let web = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
+    let files = ["simulation", "ui"]
+        .into_iter()
+        .flat_map(|name| web.join(name).join("src/story").read_dir().unwrap());
+    let code =
+        String::from_iter(files.map(|file| std::fs::read_to_string(file.unwrap().path()).unwrap()));
+    let used = BTreeSet::from_iter(
+        code.split(concat!("word", "!("))
+            .skip(1)
+            .filter_map(|rest| rest.split('"').nth(1)),
+    );
+    let book = std::fs::read_to_string(web.join("../www/story.txt")).unwrap();
+    let listed = BTreeSet::from_iter(
+        book.lines()
+            .filter_map(|line| Some(line.strip_prefix("word: ")?.split_once(" =>")?.0)),
+    );
+    assert_eq!(&used ^ &listed, BTreeSet::new());
+    let translated =
+        parse("story: a\nsay: b\nstart: nodes 1, crash 1\nword: crashed => abgestürzt").unwrap();
+    assert_eq!(
+        play(translated[0].steps[0].script.clone()).0.frames[0].nodes[0].word,
+        "abgestürzt"
+    );
+}
+
 #[test]
 fn each_caption_has_its_facts() {
     let mut failures = Vec::new();
@@ -126,6 +238,11 @@ fn each_caption_has_its_facts() {
                     .cloned(),
             );
             wrong.extend(violation(&step.note, &player));
+            wrong.extend(
+                step.question
+                    .iter()
+                    .flat_map(|question| question_faults(question, &found)),
+            );
             wrong.extend((!scene.error.is_empty()).then_some(scene.error));
             wrong.extend(
                 step.facts
@@ -153,6 +270,14 @@ fn each_caption_has_its_facts() {
 fn no_word_comes_before_its_meaning() {
     let mut seen = String::new();
     for step in stories().remove(0).steps {
+        if let Some(question) = &step.question {
+            let texts = question
+                .answers
+                .iter()
+                .map(|answer| &answer.text)
+                .chain([&question.text]);
+            seen.extend(texts.map(|text| format!(" {}", text.to_lowercase())));
+        }
         for word in step.caption.split('*').skip(1).step_by(2) {
             let word = word.to_lowercase();
             assert!(
@@ -213,17 +338,19 @@ fn the_reader_takes_over_the_same_cluster_and_cannot_break_raft() {
 #[test]
 fn impossible_moves_are_named() {
     for (moves, tried, wrong) in [
-        ("crash 4", "", "crash 4"),
+        (
+            "crash 4",
+            "",
+            "Line 4 of story.txt: “crash 4” is not possible. There is no node 4.",
+        ),
         ("deliver", "", "deliver"),
         ("jump", "", "jump"),
         ("", "crash-1,crash-1", "crash-1"),
     ] {
-        let [before, moves, tried] = ["nodes 3", moves, tried].map(model::story::list);
+        let text = format!("story: a\nsay: b\nstart: nodes 3\nmoves: {moves}");
         let (scene, _) = play(Script {
-            before,
-            moves,
-            tried: Some(tried),
-            parts: Vec::new(),
+            tried: Some(model::story::list(tried)),
+            ..parse(&text).unwrap().remove(0).steps.remove(0).script
         });
         assert!(scene.error.contains(wrong), "{wrong}: {}", scene.error);
     }

@@ -3,15 +3,17 @@
 use serde::Deserialize;
 
 use super::finished;
-use client::page::{address, files, linked_file};
+use crate::learn::course::load_json;
+use client::page::address;
 
-const FILE: &str = "exercises.json";
-
-/// All fields but title and topic are parameters of the page.
+/// All fields but title, topic and story are parameters of the page.
 #[derive(Clone, Deserialize)]
 pub struct Exercise {
     pub title: String,
     pub topic: String,
+    /// The scene that takes an answer to it. Without one, *Learn* opens the link.
+    #[serde(default)]
+    pub story: String,
     question: String,
     answer: String,
     down: Option<String>,
@@ -29,19 +31,16 @@ impl Exercise {
 /// # Errors
 /// A sentence that says why the file couldn't be read.
 pub async fn load() -> Result<Vec<Exercise>, String> {
-    let (bytes, _) = linked_file::part(&files::address(FILE), 0)
-        .await
-        .map_err(|error| error.message)?;
-    js_sys::JSON::parse(&String::from_utf8_lossy(&bytes))
-        .ok()
-        .and_then(|json| serde_wasm_bindgen::from_value(json).ok())
-        .ok_or_else(|| format!("{FILE} is not a list of exercises."))
+    load_json("exercises.json").await
 }
 
-/// Marks the exercise with this question as finished, if there is one.
+/// Marks the exercise with this question as finished, unless a scene takes its answer.
 pub async fn finish(question: String) {
     let all = load().await.unwrap_or_default();
-    if let Some(exercise) = all.iter().find(|exercise| exercise.question == question) {
+    if let Some(exercise) = all
+        .iter()
+        .find(|exercise| exercise.question == question && exercise.story.is_empty())
+    {
         finished::mark(&finished::exercise_key(&exercise.title));
     }
 }

@@ -1,5 +1,4 @@
-//! Follows links to stories, exercises, puzzles and other clusters. Leaving a page crashes its nodes, so these links open a new tab unless
-//! that harms nobody.
+//! Follows links to lessons and other clusters. Leaving a page ends its nodes, so these links open a new tab unless that harms nobody.
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
@@ -7,41 +6,78 @@ use leptos::web_sys::{HtmlAnchorElement, MouseEvent};
 use wasm_bindgen::JsCast;
 
 use super::GuideState;
+use crate::live::Client;
 use crate::shown::Shown;
-use browser::frame;
+use browser::frame::is_framed;
 use client::page::clusters;
 
-/// Handles a click on a link with `target="_blank"`, and opens it in this tab if it can.
+/// Handles a click on a link with `target="_blank"`, and opens it in this tab if no other has the cluster open.
 #[inline(never)]
 pub fn follow_link(event: &MouseEvent, guide: GuideState, shown: Shown) {
-    let link = event
-        .current_target()
-        .and_then(|link| link.dyn_into::<HtmlAnchorElement>().ok());
-    let has_modifier = event.ctrl_key() || event.meta_key() || event.shift_key() || event.alt_key();
-    // A frame may not be allowed to open tabs.
-    let is_framed = frame::is_framed();
     // A simulation has no disks, and other devices depend on the nodes of a room.
     let loses_work =
         !shown.capabilities.disks || guide.runs.get_untracked() || shown.viewing.get_untracked();
-    let Some(link) = link.filter(|_| !has_modifier && (is_framed || !loses_work)) else {
-        return;
-    };
-    event.prevent_default();
-    let cluster = untrack(|| shown.status(|status| status.cluster.clone()));
+    if (is_framed() || !loses_work)
+        && let Some(address) = take_link(event)
+    {
+        spawn_local(async move { open(&address, is_alone(shown).await) });
+    }
+}
+
+pub fn follow_lesson(event: &MouseEvent, client: Client, shown: Shown) {
+    if let Some(address) = take_link(event) {
+        open_lesson(address, client, shown);
+    }
+}
+
+/// The course stays in one tab, so other tabs get this one's nodes.
+#[inline(never)]
+pub fn open_lesson(address: String, client: Client, shown: Shown) {
+    let cluster = client.cluster();
+    if !shown.capabilities.disks || shown.viewing.get_untracked() {
+        return open(
+            &address,
+            shown.capabilities.time && cluster.page.settings().experiment.is_some(),
+        );
+    }
     spawn_local(async move {
-        let opened = if is_framed
-            || clusters::open_tabs(&cluster)
-                .await
-                .is_ok_and(|count| count <= 1)
-        {
-            window().location().assign(&link.href())
-        } else {
-            window()
-                .open_with_url_and_target_and_features(&link.href(), "_blank", "noopener")
-                .map(drop)
-        };
-        if let Err(error) = opened {
-            leptos::logging::warn!("the link does not open: {error:?}");
-        }
+        let hand_over = async { cluster.control().ok()?.nodes.hand_over().await.ok() };
+        open(
+            &address,
+            is_alone(shown).await || hand_over.await == Some(true),
+        );
     });
+}
+
+/// Keeps the browser from following a plain click, and returns the address.
+fn take_link(event: &MouseEvent) -> Option<String> {
+    let has_modifier = event.ctrl_key() || event.meta_key() || event.shift_key() || event.alt_key();
+    let link: HtmlAnchorElement = event
+        .current_target()
+        .filter(|_| !has_modifier)?
+        .dyn_into()
+        .ok()?;
+    event.prevent_default();
+    Some(link.href())
+}
+
+async fn is_alone(shown: Shown) -> bool {
+    let cluster = untrack(|| shown.status(|status| status.cluster.clone()));
+    clusters::open_tabs(&cluster)
+        .await
+        .is_ok_and(|count| count <= 1)
+}
+
+fn open(address: &str, is_here: bool) {
+    // A frame may not be allowed to open tabs.
+    let opened = if is_here || is_framed() {
+        window().location().assign(address)
+    } else {
+        window()
+            .open_with_url_and_target_and_features(address, "_blank", "noopener")
+            .map(drop)
+    };
+    if let Err(error) = opened {
+        leptos::logging::warn!("the link does not open: {error:?}");
+    }
 }

@@ -7,19 +7,24 @@ use leptos::web_sys::{HtmlElement, MouseEvent};
 use wasm_bindgen::JsCast;
 
 use super::GuideState;
+use super::leave::open_lesson;
 use super::obstacle::{Help, Obstacle};
+use super::prediction::{Answers, verdict};
 use super::terms::Terms;
 use super::trial::{Phase, Trial};
 use crate::controls::Controls;
+use crate::learn::course::Place;
 use crate::live::{Client, VirtualTime};
 use crate::parts::action::ActionMessage;
 use crate::parts::copy_link::CopyLink;
 use crate::parts::linked_text::linked;
 use crate::parts::visible_text::sentence;
+use crate::shown::Shown;
 use crate::shown::player::Player;
 use crate::signal::set_if_changed;
 use client::experiments::{Experiment, Finding, Step, Taker};
 use view_model::guide::Progress;
+use view_model::prediction::is_yes_or_no;
 use view_model::text::glossary::{meaning, split};
 
 /// Below this speed of simulated time, *Do it for me* speeds it up, as `play` in `lab.js` says.
@@ -38,6 +43,10 @@ pub fn Lesson(
     begins: bool,
 ) -> impl IntoView {
     let trial = Trial::new(player.shown, it.clone());
+    // An open replay would cover the experiment.
+    if untrack(|| player.shown.scene().is_some()) && !begins {
+        untrack(|| player.back_to_now());
+    }
     if begins {
         trial.begin(true);
     }
@@ -161,7 +170,7 @@ pub fn Lesson(
                     <CopyLink client experiment=guide.experiment action=trial.action hook="share-experiment" explains=true />
                 </p>
             </div>
-            <Buttons guide controls trial next own_cluster is_held is_stalled />
+            <Buttons guide client shown=player.shown controls trial next own_cluster is_held is_stalled />
         </div>
     }
 }
@@ -223,6 +232,8 @@ fn Now(
         (has_moved && trial.again.get().is_none()).then_some("Earlier: ")
     };
     let terms = Terms::new();
+    let takes_answer =
+        Memo::new(move |_| trial.by_hand.get() && !is_done() && is_yes_or_no(&step.read().predict));
     Effect::new(move |_| {
         let entry = if is_done() {
             told.read().entry
@@ -260,11 +271,12 @@ fn Now(
             <p class="obstacle" data-testid="guide-notice" hidden=move || is_done() || now().notice.is_empty()>{move || now().notice}</p>
             // The answer stands below it.
             <p class="predict" class:answered=is_done hidden=move || step.with(|it| it.predict.is_empty())>
-                {move || step.get().predict}
+                <span>{move || step.get().predict}</span>
+                {move || takes_answer.get().then(|| view! { <Answers guess=trial.guess step=at.get() /> })}
             </p>
             <p class="do" hidden=is_done>{move || step.get().words}</p>
             <p class="missing" hidden=is_done>{missing}</p>
-            <p class="seen" data-testid="guide-seen" hidden=move || !is_done()>{earlier}{move || told.with(|it| sentence(&it.seen))}</p>
+            <p class="seen" data-testid="guide-seen" hidden=move || !is_done()>{move || verdict(trial.guess, at.get(), &told.read().seen)}{earlier}{move || told.with(|it| sentence(&it.seen))}</p>
             <p class="why" hidden=move || !is_done() || told.with(|it| it.why.is_empty())><b>"Why? "</b>{why}</p>
         </div>
         <p class="terms">{others}</p>
@@ -306,6 +318,8 @@ impl StepTexts {
 #[component]
 fn Buttons(
     guide: GuideState,
+    client: Client,
+    shown: Shown,
     controls: Controls,
     trial: Trial,
     next: Option<Experiment>,
@@ -315,6 +329,13 @@ fn Buttons(
 ) -> impl IntoView {
     let (phase, obstacle) = (trial.phase, trial.obstacle);
     let next = StoredValue::new(next);
+    let place = Place::of(move || format!("experiment={}", trial.experiment.read_value().id));
+    // A room stays with its experiments.
+    let place = move || {
+        place
+            .get()
+            .filter(|_| shown.capabilities.disks || shown.capabilities.time)
+    };
     // The label of the button that takes the step that waits for a person, if it has one.
     let own_button = Memo::new(move |_| {
         let label = trial
@@ -363,6 +384,7 @@ fn Buttons(
                 None => "Start",
             },
             Phase::Announces => "Show me",
+            Phase::Over if place().is_some() => "Continue",
             Phase::Over if next.with_value(Option::is_some) => "Next experiment",
             Phase::Over => "More to learn",
             _ => "Next",
@@ -389,9 +411,10 @@ fn Buttons(
         },
         Phase::Explains if is_held.get_untracked() => {}
         Phase::Announces | Phase::Explains => trial.next(),
-        Phase::Over => match next.get_value() {
-            Some(next) => guide.open(Some(next.id), false),
-            None => guide.lists.set(true),
+        Phase::Over => match (untrack(place), next.get_value()) {
+            (Some(place), _) => open_lesson(place.next_link(), client, shown),
+            (_, Some(next)) => guide.open(Some(next.id), false),
+            _ => guide.lists.set(true),
         },
         // The step is about one write, even after a double click.
         Phase::Asks if puts.get_untracked() && event.detail() > 1 => {}

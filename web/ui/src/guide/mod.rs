@@ -6,6 +6,7 @@ pub mod leave;
 mod lesson;
 mod obstacle;
 pub mod pointer;
+mod prediction;
 mod simulated;
 pub mod terms;
 mod trial;
@@ -109,6 +110,7 @@ pub fn Guide(
             let unlinked = |it: &Option<Experiment>| {
                 it.clone().map(|it| Experiment {
                     link: String::new(),
+                    lesson: String::new(),
                     ..it
                 })
             };

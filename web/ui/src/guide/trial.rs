@@ -6,6 +6,7 @@ use leptos::task::spawn_local;
 
 use super::finished;
 use super::obstacle::{self, Obstacle};
+use super::prediction::Guess;
 use crate::parts::action::ActionStatus;
 use crate::shown::Shown;
 use crate::signal::set_if_changed;
@@ -57,6 +58,7 @@ pub struct Trial {
     pub phase: Memo<Phase>,
     /// The completed step that a person looks at again.
     pub again: RwSignal<Option<usize>>,
+    pub guess: Guess,
     pub action: ActionStatus,
 }
 
@@ -107,6 +109,7 @@ impl Trial {
             by_hand,
             phase,
             again: RwSignal::new(None),
+            guess: Guess::default(),
             action: ActionStatus::keeping(),
         }
     }
@@ -165,6 +168,7 @@ impl Trial {
             let may_begin = found.is_none();
             self.progress.set(Progress::default());
             self.findings.set(None);
+            self.guess.set(None);
             self.again.set(None);
             self.obstacle.set(found);
             self.by_hand.set(by_hand);

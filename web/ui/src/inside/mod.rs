@@ -37,8 +37,8 @@ use view_model::inside::{Picture, Reading, Viewport, recorded};
 use view_model::text::figures::grouped;
 use view_model::text::node_names::name;
 
-/// Experiments send this to the window. Its `detail` is a node's id, or 0 to close the panel, and the
-/// number of a step of the recovery, or 0.
+/// Experiments send this to the window. Its `detail` has a node's `id`, or 0 to close the panel, and the
+/// number of a `step` of the recovery, or 0.
 const SHOW: &str = "tabraftinside";
 /// As in `inside.css`: the height of a record, and the width of all columns that aren't indices.
 const ROW_HEIGHT: f64 = 25.0;
@@ -56,14 +56,18 @@ pub fn Inside(
     let requested = RwSignal::new(None);
     window_event_listener_untyped(SHOW, move |event| {
         let detail = js_sys::Reflect::get(&event, &"detail".into()).unwrap_or_default();
-        let number = |at| {
-            js_sys::Reflect::get_u32(&detail, at)
+        let number = |name: &str| {
+            js_sys::Reflect::get(&detail, &name.into())
                 .ok()
                 .and_then(|it| it.as_f64())
                 .unwrap_or(0.0) as u64
         };
-        requested.set(Step::ALL.get((number(1) as usize).wrapping_sub(1)).copied());
-        set_if_changed(open, Some(number(0)).filter(|id| *id > 0));
+        requested.set(
+            Step::ALL
+                .get((number("step") as usize).wrapping_sub(1))
+                .copied(),
+        );
+        set_if_changed(open, Some(number("id")).filter(|id| *id > 0));
     });
     let was_opened = Memo::new(move |was| was == Some(&true) || open.get().is_some());
 

@@ -57,6 +57,8 @@ impl Reader {
                     let other = untrack(|| shown.status(dead_leader::candidate));
                     // Large snapshots take long, so everything else comes first.
                     if reader.last.read_untracked().0 != node.id {
+                        reader.disk_error.set(None);
+                        reader.memory_error.set(None);
                         reader
                             .read(
                                 control,

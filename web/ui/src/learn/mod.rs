@@ -1,18 +1,26 @@
-//! *Learn*: a dialog that lists the story, the experiments, the questions, the exercises and the puzzles. Its styles and
+//! *Learn*: a dialog with the [`topics`] of the [`course`], or the whole [`catalog`] in [`sections`]. Its styles and
 //! files are loaded when it is first opened.
 
+mod catalog;
+pub mod course;
 mod sections;
+mod topics;
 
 use leptos::prelude::*;
-use leptos::task::spawn_local;
+
 use leptos::{ev, html};
 
-use self::sections::{Catalog, Sections};
-use crate::guide::{GuideState, exercises};
+use self::catalog::Catalog;
+use self::sections::Sections;
+use self::topics::Topics;
+use crate::guide::GuideState;
+use crate::guide::leave::follow_lesson;
+use crate::live::Client;
+use crate::nodes::glossary::Words;
 use crate::parts::focus::focus_first;
 use crate::parts::program::Later;
 use crate::shown::Shown;
-use crate::story::book;
+
 use client::page::{address, files};
 
 /// An address that ends with this opens the dialog.
@@ -35,14 +43,14 @@ pub fn LearnButton(guide: GuideState) -> impl IntoView {
 }
 
 #[component]
-pub fn Learn(guide: GuideState, shown: Shown) -> impl IntoView {
+pub fn Learn(guide: GuideState, client: Client, shown: Shown) -> impl IntoView {
     guide.lists.set(before_fragment().is_some());
-    view! { <Later or=guide.lists><Dialog guide shown /></Later> }
+    view! { <Later or=guide.lists><Dialog guide client shown /></Later> }
 }
 
 #[component]
 #[inline(never)]
-fn Dialog(guide: GuideState, shown: Shown) -> impl IntoView {
+fn Dialog(guide: GuideState, client: Client, shown: Shown) -> impl IntoView {
     let (is_open, catalog) = (guide.lists, Catalog::default());
     let dialog = NodeRef::<html::Dialog>::new();
     let was_opened = Memo::new(move |was| was == Some(&true) || is_open.get());
@@ -64,24 +72,36 @@ fn Dialog(guide: GuideState, shown: Shown) -> impl IntoView {
             return;
         }
         catalog.progress.notify();
-        if !matches!(*catalog.stories.read_untracked(), Some(Ok(_))) {
-            spawn_local(async move { catalog.stories.set(Some(book::load().await)) });
-        }
-        if !matches!(*catalog.exercises.read_untracked(), Some(Ok(_))) {
-            spawn_local(async move { catalog.exercises.set(Some(exercises::load().await)) });
-        }
+        catalog.load();
     });
     Effect::new(move |_| {
         let Some(dialog) = dialog.get() else { return };
         if !is_open.get() {
             dialog.close();
-        } else if has_styles.get() && !dialog.open() {
-            match dialog.show_modal() {
-                Ok(()) => _ = focus_first("#learn a"),
-                Err(error) => leptos::logging::warn!("Learn does not open: {error:?}"),
+        } else if has_styles.get() {
+            if !dialog.open()
+                && let Err(error) = dialog.show_modal()
+            {
+                leptos::logging::warn!("Learn does not open: {error:?}");
             }
+            catalog.course.track();
+            request_animation_frame(|| _ = focus_first("#learn-course:not([hidden]) .next"));
         }
     });
+    let lessons = Memo::new(move |_| catalog.lessons(&guide.library.read()));
+    let follow = Callback::new(move |event| follow_lesson(&event, client, shown));
+    // A room's experiments use its devices.
+    let view = RwSignal::new(if shown.capabilities.disks || shown.capabilities.time {
+        "course"
+    } else {
+        "all"
+    });
+    let switch = move |(name, label): (&'static str, &'static str)| {
+        view! {
+            <button class="quiet" type="button" data-testid=format!("learn-{name}") aria-controls=format!("learn-{name}")
+                aria-expanded=move || (view.get() == name).to_string() on:click=move |_| view.set(name)>{label}</button>
+        }
+    };
     // This event comes late, so the dialog may be open again.
     let closed = move |_| is_open.set(dialog.get_untracked().is_some_and(|dialog| dialog.open()));
     // The content fills the dialog, so a click on the dialog itself is on its backdrop.
@@ -99,9 +119,13 @@ fn Dialog(guide: GuideState, shown: Shown) -> impl IntoView {
             on:close=closed on:click=click on:keydown=|event| event.stop_propagation()>
             <div class="head">
                 <h2 id="learn-title">"Learn Raft"</h2>
+                {[("course", "Course"), ("all", "All lessons"), ("words", "Glossary")].map(switch)}
                 <button class="quiet" type="button" data-testid="learn-close" on:click=move |_| is_open.set(false)>"Close"</button>
             </div>
-            <Sections guide shown catalog />
+            <p class="bad" role="alert">{catalog.error}</p>
+            <div class="topics" id="learn-course" hidden=move || view.get() != "course"><Topics catalog lessons follow /></div>
+            <div class="sections" id="learn-all" hidden=move || view.get() != "all"><Sections guide lessons follow /></div>
+            <div id="learn-words" tabindex="0" role="group" aria-label="Glossary" hidden=move || view.get() != "words">{move || (view.get() == "words").then(Words)}</div>
         </dialog>
     }
 }

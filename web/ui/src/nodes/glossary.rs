@@ -9,14 +9,12 @@ pub fn Glossary() -> impl IntoView {
     view! {
         <section class="glossary" aria-labelledby="words-title" data-testid="glossary">
             <h2 id="words-title">"Glossary"</h2>
-            <dl>
-                {WORDS.map(|(word, meaning)| view! {
-                    <div>
-                        <dt>{word}</dt>
-                        <dd>{meaning}</dd>
-                    </div>
-                }).collect_view()}
-            </dl>
+            <Words />
         </section>
     }
+}
+
+#[component]
+pub fn Words() -> impl IntoView {
+    view! { <dl>{WORDS.map(|(word, meaning)| view! { <div><dt>{word}</dt><dd>{meaning}</dd></div> }).collect_view()}</dl> }
 }

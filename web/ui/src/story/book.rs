@@ -2,7 +2,7 @@
 
 use browser::web_storage;
 use client::page::{files, linked_file};
-use model::story::{Story, parse};
+use model::story::{Story, decode};
 
 /// Before a story's id, in the key of its progress.
 const READ: &str = "tabraft.story.";
@@ -11,7 +11,7 @@ pub async fn load() -> Result<Vec<Story>, String> {
     let (bytes, _) = linked_file::part(&files::address("story.txt"), 0)
         .await
         .map_err(|error| error.message)?;
-    parse(&String::from_utf8_lossy(&bytes)).map_err(|why| format!("story.txt is damaged: {why}."))
+    decode(&bytes)
 }
 
 pub fn steps_read(id: &str) -> usize {
@@ -20,9 +20,9 @@ pub fn steps_read(id: &str) -> usize {
     stored.and_then(|text| text.parse().ok()).unwrap_or(0)
 }
 
-/// Reading works without the browser's storage.
+/// A step only counts after the one before. Reading works without the browser's storage.
 pub fn mark_read(id: &str, count: usize) {
-    if count > steps_read(id) {
+    if count == steps_read(id).max(1) + 1 {
         _ = web_storage::local()
             .map(|storage| storage.set_item(&format!("{READ}{id}"), &count.to_string()));
     }

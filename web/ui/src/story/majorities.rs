@@ -1,6 +1,7 @@
 //! An illustration: two majorities of three nodes share a node.
 
 use leptos::prelude::*;
+use model::word;
 
 #[component]
 pub fn Majorities() -> impl IntoView {
@@ -11,10 +12,10 @@ pub fn Majorities() -> impl IntoView {
         }
     };
     view! {
-        <svg class="majorities" viewBox="0 0 400 260" role="img" aria-label="Illustration: nodes 1 and 2 are a majority, and so are nodes 2 and 3. Node 2 is in both.">
-            <text class="kind" x="200" y="20">"Illustration"</text>
-            <g class="first"><ellipse cx="145" cy="135" rx="112" ry="58"></ellipse><text x="115" y="64">"these two saved it"</text></g>
-            <g class="second"><ellipse cx="255" cy="135" rx="112" ry="58"></ellipse><text x="285" y="218">"these two survive"</text></g>
+        <svg class="majorities" viewBox="0 0 400 260" role="img" aria-label=word!("Illustration: nodes 1 and 2 are a majority, and so are nodes 2 and 3. Node 2 is in both.")>
+            <text class="kind" x="200" y="20">{word!("Illustration")}</text>
+            <g class="first"><ellipse cx="145" cy="135" rx="112" ry="58"></ellipse><text x="115" y="64">{word!("these two saved it")}</text></g>
+            <g class="second"><ellipse cx="255" cy="135" rx="112" ry="58"></ellipse><text x="285" y="218">{word!("these two survive")}</text></g>
             {[1, 2, 3].map(node)}
         </svg>
     }

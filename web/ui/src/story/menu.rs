@@ -6,6 +6,7 @@ use super::reader::Reader;
 use crate::parts::focus::focus_first;
 use crate::parts::size::rem;
 use model::story::scene::Choice;
+use model::word;
 use view_model::map::ring::Ring;
 
 pub fn close(reader: Reader) {
@@ -19,6 +20,16 @@ pub fn close(reader: Reader) {
 #[component]
 pub fn NodeMenu(reader: Reader, id: u64, ring: StoredValue<Ring>) -> impl IntoView {
     let (body, width, height) = ring.with_value(|ring| (ring.body(id), ring.width, ring.height));
+    view! {
+        <div class="story-node" class:lower={body.middle().y > height / 2.0} style=("--across", format!("{:.0}%", 100.0 * body.left / (width - body.right + body.left)))
+            style:left=rem(body.left) style:top=rem(body.top) style:width=rem(body.right - body.left) style:height=rem(body.bottom - body.top)>
+            <Choices reader id />
+        </div>
+    }
+}
+
+#[component]
+pub fn Choices(reader: Reader, id: u64) -> impl IntoView {
     let is_open = move || reader.menu.get() == Some(id);
     let button = move |Choice { label, name, .. }| {
         let hook = format!("story-{name}");
@@ -38,7 +49,8 @@ pub fn NodeMenu(reader: Reader, id: u64, ring: StoredValue<Ring>) -> impl IntoVi
             .map(button)
             .collect_view()
     };
-    let toggle = move |_| {
+    let toggle = move |event: leptos::ev::MouseEvent| {
+        event.stop_propagation();
         // The choices are those of the scene's end.
         reader.show(
             reader
@@ -47,13 +59,9 @@ pub fn NodeMenu(reader: Reader, id: u64, ring: StoredValue<Ring>) -> impl IntoVi
         );
         reader.menu.set((!is_open()).then_some(id));
     };
-    let middle = body.middle();
+    let label = move || word!("node {id}", id = id);
     view! {
-        <div class="story-node" class:lower={middle.y > height / 2.0} style=("--across", format!("{:.0}%", 100.0 * body.left / (width - body.right + body.left)))
-            style:left=rem(body.left) style:top=rem(body.top) style:width=rem(body.right - body.left) style:height=rem(body.bottom - body.top)
-            on:click=|event| event.stop_propagation()>
-            <button type="button" aria-label=format!("Node {id}") aria-expanded=move || is_open().to_string() data-testid=format!("story-node-{id}") on:click=toggle></button>
-            <Show when=is_open><div role="group" aria-label=format!("Node {id}")>{choices}</div></Show>
-        </div>
+        <button type="button" aria-label=label aria-expanded=move || is_open().to_string() data-testid=format!("story-node-{id}") on:click=toggle></button>
+        <Show when=is_open><div role="group" aria-label=label>{choices}</div></Show>
     }
 }

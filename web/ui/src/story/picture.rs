@@ -7,11 +7,13 @@ use tabraft::wire::Address;
 use super::majorities::Majorities;
 use super::menu::NodeMenu;
 use super::reader::Reader;
+use super::rows::Rows;
 use crate::map::label::{CardText, NodeCard};
 use crate::map::links::draw_link;
 use crate::map::node::NodeShape;
 use crate::parts::size::{rem, size_of};
 use model::story::scene::{ClientView, EntryView, Fate, Frame, MessageView, NodeView, Tone};
+use model::word;
 use model::{LinkFault, Role};
 use view_model::map::ring::Ring;
 use view_model::map::ways::Ways;
@@ -33,7 +35,7 @@ pub fn Picture(reader: Reader) -> impl IntoView {
                     .script
                     .parts
                     .iter()
-                    .map(|part| format!(" with-{part}")),
+                    .map(|part| format!(" with-{}", part.text)),
             )
         });
         layout.with(|it| {
@@ -45,18 +47,23 @@ pub fn Picture(reader: Reader) -> impl IntoView {
         })
     };
     let is_illustration = move || {
-        reader.scene.with(|it| {
-            it.script.tried.is_none() && it.script.parts.iter().any(|part| part == "majorities")
-        })
+        reader
+            .scene
+            .with(|it| it.script.tried.is_none() && it.script.shows("majorities"))
     };
+    let has_rows = move || reader.scene.read().script.shows("rows");
+    let quoted = |text: String| format!("'{}'", text.replace(['\'', '\\'], "’"));
     view! {
-        <div class="story-stage" node_ref=stage on:click=move |_| reader.menu.set(None)>
-            <Show when=move || !is_illustration() fallback=Majorities>
-                <p class="unseen" data-testid="story-description">{move || reader.scene.read().description.clone()}</p>
+        <div class="story-stage" node_ref=stage on:click=move |_| reader.menu.set(None)
+            style=("--log", quoted(word!("log"))) style=("--disk", quoted(word!("disk"))) style=("--memory", quoted(word!("memory")))>
+            <p class="unseen" data-testid="story-description" hidden=is_illustration>{move || reader.scene.read().description.clone()}</p>
+            <Show when=is_illustration><Majorities /></Show>
+            <Show when=has_rows><Rows reader frame /></Show>
+            <Show when=move || !is_illustration() && !has_rows()>
                 <div class=class style:width=move || rem(layout.read().ring.width) style:height=move || rem(layout.read().ring.height)
                     style=("--scale", move || format!("{:.3}", layout.read().scale(size.get()))) style=("--ms", move || format!("{}ms", frame.read().ms))
                     data-time-passes=move || frame.read().time_passes>
-                    <For each=move || [layout.get().ring] key=|ring| (ring.ids().count(), ring.card.class) let:ring>
+                    <For each=move || [layout.get().ring] key=|ring| (ring.ids().count(), ring.card.class, ring.width as u32) let:ring>
                         <Cluster reader frame layout ring=StoredValue::new(ring) />
                     </For>
                 </div>
@@ -108,6 +115,7 @@ fn Cluster(
     };
     view! {
         <div aria-hidden="true">
+            {move || reader.scene.read().script.shows("sites").then(|| sites(&layout.read()))}
             <svg viewBox=view_box.clone()>{move || links(&layout.read(), &frame.read())}</svg>
             <div class="labels">{nodes.iter().map(card).collect_view()}</div>
             <svg viewBox=view_box translate="no">{nodes.iter().map(shape).collect_view()}</svg>
@@ -122,7 +130,16 @@ fn Cluster(
     }
 }
 
-fn look(node: &NodeView) -> Look {
+/// Nodes 1 and 2 are in one data centre, and the others in a second.
+fn sites(layout: &Layout) -> Option<impl IntoView + use<>> {
+    Some(view! {
+        <div class="story-sites" style=("--divide", rem(layout.divide()?))>
+            {["A", "B"].map(|name| view! { <p>{word!("data centre {name}", name = name)}</p> })}
+        </div>
+    })
+}
+
+pub fn look(node: &NodeView) -> Look {
     node.role.map_or(Look::Stopped, Look::from_role)
 }
 
@@ -183,6 +200,7 @@ fn Log(id: u64, node: Memo<NodeView>, ring: StoredValue<Ring>) -> impl IntoView 
     const ENTRIES_MAX: usize = 3;
     let body = ring.read_value().body(id);
     let skipped = Memo::new(move |_| match node.read().log.len() {
+        all if node.read().snapshot.is_some() => all.saturating_sub(1),
         ..=ENTRIES_MAX => 0,
         // The count takes the place of an entry.
         all => all + 1 - ENTRIES_MAX,
@@ -204,6 +222,7 @@ fn Log(id: u64, node: Memo<NodeView>, ring: StoredValue<Ring>) -> impl IntoView 
     view! {
         <div class="story-log" data-testid=format!("story-log-{id}") style:left=rem(body.left) style:top=rem(body.bottom) style:width=rem(body.right - body.left)>
             <div translate="no">
+                {move || node.get().snapshot.map(|text| view! { <b class="snapshot" data-committed>{text}</b> })}
                 <i hidden=move || skipped.get() == 0 >{move || format!("+{}", skipped.get())}</i>
                 <For each=move || node.get().log.into_iter().skip(skipped.get()) key=|it| (it.index, it.term, it.colour, it.text.clone()) children=entry />
             </div>
@@ -213,7 +232,7 @@ fn Log(id: u64, node: Memo<NodeView>, ring: StoredValue<Ring>) -> impl IntoView 
     }
 }
 
-fn tone_class(tone: Tone) -> &'static str {
+pub fn tone_class(tone: Tone) -> &'static str {
     match tone {
         Tone::Request => "request",
         Tone::Reply => "reply",
@@ -227,7 +246,7 @@ fn client(layout: &Layout, client: ClientView) -> impl IntoView + use<> {
     view! {
         <div class="story-client" data-testid=format!("story-client-{}", client.id)
             style:left=rem(area.left) style:top=rem(area.top) style:width=rem(area.right - area.left) style:height=rem(area.bottom - area.top)>
-            <b>"client"</b>
+            <b>{word!("client")}</b>
             <span class=tone_class(client.tone)>{format!("{} {}", client.request, client.outcome)}</span>
         </div>
     }

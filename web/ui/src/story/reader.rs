@@ -9,6 +9,7 @@ use super::book;
 use crate::live::Client;
 use client::page::address;
 use model::simulated::ToSimulation;
+use model::story::question::{Pick, Question};
 use model::story::scene::{Frame, Scene};
 use model::story::{Script, Step, Story};
 
@@ -20,6 +21,11 @@ pub struct Reader {
     pub place: RwSignal<usize>,
     /// What the reader has done after taking over.
     pub tried: RwSignal<Option<Vec<String>>>,
+    /// The next step's question, while it is asked, and what the reader has picked for it.
+    pub question: RwSignal<Option<Question>>,
+    pub picks: RwSignal<Vec<Pick>>,
+    /// Whether the answer that led to this step was right.
+    pub was_right: RwSignal<Option<bool>>,
     /// The node whose menu is open.
     pub menu: RwSignal<Option<u64>>,
     pub scene: RwSignal<Scene>,
@@ -36,6 +42,9 @@ impl Reader {
             story: StoredValue::new(story),
             place: RwSignal::new(place),
             tried: RwSignal::default(),
+            question: RwSignal::default(),
+            picks: RwSignal::default(),
+            was_right: RwSignal::default(),
             menu: RwSignal::default(),
             scene: RwSignal::default(),
             shown: RwSignal::default(),
@@ -141,6 +150,9 @@ impl Reader {
         self.place.set(place);
         self.tried.set(tried);
         self.menu.set(None);
+        self.question.set(None);
+        self.picks.set(Vec::new());
+        self.was_right.set(None);
         self.plays.set_value(plays);
         self.client.direct(&ToSimulation::Scene(self.script()));
         if self.is_current() {
@@ -148,20 +160,63 @@ impl Reader {
         }
     }
 
-    /// Goes to the next step, or from the reader's own moves back to the story.
+    pub fn is_at_end(self) -> bool {
+        !self.is_trying() && self.place.get() + 1 == self.count()
+    }
+
+    pub fn next_question(self) -> Option<Question> {
+        self.story
+            .read_value()
+            .steps
+            .get(self.place.get() + 1)?
+            .question
+            .clone()
+    }
+
+    /// Goes to the next question or step, or from the reader's own moves back to the story.
     pub fn forward(self) {
-        let place = self.place.get();
-        if self.is_trying() {
-            self.open(place, None, false);
-        } else if place + 1 < self.count() {
-            self.open(place + 1, None, true);
-            book::mark_read(&self.story.read_value().id, place + 2);
+        let (place, picks) = (self.place.get(), self.picks.get());
+        match (self.question.get(), self.next_question()) {
+            _ if self.is_trying() => self.open(place, None, false),
+            _ if self.is_at_end() => {}
+            (Some(question), _) if !picks.is_empty() => {
+                self.advance(Some(question.accepts(&picks)));
+                self.picks.set(picks);
+            }
+            (None, Some(question)) => {
+                self.open(place, None, false);
+                self.question.set(Some(question));
+            }
+            _ => self.advance(None),
+        }
+    }
+
+    /// Plays the next step, after an answer or without one.
+    pub fn advance(self, is_right: Option<bool>) {
+        let (place, has_skipped) = (
+            self.place.get(),
+            self.question.read().is_some() && is_right.is_none(),
+        );
+        self.open(place + 1, None, true);
+        self.was_right.set(is_right);
+        let story = self.story.read_value();
+        if !(story.is_exercise && has_skipped) {
+            book::mark_read(&story.id, place + 2);
+        }
+    }
+
+    pub fn toggle(self, pick: Pick) {
+        let mut picks = self.picks.write();
+        match picks.iter().position(|other| *other == pick) {
+            Some(place) => _ = picks.remove(place),
+            None => picks.push(pick),
         }
     }
 
     /// Goes to the end of the step before, or undoes the reader's last move.
     pub fn back(self) {
         match (self.place.get(), self.tried.get()) {
+            (place, _) if self.question.read().is_some() => self.open(place, None, false),
             (0, None) => {}
             (place, None) => self.open(place - 1, None, false),
             (place, Some(mut tried)) => {

@@ -59,7 +59,7 @@ impl Step {
                     "It has nothing to apply.".to_owned()
                 } else {
                     format!(
-                        "The WAL's commit index is {}. So it applies {} to the data.",
+                        "Unlike in the paper, this WAL has a commit index: {}. So it applies {}.",
                         grouped(commit),
                         entries_words(snapshot + 1, commit)
                     )

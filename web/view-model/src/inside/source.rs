@@ -84,16 +84,27 @@ pub(super) fn of_pair(memory: &Memory, pair: &Pair) -> Option<Source> {
     if memory.applied > commit && !contains(&start.data, pair)? {
         return (start.recovery.last_index == commit).then(|| later(memory));
     }
-    let is_loaded = memory.applied.min(commit) == snapshot
-        || contains(&start.disk.snapshots.first()?.content.as_ref()?.data, pair)?;
-    Some(if is_loaded {
-        start
-            .recovery
-            .damaged_snapshot
-            .map_or(Source::Snapshot, |_| Source::Fallback)
-    } else {
-        Source::Wal
-    })
+    // An equal value proves nothing, because an entry that wasn't read may have written it again.
+    let is_untouched_after = |index: u64| {
+        let later = memory
+            .entries
+            .iter()
+            .filter(|entry| (index + 1..=memory.applied).contains(&entry.index));
+        later
+            .filter(|entry| entry.key.as_ref() != Some(&pair.key))
+            .count() as u64
+            == memory.applied.saturating_sub(index)
+    };
+    if is_untouched_after(snapshot) {
+        return Some(
+            start
+                .recovery
+                .damaged_snapshot
+                .map_or(Source::Snapshot, |_| Source::Fallback),
+        );
+    }
+    let is_in_snapshot = contains(&start.disk.snapshots.first()?.content.as_ref()?.data, pair)?;
+    (is_untouched_after(commit) && !is_in_snapshot).then_some(Source::Wal)
 }
 
 fn contains(data: &Data, pair: &Pair) -> Option<bool> {

@@ -75,20 +75,47 @@ impl Nodes {
             .cloned();
         if let Some(tab) =
             home.filter(|_| peers.page.capabilities.disks && !peers.state().is_running(id))
+            && self.start_in(tab, id).await?
         {
-            let (epoch, deadline) = (peers.state().node(id).epoch, Deadline::after(RESTART_MS));
-            peers.state.borrow_mut().forget_failure(id);
-            peers.send(TabMessage::Restart { tab, node: id });
-            while peers.state().node(id).epoch <= epoch && deadline.pause(STOPPING_POLL_MS).await {
-                if let Some(failure) = peers.state().failure(id) {
-                    return Err(failure.clone());
-                }
-            }
-            if peers.state().is_running(id) {
-                return Ok(());
-            }
+            return Ok(());
         }
         self.start(id).await
+    }
+
+    /// Asks another tab to start a node, and returns whether it did.
+    async fn start_in(&self, tab: String, id: u64) -> Result<bool, ApiError> {
+        let peers = self.peers;
+        let (epoch, deadline) = (peers.state().node(id).epoch, Deadline::after(RESTART_MS));
+        peers.state.borrow_mut().forget_failure(id);
+        peers.send(TabMessage::Restart { tab, node: id });
+        while peers.state().node(id).epoch <= epoch && deadline.pause(STOPPING_POLL_MS).await {
+            if let Some(failure) = peers.state().failure(id) {
+                return Err(failure.clone());
+            }
+        }
+        Ok(peers.state().is_running(id))
+    }
+
+    /// Moves this tab's nodes to a tab that runs others, one at a time. Returns whether none is left here.
+    pub async fn hand_over(&self) -> Result<bool, ApiError> {
+        let members = self.peers.state().record.members.clone();
+        let (here, others): (Vec<u64>, Vec<u64>) = members
+            .iter()
+            .filter(|id| self.peers.state().is_running(**id))
+            .partition(|id| self.local.workers.has(**id));
+        let Some(tab) = others
+            .iter()
+            .find_map(|id| self.peers.state().open_tab_of(*id).cloned())
+        else {
+            return Ok(here.is_empty());
+        };
+        for id in here {
+            self.stop(id).await?;
+            if !matches!(self.start_in(tab.clone(), id).await, Ok(true)) {
+                return self.start(id).await.map(|()| false);
+            }
+        }
+        Ok(true)
     }
 
     /// A failed node may already run again by itself, or be about to. A user who presses *Restart*

@@ -1,5 +1,7 @@
-//! Where a story draws its nodes, clients and messages. There are two canvases of a fixed size, which the page scales. So
+//! Where a story draws its nodes, clients and messages. There are three canvases of a fixed size, which the page scales. So
 //! nothing moves as long as a cluster has the same nodes.
+
+pub mod caption;
 
 use tabraft::wire::Address;
 
@@ -11,6 +13,19 @@ use model::story::{Story, StoryLink};
 
 const WIDE: (f64, f64) = (1000.0, 480.0);
 const NARROW: (f64, f64) = (390.0, 430.0);
+const FLAT: (f64, f64) = (600.0, 290.0);
+/// Below this height, the wide canvas has letters of less than 12 px.
+const WIDE_HEIGHT_MIN: f64 = 360.0;
+
+fn flat_places(nodes: usize) -> &'static [(i32, i32)] {
+    match nodes {
+        1 => &[(300, 212)],
+        2 => &[(160, 212), (440, 212)],
+        3 => &[(300, 58), (110, 212), (490, 212)],
+        4 => &[(224, 52), (150, 220), (376, 52), (450, 220)],
+        _ => &[(224, 52), (120, 220), (376, 52), (376, 220), (538, 220)],
+    }
+}
 
 /// The story that a link names, and its step, counted from 0.
 ///
@@ -42,6 +57,7 @@ pub fn find(stories: &[Story], link: &StoryLink) -> Result<(usize, usize), (Stri
 #[derive(Clone, Debug, PartialEq)]
 pub struct Layout {
     pub ring: Ring,
+    /// Whether it has the small cards.
     pub is_narrow: bool,
     clients: [Area; 2],
 }
@@ -62,8 +78,12 @@ const fn card(class: &'static str, [width, height, strip, radius]: [f64; 4]) -> 
 impl Layout {
     /// For a stage of this size.
     pub fn new(nodes: usize, clients: usize, (width, height): (f64, f64)) -> Self {
-        let is_narrow = width < 1.3 * height && width < 720.0;
+        let is_flat =
+            width >= 1.3 * height && height.min(width * WIDE.1 / WIDE.0) < WIDE_HEIGHT_MIN;
+        let is_narrow = is_flat || width < 1.3 * height;
+        let small = if is_flat { FLAT } else { NARROW };
         let places: &[(i32, i32)] = match (is_narrow, nodes) {
+            _ if is_flat => flat_places(nodes),
             (false, 1) => &[(500, 340)],
             (false, 2) => &[(270, 340), (730, 340)],
             (false, 3) => &[(500, 72), (230, 374), (770, 374)],
@@ -76,6 +96,9 @@ impl Layout {
             (true, _) => &[(64, 150), (64, 362), (265, 150), (203, 362), (328, 362)],
         };
         let client_places = match (is_narrow, nodes, clients) {
+            (_, ..3, ..2) if is_flat => [(300, 40); 2],
+            (_, ..3, _) if is_flat => [(160, 40), (440, 40)],
+            _ if is_flat => [(60, 52), (540, 52)],
             (false, ..3, ..2) => [(500, 70); 2],
             (false, ..3, _) => [(270, 70), (730, 70)],
             (false, 3, _) => [(130, 72), (870, 72)],
@@ -91,12 +114,12 @@ impl Layout {
                 card("large huge", [210.0, 120.0, 42.0, 26.0]),
             ),
             (true, ..4) => (
-                NARROW,
+                small,
                 (118.0, 46.0),
                 card("large", [150.0, 88.0, 30.0, 19.0]),
             ),
             (true, _) => (
-                NARROW,
+                small,
                 (118.0, 46.0),
                 card("large tight", [118.0, 72.0, 26.0, 15.0]),
             ),
@@ -118,9 +141,7 @@ impl Layout {
 
     /// How much the canvas is enlarged on a stage of this size.
     pub fn scale(&self, (width, height): (f64, f64)) -> f64 {
-        (width / self.ring.width)
-            .min(height / self.ring.height)
-            .min(1.5)
+        (width / self.ring.width).min(height / self.ring.height)
     }
 
     pub fn area(&self, of: Address) -> Area {
@@ -159,8 +180,8 @@ impl Layout {
         }
     }
 
-    /// Where a wall stands, if exactly the links across it are cut.
-    pub fn wall(&self, frame: &Frame) -> Option<f64> {
+    /// The line between nodes 1 and 2 and the others.
+    pub fn divide(&self) -> Option<f64> {
         let left = self.ring.body(1).with(self.ring.body(2)).right;
         let right = self
             .ring
@@ -168,11 +189,16 @@ impl Layout {
             .skip(2)
             .map(|id| self.ring.body(id).left)
             .reduce(f64::min)?;
+        (left < right).then_some((left + right) / 2.0)
+    }
+
+    /// Where a wall stands, if exactly the links across it are cut.
+    pub fn wall(&self, frame: &Frame) -> Option<f64> {
         let is_split = frame
             .links
             .iter()
             .all(|&(a, b, is_cut)| is_cut == (a <= 2 && b > 2));
-        (is_split && left < right).then_some((left + right) / 2.0)
+        self.divide().filter(|_| is_split)
     }
 
     /// The links to draw, and whether each is cut. One that passes behind a card would look like two.
@@ -234,7 +260,8 @@ impl Layout {
 
 #[test]
 fn cards_logs_and_clients_are_apart_and_on_the_canvas() {
-    for (nodes, stage) in (1..=5).flat_map(|nodes| [(nodes, WIDE), (nodes, NARROW)]) {
+    for (nodes, stage) in (1..=5).flat_map(|nodes| [(nodes, WIDE), (nodes, NARROW), (nodes, FLAT)])
+    {
         let layout = Layout::new(nodes, 2, stage);
         let cards = layout.ring.ids().map(|id| layout.ring.body(id));
         let areas = Vec::from_iter(
@@ -285,7 +312,7 @@ fn no_lost_message_passes_the_wall() {
         links: pairs.map(|(a, b)| (a, b, a <= 2 && b > 2)).collect(),
         ..Frame::default()
     };
-    for layout in [WIDE, NARROW].map(|stage| Layout::new(5, 0, stage)) {
+    for layout in [WIDE, NARROW, FLAT].map(|stage| Layout::new(5, 0, stage)) {
         let wall = layout.wall(&frame).unwrap();
         let cut = frame.links.iter().filter(|link| link.2);
         for [from, to] in cut

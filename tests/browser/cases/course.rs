@@ -1,0 +1,137 @@
+//! The course, from the first screen to its end.
+
+use std::time::Duration;
+
+use tabraft_browser_tests::case::workspace;
+use tabraft_browser_tests::prelude::*;
+
+const LESSON: Duration = Duration::from_secs(180);
+
+/// Presses the main button, or what stands in for a person. Returns what the lesson says, or nothing at its end.
+const PRESS: &str = "
+    const the = (id) => document.querySelector(`[data-testid=${id}]`);
+    const free = (id) => the(id)?.checkVisibility() && !the(id).matches('[aria-disabled=true]') && the(id);
+    if (the('remove-obstacle') && the('obstacle').textContent || the('story-error')) return 'refused: ' + document.body.innerText;
+    if (free('next-experiment') || free('puzzle-next') || /^(\\d+) of \\1$/.test(the('story-count')?.textContent)) return '';
+    if (the('guess-verdict')) localStorage.verdict = the('guess-verdict').dataset.claims;
+    document.querySelector('.story-row input:enabled')?.click();
+    the('guess-true')?.click();
+    ['story-answer-1', 'story-next', 'replay-skip', 'let-me', 'next-it', 'help-it'].map(free).find(Boolean)?.click();
+    return the('lesson')?.innerText || 'reading'";
+
+fn lessons(list: &str) -> Result<Vec<String>> {
+    let topics: Vec<Value> =
+        serde_json::from_slice(&std::fs::read(workspace().join("www/course.json"))?)?;
+    let names = topics
+        .iter()
+        .filter_map(|topic| topic[list].as_array())
+        .flatten();
+    Ok(names.filter_map(Value::as_str).map(str::to_owned).collect())
+}
+
+/// The main buttons lead through every lesson, and the visitor's cluster stays as it was.
+pub async fn whole_course(case: &Case) -> Result<()> {
+    let mut tab = case
+        .open_at(case.url("main", "").split('?').next().unwrap_or_default())
+        .await?;
+    tab.healthy(3).await?;
+    tab.put("greeting", "mine").await?;
+    let before = tab.call("scan", json!([""])).await?;
+    tab.press("story").await?;
+    let path = lessons("path")?;
+    for lesson in &path {
+        tab.until(&format!("location.search.includes('{lesson}')"))
+            .await?;
+        if lesson == "experiment=close-tab" {
+            tab = close_tab(case, tab).await?;
+        }
+        finish(&tab, lesson).await?;
+        tab.press(match lesson.split('=').next() {
+            Some("story") => "story-next",
+            Some("puzzle") => "puzzle-next",
+            _ => "next-experiment",
+        })
+        .await?;
+    }
+    tab.until("the('learn')?.open && the('course-puzzle-first')?.matches('.next') && localStorage.verdict").await?;
+    let done: usize = tab
+        .query("return document.querySelectorAll('#learn-all .done').length")
+        .await?;
+    ensure!(
+        done == path
+            .iter()
+            .filter(|lesson| !lesson.starts_with("puzzle"))
+            .count(),
+        "{done} are ticked"
+    );
+    tab.healthy(3).await?;
+    ensure!(tab.call("scan", json!([""])).await? == before);
+    ensure!(
+        tab.status()
+            .await?
+            .nodes
+            .iter()
+            .map(|node| node.id)
+            .eq(1..=3)
+    );
+    Ok(())
+}
+
+async fn finish(tab: &Tab, lesson: &str) -> Result<()> {
+    let refusal = eventually(lesson, LESSON, async || {
+        let says: String = tab.query(PRESS).await?;
+        ensure!(says.is_empty() || says.starts_with("refused"), "{says}");
+        Ok(says)
+    })
+    .await?;
+    ensure!(refusal.is_empty(), "{lesson}: {refusal}");
+    Ok(())
+}
+
+/// Takes the steps that open and close tabs. Returns the tab in which the lesson goes on.
+async fn close_tab(case: &Case, mut tab: Tab) -> Result<Tab> {
+    tab.healthy(3).await?;
+    tab.press("let-me").await?;
+    for state in [
+        "the('next-it')?.matches('[data-puts]')",
+        "the('guide-now').matches('[data-done]')",
+    ] {
+        tab.until(state).await?;
+        tab.press("next-it").await?;
+    }
+    for _ in 0..2 {
+        tab.says("next-it", "Open a tab").await?;
+        let before = case.browser.windows().await?;
+        tab.press("next-it").await?;
+        tab = case.opened_tab(&before).await?;
+        eventually("the new tab's node", LESSON, async || {
+            ensure!(
+                tab.status().await?.nodes.iter().any(|node| node.here),
+                "not yet"
+            );
+            Ok(())
+        })
+        .await?;
+    }
+    Ok(tab)
+}
+
+/// A tab gives its nodes to another before it opens a lesson. The course names each experiment once.
+pub async fn lesson_hands_nodes_over(case: &Case) -> Result<()> {
+    let leaving = case.open("main", "&nodes=3&host=1,2&revive=manual").await?;
+    let staying = case.open("main", "&nodes=3&host=3&revive=manual").await?;
+    staying.healthy(3).await?;
+    let mut listed = [lessons("path")?, lessons("more")?].concat();
+    listed.retain(|lesson| lesson.starts_with("experiment="));
+    listed.sort();
+    let all: Vec<String> = staying
+        .query("return tabraftExperiments.list().map(({ id }) => `experiment=${id}`).sort()")
+        .await?;
+    ensure!(listed == all, "{listed:?}");
+    leaving.press("experiments").await?;
+    leaving.press("learn-continue").await?;
+    leaving.claims("story-step", "drawn=true").await?;
+    staying.healthy(3).await?;
+    ensure!(staying.status().await?.nodes.iter().all(|node| node.here));
+    Ok(())
+}

@@ -1,0 +1,75 @@
+//! The words below the picture: a caption, or a question and its answers.
+
+use leptos::ev::MouseEvent;
+use leptos::prelude::*;
+
+use super::input::focus_next;
+use super::reader::Reader;
+use model::story::question::Answer;
+use model::word;
+use view_model::story::caption::{direction, parts};
+
+#[component]
+pub fn Text(reader: Reader) -> impl IntoView {
+    let caption = Memo::new(move |before: Option<&String>| match &*reader.scene.read() {
+        scene if reader.is_current() && !scene.error.is_empty() => scene.error.clone(),
+        _ if !reader.is_trying() => reader
+            .question
+            .get()
+            .map_or(reader.step().caption, |question| question.text),
+        _ if !reader.is_current() => before.cloned().unwrap_or_default(),
+        scene if reader.is_playing() => scene.remark.clone(),
+        scene => format!("{} {}", scene.remark, scene.result),
+    });
+    let paragraph = |(text, was_right): (String, Option<bool>)| {
+        let verdict = was_right.map(|is_right| view! {
+            <strong class:good=is_right data-testid="story-verdict" data-claims=format!("right={is_right}")>{if is_right { word!("Right.") } else { word!("Not quite.") }}" "</strong>
+        });
+        view! { <p dir=direction(&text)>{verdict}{emphasized(&text)}</p> }
+    };
+    let answer = move |(number, answer): (usize, Answer)| {
+        let choose = move |event: MouseEvent| {
+            event.stop_propagation();
+            focus_next();
+            reader.advance(Some(answer.is_right));
+        };
+        let dir = direction(&answer.text);
+        view! { <button type="button" dir=dir data-testid=format!("story-answer-{number}") on:click=choose>{answer.text}</button> }
+    };
+    let answers = move || {
+        let question = reader
+            .question
+            .get()
+            .filter(|question| !question.answers.is_empty())?;
+        Some(
+            view! { <div role="group" aria-label=question.text>{(1..).zip(question.answers).map(answer).collect_view()}</div> },
+        )
+    };
+    view! {
+        <div class="story-text" aria-live="polite" aria-atomic="true" data-testid="story-text">
+            // A new element for each caption, because translators rearrange its parts.
+            <For each=move || [(caption.get(), reader.was_right.get())] key=Clone::clone children=paragraph />
+            {answers}
+        </div>
+    }
+}
+
+fn emphasized(caption: &str) -> impl IntoView + use<> {
+    // No line begins with a number or an equals sign.
+    let caption = "=123456789".chars().fold(caption.to_owned(), |text, sign| {
+        text.replace(&format!(" {sign}"), &format!("\u{a0}{sign}"))
+    });
+    let draw = |(place, part): (usize, String)| {
+        if place % 2 == 0 {
+            part.into_any()
+        } else {
+            view! { <dfn>{part}</dfn> }.into_any()
+        }
+    };
+    parts(&caption)
+        .into_iter()
+        .map(str::to_owned)
+        .enumerate()
+        .map(draw)
+        .collect_view()
+}
