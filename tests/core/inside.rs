@@ -285,3 +285,27 @@ fn each_value_names_its_source_also_after_a_damaged_snapshot() {
         );
     }
 }
+
+#[test]
+fn a_value_that_was_written_again_is_not_from_the_snapshot() {
+    let mut cluster = Steered::led(settings(1), 3);
+    cluster.put("x", "1");
+    cluster.run(500);
+    cluster.world.input(3, Input::Snapshot);
+    cluster.run(500);
+    cluster.world.crash(3, false);
+    cluster.world.start(3);
+    cluster.put("x", "1");
+    for _ in 0..40 {
+        cluster.put("y", "2");
+    }
+    cluster.run(1_000);
+    let pairs = picture(&read(&cluster.world.hosts[&3]), None)
+        .memory
+        .unwrap()
+        .pairs;
+    assert_eq!(
+        pairs.iter().find(|(pair, _)| pair.key == "x").unwrap().1,
+        None
+    );
+}

@@ -31,8 +31,8 @@ export const members = {
     {
       title: "Add a node",
       needs: [...CHANGING, nobodyLeaves],
-      ask: "On the map, press “+ Add a node”.",
-      at: "add-node",
+      ask: "Add a node, and watch its log.",
+      button: "Add a node",
       why: "It first copied the data as a learner, which has no vote. Then it became a voter.",
       terms: ["learner"],
       before: async (lab) => {
@@ -62,7 +62,7 @@ export const members = {
       title: "Compare the data",
       needs: HEALTHY,
       at: ({ joined, first }) => `log-${joined} entry-${first.index}`,
-      why: "It got the older data as a snapshot.",
+      why: "It began with a snapshot from the leader, and got every entry after that.",
       terms: ["snapshot"],
       look: async (lab) => {
         const status = await lab.settled();

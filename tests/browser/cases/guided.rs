@@ -64,9 +64,8 @@ pub async fn learn(case: &Case) -> Result<()> {
     let before = case.browser.windows().await?;
     tab.press("learn-story-no-majority").await?;
     let exercise = case.opened_tab(&before).await?;
-    for button in ["story-next", "story-next"] {
-        exercise.press(button).await?;
-    }
+    exercise.press("story-next").await?;
+    exercise.press_key(Key::Right).await?;
     exercise.claims("story-step", "step=2").await?;
     ensure!(
         exercise

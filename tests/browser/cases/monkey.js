@@ -110,7 +110,7 @@
 
   /** Closes what covers the views, and makes them show the present. */
   const showPresent = () => {
-    for (const button of all(byIds("keys-close", "learn-close", "tools-close", "map-menu-close", "replay-skip", "live", "entry-close", "diagram-newest"))) {
+    for (const button of all(byIds("keys-close", "learn-close", "inside-close", "tools-close", "map-menu-close", "replay-skip", "live", "entry-close", "diagram-newest"))) {
       if (isUsable(button)) button.click();
     }
   };

@@ -125,7 +125,7 @@ impl Player {
         }) {
             let (index, term) = disk.snapshot;
             return vec![word!(
-                "up to entry {index} of term {term}, members {ids}",
+                "up to entry {index} of term {term}, nodes {ids}",
                 index = index,
                 term = term,
                 ids = id_range(&disk.membership.voters)

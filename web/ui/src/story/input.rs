@@ -24,7 +24,7 @@ fn is_in(event: &Event, selector: &str) -> bool {
     target.is_some_and(|target| matches!(target.closest(selector), Ok(Some(_))))
 }
 
-/// `forward` is told whether it may leave the page.
+/// `forward` is told whether this is a single press, and no repetition.
 pub fn listen(reader: Reader, is_blank: RwSignal<bool>, forward: Callback<bool>) {
     window_event_listener(ev::keydown, move |event| {
         match event.key().as_str() {

@@ -92,8 +92,11 @@ fn failure(why: String, offer: String, address: String) -> AnyView {
 fn Steps(reader: Reader) -> impl IntoView {
     document().set_title(&format!("{} · tabraft", reader.story.read_value().title));
     let place = Place::of(move || format!("story={}", reader.story.read_value().id));
-    let forward = Callback::new(move |may_leave| {
-        if reader.is_at_end() && may_leave {
+    let forward = Callback::new(move |is_single_press: bool| {
+        if !is_single_press && reader.question.read().is_some() {
+            return;
+        }
+        if reader.is_at_end() && is_single_press {
             let link = Some(reader.step().link).filter(|link| !link.is_empty());
             _ = location().assign(
                 &link
@@ -111,7 +114,7 @@ fn Steps(reader: Reader) -> impl IntoView {
     let topic = move || {
         place.get().map(|place| {
             word!(
-                "{topic}, lesson {number} of {all}",
+                "{topic} · {number} of {all}",
                 topic = place.topic,
                 number = place.number,
                 all = place.count
@@ -147,7 +150,7 @@ fn Steps(reader: Reader) -> impl IntoView {
             </div>
             <Picture reader />
             <Text reader />
-            <Buttons reader forward />
+            <Buttons reader forward place />
         </main>
     }
 }
@@ -181,17 +184,20 @@ fn Chapters(reader: Reader, topic: Signal<Option<String>>) -> impl IntoView {
 }
 
 #[component]
-fn Buttons(reader: Reader, forward: Callback<bool>) -> impl IntoView {
+fn Buttons(reader: Reader, forward: Callback<bool>, place: Memo<Option<Place>>) -> impl IntoView {
     let skips = move || reader.question.read().is_some() && reader.picks.read().is_empty();
     let label = move || match reader.step().next {
         _ if reader.is_trying() => word!("Back to the story"),
         _ if skips() => word!("Skip the question"),
         _ if reader.question.read().is_none() && reader.next_question().is_some() => word!("Next"),
         next if !next.is_empty() => next,
+        _ if reader.is_at_end() && place.get().is_some_and(|place| place.number == place.count) => {
+            word!("Continue: next topic")
+        }
         _ if reader.is_at_end() => word!("Continue"),
         _ => word!("Next"),
     };
-    // Somebody who clicks through quickly doesn't want to leave the page.
+    // Somebody who clicks through quickly doesn't want to skip a question or leave the page.
     let forward = move |event: ev::MouseEvent| forward.run(event.detail() < 2);
     let take_over = move |event: ev::MouseEvent| match reader.tried.get() {
         None => reader.open(reader.place.get(), Some(Vec::new()), false),
