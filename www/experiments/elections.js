@@ -1,11 +1,12 @@
 // How a leader is elected, and what happens when it crashes, is cut off or sleeps.
 
-import { buttons, crashLeader, ending, heal, list, put, runs, start, votersOf } from "./hands.js";
+import { buttons, crashLeader, ending, hasHad, heal, lastEvent, list, put, runs, start, votersOf } from "./hands.js";
 import { nothingLost, putsOf, quoted, readKey, shortened } from "./keys.js";
 import { Astray, caughtUp, isCutOff, leaderOf, membersOf, ms, nodeOf, restore, termAt } from "./lab.js";
 import { ended, leadsUntil, notRestarted, working } from "./needs.js";
 
 const CUT_OFF_MS = 700;
+const LONG_SLEEP_TICKS = 40;
 
 /** With these settings, nodes notice a leader's death only by their election timeout, as in the Raft paper. */
 const TIMEOUTS_ONLY = { succession: false, salvage: false, revive: "manual" };
@@ -332,7 +333,7 @@ export const pausedLeader = {
   nodes: 3,
   orMore: true,
   steps: [
-    put("sleep"),
+    put("awake"),
     {
       title: "Pause the leader",
       needs: [...OLD_PAUSED, leadsUntil("old", ({ old }, { state, term }) => state === "paused" && term === old.term)],
@@ -360,7 +361,7 @@ export const pausedLeader = {
     put(
       "woken",
       { needs: [...OLD_PAUSED, staysPaused], why: "The other nodes were a majority, so the write was committed." },
-      { again: "sleep" },
+      { again: "awake" },
     ),
     {
       title: "Wake the old leader",
@@ -384,6 +385,26 @@ export const pausedLeader = {
         lab.role = old.role;
         const { isRight, value } = lab.answer;
         return `${isRight ? "No" : "Yes"}. Node ${old.id} answered with ${quoted(value)}, and followed node ${leader.id}.`;
+      },
+    },
+    {
+      title: "A long sleep",
+      needs: working({ down: ({ sleeper }, { id, state }) => id === sleeper && state === "paused" }),
+      predict: "Must another node tell a leader that it has slept too long?",
+      page: "The page pauses the new leader for longer than a set limit, and wakes it.",
+      why: "With production rules, a node checks its clock when it wakes. The paper has no such rule.",
+      look: async (lab) => {
+        const { stepDownTicks, tickMs } = await tabraft.settings();
+        lab.settings = { stepDownTicks, ...lab.settings };
+        await tabraft.configure({ stepDownTicks: LONG_SLEEP_TICKS });
+        const id = (lab.sleeper = leaderOf(await lab.settled()).id);
+        lab.since = await lastEvent();
+        await tabraft.pause(id);
+        await lab.sleep(1.5 * LONG_SLEEP_TICKS * tickMs);
+        await lab.refusal(tabraft.resume(id));
+        await lab.settled();
+        const hasNoticed = await hasHad(lab, id, ["stepped-down", "overslept"]);
+        return hasNoticed ? `No. Node ${id} noticed its sleep, and stepped down by itself.` : `Yes. Node ${id} did not step down by itself.`;
       },
     },
   ],

@@ -47,6 +47,7 @@ async fn woken_too_early(tab: &Tab) -> Result<()> {
     // The old value is the right answer now.
     tab.put("greeting", &value).await?;
     help_with(tab, 3..4).await?;
+    crate::guided::show(tab, 4).await?;
     holds(tab).await.map(drop)
 }
 
