@@ -20,6 +20,7 @@
 mod bar;
 mod clusters;
 mod controls;
+mod course;
 mod details;
 mod diagram;
 mod endurance;

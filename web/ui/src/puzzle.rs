@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::learn::course::{LEARN, Place};
+use crate::course::{LEARN, Place};
 use crate::live::{Client, VirtualTime};
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::copy_link::copy;

@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use super::finished;
-use crate::learn::course::load_json;
+use crate::course::load_json;
 use client::page::address;
 
 /// All fields but title, topic and story are parameters of the page.

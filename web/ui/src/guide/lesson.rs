@@ -13,7 +13,7 @@ use super::prediction::{Answers, verdict};
 use super::terms::Terms;
 use super::trial::{Phase, Trial};
 use crate::controls::Controls;
-use crate::learn::course::Place;
+use crate::course::Place;
 use crate::live::{Client, VirtualTime};
 use crate::parts::action::ActionMessage;
 use crate::parts::copy_link::CopyLink;

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
-use super::course;
+use crate::course;
 use crate::guide::exercises::{self, Exercise};
 use crate::guide::finished;
 use crate::story::book;

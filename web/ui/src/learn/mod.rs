@@ -1,8 +1,7 @@
-//! *Learn*: a dialog with the [`topics`] of the [`course`], or the whole [`catalog`] in [`sections`]. Its styles and
+//! *Learn*: a dialog with the [`topics`] of the course, or the whole [`catalog`] in [`sections`]. Its styles and
 //! files are loaded when it is first opened.
 
 mod catalog;
-pub mod course;
 mod sections;
 mod topics;
 

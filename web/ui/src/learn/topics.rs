@@ -4,8 +4,8 @@ use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 
 use super::catalog::{Catalog, Kind, Lesson};
-use super::course;
 use super::sections::words;
+use crate::course;
 use model::course::Topic;
 
 #[component]

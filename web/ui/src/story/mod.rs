@@ -22,7 +22,7 @@ use self::picture::Picture;
 use self::reader::Reader;
 use self::text::Text;
 use crate::bar::notices::Notices;
-use crate::learn::course::{self, Place};
+use crate::course::{self, Place};
 use crate::live::Client;
 use model::Update;
 use model::story::{Story, StoryLink, list, words};
