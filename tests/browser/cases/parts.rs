@@ -68,6 +68,9 @@ pub async fn program_in_parts(case: &Case) -> Result<()> {
         "the page loaded the second file again"
     );
 
+    // The news of a crashed node would need the file while the next page opens.
+    tab.call("start", json!([1])).await?;
+    tab.healthy(3).await?;
     serve(&case.server, false);
     // In a page that only watches, no election or write happens that could need the file.
     let tab = case.open("main", "&host=none").await?;

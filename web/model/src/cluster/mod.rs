@@ -124,6 +124,13 @@ impl ClusterState {
         {
             self.running.insert(id);
             self.asleep.remove(&id);
+            // A tab that hasn't heard of a restore yet can revive an old node for a moment. The new one must not follow it there.
+            let is_shut_out = self.record.restoring_id().is_some_and(|first| id < first);
+            let tab = self
+                .tab_of(id)
+                .filter(|_| is_shut_out)
+                .cloned()
+                .unwrap_or(tab);
             // A status may arrive after the end of its tab.
             let is_tab_closed = self
                 .hosts

@@ -165,3 +165,16 @@ fn a_tab_ends_once_and_without_the_nodes_that_had_failed() {
     report(&mut cluster, 1.0, 1, State::Running);
     assert_eq!(cluster.on_tab_closed("A-1"), []);
 }
+
+#[test]
+fn a_node_that_is_revived_during_a_restore_keeps_its_tab() {
+    for (restoring_id, tab) in [(None, "B-1"), (Some(3), "A-1")] {
+        let mut pair = cluster(2);
+        pair.record.archive = Some(crate::cluster::record::ArchiveRecord {
+            first_id: 1,
+            restoring_id,
+        });
+        pair.on_status(1.0, "B-1".to_owned(), NodeStatus::unknown(2));
+        assert_eq!(pair.tab_of(2).unwrap(), tab);
+    }
+}
