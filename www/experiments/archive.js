@@ -50,6 +50,7 @@ export const bothDisks = {
         const { index } = await tabraft.snapshot((await lab.leader()).id);
         await lab.until("the archive has no new snapshot", async () => ((await tabraft.archive())?.snapshotIndex ?? 0) >= index);
         const later = await write(lab, "z=3 x=4");
+        lab.oldIds = members(await lab.status()).map(({ id }) => id);
         lab.saved = [later[1], first[1], later[0]];
         return `${note}The archive's snapshot got ${pairs(first)}. Its write-ahead log (WAL) got ${pairs(later)}.`;
       },
@@ -100,11 +101,15 @@ export const bothDisks = {
       look: async (lab) => {
         await restoreUntil("start");
         const { leader: id, term } = await lab.settled();
+        lab.newIds = members(await lab.status()).map(({ id }) => id);
         lab.found = await readBack(lab, id, lab.saved);
         return `${lab.found.isRight ? "No, none" : "Yes, one"} is missing. Node ${id} leads in term ${term}, with ${lab.found.words}.`;
       },
     },
   ],
-  outcome: ({ found }) => [{ theory: "With an archive, no acknowledged write is lost.", seen: `The new nodes had ${found.words}.`, holds: found.isRight }],
+  outcome: ({ found, oldIds, newIds }) => [
+    { theory: "With an archive, no acknowledged write is lost.", seen: `The new nodes had ${found.words}.`, holds: found.isRight },
+    { theory: "A wiped node's id is never used again.", seen: `Nodes ${joined(newIds)} replaced ${joined(oldIds)}.`, holds: Math.min(...newIds) > Math.max(...oldIds) },
+  ],
   after: restore,
 };
