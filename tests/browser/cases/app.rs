@@ -240,7 +240,7 @@ Ok(()) }).await?;
         if !is_online {
             case.server.switch_off().await?;
         }
-        tab.reload().await?;
+        reload(&tab).await?;
         tab.says("map-role-1", "שרת").await?;
         tab.until("the('story-text').querySelector('[dir=rtl]').textContent.endsWith('2*f')")
             .await?;
