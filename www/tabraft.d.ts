@@ -251,6 +251,8 @@ declare namespace Tabraft {
     run(id: string, byItself?: boolean | Options, tell?: Tell, paced?: boolean): Promise<Finding[]>;
     /** What keeps an experiment from starting, or nothing. Waits up to `patienceMs` for it to go away. */
     obstacle(id: string, patienceMs?: number): Promise<Obstacle | undefined>;
+    /** The address that starts an experiment in another cluster, if the open one doesn't suit it or would lose members. */
+    startLink(id: string): Promise<string | undefined>;
     /** The id of the experiment that this tab should continue or start now, with a paced `run`. */
     waiting(): string | undefined;
     /** The id of the portable experiment that is under way in any tab of the cluster. */
@@ -296,7 +298,7 @@ declare namespace Tabraft {
   type Obstacle = { words: string; help: string; node?: number; isFinal?: boolean };
   type Listed = {
     id: string; title: string; about: string; link: string; lesson: string; basic: boolean; elsewhere: boolean; portable: boolean; scripted: boolean;
-    labels: string[]; stoppable: boolean;
+    labels: string[]; stoppable: boolean; isLesson: boolean;
     steps: { taker: "person" | "page" | "nobody"; words: string; title: string; predict: string; terms: string[]; button: string }[];
   };
   type Awaitable<T> = T | Promise<T>;

@@ -157,13 +157,15 @@ export const leaderCrash = {
       {
         needs: [notRestarted("old", true)],
         predict: "Can the other nodes still accept writes?",
-        ask: "Click the leader, then press Crash. The page then writes a key.",
+        ask: "Click the leader, then press Crash. The page then tries a write.",
         why: "A follower got no heartbeat within its election timeout, and started an election. The write waited for the new leader.",
         terms: ["heartbeat", "election timeout"],
       },
       async (lab) => {
         lab.took = await lab.writes("experiment/after");
         lab.successor = await lab.leader();
+        // It would hide the visitor's key on the cards.
+        await tabraft.delete("experiment/after", { node: lab.successor.id });
         return `Yes. Node ${lab.old.id} crashed, and the next write took ${ms(lab.took)}.`;
       },
     ),

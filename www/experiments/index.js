@@ -11,7 +11,7 @@ import { firstElection, leaderCrash, pausedLeader, staleLeader } from "./electio
 import { endurance } from "./endurance.js";
 import { sameId } from "./hosts.js";
 import { alone, busyWith, canMove, canTake, cutShort, hasTabs, isBusy, mend, ongoing, waiting, watch, whenLoaded } from "./changes.js";
-import { Guidance, Lab, OWN, isSimulated, obstacle, play } from "./lab.js";
+import { Guidance, Lab, OWN, isSimulated, mismatch, obstacle, play } from "./lab.js";
 import { restoreAfterSlowWrite } from "./follower.js";
 import { lostQuorum, members } from "./members.js";
 import { figure7, figure8, preVote, splitVote } from "./paper.js";
@@ -57,6 +57,14 @@ const engineOf = ({ real, speed }) => {
   const engine = speed !== undefined || ((isSimulated() || !isSecureContext) && !real) ? "&engine=sim" : "";
   return speed === undefined ? engine : `${engine}&speed=${speed}`;
 };
+
+const clusterName = () => new URLSearchParams(location.search).get("cluster") ?? "";
+
+/** The cluster that the course uses for an experiment, again and again. */
+const lessonCluster = (id) => `${OWN}${id}-lesson`;
+
+/** These would leave an ordinary cluster with other members. */
+const REPLACING = [members, damagedLog];
 
 /** Who takes a step: a person, the page in their place, or nobody, if the step only looks. */
 const taker = ({ act, page, stoppable }) => (act || stoppable ? "person" : page ? "page" : "nobody");
@@ -113,11 +121,11 @@ globalThis.tabraftExperiments = {
       // The name is new each time, and so is the cluster.
       link: `?cluster=${OWN}${id}-${Date.now().toString(36)}&nodes=${nodes}${query}${engineOf({ real, speed })}&experiment=${id}`,
       // The course uses its cluster again, and real tabs where it can.
-      lesson: `?cluster=${OWN}${id}-${destroys ? Date.now().toString(36) : "lesson"}&nodes=${nodes}${query}${engineOf({ real: real || isSecureContext, speed })}&experiment=${id}`,
+      lesson: `?cluster=${destroys ? `${OWN}${id}-${Date.now().toString(36)}` : lessonCluster(id)}&nodes=${nodes}${query}${engineOf({ real: real || isSecureContext, speed })}&experiment=${id}`,
+      isLesson: clusterName() === lessonCluster(id),
       // So the ones that were added are visible at once.
       basic: !more.some((it) => it.id === id),
-      elsewhere:
-        isMisplaced({ real, speed }) || (destroys && !(new URLSearchParams(location.search).get("cluster") ?? "").startsWith(OWN)),
+      elsewhere: isMisplaced({ real, speed }) || (destroys && !clusterName().startsWith(OWN)),
       portable,
       scripted,
       stoppable: steps.some((step) => step.stoppable),
@@ -184,6 +192,16 @@ globalThis.tabraftExperiments = {
       return { words: "This experiment needs a simulated cluster.", help: "move" };
     }
     return obstacle(experiment, patienceMs);
+  },
+
+  /** The address that starts an experiment in another cluster, if the open one doesn't suit it or would lose members. */
+  startLink: async (id) => {
+    const experiment = tabraftExperiments.of(id);
+    // Another page wouldn't know one that was added here.
+    if (![...basics, ...more].includes(experiment) || canTake(id)) return undefined;
+    const { link, lesson, isLesson, elsewhere } = tabraftExperiments.list().find((it) => it.id === id);
+    const harms = REPLACING.includes(experiment) && hasTabs() && !clusterName().startsWith(OWN);
+    if (elsewhere || harms || (!isBusy() && (await mismatch(experiment, await tabraft.status())))) return `${isLesson ? link : lesson}#start`;
   },
 
   /** The id of the experiment that this tab should continue or start now. The event `tabraftexperiments` tells of changes. */

@@ -399,25 +399,23 @@ export const restoreWithDisks = async (lab) => {
   await restore(lab);
 };
 
+/** Why an experiment needs another kind of cluster, if it does. */
+export const mismatch = async ({ nodes: wanted, orMore, destroys, real, salvages, scripted, archive }, status) => {
+  if (scripted) return !isSimulated() && "This experiment needs a simulated cluster.";
+  if (salvages && !hasTabs() && !isSimulated()) return "Devices can't read each other's disks.";
+  if (real && !hasTabs()) return "This experiment needs real tabs.";
+  if (archive && !(await tabraft.settings()).archive) return "This experiment needs a cluster with an archive.";
+  if (destroys && !status.cluster.startsWith(OWN)) return "This experiment ruins its cluster.";
+  const { length } = membersOf(status);
+  return (orMore ? length < wanted : length !== wanted) && `This experiment needs ${orMore ? "at least " : ""}${wanted} nodes, not ${length}.`;
+};
+
 /** As `obstacle`, without waiting. `isFinal` means that waiting won't help. */
-const inTheWay = async ({ nodes: wanted, orMore = false, destroys = false, real = false, salvages = false, scripted = false, archive = false }, status) => {
-  if (scripted) return isSimulated() ? undefined : { words: "This experiment needs a simulated cluster.", help: "move", isFinal: true };
-  if (salvages && !hasTabs() && !isSimulated()) {
-    return { words: "Devices can't read each other's disks.", help: "move", isFinal: true };
-  }
-  if (real && !hasTabs()) {
-    return { words: "This experiment needs real tabs.", help: "move", isFinal: true };
-  }
-  if (archive && !(await tabraft.settings()).archive) {
-    return { words: "This experiment needs a cluster with an archive.", help: "move", isFinal: true };
-  }
-  if (destroys && !status.cluster.startsWith(OWN)) {
-    return { words: "This experiment ruins its cluster.", help: "move", isFinal: true };
-  }
+const inTheWay = async (experiment, status) => {
+  const words = await mismatch(experiment, status);
+  if (words) return { words, help: "move", isFinal: true };
+  if (experiment.scripted) return;
   const members = membersOf(status);
-  if (orMore ? members.length < wanted : members.length !== wanted) {
-    return { words: `This experiment needs ${orMore ? "at least " : ""}${wanted} nodes, not ${members.length}.`, help: "move", isFinal: true };
-  }
   const idle = members.find(({ state }) => state !== "running");
   if (idle) {
     const { id, state, problem } = idle;

@@ -20,7 +20,7 @@ const hasInstalled = (lab) => hasHad(lab, lab.node.id, ["snapshot-installed"]);
 export const compaction = {
   id: "compaction",
   title: "A snapshot shortens the log",
-  about: "A log that only grows would fill the disk. See a snapshot replace old entries, and a node recover with it.",
+  about: "Look at a node's memory and disk. See a snapshot replace old entries there, then crash the node and watch it recover.",
   nodes: 3,
   orMore: true,
   settings: SHORT_LOG,

@@ -155,7 +155,8 @@ const close = {
 const again = put("second", {
   title: "Writes go on",
   ask: "Press Write again.",
-  why: (/** @type {Tabraft.Lab} */ { running, size }) => `${running} of ${size} nodes are a majority, so the write is committed.`,
+  why: (/** @type {Tabraft.Lab} */ { running, size, old }) =>
+    `${running} of ${size} nodes are a majority, so the write is committed. Next, the page restarts node ${old.id}.`,
   terms: ["majority", "commit"],
 });
 

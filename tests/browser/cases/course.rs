@@ -113,6 +113,9 @@ async fn close_tab(case: &Case, mut tab: Tab) -> Result<Tab> {
         })
         .await?;
     }
+    // Otherwise the last step would change no card.
+    tab.until("the('value').value !== await tabraft.get('greeting')")
+        .await?;
     Ok(tab)
 }
 
@@ -133,5 +136,26 @@ pub async fn lesson_hands_nodes_over(case: &Case) -> Result<()> {
     leaving.claims("story-step", "drawn=true").await?;
     staying.healthy(3).await?;
     ensure!(staying.status().await?.nodes.iter().all(|node| node.here));
+    Ok(())
+}
+
+/// An experiment that needs another cluster, or replaces members, starts in its own with one press.
+pub async fn experiments_get_their_cluster(case: &Case) -> Result<()> {
+    for id in ["figure-7", "members"] {
+        let tab = case.open(id, &format!("&nodes=3&experiment={id}")).await?;
+        tab.says_exactly("remove-obstacle", "Start").await?;
+        tab.press("remove-obstacle").await?;
+        tab.until(&format!(
+            "location.search.includes('try-{id}-lesson') && the('guide-now')"
+        ))
+        .await?;
+        tab.press("stop-it").await?;
+        if id == "members" {
+            tab.press("skip-lesson").await?;
+            tab.until("the('lesson')?.dataset.experiment === 'e4-and-e5'")
+                .await?;
+        }
+        tab.close().await?;
+    }
     Ok(())
 }

@@ -44,11 +44,10 @@ async fn stored_writes(tab: &Tab) -> Result<u64> {
 
 /// One press starts it from a cluster of three. It follows a node to a new tab, and outlives that tab.
 pub async fn endurance_by_hand(case: &Case) -> Result<()> {
-    let home = case.open_healthy(3, "").await?;
-    choose(&home, "endurance").await?;
-    let before = case.browser.windows().await?;
-    home.press("remove-obstacle").await?;
-    let first = case.opened_tab(&before).await?;
+    let first = case.open_healthy(3, "").await?;
+    choose(&first, "endurance").await?;
+    first.says_exactly("remove-obstacle", "Start").await?;
+    first.press("remove-obstacle").await?;
     first.until("document.querySelector('.waited')").await?;
 
     let before = case.browser.windows().await?;
@@ -83,7 +82,8 @@ pub async fn endurance_by_hand(case: &Case) -> Result<()> {
         ensure!(!found.iter().any(|it| it.is_serious()), "{found:#?}");
     }
     first.press("guide-back").await?;
-    first.until("!the('endurance')").await?;
+    first.until("the('learn')?.open").await?;
+    let home = case.open_healthy(3, "").await?;
     ensure!(stored_writes(&home).await? == 0);
     Ok(())
 }

@@ -174,6 +174,7 @@ const CASES: &[Entry] = &[
     entry!(CHROMIUM, guided::experiments_by_hand),
     entry!(CHROMIUM, guided::learn),
     entry!(CHROMIUM, course::whole_course),
+    entry!(CHROMIUM, course::experiments_get_their_cluster),
     entry!(CHROMIUM of ALL, course::lesson_hands_nodes_over).quick(),
     entry!(CHROMIUM, astray::experiments_gone_astray),
     entry!(CHROMIUM, astray::wrong_tab_closed),

@@ -43,6 +43,8 @@ async function useTabs(endpoints) {
   await tabraftExperiments.obstacle("large", 0);
   await tabraft.stop(1);
   await tabraftExperiments.obstacle("write", 0);
+  await tabraftExperiments.startLink("write");
+  await tabraftExperiments.startLink("lost-quorum");
   await tabraft.corrupt(1, { what: "snapshot", where: "last" });
   await tabraft.start(1);
   while (!(await tabraft.events({ since: 0 })).some(({ problemCode }) => problemCode)) await tabraft.status();

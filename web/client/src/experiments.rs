@@ -48,6 +48,7 @@ extern "C" {
 
 /// An experiment that hasn't been started.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "camelCase")]
 pub struct Experiment {
     pub id: String,
     pub title: String,
@@ -56,6 +57,8 @@ pub struct Experiment {
     pub link: String,
     /// The same for the course, which uses that cluster again.
     pub lesson: String,
+    /// Whether that cluster is the open one.
+    pub is_lesson: bool,
     /// Whether it needs a separate cluster and this isn't one.
     pub elsewhere: bool,
     /// Whether it opens tabs, and goes on in the one that is in front.

@@ -314,8 +314,6 @@ impl Replay {
             && !live.busy.get_untracked()
             && !self.guide.asks.get_untracked()
             && !self.guide.skips_replays.get_untracked()
-// The course has shown both already, so its clusters only offer replays.
-&& !self.client.cluster().page.name.ends_with("-lesson")
             && !self.tools.get_untracked()
             && self.selected.inside.get_untracked().is_none()
             && !document().hidden();

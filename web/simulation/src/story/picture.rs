@@ -218,6 +218,15 @@ impl Player {
                         *wins,
                     ))
                 }
+                // In joint consensus, most of all votes can still lose.
+                (_, Role::Candidate) if 2 * election.granted as usize > voters => Some((
+                    word!(
+                        "{count} of {all}: not enough",
+                        count = election.granted,
+                        all = voters
+                    ),
+                    false,
+                )),
                 (_, Role::Candidate) => Some((
                     word!(
                         "{count} of {all} votes",

@@ -7,13 +7,13 @@ use leptos::web_sys::{HtmlElement, MouseEvent};
 use wasm_bindgen::JsCast;
 
 use super::GuideState;
-use super::leave::open_lesson;
+use super::leave::{follow_lesson, open_lesson};
 use super::obstacle::{Help, Obstacle};
 use super::prediction::{Answers, verdict};
 use super::terms::Terms;
 use super::trial::{Phase, Trial};
 use crate::controls::Controls;
-use crate::course::Place;
+use crate::course::{LEARN, Place};
 use crate::live::{Client, VirtualTime};
 use crate::parts::action::ActionMessage;
 use crate::parts::copy_link::CopyLink;
@@ -55,6 +55,18 @@ pub fn Lesson(
     let own_cluster = NodeRef::<html::A>::new();
     let phase = trial.phase;
     let count = it.steps.len();
+    let course = Place::of(move || format!("experiment={}", trial.experiment.read_value().id));
+    let skip = move || {
+        let place = course
+            .get()
+            .filter(|_| it.is_lesson && phase.get() == Phase::Idle)?;
+        Some(view! {
+            <p class="hint">
+                {format!("{} · {} of {} · ", place.topic, place.number, place.count)}
+                <a href=place.next_link() data-testid="skip-lesson" on:click=move |event| follow_lesson(&event, client, player.shown)>"Skip this lesson"</a>
+            </p>
+        })
+    };
     let at = move || trial.progress.with(Progress::step);
     // A run that comes from another tab doesn't begin with the first step.
     let has_step = Memo::new(move |_| trial.progress.with(|it| *it != Progress::default()));
@@ -90,12 +102,13 @@ pub fn Lesson(
     let runs = Memo::new(move |_| !matches!(phase.get(), Phase::Idle | Phase::Over));
     let leave = move |_| match runs.get_untracked() {
         true => trial.stop(),
+        false if it.is_lesson => open_lesson(LEARN.to_owned(), client, player.shown),
         false => guide.open(None, false),
     };
     Effect::new(move |_| {
         let asks = matches!(phase.get(), Phase::Asks | Phase::Announces);
         guide.asks.set(asks);
-        guide.skips_replays.set(it.stoppable);
+        guide.skips_replays.set(it.stoppable || it.is_lesson);
         guide.step.set(at());
         guide.by_itself.set(runs.get() && !trial.by_hand.get());
         set_if_changed(guide.runs, runs.get());
@@ -161,8 +174,9 @@ pub fn Lesson(
                     "This tab didn't record that moment. You see the present."
                 </p>
                 <ActionMessage action=trial.action hook="experiment-told" />
+                {skip}
                 <ol class="taken">{steps.collect_view()}</ol>
-                <p class="links" hidden=runs>
+                <p class="links" hidden=move || runs.get() || it.is_lesson>
                     // Opens a new tab, because leaving this one would end the nodes that it hosts.
                     <a href=link target="_blank" rel="noopener" node_ref=own_cluster>
                         "Open in a new cluster"
@@ -170,7 +184,7 @@ pub fn Lesson(
                     <CopyLink client experiment=guide.experiment action=trial.action hook="share-experiment" explains=true />
                 </p>
             </div>
-            <Buttons guide client shown=player.shown controls trial next own_cluster is_held is_stalled />
+            <Buttons guide client shown=player.shown controls trial course next own_cluster is_held is_stalled />
         </div>
     }
 }
@@ -179,8 +193,15 @@ pub fn Lesson(
 #[component]
 fn ObstacleMessage(trial: Trial) -> impl IntoView {
     let words = move || trial.obstacle.get().unwrap_or_default().words;
+    let class = move || {
+        trial
+            .obstacle
+            .get()
+            .and_then(|it| it.link)
+            .map_or("obstacle", |_| "hint")
+    };
     view! {
-        <p class="obstacle" role="status" data-testid="obstacle" hidden=move || words().is_empty()>{words}</p>
+        <p class=class role="status" data-testid="obstacle" hidden=move || words().is_empty()>{words}</p>
     }
 }
 
@@ -322,6 +343,7 @@ fn Buttons(
     shown: Shown,
     controls: Controls,
     trial: Trial,
+    course: Memo<Option<Place>>,
     next: Option<Experiment>,
     own_cluster: NodeRef<html::A>,
     is_held: Memo<bool>,
@@ -329,10 +351,9 @@ fn Buttons(
 ) -> impl IntoView {
     let (phase, obstacle) = (trial.phase, trial.obstacle);
     let next = StoredValue::new(next);
-    let place = Place::of(move || format!("experiment={}", trial.experiment.read_value().id));
     // A room stays with its experiments.
     let place = move || {
-        place
+        course
             .get()
             .filter(|_| shown.capabilities.disks || shown.capabilities.time)
     };
@@ -402,6 +423,9 @@ fn Buttons(
         _ if trial.forth() => {}
         Phase::Idle => match obstacle.get_untracked() {
             None => trial.begin(true),
+            Some(Obstacle {
+                link: Some(link), ..
+            }) => open_lesson(link, client, shown),
             Some(it) if it.help == Help::Move => {
                 if let Some(link) = own_cluster.get_untracked() {
                     link.click();
@@ -437,6 +461,8 @@ fn Buttons(
     let other_is_off = move || match phase.get() {
         Phase::Idle => may_not() || !is_free(),
         Phase::Over => may_not(),
+        // The main button writes the key of the form.
+        Phase::Asks if puts.get() && trial.experiment.read_value().is_lesson => true,
         Phase::Asks => trial.again.get().is_some(),
         Phase::Works => !is_stalled.get(),
         Phase::Announces | Phase::Explains => true,

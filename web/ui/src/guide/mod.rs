@@ -44,7 +44,7 @@ pub struct GuideState {
     pub entry: RwSignal<Option<u64>>,
     /// What the running experiment calls the nodes, from node 1 on.
     pub labels: RwSignal<Vec<String>>,
-    /// Whether the open experiment causes too many elections to replay them.
+    /// Whether replays are only offered: the course has shown them, or there would be too many.
     pub skips_replays: RwSignal<bool>,
     /// How many replays may be about to begin.
     pub replays_due: RwSignal<u32>,

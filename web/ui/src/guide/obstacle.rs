@@ -15,6 +15,8 @@ use view_model::summary;
 extern "C" {
     #[wasm_bindgen(js_namespace = tabraftExperiments, js_name = obstacle, catch)]
     fn obstacle_of(id: &str, patience_ms: u32) -> Result<Promise, JsValue>;
+    #[wasm_bindgen(js_namespace = tabraftExperiments, js_name = startLink, catch)]
+    fn start_link(id: &str) -> Result<Promise, JsValue>;
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
@@ -25,6 +27,9 @@ pub struct Obstacle {
     /// The node that `Start` and `Resume` are for.
     #[serde(default)]
     node: u64,
+    /// The address that starts the experiment in a cluster that suits it. With one, nothing is wrong.
+    #[serde(skip)]
+    pub link: Option<String>,
 }
 
 /// What helps.
@@ -57,6 +62,7 @@ impl Obstacle {
         match self.usual_help() {
             Some(help) => help.label(),
             None if self.help == Help::Unload => "Stop the load".to_owned(),
+            None if self.link.is_some() => "Start".to_owned(),
             None => "Open in a new cluster".to_owned(),
         }
     }
@@ -75,6 +81,13 @@ impl Obstacle {
 /// as nodes may be just starting.
 pub async fn find(shown: Shown, id: &str, patience_ms: u32) -> Option<Obstacle> {
     // If this fails, the experiment itself will say what is wrong.
+    if let Some(link) = JsFuture::from(start_link(id).ok()?).await.ok()?.as_string() {
+        return Some(Obstacle {
+            words: "It runs in a cluster of its own.".to_owned(),
+            link: Some(link),
+            ..Obstacle::default()
+        });
+    }
     let found = JsFuture::from(obstacle_of(id, patience_ms).ok()?)
         .await
         .ok()?;

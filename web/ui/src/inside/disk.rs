@@ -23,6 +23,8 @@ pub fn Disk(
     is_past: Memo<bool>,
     old_epoch: Memo<Option<u64>>,
     records: NodeRef<html::Div>,
+    /// An empty row that has the size of the axis.
+    ruler: NodeRef<html::Div>,
 ) -> impl IntoView {
     let wal = Memo::new(move |_| picture.read().wal.clone());
     let snapshots = Memo::new(move |_| picture.read().snapshots.len());
@@ -59,6 +61,7 @@ pub fn Disk(
                 </button></p>
             </div>
             <div class="records" node_ref=records>
+                <div class="line ruler"><div node_ref=ruler></div></div>
                 <div data-testid="records">
                     {move || wal.get().rows.into_iter().map(row).collect_view()}
                     <p class="absence" data-testid="disk-absent" hidden=move || !wal.read().rows.is_empty()>{absence}</p>

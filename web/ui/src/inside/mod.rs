@@ -40,9 +40,6 @@ use view_model::text::node_names::name;
 /// Experiments send this to the window. Its `detail` has a node's `id`, or 0 to close the panel, and the
 /// number of a `step` of the recovery, or 0.
 const SHOW: &str = "tabraftinside";
-/// As in `inside.css`: the height of a record, and the width of all columns that aren't indices.
-const ROW_HEIGHT: f64 = 25.0;
-const LABELS_WIDTH: f64 = 270.0;
 
 /// The panel and its stylesheet are loaded when it is first opened.
 #[component]
@@ -133,15 +130,16 @@ fn Panel(
         })
     });
     let records = NodeRef::<html::Div>::new();
-    let size = size_of(records);
+    let ruler = NodeRef::<html::Div>::new();
+    let (size, row_size) = (size_of(records), size_of(ruler));
     let picture = Memo::new(move |_| {
-        let (width, height) = size.get();
+        let ((_, height), (width, row_height)) = (size.get(), row_size.get());
         let viewport = Viewport {
             step: step.get(),
             to_index: position.to_index.get(),
             before: position.before.get(),
-            width: width - LABELS_WIDTH,
-            rows: ((height / ROW_HEIGHT) as usize).min(ROWS_MAX as usize),
+            width,
+            rows: ((height / row_height.max(1.0)) as usize).min(ROWS_MAX as usize),
         };
         Picture::new(&reading.read(), viewport)
     });
@@ -184,11 +182,12 @@ fn Panel(
     let close = move || {
         let id = open.get_untracked().unwrap_or(0);
         open.set(None);
-        // The map is drawn again in its new size.
-        set_timeout(
-            move || _ = focus_first(&format!("[data-testid=inside-{id}]")),
-            std::time::Duration::from_millis(100),
-        );
+        // Small cards have only one button.
+        request_animation_frame(move || {
+            _ = ["inside", "map-open"]
+                .iter()
+                .any(|button| focus_first(&format!("[data-testid={button}-{id}]")))
+        });
     };
     let (action, axis) = (
         ActionStatus::passing().until_any_action(),
@@ -226,7 +225,7 @@ fn Panel(
                 {dead_leader}
                 <Memory picture absence=no_memory is_unknown=Signal::derive(move || is_past.get() && node.read().as_ref().and_then(|node| shown.data(node)).is_none()) />
                 <div class="arrows" data-testid="arrows">{move || row(arrows.get())}</div>
-                <Disk picture position place absence=no_records is_past old_epoch records />
+                <Disk picture position place absence=no_records is_past old_epoch records ruler />
             </div>
             <Recovery reading position />
         </section>

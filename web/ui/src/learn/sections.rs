@@ -1,4 +1,4 @@
-//! *All lessons*, by their kind. Here, experiments use the open cluster.
+//! *All lessons*, by their kind. Here, experiments use the open cluster if it suits them.
 
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
@@ -10,7 +10,7 @@ const SECTIONS: [(Kind, &str, &str); 4] = [
     (
         Kind::Experiment,
         "Experiments",
-        "Break the open cluster, with a guide.",
+        "Break a cluster, with a guide.",
     ),
     (
         Kind::Scene,

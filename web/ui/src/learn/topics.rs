@@ -49,7 +49,7 @@ pub fn Topics(
             Kind::Puzzle => "Solve",
             Kind::Experiment => "Try it",
         };
-        let offer = if course::visited().is_empty() {
+        let offer = if course::visited().is_empty() || next.read().as_ref() != Some(&lesson.name) {
             "Start →"
         } else {
             "Continue →"

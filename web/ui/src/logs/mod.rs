@@ -94,6 +94,8 @@ pub fn Logs(
             view! { <i class=name data-testid=name data-index=named style:left=format!("{left:.3}%") style:width=format!("{width:.3}%")></i> },
         )
     };
+    // Only figures of the paper have labels.
+    let is_figure = move || !labels.read().is_empty() && !details.get();
     // Until there is a second term, "t2" in each cell would only raise questions.
     let hides_terms = move || {
         !shown.is_paper.get()
@@ -117,7 +119,7 @@ pub fn Logs(
         <section class="logs" aria-labelledby="logs-title" node_ref=panel>
             <div class="head">
                 <h2 id="logs-title">"Logs"</h2>
-                <p class="subtitle">"each node's list of writes"</p>
+                <p class="subtitle">{move || if is_figure() { "the term of each entry" } else { "each node's list of writes" }}</p>
                 <Tally shown />
                 <ActionMessage action hook="logs-told" />
                 <Later>
@@ -134,7 +136,7 @@ pub fn Logs(
                 </div>
                 {children()}
             </div>
-            <div class="scroller" class:detailed=details class:one-term=hides_terms on:wheel=wheel>
+            <div class="scroller" class:detailed=details class:one-term=hides_terms class:only-terms=is_figure on:wheel=wheel>
                 <div class="columns" node_ref=track><Indices scroll size named /></div>
                 <div class="rows">
                     <ol data-testid="logs">

@@ -225,7 +225,7 @@ fn draw(
     view! {
     <b class=format!("{class}{classes} term-{}", colours.of(term)) title=title style:left=left style:width=width>
         {command.map(|it| view! { <span class="command">{isolated(&cell_text(it))}</span> })}
-        <i>{format!("t{term}")}</i>
+        <i><span>"t"</span>{term}</i>
     </b>
 }.into_any()
 }

@@ -43,6 +43,7 @@ use crate::controls::link_buttons::{Heal, LinkButtons};
 use crate::controls::selected::Selected;
 use crate::details::MAP_DETAILS;
 use crate::parts::action::{ActionMessage, ActionStatus};
+use crate::parts::focus;
 use crate::parts::input::is_touch_screen;
 use crate::parts::program::Later;
 use crate::parts::save::Picture;
@@ -125,6 +126,7 @@ pub fn Map(
         let is_split = !geometry.sides.is_empty();
         let ring = StoredValue::new(geometry);
         redrawn.notify();
+        focus::keep_on_map();
         let frames = Memo::new(move |_| {
             if shown.is_puzzle {
                 Vec::new()

@@ -67,6 +67,18 @@ pub fn is_lost() -> bool {
     active.is_none_or(|e| e.tag_name().eq_ignore_ascii_case("body"))
 }
 
+/// Call this before the map is drawn anew. The button that replaces the focused one then gets the focus.
+pub fn keep_on_map() {
+    if let Ok(Some(focused)) = document().query_selector(".ring :focus") {
+        request_animation_frame(move || _ = is_lost() && focus_replacement(&focused));
+    }
+}
+
+fn focus_replacement(old: &Element) -> bool {
+    let hook = old.get_attribute("data-testid").unwrap_or_default();
+    focus_first(&format!(".ring [data-testid='{hook}']"))
+}
+
 /// The element that last had the focus, and what surrounds it.
 #[derive(Clone)]
 struct Held {
@@ -142,11 +154,7 @@ fn restore(last: Held) {
         return;
     }
     // The map is drawn anew when the network splits or heals.
-    let hook = last
-        .element
-        .get_attribute("data-testid")
-        .unwrap_or_default();
-    if focus_first(&format!(".ring [data-testid='{hook}']")) {
+    if focus_replacement(&last.element) {
         return;
     }
     let title = last.section.filter(drawn);

@@ -1,5 +1,7 @@
 //! Draws a frame as the paper draws logs: a row for each node, and only the term of each entry.
 
+use std::collections::BTreeSet;
+
 use leptos::prelude::*;
 use tabraft::wire::Address;
 
@@ -74,6 +76,17 @@ fn Row(reader: Reader, frame: Memo<Frame>, indexes: Memo<Vec<u64>>, id: u64) -> 
             view! { <em class=tone_class(message.tone) class:is-lost={message.fate == Fate::IsLost}>{text}</em> },
         )
     };
+    // The entries themselves may be gone by now.
+    let ticked = move || {
+        let own = reader
+            .picks
+            .get()
+            .into_iter()
+            .filter(|pick| pick.node == id);
+        let indexes = BTreeSet::from_iter(own.filter_map(|pick| pick.index));
+        let indexes = Vec::from_iter(indexes.iter().map(u64::to_string)).join(", ");
+        (reader.question.read().is_none() && !indexes.is_empty()).then(|| view! { <em data-testid="story-ticked">{word!("you ticked entry {indexes}", indexes = indexes)}</em> })
+    };
     let is_cut_off = move || {
         frame
             .read()
@@ -88,6 +101,7 @@ fn Row(reader: Reader, frame: Memo<Frame>, indexes: Memo<Vec<u64>>, id: u64) -> 
                 <small>{move || Vec::from_iter([node.get().word].into_iter().chain(node.get().lines)).join(", ")}</small></span>
             {cells}
             <p>
+                {ticked}
                 {move || is_cut_off().then(|| view! { <em class="no">{word!("cut off")}</em> })}
                 {move || node.get().count.map(|(count, is_enough)| view! { <em class:good=is_enough>{count}</em> })}
                 {move || frame.read().messages.iter().filter_map(message).collect_view()}

@@ -193,13 +193,32 @@ pub fn Write(
             Ok(put_result(client, w, start_ms))
         });
     };
-    let send_typed = move |node| {
-        send((key.get_untracked(), value.get_untracked()), node);
+    let next_example = move || {
         if let Some(next) = a_value.advance() {
             value.set(next.to_owned());
             // The new text has lost the selection, and typing must still replace it.
             a_value.will_select.set_value(focused_textarea().is_some());
         }
+    };
+    // Another tab or an earlier visit may have written the first example.
+    Effect::new(move |_| {
+        let has_example = |node: &NodeStatus| {
+            shown.data(node).is_some_and(|data| {
+                data.pairs
+                    .iter()
+                    .any(|(key, value)| key == a_key.texts[0] && value == a_value.texts[0])
+            })
+        };
+        if typed.read_value().is_empty()
+            && a_value.at.get_value() == Some(0)
+            && shown.status(|status| status.node(status.leader).is_some_and(has_example))
+        {
+            next_example();
+        }
+    });
+    let send_typed = move |node| {
+        send((key.get_untracked(), value.get_untracked()), node);
+        next_example();
     };
     let put = move |event: SubmitEvent| {
         event.prevent_default();
