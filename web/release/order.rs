@@ -8,19 +8,16 @@ use std::process::Command;
 
 use anyhow::{Context, Result, ensure};
 
+use crate::wasm::{
+    CODE, CUSTOM, FUNCTION_NAMES, IMPORTS, number, read_number, read_sized, section, sized,
+};
+
 /// Functions are similar if they share rare sequences of so many bytes.
 const SEQUENCE: usize = 4;
 /// A sequence in so many functions says nothing about them.
 const COMMON: usize = 500;
 /// How much a function counts for the choice of the next one, compared with its successor.
 const FADING: f64 = 0.7;
-
-/// From the binary format: the length of the header, and the ids of sections.
-const HEADER: usize = 8;
-const CUSTOM: u8 = 0;
-const IMPORTS: u8 = 2;
-const CODE: u8 = 10;
-const FUNCTION_NAMES: u8 = 1;
 
 /// The module must have no names, and import only functions. Its imports, exports and table keep their meaning.
 pub fn order_functions(path: &Path, features: &[&str]) -> Result<()> {
@@ -93,43 +90,6 @@ fn places(bodies: &[&[u8]]) -> Vec<usize> {
         }
     }
     places
-}
-
-fn section(module: &[u8], wanted: u8) -> Option<&[u8]> {
-    let mut rest = module.get(HEADER..)?;
-    loop {
-        let (id, content) = (*rest.split_off_first()?, read_sized(&mut rest)?);
-        if id == wanted {
-            return Some(content);
-        }
-    }
-}
-
-/// Numbers are in LEB128.
-fn read_number(bytes: &mut &[u8]) -> Option<usize> {
-    let last = bytes.iter().position(|byte| *byte < 128)?;
-    Some(
-        bytes
-            .split_off(..=last)?
-            .iter()
-            .rfold(0, |high, byte| high << 7 | usize::from(byte & 127)),
-    )
-}
-
-fn read_sized<'a>(bytes: &mut &'a [u8]) -> Option<&'a [u8]> {
-    let size = read_number(bytes)?;
-    bytes.split_off(..size)
-}
-
-fn number(value: usize) -> Vec<u8> {
-    match value {
-        ..128 => vec![value as u8],
-        _ => [vec![value as u8 | 128], number(value >> 7)].concat(),
-    }
-}
-
-fn sized(bytes: &[u8]) -> Vec<u8> {
-    [&number(bytes.len()), bytes].concat()
 }
 
 #[test]

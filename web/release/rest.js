@@ -6,13 +6,17 @@ let rest;
 let isThere = false;
 
 /// The rest puts its functions into the program's table, in place of these.
-const placeholders = new Proxy({}, {
-  get: (_, index) => (...args) => {
-    rest ??= new WebAssembly.Module(restAtOnce());
-    join();
-    return wasm.table.get(Number(index))(...args);
-  },
-});
+/// Each name is the distance from the index before. The WebAssembly JS API reads each import once, in order.
+function placeholders() {
+  let index = 0;
+  return new Proxy({}, { get: (_, distance) => placeholder((index += Number(distance))) });
+}
+
+const placeholder = (index) => (...args) => {
+  rest ??= new WebAssembly.Module(restAtOnce());
+  join();
+  return wasm.table.get(index)(...args);
+};
 
 function join() {
   if (isThere) return;

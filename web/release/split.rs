@@ -146,6 +146,8 @@ async fn split(program: &Program, page: &str) -> Result<()> {
         ))?;
     }
     let [first, rest] = [fs::read(first)?, fs::read(rest)?];
+    let first = tabraft_release::rename_placeholders(&first)
+        .context("the split program has unexpected imports")?;
     for (function, table) in TABLES {
         if first.windows(table.len()).any(|bytes| bytes == table) {
             eprintln!(
@@ -153,7 +155,7 @@ async fn split(program: &Program, page: &str) -> Result<()> {
             );
         }
     }
-    let imports = format!("{IMPORTS}        \"rest\": placeholders,\n");
+    let imports = format!("{IMPORTS}        \"rest\": placeholders(),\n");
     let script = program.script_with(IMPORTS, &imports, include_str!("rest.js"))?;
     let script = tabraft_release::stripped(&script);
 
