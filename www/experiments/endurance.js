@@ -10,7 +10,7 @@ const load = () => import(`./endurance_run.js${new URL(import.meta.url).search}`
 export const endurance = {
   id: "endurance",
   title: "Two nodes, a hundred deaths",
-  about: "The page writes while it kills the leader, the follower or both. Is an acknowledged write ever lost? This uses production rules.",
+  about: "The page writes while it kills the leader, the follower or both. Is an acknowledged write ever lost? This goes beyond the paper's rules.",
   nodes: 2,
   real: true,
   portable: true,

@@ -235,8 +235,9 @@ globalThis.tabraftExperiments = {
 const startIfRequested = async () => {
   const id = new URLSearchParams(location.search).get("experiment");
   history.replaceState(history.state, "", location.pathname + location.search);
-  const { cluster } = await new Lab(new AbortController().signal).settled();
-  if (running || !cluster.startsWith(`${OWN}${id}-`)) return;
+  // A simulated cluster may stand still.
+  await (isSimulated() ? tabraft.ready : new Lab(new AbortController().signal).settled());
+  if (running || !clusterName().startsWith(`${OWN}${id}-`)) return;
   requested = id;
   dispatchEvent(new Event("tabraftexperiments"));
 };

@@ -37,7 +37,7 @@ export const figure7 = scripted("1114455666-111445566-1114-11144556666-111445566
       page: "The page times node 7 out.",
       move: (script) => campaign(script, [7, 1, 2, 3, 4, 5, 6]),
       result: election(7),
-      why: "The term of the last entry counts first, and then the length. Only node 1, (a), (c) and (d) can get four votes.",
+      why: "The term of the last entry counts first, and then the length. Only nodes 1, 2, 4 and 5 can get four votes.",
     },
     {
       title: "Elect the figure's leader",
@@ -53,9 +53,9 @@ export const figure7 = scripted("1114455666-111445566-1114-11144556666-111445566
       predict: "Will node 5 (d) keep its entries of term 7?",
       page: "The page delivers all AppendEntries, and their replies.",
       move: (script) => script.exchange([1, 2, 3, 4, 5, 6, 7]),
-      result: (status) => `${answer(logOf(status, 5).includes("7"))} The leader's log was on ${holdersOf(status, logOf(status, 1)).length} nodes.`,
+      result: (status) => `${answer(logOf(status, 5).includes("7"))} In the end, ${holdersOf(status, logOf(status, 1)).length} nodes had the leader's log.`,
       entry: () => 11,
-      why: "(d) matched at index 10, and deleted what conflicted with entry 11. For (a), (b), (e) and (f), the leader first had to lower nextIndex.",
+      why: "Node 5 matched at index 10, and deleted what conflicted with entry 11. For nodes 2, 3, 6 and 7, the leader had to go further back.",
     },
   ],
   outcome: ({ after: [long, won, repaired] }) => [

@@ -27,7 +27,7 @@ const endings = ([e4, e5]) => (e4 === e5 ? `Both writes ${ending(e4)}.` : `One w
 /** @param {number} scene @param {Tabraft.Step} texts @returns {Tabraft.Step} */
 const writeAlone = (scene, texts) => ({
   needs: arranged(scene),
-  why: "The leader reached no majority, so it couldn't commit them.",
+  why: "A leader that reaches no majority can't commit, and soon steps down.",
   terms: ["commit"],
   ...texts,
   before: async (lab) => {
@@ -95,7 +95,7 @@ const crashAlone = (scene, name, texts) => ({
 export const salvage = {
   id: "e4-and-e5",
   title: "What only the crashed leader had",
-  about: "The leader crashes with two entries that no other node has. Are they lost? This uses production rules.",
+  about: "The leader crashes with two entries that no other node has. Are they lost? Three nodes show what shared storage adds to the paper's rules.",
   nodes: 3,
   query: "&tick_ms=200",
   salvages: true,

@@ -29,7 +29,7 @@ export const compaction = {
       title: "Write four times",
       needs: [...HEALTHY, noSlowWrite],
       page: "The page looks inside a follower, and writes two keys twice each.",
-      why: "Each write is an entry of the log. The data has only the last of each key. Each entry fills the meter to the next snapshot.",
+      why: "Each write is an entry, in memory and in the write-ahead log (WAL) on disk. The data has only the last of each key.",
       terms: ["log", "snapshot"],
       look: async (lab) => {
         const note = await chooseFollower(lab);
@@ -112,7 +112,7 @@ export const compaction = {
       holds: kept.isRight && equal,
     },
     {
-      theory: "A snapshot replaces old entries, here in one transaction. With files, it must be saved first, or a crash could lose both.",
+      theory: "A snapshot replaces old entries.",
       seen: `The first write was entry ${first.index}. The log began at ${firstIndex} after the snapshot, and at ${back.firstIndex} after the restart.`,
       holds: first.index < firstIndex && firstIndex <= back.firstIndex,
     },

@@ -114,7 +114,7 @@ const close = {
   needs: [...TABS_MAY_END, ownTabs],
   ask: "Press × on the leader's tab, or close it in your browser.",
   at: (lab, status) => (closed(lab, status) ? "" : `close-tab-${status.leader}`),
-  why: "A majority had stored your write. The other nodes elected a leader that has it.",
+  why: ({ next }) => `A majority had your write, and elected a leader that has it. In the logs, t${next.term} marks its term.`,
   terms: ["majority"],
   before: async (lab) => {
     const { id, term } = await lab.leader();
@@ -172,7 +172,7 @@ export const closeTab = {
   // So that no other tab restarts the closed one's node.
   settings: { revive: "manual" },
   steps: [
-    put("first", { why: "The leader copied your write to the other nodes." }),
+    put("first", { why: "The leader copied your write to the other nodes. Narrow entries are the cluster's own notes." }),
     spread,
     close,
     {

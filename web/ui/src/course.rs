@@ -51,6 +51,8 @@ pub struct Place {
     pub number: usize,
     pub count: usize,
     pub next: Option<String>,
+    /// The topic of that lesson.
+    pub next_topic: Option<String>,
 }
 
 impl Place {
@@ -62,11 +64,15 @@ impl Place {
         let place = Memo::new(move |_| {
             let course = course.read();
             let (topic, number) = course.place(&lesson())?;
+            let next = course.after(&lesson());
             Some(Self {
                 topic: topic.title.clone(),
                 number,
                 count: topic.path.len(),
-                next: course.after(&lesson()).cloned(),
+                next: next.cloned(),
+                next_topic: next
+                    .and_then(|next| course.place(next))
+                    .map(|(topic, _)| topic.title.clone()),
             })
         });
         Effect::new(move |_| {

@@ -36,7 +36,7 @@ pub static ALL: [Puzzle; NAMES.len()] = [
         is_shortest: true,
         hints: &[
             "To elect a leader, press Time out at any node. Then press one of its requests for a vote.",
-            "Press Write at the leader. Deliver its AppendEntries to one follower until the entry has a green line.",
+            "Press Write at the leader. Deliver its messages to one follower until the entry has a green line.",
         ],
         lesson: "Any two of three nodes are a majority, for an election and for a commit.",
     },

@@ -67,6 +67,14 @@ pub fn Lesson(
             </p>
         })
     };
+    let ahead = move || {
+        let place = course.get().filter(|_| it.is_lesson)?;
+        let words = place.next_topic.map_or(
+            "That was the last lesson of the course.".to_owned(),
+            |topic| format!("Next in the course: {topic}"),
+        );
+        Some(view! { <p class="hint">{words}</p> })
+    };
     let at = move || trial.progress.with(Progress::step);
     // A run that comes from another tab doesn't begin with the first step.
     let has_step = Memo::new(move |_| trial.progress.with(|it| *it != Progress::default()));
@@ -154,7 +162,7 @@ pub fn Lesson(
     let steps = it.steps.iter().cloned().enumerate();
     let steps = steps.map(|(n, step)| view! { <StepLine n step trial /> });
     view! {
-        <div class="lesson" class:runs=runs>
+        <div class="lesson" class:runs=runs class:in-course=it.is_lesson>
             <div class="head">
                 <h2 id="guide-title">{it.title.clone()}</h2>
                 <span class="label">{place}</span>
@@ -166,7 +174,7 @@ pub fn Lesson(
                 data-experiment=it.id.clone() data-phase=move || format!("{:?}", phase.get()) data-ended-elsewhere=trial.has_ended_elsewhere>
                 {move || match phase.get() {
                     Phase::Idle => view! { <p>{about.clone()}</p> <ObstacleMessage trial /> }.into_any(),
-                    Phase::Over => view! { <Findings trial /> }.into_any(),
+                    Phase::Over => view! { {ahead} <Findings trial /> }.into_any(),
                     _ if !has_step.get() => ().into_any(),
                     _ => view! { <Now guide is_stopped trial is_held virtual_time /> }.into_any(),
                 }}
@@ -292,7 +300,7 @@ fn Now(
             <p class="obstacle" data-testid="guide-notice" hidden=move || is_done() || now().notice.is_empty()>{move || now().notice}</p>
             // The answer stands below it.
             <p class="predict" class:answered=is_done hidden=move || step.with(|it| it.predict.is_empty())>
-                <span>{move || step.get().predict}</span>
+                <span id="prediction">{move || step.get().predict}</span>
                 {move || takes_answer.get().then(|| view! { <Answers guess=trial.guess step=at.get() /> })}
             </p>
             <p class="do" hidden=is_done>{move || step.get().words}</p>

@@ -10,7 +10,7 @@ pub type Guess = RwSignal<Option<(usize, bool)>>;
 #[component]
 pub fn Answers(guess: Guess, step: usize) -> impl IntoView {
     [("Yes", true), ("No", false)].map(|(label, is_yes)| view! {
-        <button type="button" data-testid=format!("guess-{is_yes}") aria-pressed=move || (guess.get() == Some((step, is_yes))).to_string()
+        <button type="button" aria-describedby="prediction" data-testid=format!("guess-{is_yes}") aria-pressed=move || (guess.get() == Some((step, is_yes))).to_string()
             on:click=move |_| guess.set(Some((step, is_yes)))>{label}</button>
     })
 }

@@ -274,6 +274,7 @@ impl Trial {
 
     /// Makes the page take the step that waits for a person.
     pub fn help(self) {
+        self.action.clear();
         self.tell(experiments::help());
     }
 

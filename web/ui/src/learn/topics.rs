@@ -84,10 +84,13 @@ pub fn Topics(
     };
     let topic = move |(place, topic): (usize, Topic)| {
         let (title, path) = (topic.title.clone(), topic.path.clone());
-        let is_finished = Memo::new(move |_| path.iter().all(|name| is_done(name)));
+        let count = path.len();
+        let done = Memo::new(move |_| path.iter().filter(|name| is_done(name)).count());
+        let is_finished = Memo::new(move |_| done.get() == count);
         view! {
             <button type="button" class:done=is_finished data-testid=format!("topic-{}", place + 1) aria-expanded=move || (open.get() == place).to_string() on:click=move |_| chosen.set(Some(place))>
                 <i>{move || if is_finished.get() { "✓".to_owned() } else { (place + 1).to_string() }}</i>{title}
+                <small>{move || (1..count).contains(&done.get()).then(|| format!("{} of {count}", done.get()))}</small>
             </button>
             {move || (open.get() == place).then(|| panel(&topic))}
         }

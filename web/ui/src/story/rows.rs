@@ -85,7 +85,7 @@ fn Row(reader: Reader, frame: Memo<Frame>, indexes: Memo<Vec<u64>>, id: u64) -> 
             .filter(|pick| pick.node == id);
         let indexes = BTreeSet::from_iter(own.filter_map(|pick| pick.index));
         let indexes = Vec::from_iter(indexes.iter().map(u64::to_string)).join(", ");
-        (reader.question.read().is_none() && !indexes.is_empty()).then(|| view! { <em data-testid="story-ticked">{word!("you ticked entry {indexes}", indexes = indexes)}</em> })
+        (reader.question.read().is_none() && !indexes.is_empty()).then(|| view! { <em class="ticked">{word!("you ticked entry {indexes}", indexes = indexes)}</em> })
     };
     let is_cut_off = move || {
         frame
