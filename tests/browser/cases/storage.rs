@@ -53,9 +53,14 @@ pub async fn full_disks(case: &Case) -> Result<()> {
                  return tabraft.put('during', '2', { timeoutMs: 20_000 })";
     let written = client.begin(write, Value::Null).await?;
     written.outcome(SOON).await?;
+    // Two revived nodes can commit it before the third has failed.
+    client
+        .sees("all nodes to be revived", |status| {
+            let now = self::epochs(status);
+            Ok(now.iter().zip(&epochs).all(|(now, it)| now > it))
+        })
+        .await?;
     client.healthy(3).await?;
-    let now = self::epochs(&client.status().await?);
-    ensure!(now.iter().zip(&epochs).all(|(now, it)| now > it), "{now:?}");
     tab.ensure_value("during", "2").await?;
     // A script may have been about to start a node that was revived in the meantime. So its first call
     // succeeds, and only the next one fails.
@@ -79,9 +84,12 @@ pub async fn full_disks(case: &Case) -> Result<()> {
     Ok(())
 }
 
+/// A node fails only when it has something to store. The put misses a node whose peers have failed before it, so each is also
+/// asked for a snapshot.
 async fn fill_all(tab: &Tab) -> Result<()> {
     let fill = "await Promise.all([1, 2, 3].map((it) => tabraft.disk(it, { full: true })));
-                return tabraft.put('full', '1', { timeoutMs: 500 }).catch((it) => it.code)";
+                await tabraft.put('full', '1', { timeoutMs: 500 }).catch(() => {});
+                await Promise.allSettled([1, 2, 3].map((it) => tabraft.snapshot(it)))";
     tab.execute(fill).await?;
     Ok(())
 }
