@@ -68,11 +68,17 @@ pub async fn story_by_finger(case: &Case) -> Result<()> {
     Ok(())
 }
 
+/// The first mark of each row.
+const MARKS: &str = "[...document.querySelectorAll('.story-row')].map((row) => row.querySelector('.mark')?.dataset.mark).join()";
+
 /// Questions by keyboard and finger, and what a slide player takes.
 pub async fn story_takes_answers(case: &Case) -> Result<()> {
     let tab = case.open("main", "&story=who-can-win").await?;
     tab.claims("story-step", "drawn=true").await?;
-    for (picks, verdict) in [([1, 2, 3], "right=false"), ([4, 3, 1], "right=true")] {
+    for (picks, verdict, marks) in [
+        ([1, 2, 3], "right=false", "right,wrong,right,missing,"),
+        ([4, 3, 1], "right=true", "right,,right,right,"),
+    ] {
         for key in [Key::Home, Key::Space] {
             tab.press_key(key).await?;
         }
@@ -89,6 +95,8 @@ pub async fn story_takes_answers(case: &Case) -> Result<()> {
         look(&tab, "an exercise").await?;
         tab.press_key(Key::Enter).await?;
         tab.claims("story-verdict", verdict).await?;
+        tab.until(&format!("{MARKS} === '{marks}'")).await?;
+        look(&tab, "a marked answer").await?;
     }
     tab.go_to(&case.url("main", "&story=raft")).await?;
     tab.press("story-chapter-5").await?;

@@ -28,6 +28,15 @@ pub struct Pick {
     pub index: Option<u64>,
 }
 
+/// How a reader's pick compares with the right answer.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Mark {
+    Right,
+    Wrong,
+    /// The reader should have picked it.
+    Missing,
+}
+
 impl FromStr for Pick {
     type Err = String;
 
@@ -59,6 +68,26 @@ impl Question {
         picks.len() == self.picks.len() && self.picks.iter().all(|pick| picks.contains(pick))
     }
 
+    /// Marks the picks of one node, each mark with its indexes if entries are picked. Mistakes hide what was right.
+    pub fn marks(&self, picks: &[Pick], node: u64) -> Vec<(Mark, Vec<u64>)> {
+        let mark = |mark, all: &[Pick], except: &[Pick]| {
+            let mut own = all
+                .iter()
+                .filter(|pick| pick.node == node && !except.contains(pick))
+                .peekable();
+            own.peek()?;
+            let mut indexes = Vec::from_iter(own.filter_map(|pick| pick.index));
+            indexes.sort_unstable();
+            Some((mark, indexes))
+        };
+        let mut marks = Vec::from_iter(mark(Mark::Wrong, picks, &self.picks));
+        marks.extend(mark(Mark::Missing, &self.picks, picks));
+        if marks.is_empty() {
+            marks.extend(mark(Mark::Right, picks, &[]));
+        }
+        marks
+    }
+
     /// Whether the reader picks among things of this kind.
     pub fn offers(&self, pick: Pick) -> bool {
         self.picks
@@ -84,4 +113,25 @@ impl Question {
         }
         Ok(())
     }
+}
+
+#[test]
+fn marks_name_each_mistake() {
+    let picks = |text: &str| Vec::from_iter(text.split(' ').map(|pick| pick.parse().unwrap()));
+    let marks = |right, picked, node| {
+        let question = Question {
+            picks: picks(right),
+            ..Question::default()
+        };
+        question.marks(&picks(picked), node)
+    };
+    assert_eq!(marks("1 3", "1 2", 1), [(Mark::Right, vec![])]);
+    assert_eq!(marks("1 3", "1 2", 2), [(Mark::Wrong, vec![])]);
+    assert_eq!(marks("1 3", "1 2", 3), [(Mark::Missing, vec![])]);
+    assert_eq!(marks("1 3", "1 2", 4), []);
+    assert_eq!(marks("3:4 3:5", "3:5 3:4", 3), [(Mark::Right, vec![4, 5])]);
+    assert_eq!(
+        marks("3:3 3:4 3:5", "2:4 3:3 3:2", 3),
+        [(Mark::Wrong, vec![2]), (Mark::Missing, vec![4, 5])]
+    );
 }

@@ -1,14 +1,12 @@
 //! Draws a frame as the paper draws logs: a row for each node, and only the term of each entry.
 
-use std::collections::BTreeSet;
-
 use leptos::prelude::*;
 use tabraft::wire::Address;
 
 use super::menu::Choices;
 use super::picture::tone_class;
 use super::reader::Reader;
-use model::story::question::Pick;
+use model::story::question::{Mark, Pick};
 use model::story::scene::{Fate, Frame, MessageView, Tone};
 use model::{Role, word};
 
@@ -76,17 +74,6 @@ fn Row(reader: Reader, frame: Memo<Frame>, indexes: Memo<Vec<u64>>, id: u64) -> 
             view! { <em class=tone_class(message.tone) class:is-lost={message.fate == Fate::IsLost}>{text}</em> },
         )
     };
-    // The entries themselves may be gone by now.
-    let ticked = move || {
-        let own = reader
-            .picks
-            .get()
-            .into_iter()
-            .filter(|pick| pick.node == id);
-        let indexes = BTreeSet::from_iter(own.filter_map(|pick| pick.index));
-        let indexes = Vec::from_iter(indexes.iter().map(u64::to_string)).join(", ");
-        (reader.question.read().is_none() && !indexes.is_empty()).then(|| view! { <em class="ticked">{word!("you ticked entry {indexes}", indexes = indexes)}</em> })
-    };
     let is_cut_off = move || {
         frame
             .read()
@@ -101,7 +88,7 @@ fn Row(reader: Reader, frame: Memo<Frame>, indexes: Memo<Vec<u64>>, id: u64) -> 
                 <small>{move || Vec::from_iter([node.get().word].into_iter().chain(node.get().lines)).join(", ")}</small></span>
             {cells}
             <p>
-                {ticked}
+                {move || marks(reader, id)}
                 {move || is_cut_off().then(|| view! { <em class="no">{word!("cut off")}</em> })}
                 {move || node.get().count.map(|(count, is_enough)| view! { <em class:good=is_enough>{count}</em> })}
                 {move || frame.read().messages.iter().filter_map(message).collect_view()}
@@ -110,6 +97,30 @@ fn Row(reader: Reader, frame: Memo<Frame>, indexes: Memo<Vec<u64>>, id: u64) -> 
             <Show when=move || reader.is_trying()><div class="story-node" class:lower={id > 2}><Choices reader id /></div></Show>
         </div>
     }
+}
+
+/// Marks the reader's answer in one row. It names the entries, because they may be gone by now.
+fn marks(reader: Reader, id: u64) -> Option<impl IntoView> {
+    let picks = reader.picks.get();
+    if picks.is_empty() || reader.question.read().is_some() {
+        return None;
+    }
+    let marks = reader.step().question?.marks(&picks, id);
+    let marks = marks.into_iter().map(|(mark, indexes)| {
+        let (name, mark) = match mark {
+            Mark::Right => ("right", word!("right tick")),
+            Mark::Wrong => ("wrong", word!("wrong tick")),
+            Mark::Missing => ("missing", word!("missing tick")),
+        };
+        let indexes = Vec::from_iter(indexes.iter().map(u64::to_string)).join(", ");
+        let text = if indexes.is_empty() {
+            mark
+        } else {
+            word!("{mark}: entry {indexes}", mark = mark, indexes = indexes)
+        };
+        view! { <em class="mark" data-mark=name>{text}</em> }
+    });
+    Some(marks.collect_view())
 }
 
 /// It covers what it picks. A picked node keeps its tick beside the result.
