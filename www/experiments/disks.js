@@ -112,6 +112,7 @@ export const damagedLog = {
   about: "One bit flips in a node's snapshot, and then one in its log. Which can it survive?",
   nodes: 3,
   orMore: true,
+  replaces: true,
   real: true,
   settings: SHORT_LOG,
   steps: [

@@ -63,15 +63,12 @@ const clusterName = () => new URLSearchParams(location.search).get("cluster") ??
 /** The cluster that the course uses for an experiment, again and again. */
 const lessonCluster = (id) => `${OWN}${id}-lesson`;
 
-/** These would leave an ordinary cluster with other members. */
-const REPLACING = [members, damagedLog];
-
 /** Who takes a step: a person, the page in their place, or nobody, if the step only looks. */
 const taker = ({ act, page, stoppable }) => (act || stoppable ? "person" : page ? "page" : "nobody");
 
 /** The fields of an experiment and of its steps. A misspelt one of the first list would change what happens. */
 const FIELDS = {
-  experiment: [["id", "title", "about", "nodes", "orMore", "query", "destroys", "real", "speed", "steps", "outcome", "after", "settings"], ["archive", "salvages", "portable", "scripted", "labels"]],
+  experiment: [["id", "title", "about", "nodes", "orMore", "query", "destroys", "real", "speed", "steps", "outcome", "after", "settings"], ["replaces", "archive", "salvages", "portable", "scripted", "labels"]],
   step: [["ask", "act", "seen", "page", "look", "broken"], ["wait", "before", "title", "predict", "why", "terms", "at", "button", "goesOn", "needs", "notice", "entry", "stoppable"]],
 };
 
@@ -200,7 +197,7 @@ globalThis.tabraftExperiments = {
     // Another page wouldn't know one that was added here.
     if (![...basics, ...more].includes(experiment) || canTake(id)) return undefined;
     const { link, lesson, isLesson, elsewhere } = tabraftExperiments.list().find((it) => it.id === id);
-    const harms = REPLACING.includes(experiment) && hasTabs() && !clusterName().startsWith(OWN);
+    const harms = experiment.replaces && hasTabs() && !clusterName().startsWith(OWN);
     if (elsewhere || harms || (!isBusy() && (await mismatch(experiment, await tabraft.status())))) return `${isLesson ? link : lesson}#start`;
   },
 

@@ -10,6 +10,7 @@
 //   settings     settings that apply while it runs, as for `tabraft.configure`. Without `rules`, it must work with any
 //   labels       other names of the nodes, from node 1 on, to show beside their logs: ["", "(a)", "(b)"]
 //   destroys     true if the cluster can't be used afterwards: it then runs only in a cluster of its own
+//   replaces     true if it leaves the cluster with other members. The guide starts a built-in one in a cluster of its own
 //   real         true if it needs real tabs or their storage, which simulated clusters and rooms don't have
 //   salvages     true if nodes must read each other's disks, which they can't in a room
 //   archive      true if its cluster needs an archive

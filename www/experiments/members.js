@@ -27,6 +27,7 @@ export const members = {
   about: "A new node joins, and then the leader leaves.",
   nodes: 3,
   orMore: true,
+  replaces: true,
   steps: [
     {
       title: "Add a node",
