@@ -350,7 +350,7 @@ pub fn PuzzlePanel(
                 <p class="advice">{move || is_well().then(|| game.get().lesson)}</p>
                 <p class="hint" data-testid="puzzle-count" hidden=move || game.read().is_rule_restored>{move || game.read().score()}</p>
                 {earlier_win}
-                <p class="hint" hidden=is_over>"“3 (t2)” is the entry at index 3, of term 2. A no-op is a new leader's first, empty entry."</p>
+                <p class="hint" hidden=is_over>"RequestVote asks for a vote, and AppendEntries carries entries. “3 (t2)” is the entry at index 3, of term 2. A no-op is a new leader's first, empty entry."</p>
                 <p class="hint">{move || session.course.get().map(|place| format!("{} · {} of {}", place.topic, place.number, place.count))}</p>
             </div>
         </section>
