@@ -106,6 +106,9 @@ pub async fn experiments_keep_the_rules(case: &Case) -> Result<()> {
     tab.says("log-5", "(d)").await?;
     tab.press("next-it").await?;
     done(&tab, 0).await?;
+    // As in the paper, the log of (d) shows only terms.
+    tab.until("[...the('log-5').querySelectorAll('b')].map((it) => it.innerText.trim()).join('').endsWith('1445566677')")
+        .await?;
     end_restores(&tab, &before).await
 }
 
