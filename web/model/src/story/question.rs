@@ -68,7 +68,7 @@ impl Question {
         picks.len() == self.picks.len() && self.picks.iter().all(|pick| picks.contains(pick))
     }
 
-    /// Marks the picks of one node, each mark with its indexes if entries are picked. Mistakes hide what was right.
+    /// The wrong and missing picks of one node, or its right ones if there is no mistake. Entries come with their indexes.
     pub fn marks(&self, picks: &[Pick], node: u64) -> Vec<(Mark, Vec<u64>)> {
         let mark = |mark, all: &[Pick], except: &[Pick]| {
             let mut own = all
