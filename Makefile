@@ -13,8 +13,8 @@ export PATH := $(CARGO_HOME)/bin:$(PATH)
 
 PORT ?= 8080
 WASM := --target wasm32-unknown-unknown
-# These crates are only for browsers.
-WEB := browser storage host simulation client ui
+# The tests of these crates need a browser.
+WEB := browser storage host client ui
 
 # Only the simulation needs this feature. If the page and the nodes have it too, Cargo compiles the core once. A release of
 # them doesn't compile with it.
@@ -103,17 +103,15 @@ test-page:
 # Beside browsers, that work may get no processor for minutes, and so must have no time limits.
 .PHONY: test-ci
 test-ci: ## Test what each change must pass: also lints, and the quick cases of a release build in all browsers
-	$(call stage,tools; meanwhile lints of the page,web/setup.sh serve --no-wasm-bindgen && \
-	  $(call both,web/setup.sh test-all --no-wasm-bindgen && $(MAKE) lint-page,web/setup.sh serve,0))
+	$(call stage,tools; meanwhile lints,web/setup.sh serve --no-wasm-bindgen && \
+	  $(call both,web/setup.sh test-all --no-wasm-bindgen && $(MAKE) lint-page lint-crates,web/setup.sh serve,0))
 	@# Otherwise the program's build script would read the old page while Trunk replaces it.
 	@rm -rf dist target/browser-failures.txt
 	$(call stage,release build and unit tests in Chromium; meanwhile native tests, \
 	  $(call both,$(release) && $(MAKE) test-wasm,$(MAKE) START=$(START) test-native test-programs,2))
-	$(call stage,splitting the release; meanwhile native lints,$(call both,$(BUILT_TOOL) split,$(MAKE) lint-crates))
+	$(call stage,splitting the release; meanwhile the other lints,$(call both,$(BUILT_TOOL) split,$(MAKE) lint-rest))
 	$(call stage,main browser tests,$(MAIN_CASES))
-	@# Clippy holds Cargo's lock, which the browser tests need to start. The check of the format comes before it.
-	$(call stage,browser tests of the release; meanwhile the other lints, \
-	  $(call both,$(RELEASE_CASES) --quick,$(MAKE) lint-rest) $(OR_REASONS))
+	$(call stage,browser tests of the release,$(RELEASE_CASES) --quick $(OR_REASONS))
 	@echo "== make test-ci passed"
 
 .PHONY: test-all
@@ -142,23 +140,23 @@ test-wasm:
 	@export CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER=wasm-bindgen-test-runner \
 	  WASM_BINDGEN_TEST_WEBDRIVER_JSON="$(CURDIR)/web/webdriver.json" \
 	  CHROMEDRIVER="$${CHROMEDRIVER:-$$(command -v chromedriver)}" WASM_BINDGEN_TEST_TIMEOUT=120; \
-	  cargo test --profile dev $(addprefix -p ,$(filter-out simulation,$(WEB))) $(DEV_FEATURES) $(WASM); \
+	  cargo test --profile dev $(addprefix -p ,$(WEB)) $(DEV_FEATURES) $(WASM); \
 	  cargo test --profile dev -p simulation --test replay $(WASM)
 
 .PHONY: lint lint-page lint-native lint-crates lint-rest
-lint: lint-page lint-native ## Check the format, run clippy for native code and wasm32, build the library's docs, and run ESLint, tsc and the tests of scripts
+lint: lint-page lint-native ## Check the format, run clippy, build the library's docs, and run ESLint, tsc and the tests of scripts
 lint-page:
 	@web/setup.sh lint
 	@NODE_PATH="$(SHARE)/eslint/node_modules" "$(SHARE)/eslint/node_modules/.bin/eslint" --config web/eslint.config.cjs www web tests
 	@"$(SHARE)/typescript/node_modules/.bin/tsc" --project web
 	@node --test --test-reporter=spec tests/scripts/*.test.mjs
-	@cargo clippy $(addprefix -p ,$(WEB)) --all-targets $(WASM) -- -D warnings
 lint-native: lint-crates lint-rest
+# Editors check the same crates and targets.
 lint-crates: setup-rust
-	@cargo clippy --workspace $(addprefix --exclude ,$(WEB)) --all-targets -- -D warnings
+	@cargo clippy --workspace --all-targets -- -D warnings
 lint-rest: setup-rust
 	@cargo fmt --all --check
-	@cargo clippy --workspace $(addprefix --exclude ,$(WEB)) --test browser --test install -- -D warnings
+	@cargo clippy --workspace --test browser --test install -- -D warnings
 	@cargo clippy -p protobuf-build --all-features -- -D warnings
 	@RUSTDOCFLAGS="-D warnings" cargo doc --no-deps -p tabraft
 

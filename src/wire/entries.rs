@@ -145,7 +145,7 @@ mod tests {
         eraftpb::Entry {
             index,
             term: 3,
-            data: Bytes::from_static(b"data"),
+            data: Bytes::from_static(b"data").into(),
             ..eraftpb::Entry::default()
         }
     }
@@ -183,7 +183,7 @@ mod tests {
         let append = |to| message(eraftpb::MessageType::MsgAppend, to, vec![entry(1)]);
         let read = |to, context| {
             let entry = eraftpb::Entry {
-                data: Bytes::from_static(context),
+                data: Bytes::from_static(context).into(),
                 ..eraftpb::Entry::default()
             };
             message(eraftpb::MessageType::MsgReadIndexResp, to, vec![entry])

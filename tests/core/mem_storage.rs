@@ -2,6 +2,11 @@
 //! expects of a storage. Where the log behaves differently on purpose, a comment says why. What is
 //! recovered from a disk is tested with a whole node.
 
+#![allow(
+    clippy::needless_update,
+    reason = "the fields of raft-rs's messages depend on its codec"
+)]
+
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use bytes::Bytes;

@@ -13,10 +13,6 @@
 //! - `probe`: whether an endpoint is usable; `twins`: whether it has another store with the same id
 //! - `own_writes`: which values other clients have written
 
-// Without a browser, only the tests call these modules.
-#![cfg_attr(not(target_arch = "wasm32"), allow(dead_code))]
-
-#[cfg(target_arch = "wasm32")]
 mod client;
 mod cluster;
 mod endpoints;
@@ -29,7 +25,6 @@ mod retry;
 mod status;
 mod twins;
 
-#[cfg(target_arch = "wasm32")]
 pub use self::client::{Etcd, Range, Watch};
 pub use self::cluster::Event;
 pub use self::json::{Keys, Txn};

@@ -1,5 +1,5 @@
 const _: () = assert!(
-    cfg!(debug_assertions) || !tabraft::planted::IS_ENABLED,
+    cfg!(any(debug_assertions, not(target_arch = "wasm32"))) || !tabraft::planted::IS_ENABLED,
     "A release of a real node must not have the feature `planted`. Build the simulation with a separate command."
 );
 

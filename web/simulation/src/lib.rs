@@ -18,9 +18,6 @@
 //! - [`points`]: records what the diagram of messages shows
 //! - [`reports`]: what the page learns of the nodes
 
-#![cfg(any(target_arch = "wasm32", test))]
-#![cfg_attr(test, allow(dead_code, reason = "only the worker uses some of it"))]
-
 mod acts;
 mod board;
 mod bugs;
@@ -29,7 +26,7 @@ mod calls;
 mod checkpoints;
 mod events;
 mod points;
-#[cfg(target_arch = "wasm32")]
+#[cfg(not(test))]
 mod port;
 mod puzzle;
 mod recording;
@@ -40,11 +37,10 @@ mod sharing;
 mod stage;
 mod story;
 mod travel;
-#[cfg(target_arch = "wasm32")]
 pub mod worker;
 
-/// Native tests have no page, and no time passes while they work.
-#[cfg(not(target_arch = "wasm32"))]
+/// Tests have no page, and no time passes while they work.
+#[cfg(test)]
 mod port {
     pub fn send(_channel: &str, _message: &impl serde::Serialize) {}
     pub fn send_bytes(_channel: &str, _bytes: &[u8]) {}

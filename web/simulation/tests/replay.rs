@@ -1,8 +1,6 @@
 //! The same seed gives the same run in WebAssembly as natively, to the byte, although `usize` has 32 bits
 //! here and hashed collections have another order.
 
-#![cfg(target_arch = "wasm32")]
-
 use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
 
 wasm_bindgen_test_configure!(run_in_dedicated_worker);

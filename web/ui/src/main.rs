@@ -106,7 +106,7 @@ const PLAIN: &str = "Views are off (view=none). Use window.tabraft in the \
      console.";
 
 const _: () = assert!(
-    cfg!(debug_assertions) || !tabraft::planted::IS_ENABLED,
+    cfg!(any(debug_assertions, not(target_arch = "wasm32"))) || !tabraft::planted::IS_ENABLED,
     "A release of the page must not have the feature `planted`. Build the simulation with a separate command."
 );
 
