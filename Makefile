@@ -9,7 +9,7 @@ MAKEFLAGS += --no-print-directory
 # Use the tools that web/setup.sh installs.
 CARGO_HOME ?= $(HOME)/.cargo
 SHARE := $(or $(XDG_DATA_HOME),$(HOME)/.local/share)/tabraft
-export PATH := $(CARGO_HOME)/bin:$(PATH)
+export PATH := $(SHARE)/bin:$(CARGO_HOME)/bin:$(PATH)
 
 PORT ?= 8080
 WASM := --target wasm32-unknown-unknown

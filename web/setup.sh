@@ -14,7 +14,8 @@
 #
 # `--no-wasm-bindgen` after the part leaves out the only tool that may take minutes.
 #
-# Programs go where `cargo install` puts them, so `trunk serve` and `cargo test` then work without make.
+# Programs go into a folder of tabraft's own. Those that the user lacks also get a link in Cargo's, so `trunk serve` and
+# `cargo test` then work without make.
 #
 # This must run on macOS, which has bash 3.2 and BSD's tools.
 
@@ -40,10 +41,11 @@ RUST=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
 
 goal=${1:-serve}
 option=${2:-}
-bin=${CARGO_HOME:-$HOME/.cargo}/bin
+cargo_bin=${CARGO_HOME:-$HOME/.cargo}/bin
 share=${XDG_DATA_HOME:-$HOME/.local/share}/tabraft
-export PATH="$bin:$PATH"
-mkdir -p "$bin" "$share"
+bin=$share/bin
+export PATH="$bin:$cargo_bin:$PATH"
+mkdir -p "$bin" "$cargo_bin"
 
 say() { printf 'setup: %s\n' "$*"; }
 die() { say "$*" >&2; exit 1; }
@@ -130,7 +132,7 @@ from_crate() {
   shift 2
   say "building $crate, which takes some minutes"
   local install=(env CARGO_PROFILE_RELEASE_OPT_LEVEL=0 CARGO_PROFILE_RELEASE_LTO=off CARGO_PROFILE_RELEASE_CODEGEN_UNITS=16
-    cargo install --quiet --force "$crate" "$@")
+    cargo install --quiet --force "$crate" --root "$share" "$@")
   # Some registries lack the newest versions that the crate's own lock file names, and Trunk's names a libdeflate
   # that GCC 16 can't compile.
   "${install[@]}" --locked 2>/dev/null || { say "that failed with its lock file, so Cargo now chooses its dependencies"; "${install[@]}"; }
@@ -342,6 +344,17 @@ for_all() {
   optional etcd get_etcd
 }
 
+# Neither replaces nor hides a program of the user. Snaps don't count, because the tests can't use them.
+link_missing() {
+  local program name found
+  for program in "$bin"/*; do
+    name=${program##*/}
+    [ -e "$program" ] && [ ! -e "$cargo_bin/$name" ] || continue
+    found=$(type -ap "$name" | grep -vxF "$program" | head -n 1) || true
+    if [ -z "$found" ] || is_snap "$found"; then ln -sfn "$program" "$cargo_bin/$name"; fi
+  done
+}
+
 case $goal in
   rust) get_rust ;;
   lint) for_lint ;;
@@ -353,3 +366,4 @@ case $goal in
   bench) for_all; optional Dexie from_npm dexie "$DEXIE" ;;
   *) die "unknown part '$1': use rust, lint, serve, build, browsers, test, test-all or bench" ;;
 esac
+link_missing

@@ -1,11 +1,10 @@
 //! Runs web/setup.sh among mock programs, and looks for browsers there as the browser tests do.
 
-#[path = "../browser/src/locate.rs"]
-mod locate;
-
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+
+use tabraft_browser_tests::locate;
 
 struct Run {
     home: PathBuf,
@@ -47,7 +46,10 @@ impl Run {
     }
 
     fn installed(&self, program: &str) -> bool {
-        self.home.join(".cargo/bin").join(program).exists()
+        self.home
+            .join(".local/share/tabraft/bin")
+            .join(program)
+            .exists()
     }
 }
 
@@ -91,6 +93,23 @@ fn a_download_needs_the_right_hash() {
     let changed = format!("{prepare}; echo >>trunk; tar -czf served/$archive trunk");
     let run = setup("hash", &changed, "serve");
     assert!(!run.succeeded && !run.installed("trunk") && run.said("doesn't have the hash"));
+}
+
+#[test]
+fn only_tools_that_the_user_lacks_get_a_link() {
+    let old = "mock trunk 'echo 0.17.0'";
+    for (own, is_linked) in [
+        ("true", true),
+        (old, false),
+        (&format!("{old}; mv bin/trunk .cargo/bin"), false),
+    ] {
+        let prepare = format!(
+            "mkdir -p .cargo/bin; mv bin/trunk .; serve trunk-x86_64-unknown-linux-gnu.tar.gz trunk; {own}"
+        );
+        let run = setup("own", &prepare, "serve");
+        assert!(run.succeeded && run.installed("trunk"));
+        assert_eq!(run.home.join(".cargo/bin/trunk").is_symlink(), is_linked);
+    }
 }
 
 #[test]

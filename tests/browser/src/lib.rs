@@ -39,7 +39,7 @@ pub mod http;
 pub mod image;
 pub mod kind;
 pub mod load;
-mod locate;
+pub mod locate;
 pub mod operations;
 pub mod page;
 pub mod port;

@@ -1,4 +1,4 @@
-//! Finds programs on disk. It uses only `std`, so that tests/core can include and test it.
+//! Finds programs on disk.
 
 use std::env::consts::EXE_SUFFIX;
 use std::ffi::OsStr;
