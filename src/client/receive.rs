@@ -91,7 +91,6 @@ impl Client {
         }
     }
 
-    #[inline(never)]
     fn why_not_sent(&self, call: &Call) -> Error {
         let kind = call.operation.kind();
         let is_write = kind == RequestKind::Write;

@@ -6,11 +6,8 @@ let rest;
 let isThere = false;
 
 /// The rest puts its functions into the program's table, in place of these.
-/// Each name is the distance from the index before. The WebAssembly JS API reads each import once, in order.
-function placeholders() {
-  let index = 0;
-  return new Proxy({}, { get: (_, distance) => placeholder((index += Number(distance))) });
-}
+/// Each is named after its index there.
+const placeholders = new Proxy({}, { get: (_, index) => placeholder(Number(index)) });
 
 const placeholder = (index) => (...args) => {
   rest ??= new WebAssembly.Module(restAtOnce());

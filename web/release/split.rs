@@ -69,16 +69,6 @@ window.countedCalls = async () => {
 /// The beginning of the line where wasm-bindgen's script lists what the program imports.
 const IMPORTS: &str = "        \"./app_bg.js\": import0,\n";
 
-/// Functions of the standard library with large tables, and some bytes of each table.
-const TABLES: [(&str, &[u8]); 3] = [
-    (
-        "str::parse::<f64>",
-        &0xeef4_53d6_923b_d65a_u64.to_le_bytes(),
-    ),
-    ("to_lowercase", b"\xc0\0\0\0\xe0\0\0\0\xc1\0\0\0\xe1"),
-    ("to_uppercase", b"\xe0\0\0\0\xc0\0\0\0\xe1\0\0\0\xc1"),
-];
-
 /// Splits the build in this folder, as far as this machine can. Says what the build lacks, which is an error in CI.
 pub async fn run(folder: &Path) -> Result<()> {
     let page = fs::read_to_string(folder.join("index.html"))?;
@@ -90,7 +80,7 @@ pub async fn run(folder: &Path) -> Result<()> {
     let missing = BROWSERS.iter().filter(|it| !it.is_installed());
     let missing: Vec<&str> = missing.map(|it| it.name()).collect();
     let not_split = "The page's program stays in one file, so visitors download all of it before their first write.";
-    if !is_installed("wasm-split") {
+    if !has_wasm_split() {
         return warn(&format!(
             "wasm-split {OLDEST} or later is missing. {not_split}"
         ));
@@ -136,28 +126,9 @@ async fn split(program: &Program, page: &str) -> Result<()> {
         "-o2".as_ref(),
         rest.as_ref(),
     ])?;
-    if is_installed("wasm-opt") {
-        for module in [&first, &folder.join("worker_bg.wasm")] {
-            tabraft_release::order_functions(module, &FEATURES)?;
-        }
-    } else {
-        warn(&format!(
-            "wasm-opt {OLDEST} or later is missing, so the programs compress less well."
-        ))?;
-    }
     let [first, rest] = [fs::read(first)?, fs::read(rest)?];
-    let first = tabraft_release::rename_placeholders(&first)
-        .context("the split program has unexpected imports")?;
-    for (function, table) in TABLES {
-        if first.windows(table.len()).any(|bytes| bytes == table) {
-            eprintln!(
-                "WARNING: the first download has the table of {function}. docs/development.md says what to use instead."
-            );
-        }
-    }
-    let imports = format!("{IMPORTS}        \"rest\": placeholders(),\n");
+    let imports = format!("{IMPORTS}        \"rest\": placeholders,\n");
     let script = program.script_with(IMPORTS, &imports, include_str!("rest.js"))?;
-    let script = tabraft_release::stripped(&script);
 
     // A name with a digest identifies the content of all three files.
     let mut digest = DefaultHasher::new();
@@ -312,8 +283,8 @@ async fn save_counts(tab: &Tab, folder: &Path, n: usize) -> Result<PathBuf> {
     Ok(file)
 }
 
-fn is_installed(tool: &str) -> bool {
-    let Ok(told) = Command::new(tool).arg("--version").output() else {
+fn has_wasm_split() -> bool {
+    let Ok(told) = Command::new("wasm-split").arg("--version").output() else {
         return false;
     };
     let told = String::from_utf8_lossy(&told.stdout);

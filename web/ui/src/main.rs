@@ -139,7 +139,6 @@ fn mount(cluster: Cluster) {
     }
 }
 
-#[inline(never)]
 fn mount_story(cluster: Cluster, link: StoryLink) {
     mount_to_body(move || view! { <StoryPage client=Client::new(cluster) link /> });
 }

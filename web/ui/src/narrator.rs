@@ -18,7 +18,6 @@ const TERMS: [&str; 6] = [
 ];
 
 #[component]
-#[inline(never)]
 pub fn Narrator(shown: Shown, replay: Replay) -> impl IntoView {
     let scene = Memo::new(move |_| shown.scene().map(|scene| scene.words()));
     let claims = move || shown.scene().map(|scene| format!("{:?}", scene.claims));

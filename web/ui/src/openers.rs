@@ -80,7 +80,6 @@ impl DiagramSwitch {
     }
 
     /// Opens it, because the page is about to show something there.
-    #[inline(never)]
     pub fn need(self) {
         if self.state.get_value() == State::Closed {
             self.set(State::Needed);

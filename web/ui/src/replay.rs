@@ -198,7 +198,6 @@ impl Replay {
 
     /// Renews the scenes of the last election. A tab may end a while after its node, when the
     /// replay has begun.
-    #[inline(never)]
     fn update_cause(self) {
         let scenes = election::scenes(&self.live.history.read_value());
         let new = Tape::new(What::Election, scenes);

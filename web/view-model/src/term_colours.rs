@@ -49,7 +49,6 @@ impl TermColours {
         }
     }
 
-    #[inline(never)]
     fn separate_spans(&mut self, spans: &[Span]) {
         // In ascending order, so that a change affects only terms that are still to come.
         for own in spans.chunk_by(|a, b| a.term == b.term) {
@@ -75,7 +74,6 @@ impl TermColours {
 }
 
 /// The different spans of all logs, by ascending term.
-#[inline(never)]
 fn spans(nodes: &[NodeStatus]) -> Vec<Span> {
     let mut spans = Vec::<Span>::new();
     let mut add = |term, first, end| {

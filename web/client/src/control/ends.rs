@@ -56,7 +56,6 @@ impl Peers {
         (!last.has_ended).then_some(last.number)
     }
 
-    #[inline(never)]
     pub(super) fn record_end(&self, id: u64, epoch: u64, ending: Ending) -> Point {
         if let Some(last) = self.epochs.borrow_mut().get_mut(&id) {
             last.has_ended |= last.number == epoch;
@@ -77,7 +76,6 @@ impl Peers {
     }
 
     /// Forgets what a node has reported, because its disk was emptied.
-    #[inline(never)]
     pub fn forget_node(&self, id: u64) {
         self.state.borrow_mut().forget_node(id);
         let last = self.epochs.borrow_mut().remove(&id);

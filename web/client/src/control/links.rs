@@ -80,7 +80,6 @@ impl Links {
     }
 
     /// Applies the changes that another tab knows of.
-    #[inline(never)]
     pub(super) fn merge(self, links: merged::Links) {
         if self.apply(links) {
             self.nodes.update_here_soon();

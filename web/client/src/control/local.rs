@@ -200,7 +200,6 @@ impl LocalNodes {
     }
 
     /// Restarts a node from its disk after it was frozen for too long.
-    #[inline(never)]
     pub(super) fn reopen(&'static self, id: u64, ms: f64) {
         let (pinned, death) = (self.workers.is_pinned(id), self.deaths.subscribe(id));
         if self.terminate(id) {

@@ -57,7 +57,6 @@ impl Reviver {
         will_restart
     }
 
-    #[inline(never)]
     fn perform(&'static self, output: Output) {
         let (peers, local, workers) = (self.peers, self.local, &self.local.workers);
         match output {

@@ -98,7 +98,6 @@ impl LiveSettings {
     }
 
     /// Applies the changes that another tab knows of.
-    #[inline(never)]
     pub(super) fn merge(self, changes: Configured) {
         let page = self.peers.page;
         let before = (page.settings(), page.settings.borrow().to_store());

@@ -45,7 +45,6 @@ impl Workers {
     }
 
     /// Gives a spare worker new orders, and starts it if there is none.
-    #[inline(never)]
     pub fn keep_spare(&'static self, slot: Slot, orders: Vec<Order>) {
         match &mut *self.spares[slot].borrow_mut() {
             Some(spare) if spare.orders == orders => {}

@@ -115,7 +115,6 @@ impl ClusterState {
 
     /// The error of a request, with its likely cause as far as this tab knows it. `node` is the
     /// node that was asked, if not the leader. The call has waited for `timeout_ms`.
-    #[inline(never)]
     pub fn explain(
         &self,
         now_ms: f64,

@@ -16,7 +16,6 @@ pub struct Election {
 
 impl Election {
     /// The node that should campaign now. All tabs get the same statuses, and so pick the same node.
-    #[inline(never)]
     pub fn next_candidate(&mut self, cluster: &ClusterState) -> Option<u64> {
         let report = |id: &u64| cluster.report(*id).filter(|_| cluster.is_running(*id));
         let voters: Vec<&NodeStatus> =

@@ -192,7 +192,6 @@ impl Revival {
         tab.worker(id).is_none() && !self.starting.contains_key(&id)
     }
 
-    #[inline(never)]
     fn revive(&mut self, tab: &Tab, id: u64) -> Option<Output> {
         let is_due = self.is_free(tab, id) && !tab.cluster.is_running(id) && tab.should_revive(id);
         is_due.then(|| {
@@ -213,7 +212,6 @@ impl Revival {
         }
     }
 
-    #[inline(never)]
     fn on_failed(&mut self, tab: &Tab, id: u64, code: Code) -> Option<Output> {
         let before = self.failures.remove(&id);
         let is_temporary = match code {
@@ -231,7 +229,6 @@ impl Revival {
         })
     }
 
-    #[inline(never)]
     fn restart_due(&mut self, tab: &Tab, outputs: &mut Vec<Output>) {
         let is_urgent = tab.cluster.check_quorum("").is_err();
         let failed = tab.cluster.startable(&[State::Failed]);
@@ -250,7 +247,6 @@ impl Revival {
             .retain(|id, backoff| failed.contains(id) || !backoff.has_expired(tab.now_ms));
     }
 
-    #[inline(never)]
     fn on_started(&mut self, id: u64, result: Result<(), ApiError>, outputs: &mut Vec<Output>) {
         match (self.starting.remove(&id), result) {
             (Some(event), Ok(())) => {
@@ -371,7 +367,6 @@ impl Tab<'_> {
 
     /// The nodes that have run and should keep running. Pinned ones are left out, because the page
     /// must start them as such.
-    #[inline(never)]
     fn spare_nodes(&self, slot: Slot) -> Vec<u64> {
         let known: BTreeSet<u64> = self.cluster.running().chain(self.cluster.dead()).collect();
         let is_open = |id| {

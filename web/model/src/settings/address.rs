@@ -191,7 +191,6 @@ impl Address {
     }
 
     /// Older links have no `begin`. With exactly these parameters, they had a run after the `#`.
-    #[inline(never)]
     fn lacks_its_run(&self) -> bool {
         let ours = self
             .names()
@@ -229,7 +228,6 @@ impl Address {
 }
 
 /// A damaged link opens a simulation, which stores nothing, and asks no question. A room's cluster doesn't depend on the link.
-#[inline(never)]
 fn damaged(mut settings: Settings, why: &str) -> (Settings, Vec<String>) {
     let mut notice = format!("This link is damaged: {why}.");
     if settings.engine == Engine::Room {
@@ -265,13 +263,11 @@ pub fn with_question(url: &str, question: &str, answer: &str) -> String {
     format!("{page}{}", link.write())
 }
 
-#[inline(never)]
 fn unpacked(value: &str) -> Option<String> {
     String::from_utf8(BASE64.decode(value).ok()?).ok()
 }
 
 /// Whether a text has escapes such as `%252C`, and no others but `%2B` for its spaces.
-#[inline(never)]
 fn is_encoded_twice(text: &str) -> bool {
     let is_escaped = |rest: &str| matches!(rest.as_bytes(), [b'2', b'5', high, low, ..] if high.is_ascii_hexdigit() && low.is_ascii_hexdigit());
     let mut escapes = text.split('%').skip(1);
@@ -294,7 +290,6 @@ fn is_valid(name: &str, value: &str) -> bool {
 }
 
 /// The valid value inside the punctuation, if there is one.
-#[inline(never)]
 fn without_punctuation<'a>(name: &str, value: &'a str) -> Option<&'a str> {
     // Quoted-printable mail encodes `=` as `=3D`.
     let value = value.strip_prefix("3D").unwrap_or(value);
@@ -313,7 +308,6 @@ fn without_punctuation<'a>(name: &str, value: &'a str) -> Option<&'a str> {
 }
 
 /// Undoes HTML's escapes and an encoded `#`. People's text is still encoded here: it has no `&` or `=`, so nothing in it matches.
-#[inline(never)]
 fn unescaped(text: &str) -> String {
     let mut text = text.to_owned();
     for _ in 0..ENCODED_MAX {

@@ -18,7 +18,6 @@ pub fn format(nodes: &[NodeStatus]) -> String {
     Vec::from_iter(nodes.iter().filter(|node| node.member).map(state)).join(",")
 }
 
-#[inline(never)]
 pub(super) fn parse(value: &str) -> Result<Vec<VolatileState>, String> {
     let pair = |text: &str| {
         let (id, index) = text.split_once('-')?;

@@ -12,7 +12,6 @@ use browser::frame::is_framed;
 use client::page::clusters;
 
 /// Handles a click on a link with `target="_blank"`, and opens it in this tab if no other has the cluster open.
-#[inline(never)]
 pub fn follow_link(event: &MouseEvent, guide: GuideState, shown: Shown) {
     // A simulation has no disks, and other devices depend on the nodes of a room.
     let loses_work =
@@ -31,7 +30,6 @@ pub fn follow_lesson(event: &MouseEvent, client: Client, shown: Shown) {
 }
 
 /// The course stays in one tab, so other tabs get this one's nodes.
-#[inline(never)]
 pub fn open_lesson(address: String, client: Client, shown: Shown) {
     let cluster = client.cluster();
     if !shown.capabilities.disks || shown.viewing.get_untracked() {

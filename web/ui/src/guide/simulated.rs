@@ -7,7 +7,6 @@ use crate::shown::player::Player;
 
 /// The planted bug, and the last step or what a check has found.
 #[component]
-#[inline(never)]
 pub fn Simulated(player: Player) -> impl IntoView {
     let shown = player.shown;
     let step = Memo::new(move |_| shown.simulation(|moment| isolated(&moment.step)));

@@ -48,7 +48,6 @@ pub fn Learn(guide: GuideState, client: Client, shown: Shown) -> impl IntoView {
 }
 
 #[component]
-#[inline(never)]
 fn Dialog(guide: GuideState, client: Client, shown: Shown) -> impl IntoView {
     let (is_open, catalog) = (guide.lists, Catalog::default());
     let dialog = NodeRef::<html::Dialog>::new();

@@ -39,7 +39,6 @@ impl Shown {
 }
 
 /// Samples for the lifetime of the page.
-#[inline(never)]
 pub fn sample(client: Client, shown: Shown) {
     let cluster = client.cluster();
     let Some(control) = cluster.control().ok().filter(|_| !shown.capabilities.time) else {

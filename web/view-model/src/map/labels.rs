@@ -43,7 +43,6 @@ pub(super) fn positions(wanted: f64, (from, to): (f64, f64)) -> impl Iterator<It
 
 /// The position of a cut's cross on its link. It keeps away from cards and, as far as there is room,
 /// from other links.
-#[inline(never)]
 pub fn cross(ring: &Ring, link: Link, stretch: &Stretch) -> f64 {
     let links = ring.links();
     let clear_by = |room: f64| {
@@ -95,7 +94,6 @@ impl Layout<'_> {
 }
 
 /// The texts of all faulty links that are drawn.
-#[inline(never)]
 pub fn place(ring: &Ring, faults: &[FaultyLink]) -> Vec<Label> {
     let links = ring.links();
 

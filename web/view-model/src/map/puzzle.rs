@@ -23,7 +23,6 @@ fn request_size(card: Card) -> (f64, f64) {
 }
 
 /// Node 1 is at the top, and the others follow clockwise.
-#[inline(never)]
 pub fn layout((width, height): (f64, f64)) -> Ring {
     let body = |card: Card| card.height - card.header;
     // Between the middles of the cards.

@@ -11,7 +11,6 @@ const SEPARATORS: [char; 5] = ['“', '”', '"', '=', '\n'];
 
 /// Puts Unicode's isolates around right-to-left text, and gives signs to the characters that
 /// override a direction. Other text is unchanged.
-#[inline(never)]
 pub fn isolated(text: &str) -> String {
     if text.chars().any(|c| is_right_to_left(c) || is_override(c)) {
         isolate_fields(text)
@@ -20,7 +19,6 @@ pub fn isolated(text: &str) -> String {
     }
 }
 
-#[inline(never)]
 fn isolate_fields(text: &str) -> String {
     let signed = text.chars().map(|c| {
         if is_override(c) {

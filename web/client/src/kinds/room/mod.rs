@@ -58,7 +58,6 @@ pub(super) struct RoomCluster {
     keeper: &'static Keeper,
 }
 
-#[inline(never)]
 pub(super) fn prepare(settings: &mut Settings) -> Capabilities {
     server::read_room();
     let room = server::room().unwrap_or_default();
@@ -70,7 +69,6 @@ pub(super) fn prepare(settings: &mut Settings) -> Capabilities {
 }
 
 impl RoomCluster {
-    #[inline(never)]
     pub fn new(page: &'static PageState, data: &'static Data, time: &'static Time) -> Self {
         let keeper = leak(Keeper::default());
         let control = Control::new(page, time, keeper);

@@ -79,7 +79,6 @@ fn offered(name: &str) -> JsValue {
 }
 
 /// Updates [`room`] from what the page's script knows.
-#[inline(never)]
 pub(super) fn read_room() {
     if let Ok(mut room) = serde_wasm_bindgen::from_value::<Room>(offered("state")) {
         room.devices
