@@ -15,6 +15,8 @@
 //! A frame is either intact or an error: the payload is not read before the checksum has been
 //! verified. CRC-32 detects every single flipped bit and every burst of up to 32 bits.
 
+use std::ops::RangeInclusive;
+
 use thiserror::Error;
 
 use crate::crc32::crc32;
@@ -106,9 +108,17 @@ pub fn seal<E>(
     kind: Kind,
     write: impl FnOnce(Vec<u8>) -> Result<Vec<u8>, E>,
 ) -> Result<Vec<u8>, E> {
+    seal_version(kind, kind.version(), write)
+}
+
+fn seal_version<E>(
+    kind: Kind,
+    version: u8,
+    write: impl FnOnce(Vec<u8>) -> Result<Vec<u8>, E>,
+) -> Result<Vec<u8>, E> {
     let mut header = Vec::with_capacity(256);
     header.extend_from_slice(&MAGIC);
-    header.extend_from_slice(&[kind as u8, kind.version(), 0, 0]);
+    header.extend_from_slice(&[kind as u8, version, 0, 0]);
     header.extend_from_slice(&[0; 8]);
     let mut frame = write(header)?;
     let length = (frame.len() - HEADER) as u32;
@@ -123,6 +133,14 @@ pub fn seal<E>(
 /// # Errors
 /// The first problem found. The checks are, in order: magic, kind, version, length, checksum.
 pub fn open(kind: Kind, bytes: &[u8]) -> Result<&[u8], FrameError> {
+    open_versions(kind, kind.oldest_version()..=kind.version(), bytes)
+}
+
+fn open_versions(
+    kind: Kind,
+    versions: RangeInclusive<u8>,
+    bytes: &[u8],
+) -> Result<&[u8], FrameError> {
     if bytes.len() < HEADER {
         return Err(FrameError::Short {
             found: bytes.len(),
@@ -138,10 +156,10 @@ pub fn open(kind: Kind, bytes: &[u8]) -> Result<&[u8], FrameError> {
             wanted: kind as u8,
         });
     }
-    if !(kind.oldest_version()..=kind.version()).contains(&bytes[VERSION_OFFSET]) {
+    if !versions.contains(&bytes[VERSION_OFFSET]) {
         return Err(FrameError::Version {
             found: bytes[VERSION_OFFSET],
-            wanted: kind.version(),
+            wanted: *versions.end(),
         });
     }
     let length = le_u32(bytes, 8) as usize;
@@ -174,14 +192,35 @@ fn le_u32(bytes: &[u8], at: usize) -> u32 {
 
 /// Encodes a value with postcard and wraps it in a frame.
 pub fn encode<T: serde::Serialize>(kind: Kind, value: &T) -> Vec<u8> {
-    seal(kind, |buffer| postcard::to_extend(value, buffer))
+    encode_version(kind, kind.version(), value)
+}
+
+/// Like [`encode`], for a value whose format has versions of its own.
+pub fn encode_version<T: serde::Serialize>(kind: Kind, version: u8, value: &T) -> Vec<u8> {
+    seal_version(kind, version, |buffer| postcard::to_extend(value, buffer))
         .unwrap_or_else(|error| unreachable!("plain data always encodes: {error}"))
 }
 
 /// Opens a frame and decodes its payload with postcard. Bytes left over after the value are an
 /// error.
 pub fn decode<T: serde::de::DeserializeOwned>(kind: Kind, bytes: &[u8]) -> Result<T, FrameError> {
-    let payload = open(kind, bytes)?;
+    decode_payload(open(kind, bytes)?)
+}
+
+/// Reads what [`encode_version`] wrote. It checks the version after the checksum, so [`FrameError::Version`] never means damage.
+pub fn decode_version<T: serde::de::DeserializeOwned>(
+    kind: Kind,
+    wanted: u8,
+    bytes: &[u8],
+) -> Result<T, FrameError> {
+    let payload = open_versions(kind, 0..=u8::MAX, bytes)?;
+    match bytes[VERSION_OFFSET] {
+        found if found == wanted => decode_payload(payload),
+        found => Err(FrameError::Version { found, wanted }),
+    }
+}
+
+fn decode_payload<T: serde::de::DeserializeOwned>(payload: &[u8]) -> Result<T, FrameError> {
     match postcard::take_from_bytes(payload) {
         Ok((value, [])) => Ok(value),
         _ => Err(FrameError::Contents),

@@ -10,64 +10,22 @@
 //! - `rows.rs` writes and checks the tables, and `status.rs` has what pages show.
 
 mod archiver;
+mod head;
 mod restore;
 mod rows;
 mod status;
 
-use serde::{Deserialize, Serialize};
-use tabraft::frame::{self, Kind};
 use tabraft::wal::WriteBatch;
-use tabraft::wire::{ClusterId, NodeId};
+use tabraft::wire::NodeId;
 
 pub use self::archiver::Archiver;
+pub use self::head::{Content, Head};
 pub use self::restore::{Plan, Restore, Storage};
 pub use self::rows::{is_damaged, remains};
 pub use self::status::{ArchiveState, ArchiveStatus, RestoreStatus, RestoreStep};
 
 /// Stands for the archive where disks and records name a node.
 pub const ARCHIVE: NodeId = 0;
-
-/// Says what the archive has. An archive without a head is lost.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Head {
-    /// New after each loss: the node that noticed it, its epoch, and the number of its request.
-    pub fill: (NodeId, u64, u64),
-    /// `None` until it is complete again.
-    pub content: Option<Content>,
-}
-
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Content {
-    pub cluster: ClusterId,
-    /// Nodes with lower ids are shut out, because a restore has replaced them.
-    pub first_id: NodeId,
-    /// In case the cluster's record is lost.
-    pub voters: Vec<NodeId>,
-    pub snapshot_index: u64,
-    pub last_index: u64,
-    pub last_seq: u64,
-    pub bytes: u64,
-    /// The leader and the term that the last writer knew.
-    pub leader: NodeId,
-    pub term: u64,
-}
-
-impl Head {
-    pub fn encode(&self) -> Vec<u8> {
-        frame::encode(Kind::Record, self)
-    }
-
-    pub fn decode(bytes: &[u8]) -> Option<Self> {
-        frame::decode(Kind::Record, bytes).ok()
-    }
-
-    fn with(&self, content: Content) -> Self {
-        Self {
-            fill: self.fill,
-            content: Some(content),
-        }
-    }
-}
 
 /// One transaction of the archive.
 #[derive(Clone, Debug)]

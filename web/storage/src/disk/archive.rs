@@ -217,7 +217,7 @@ async fn read_owner(transaction: &TransactionRef<'_>) -> Result<(Option<Head>, b
     let get = |key| owner.get::<JsValue, &str, _>(key).primitive();
     let (head, broken) = try_join(get(HEAD)?, get(BROKEN)?).await?;
     Ok((
-        head.and_then(|value| Head::decode(&bytes_of(value))),
+        Head::decode(&head.map(bytes_of).unwrap_or_default()).map_err(|_| DiskError::Newer)?,
         broken.is_some_and(|value| value.is_truthy()),
     ))
 }
