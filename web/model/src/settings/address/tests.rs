@@ -1,4 +1,6 @@
+use super::repair::is_punctuation;
 use super::*;
+use crate::settings::{Engine, QUESTION_MAX, Settings};
 
 const PAGE: &str = "http://127.0.0.1:8080/";
 const SEEDS: u64 = 100;
