@@ -119,6 +119,7 @@ impl Run {
         diagnose(
             &status,
             &Faults {
+                archive: None,
                 links: &links,
                 ending: &ending,
                 starting: &[],

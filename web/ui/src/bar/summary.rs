@@ -24,9 +24,6 @@ pub fn follow(
         if shown.archive().is_none() && (shown.has_archive.get() || shown.viewing.get()) {
             summary = summary.without_tabs();
         }
-        if shown.has_archive.get() || shown.viewing.get() {
-            summary = shown.status(|status| summary.with_archive(status, shown.archive().as_ref()));
-        }
         // A node whose tab was closed needs another step.
         let is_unexplained = |claim: &Claim| {
             matches!(
@@ -81,6 +78,7 @@ fn describe(shown: Shown, is_offline: bool, is_informed: bool) -> Summary {
                     links,
                     ending,
                     starting,
+                    archive: shown.archive().as_ref(),
                 },
             )
         })

@@ -17,8 +17,13 @@ fn about(ids: Vec<u64>, claim: impl FnOnce(Vec<u64>) -> Claim) -> Option<Claim> 
 impl Facts<'_> {
     /// `starting` are the nodes that this tab is starting.
     pub fn diagnose(&self, starting: &[u64]) -> Summary {
+        if let Some(summary) = self.unfinished_restore() {
+            return summary;
+        }
         if let Some(leader) = self.leader() {
-            return self.led_by(leader);
+            return self
+                .waiting_for_archive(leader)
+                .unwrap_or_else(|| self.led_by(leader));
         }
         if let Some(leader) = self.leaders().find(|leader| self.can_commit(leader)) {
             if self.running.iter().any(|node| node.term > leader.term) {
@@ -34,14 +39,14 @@ impl Facts<'_> {
                 .status
                 .ids(|node| node.state == State::Stopped && starting.contains(&node.id));
             if self.quorum.is_majority(&[&running[..], &soon].concat()) {
-                return Summary::of_page(Badge::Starting, Observation::StartingNodes);
+                return self.starting(Observation::StartingNodes);
             }
             return self.too_few(self.quorum.missing(&running));
         }
         let unheard =
             self.running_ids(|node| node.role == Role::Unknown && self.quorum.contains(node.id));
         if !unheard.is_empty() {
-            return Summary::of_page(Badge::Starting, Observation::Unheard { ids: unheard });
+            return self.starting(Observation::Unheard { ids: unheard });
         }
         let mut claims = match self.leaders().max_by_key(|node| node.term) {
             _ if !self.running.iter().any(|node| self.reaches_majority(node)) => {
@@ -59,6 +64,11 @@ impl Facts<'_> {
         Summary::new(Badge::NoQuorum, claims).with(Some(Help::Heal), None)
     }
 
+    pub fn starting(&self, observation: Observation) -> Summary {
+        self.restoring()
+            .unwrap_or_else(|| Summary::of_page(Badge::Starting, observation))
+    }
+
     fn too_few(&self, missing: usize) -> Summary {
         let mut claims = self.absences();
         let Some(survivors) = self.status.survivors() else {
@@ -74,6 +84,9 @@ impl Facts<'_> {
             return Summary::new(Badge::NoQuorum, claims).with(self.revive(missing), None);
         };
         let newest = survivors.first().copied();
+        if let Some(archive) = self.archive {
+            return self.needs_archive(archive, newest);
+        }
         claims.push(Claim::MajorityLost { newest });
         Summary::new(Badge::NoQuorum, claims).with(Some(Help::Continue(newest)), None)
     }
@@ -113,6 +126,9 @@ impl Facts<'_> {
             .map(Help::Resume)
             .or(self.heal())
             .or(self.stuck().pop().map(Help::CrashAndStart));
+        if let (None, Some(summary)) = (help, self.restoring()) {
+            return summary;
+        }
         let is_slow = |link: &FaultyLink| link.fault.delay_ms + link.fault.jitter_ms > 0.0;
         Summary::new(Badge::Electing, claims).with(
             help,
@@ -158,9 +174,12 @@ impl Facts<'_> {
         } else if let Some(links) = cut.or(self.count_links(false).map(Claim::ImpairedLinks)) {
             claims.push(links);
             (Some(Help::Heal), None)
+        } else if self.refill().is_some() {
+            (None, None)
         } else {
             return self.healthy(leader, claims);
         };
+        claims.extend(self.refill());
         Summary::new(Badge::Degraded, claims).with(help, hint)
     }
 
@@ -202,7 +221,7 @@ impl Facts<'_> {
             .collect()
     }
 
-    fn absences(&self) -> Vec<Claim> {
+    pub fn absences(&self) -> Vec<Claim> {
         let reasons = self
             .absent
             .chunk_by(|a, b| a.0 == b.0)

@@ -4,11 +4,13 @@ use tabraft::wire::Quorum;
 
 use super::{Absence, Faults};
 use crate::map::ways::Ways;
+use model::archive::ArchiveStatus;
 use model::point::Ending;
 use model::{Code, FaultyLink, NodeStatus, Role, State, Status};
 
 pub(super) struct Facts<'a> {
     pub status: &'a Status,
+    pub archive: Option<&'a ArchiveStatus>,
     pub quorum: Quorum,
     /// The faulty links between nodes on the map.
     pub links: Vec<FaultyLink>,
@@ -19,7 +21,7 @@ pub(super) struct Facts<'a> {
 }
 
 impl<'a> Facts<'a> {
-    pub fn new(status: &'a Status, faults: &Faults<'_>) -> Self {
+    pub fn new(status: &'a Status, faults: &Faults<'a>) -> Self {
         let quorum = status.newest_quorum();
         let drawn = status.ids(|node| node.member || node.is_hosted());
         let mut links = faults.links.to_vec();
@@ -37,6 +39,7 @@ impl<'a> Facts<'a> {
             .collect();
         Self {
             status,
+            archive: faults.archive,
             quorum,
             links,
             running,

@@ -8,6 +8,7 @@ pub mod machines;
 
 pub use self::claim::{Absence, Claim, Hint, Observation};
 use self::facts::Facts;
+use model::archive::ArchiveStatus;
 use model::point::Ending;
 use model::{FaultyLink, NodeStatus, Role, State, Status};
 
@@ -148,6 +149,8 @@ pub struct Faults<'a> {
     pub ending: &'a dyn Fn(u64) -> Ending,
     /// The nodes that this tab is starting.
     pub starting: &'a [u64],
+    /// `None` if the cluster has no archive, and in the past.
+    pub archive: Option<&'a ArchiveStatus>,
 }
 
 /// Describes the state of the cluster.
@@ -156,7 +159,10 @@ pub fn describe(status: &Status, faults: &Faults<'_>) -> Summary {
         node.state != State::Stopped || node.term > 0 || node.epoch > 0 || !node.problem.is_empty()
     };
     if !status.nodes.iter().any(has_reported) {
-        return Summary::of_page(Badge::Starting, Observation::NoReports);
+        let facts = Facts::new(status, faults);
+        return facts
+            .unfinished_restore()
+            .unwrap_or_else(|| facts.starting(Observation::NoReports));
     }
     diagnose(status, faults)
 }

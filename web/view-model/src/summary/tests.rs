@@ -60,6 +60,7 @@ fn summary(status: &Status, links: &[FaultyLink]) -> Summary {
     describe(
         status,
         &Faults {
+            archive: None,
             links,
             ending: &|_| Ending::Unknown,
             starting: &[],
@@ -304,6 +305,7 @@ fn a_crashed_node_is_not_called_stopped() {
     let said = describe(
         &status,
         &Faults {
+            archive: None,
             links: &[],
             ending,
             starting: &[],
@@ -574,6 +576,7 @@ fn nodes_that_are_starting_are_not_missed() {
         describe(
             &status,
             &Faults {
+                archive: None,
                 links: &[],
                 ending: &|_| Ending::Unknown,
                 starting,
@@ -649,4 +652,42 @@ fn a_leader_that_still_counts_the_old_voters_is_in_no_election() {
     (status.nodes[0].applied, status.nodes[1].voters) = (1, vec![1, 2, 3]);
     let text = "Node 2 can still commit in term 5. Nodes 3 and 4 are down.";
     check(&status, &[], Badge::Degraded, text, Some(Help::Start(3)));
+}
+
+#[test]
+fn only_a_complete_archive_is_restored_and_any_loss_is_announced() {
+    use model::archive::ARCHIVE;
+    use model::archive::ArchiveState::{Broken, Complete, Damaged, Empty, Incomplete};
+
+    let lost = [(1, State::Failed), (2, State::Failed)];
+    for (state, has_remains, lost_disks, help) in [
+        (Complete, false, 2, Help::Restore),
+        (Complete, false, 1, Help::Restore),
+        (Broken, false, 1, Help::RepairArchive),
+        (Empty, false, 2, Help::Continue(None)),
+        (Incomplete, true, 1, Help::Continue(Some(2))),
+        (Damaged, true, 2, Help::Continue(Some(ARCHIVE))),
+    ] {
+        let status = failed_by(with(cluster(2, 1), &lost[..lost_disks]), Code::Damaged);
+        let archive = ArchiveStatus {
+            state,
+            has_remains,
+            ..ArchiveStatus::default()
+        };
+        let faults = Faults {
+            archive: Some(&archive),
+            links: &[],
+            ending: &|_| Ending::Unknown,
+            starting: &[],
+        };
+        let summary = describe(&status, &faults);
+        let warns = summary
+            .claims
+            .iter()
+            .any(|claim| matches!(claim, Claim::MajorityLost { .. }));
+        assert_eq!(
+            (summary.help, warns),
+            (Some(help), matches!(help, Help::Continue(_)))
+        );
+    }
 }

@@ -58,6 +58,7 @@ pub fn check(
     let summary = summary::describe(
         &status,
         &Faults {
+            archive: None,
             links: &links,
             ending,
             starting: &[],
