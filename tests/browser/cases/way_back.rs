@@ -90,7 +90,11 @@ pub async fn counter_reports_losses(case: &Case) -> Result<()> {
     case.browser.restart().await?;
     let tab = case.open("main", "&host=1,2").await?;
     ensure!(counts_on(&tab).await? > saved + 1);
+    tab.press("keep-writing").await?;
+    tab.claims("counter", "on=false").await?;
     tab.put("count2", "1").await?;
+    let replaced = numbers(&tab.claims("counter", "on=false").await?)[0];
+    tab.press("keep-writing").await?;
     counts_on(&tab).await?;
     for key in ["count", "count2"] {
         tab.ensure_value(key, "1").await?;
@@ -105,8 +109,10 @@ pub async fn counter_reports_losses(case: &Case) -> Result<()> {
     tab.call_each("stop", [3, 4]).await?;
     tab.call_each("wipe", [3, 4]).await?;
     tab.claims("help", "Continue(None)").await?;
+    let saved = numbers(&tab.claims("counter", "NoMajority").await?)[0];
     tab.press("help").await?;
-    tab.claims_that("counter", "lost writes", |claims| numbers(claims)[1] > 0)
+    // The user's write of count2 has replaced the numbers before it.
+    tab.claims("counter", &format!("lost={}", saved - replaced))
         .await
         .map(drop)
 }

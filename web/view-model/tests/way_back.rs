@@ -1,19 +1,15 @@
 //! Breaks simulated clusters of real nodes in every combination, and then takes only the steps that the header offers.
 
-#[allow(dead_code, reason = "the tests of membership use the rest")]
-#[path = "../../model/src/membership/simulated_tab.rs"]
-mod simulated_tab;
-
 use std::collections::BTreeMap;
 
 use tabraft::kv::{NO_SESSION, Op};
 use tabraft::wire::{Answer, Ask};
 
 use self::Fault::*;
-use self::simulated_tab::Tab;
+use model::membership::simulated_tab::Tab;
 use model::membership::{Goal, TIMEOUT_MS};
 use model::point::Ending;
-use model::{ApiError, Code, FaultyLink, LinkFault, State, cluster, membership, report};
+use model::{ApiError, Code, FaultyLink, LinkFault, State};
 use view_model::summary::{Badge, Claim, Faults, Help, Summary, diagnose};
 
 #[derive(Clone, Copy, Debug, PartialEq)]

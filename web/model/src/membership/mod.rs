@@ -14,8 +14,8 @@
 
 mod majority;
 mod plan;
-#[cfg(test)]
-mod simulated_tab;
+#[cfg(any(test, feature = "testing"))]
+pub mod simulated_tab;
 mod steps;
 #[cfg(test)]
 mod tests;

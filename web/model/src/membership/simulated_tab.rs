@@ -1,4 +1,4 @@
-//! For tests: a tab that changes the members of a simulated cluster. The test `way_back` of the view model includes it, too.
+//! For tests: a tab that changes the members of a simulated cluster.
 
 use tabraft::node::{self, Limits};
 use tabraft::sim::disk::Durability;

@@ -1,6 +1,7 @@
 //! Stories: steps with a caption each, as `www/story.txt` has them. The page reads that file, and the simulation turns a
 //! step's [`Script`] into a [`scene`].
 
+pub mod english;
 pub mod question;
 pub mod scene;
 pub mod words;

@@ -18,9 +18,10 @@ pub fn set(words: &Words) {
 /// Translates a text and fills it in: `word!("term {term}", term = 2)`.
 #[macro_export]
 macro_rules! word {
-    ($text:literal $(, $name:ident = $value:expr)* $(,)?) => {
+    ($text:literal $(, $name:ident = $value:expr)* $(,)?) => {{
+        const _: () = assert!($crate::story::english::contains($text), "add this text to story/english.rs");
         $crate::story::words::translate($text, &[$((concat!("{", stringify!($name), "}"), &$value)),*])
-    };
+    }};
 }
 
 pub fn translate(english: &str, values: &[(&str, &dyn Display)]) -> String {
@@ -56,8 +57,10 @@ pub(super) fn parse(line: &str) -> Result<Option<(String, String)>, String> {
 
 #[test]
 fn a_translation_can_reorder_its_values() {
-    set(&Vec::from_iter(parse("{a} of {b} => {b} 中 {a}").unwrap()));
-    assert_eq!(word!("{a} of {b}", a = 1, b = "3"), "3 中 1");
+    set(&Vec::from_iter(
+        parse("{number} of {all} => {all} 中 {number}").unwrap(),
+    ));
+    assert_eq!(word!("{number} of {all}", number = 1, all = "3"), "3 中 1");
     assert_eq!(word!("term {term}", term = 2), "term 2");
     assert!(
         parse("term {term} => Amtszeit {Amtszeit}")

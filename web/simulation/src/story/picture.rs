@@ -16,6 +16,14 @@ use model::word;
 /// The stylesheet's colours for terms, in the order of their use.
 const COLOURS: [usize; 6] = [2, 3, 1, 4, 0, 5];
 
+/// How many members have stored an entry.
+pub struct Copies {
+    pub count: usize,
+    pub members: usize,
+    text: String,
+    is_committed: bool,
+}
+
 impl Player {
     /// `None` if it is down.
     pub fn node(&self, id: u64) -> Option<&Node> {
@@ -290,8 +298,20 @@ impl Player {
         }
     }
 
-    /// How many nodes have a leader's last visible entry, if that is of its own term, and whether it is committed.
+    /// The copies in words, and whether their entry is committed.
     pub fn count(&self, node: &Node) -> Option<(String, bool)> {
+        let copies = self.copies(node)?;
+        let text = word!(
+            "{count} of {all} have {write}",
+            count = copies.count,
+            all = copies.members,
+            write = copies.text
+        );
+        Some((text, copies.is_committed))
+    }
+
+    /// Of a leader's last visible entry, if that is of its own term.
+    pub fn copies(&self, node: &Node) -> Option<Copies> {
         let last = node
             .log()
             .iter()
@@ -308,15 +328,12 @@ impl Player {
                     .any(|it| (it.index, it.term) == (entry.index, entry.term))
             })
             .count();
-        Some((
-            word!(
-                "{count} of {all} have {write}",
-                count = count,
-                all = members.len(),
-                write = text
-            ),
-            entry.index <= node.commit(),
-        ))
+        Some(Copies {
+            count,
+            members: members.len(),
+            text,
+            is_committed: entry.index <= node.commit(),
+        })
     }
 }
 

@@ -9,9 +9,10 @@ use model::story::question::Question;
 use model::story::scene::Fate;
 use model::story::{Story, parse};
 
+const BOOK: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../www/story.txt");
+
 /// Also the manual's example.
 fn stories() -> Vec<Story> {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../www/story.txt");
     let manual = include_str!("../../../../docs/story.md");
     let example = manual
         .split("```")
@@ -20,7 +21,7 @@ fn stories() -> Vec<Story> {
         .trim_start_matches("text");
     // Facts are in English, also in a translation.
     parse(
-        &(std::fs::read_to_string(path)
+        &(std::fs::read_to_string(BOOK)
             .unwrap()
             .replace("\nword:", "\n#")
             + example),
@@ -80,12 +81,12 @@ fn facts(scene: &Scene, player: &Player) -> BTreeSet<String> {
                 if is_kept { "kept" } else { "deleted" }
             ));
         }
-        own.extend(
-            view.count
-                .iter()
-                .map(|(count, _)| format!("counts {}", count.split(" have ").next().unwrap())),
-        );
-
+        if let Some((label, _)) = &view.count {
+            own.push(match player.node(id).and_then(|node| player.copies(node)) {
+                Some(copies) => format!("counts {} of {}", copies.count, copies.members),
+                None => format!("counts {label}"),
+            });
+        }
         if let Some(node) = player.node(id) {
             own.push(format!("term {}", node.term()));
             own.push(format!("voted for {}", node.vote()));
@@ -198,18 +199,8 @@ fn a_wrong_answer_that_is_called_right_is_caught() {
 
 #[test]
 fn the_file_has_all_words_of_the_screen() {
-    let web = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    let files = ["simulation", "ui"]
-        .into_iter()
-        .flat_map(|name| web.join(name).join("src/story").read_dir().unwrap());
-    let code =
-        String::from_iter(files.map(|file| std::fs::read_to_string(file.unwrap().path()).unwrap()));
-    let used = BTreeSet::from_iter(
-        code.split(concat!("word", "!("))
-            .skip(1)
-            .filter_map(|rest| rest.split('"').nth(1)),
-    );
-    let book = std::fs::read_to_string(web.join("../www/story.txt")).unwrap();
+    let used = BTreeSet::from_iter(model::story::english::ALL.iter().copied());
+    let book = std::fs::read_to_string(BOOK).unwrap();
     let listed = BTreeSet::from_iter(
         book.lines()
             .filter_map(|line| Some(line.strip_prefix("word: ")?.split_once(" =>")?.0)),
