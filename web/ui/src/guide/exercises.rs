@@ -6,9 +6,11 @@ use super::finished;
 use crate::course::load_json;
 use client::page::address;
 
-/// All fields but title, topic and story are parameters of the page.
+/// All fields but id, title, topic and story are parameters of the page.
 #[derive(Clone, Deserialize)]
 pub struct Exercise {
+    /// Names it in the stored progress, so that its title can change.
+    id: Option<String>,
     pub title: String,
     pub topic: String,
     /// The scene that takes an answer to it. Without one, *Learn* opens the link.
@@ -21,6 +23,14 @@ pub struct Exercise {
 }
 
 impl Exercise {
+    fn key(&self) -> String {
+        finished::exercise_key(self.id.as_ref().unwrap_or(&self.title))
+    }
+
+    pub fn is_finished(&self) -> bool {
+        finished::has(&self.key())
+    }
+
     pub fn link(&self) -> String {
         let down = self.down.as_ref().map(|ids| format!("down={ids}&"));
         let cluster = format!("?{}logs={}", down.unwrap_or_default(), self.logs);
@@ -31,7 +41,14 @@ impl Exercise {
 /// # Errors
 /// A sentence that says why the file couldn't be read.
 pub async fn load() -> Result<Vec<Exercise>, String> {
-    load_json("exercises.json").await
+    let all: Vec<Exercise> = load_json("exercises.json").await?;
+    // An exercise can have been finished before it had an id.
+    for exercise in &all {
+        if finished::has(&finished::exercise_key(&exercise.title)) {
+            finished::mark(&exercise.key());
+        }
+    }
+    Ok(all)
 }
 
 /// Marks the exercise with this question as finished, unless a scene takes its answer.
@@ -41,6 +58,6 @@ pub async fn finish(question: String) {
         .iter()
         .find(|exercise| exercise.question == question && exercise.story.is_empty())
     {
-        finished::mark(&finished::exercise_key(&exercise.title));
+        finished::mark(&exercise.key());
     }
 }

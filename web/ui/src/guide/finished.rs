@@ -6,8 +6,8 @@ pub fn experiment_key(id: &str) -> String {
     format!("tabraft.finished.experiment.{id}")
 }
 
-pub fn exercise_key(title: &str) -> String {
-    format!("tabraft.finished.exercise.{title}")
+pub fn exercise_key(id: &str) -> String {
+    format!("tabraft.finished.exercise.{id}")
 }
 
 pub fn mark(key: &str) {

@@ -111,7 +111,7 @@ fn story(story: &Story, exercise: Option<&Exercise>) -> Lesson {
         } else {
             format!("?{name}")
         },
-        is_done: read >= all || exercise.is_some_and(|it| linked_exercise(it).is_done),
+        is_done: read >= all || exercise.is_some_and(Exercise::is_finished),
         name,
     }
 }
@@ -123,7 +123,7 @@ fn linked_exercise(exercise: &Exercise) -> Lesson {
         title: exercise.title.clone(),
         note: exercise.topic.clone(),
         link: exercise.link(),
-        is_done: finished::has(&finished::exercise_key(&exercise.title)),
+        is_done: exercise.is_finished(),
     }
 }
 
