@@ -4,7 +4,7 @@ const meta = (name) => document.querySelector(`meta[name=${name}]`);
 const build = meta("build").content;
 const program = meta("program");
 const here = (name) => new URL(name, document.baseURI);
-/// The program mends the address when it starts: address.rs. Until then, it is only a guess at what to download.
+/// The program mends the address when it starts: address/repair.rs. Until then, it is only a guess at what to download.
 const parameters = new URLSearchParams(location.search);
 /// A room must be entered before that. Its code has no punctuation.
 const room = parameters.get("room")?.replace(/[^a-z\d]+$/i, "");

@@ -668,7 +668,7 @@ fn only_a_complete_archive_is_restored_and_any_loss_is_announced() {
         (Incomplete, true, 1, Help::Continue(Some(2))),
         (Damaged, true, 2, Help::Continue(Some(ARCHIVE))),
     ] {
-        let status = failed_by(with(cluster(2, 1), &lost[..lost_disks]), Code::Damaged);
+        let status = failed_by(with(cluster(2), &lost[..lost_disks]), Code::Damaged);
         let archive = ArchiveStatus {
             state,
             has_remains,

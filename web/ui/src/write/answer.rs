@@ -1,0 +1,76 @@
+//! The answer to the last request, and what to do next with it.
+
+use leptos::prelude::*;
+
+use super::form::Form;
+use crate::parts::action::ActionMessage;
+use crate::replay::What;
+use crate::shown::Shown;
+use model::{NodeStatus, Status};
+
+#[component]
+pub fn Answer(
+    form: Form,
+    shown: Shown,
+    show_steps: impl Fn(u64) + Copy + Send + 'static,
+) -> impl IntoView {
+    let Form {
+        client,
+        replay,
+        action,
+        unanswered,
+        stored,
+        ..
+    } = form;
+    if shown.capabilities.time {
+        // After a jump, the last answer may be from a future that no longer happens.
+        Effect::new(move |_| {
+            shown.track_jumps();
+            action.forget_success();
+        });
+    }
+    // Whether the moment that is shown comes before the answer.
+    let is_early = Memo::new(move |_| {
+        let is_before_answer = |at_ms| match action.entry().filter(|_| shown.capabilities.logs) {
+            Some(index) => shown.status(|status| is_unanswered(status, index)),
+            None => action.since_ms() > Some(at_ms),
+        };
+        !shown.viewing.get() && shown.past_ms().is_some_and(is_before_answer)
+    });
+    view! {
+        // The result contains keys and values.
+        <div class="answer" translate="no" class:early=is_early class:stored=move || action.entry().is_some_and(|index| stored.get() == Some(index))>
+            <p class="waits" hidden=move || !is_early.get()>"At this moment, your last request has no answer yet."</p>
+            <ActionMessage action hook="result" />
+            <button class="quiet again" type="button" data-testid="send-again" title="Sends it to the leader, as a new command"
+                hidden=move || !shown.is_paper.get() || unanswered.read().is_none()
+                on:click=move |_| _ = unanswered.get_untracked().map(|write| form.put(write, None))>
+                "Send again"
+            </button>
+            {client.capabilities().logs.then(|| view! {
+                <button class="quiet" type="button" data-testid="steps-open" hidden=move || action.entry().is_none()
+                    title="Shows when each node received, stored and applied it"
+                    on:click=move |_| {
+                        if let Some(index) = untrack(|| action.entry()) {
+                            show_steps(index);
+                        }
+                    }>
+                    "Show its messages"
+                </button>
+                <button class="quiet replays" type="button" data-testid="replay-write" title="Shows this write again, step by step"
+                    hidden=move || action.entry().is_none() || replay.offered() != Some(What::Write) || replay.is_on()
+                    on:click=move |_| replay.open()>
+                    "Replay it"
+                </button>
+            })}
+        </div>
+    }
+}
+
+/// Whether a write has yet to be committed, or to be applied by the leader that took it.
+fn is_unanswered(status: &Status, index: u64) -> bool {
+    let owes_answer = |node: &NodeStatus| {
+        node.id == status.leader && node.term_at(index) == Some(node.term) && node.applied < index
+    };
+    status.nodes.iter().all(|node| node.commit < index) || status.nodes.iter().any(owes_answer)
+}
