@@ -45,7 +45,8 @@ type Body = for<'a> fn(&'a Case) -> Pin<Box<dyn Future<Output = Result<()>> + 'a
 type Seeds = fn() -> Result<Range<u64>>;
 
 pub struct Entry {
-    pub name: &'static str,
+    /// Of its function.
+    pub path: &'static str,
     /// The browsers in which it must pass.
     pub kinds: &'static [Kind],
     /// The browsers in which it runs by default. For most tests, the browser makes little difference.
@@ -75,7 +76,8 @@ impl Entry {
     }
 
     fn name_with(&self, seed: Option<u64>) -> String {
-        seed.map_or(self.name.to_owned(), |seed| format!("{}_{seed}", self.name))
+        let name = self.path.rsplit(':').next().unwrap_or(self.path).trim();
+        seed.map_or(name.to_owned(), |seed| format!("{name}_{seed}"))
     }
 
     /// Runs the test for each change, and not only in `make test-all`.
@@ -99,24 +101,25 @@ impl Entry {
 pub const NONE: &[Kind] = &[];
 pub const CHROMIUM: &[Kind] = &[Kind::Chromium];
 pub const BOTH: &[Kind] = &[Kind::Chromium, Kind::Firefox];
+pub const WITHOUT_FIREFOX: &[Kind] = &[Kind::Chromium, Kind::WebKit];
 pub const ALL: &[Kind] = &[Kind::Chromium, Kind::Firefox, Kind::WebKit];
 
 /// `entry!(BOTH, module::case)` makes an [`Entry`] named after its function. With `entry!(CHROMIUM of BOTH,
 /// module::case)`, the test must pass in both browsers but runs only in Chromium by default.
 #[macro_export]
 macro_rules! entry {
-    ($kinds:ident, $module:ident :: $case:ident) => {
-        $crate::entry!($kinds of $kinds, $module::$case)
+    ($kinds:ident, $case:path) => {
+        $crate::entry!($kinds of $kinds, $case)
     };
-    ($usual:ident of $kinds:ident, $module:ident :: $case:ident) => {
+    ($usual:ident of $kinds:ident, $case:path) => {
         $crate::runner::Entry {
-            name: stringify!($case),
+            path: stringify!($case),
             kinds: $kinds,
             usual: $usual,
             demand: $crate::runner::Demand::Share,
             is_quick: false,
             seeds: None,
-            body: |case| Box::pin($module::$case(case)),
+            body: |case| Box::pin($case(case)),
         }
     };
 }
@@ -222,7 +225,7 @@ pub fn run(main: &'static [Entry], rest: &[&'static [Entry]]) -> ExitCode {
         for &kind in if everywhere { entry.kinds } else { entry.usual } {
             let is_main = position < main.len() && kind == Kind::Chromium;
             let is_left_out = if is_main { options.rest } else { options.main };
-            let name = format!("{}/{}", kind.name(), entry.name);
+            let name = format!("{}/{}", kind.name(), entry.name_with(None));
             let is_named = filters.is_empty() || filters.iter().any(|part| name.contains(part));
             if is_named && !is_left_out {
                 let trials = if entry.demand == Demand::All {

@@ -1,0 +1,26 @@
+//! The calls of `window.tabraft`, and what they do with bad input.
+
+pub mod bad_input;
+pub mod concurrent_calls;
+pub mod first_steps;
+pub mod foreign_messages;
+pub mod linearizability;
+pub mod types;
+
+use tabraft_browser_tests::entry;
+use tabraft_browser_tests::runner::{CHROMIUM, Entry};
+
+pub const CASES: &[Entry] = &[
+    entry!(CHROMIUM, first_steps::client_only_tab),
+    entry!(CHROMIUM, first_steps::relocatable),
+    entry!(CHROMIUM, first_steps::enter_keeps_the_condition),
+    entry!(CHROMIUM, bad_input::bad_url),
+    entry!(CHROMIUM, foreign_messages::foreign_messages),
+    entry!(CHROMIUM, linearizability::keys_of_others),
+    entry!(CHROMIUM, types::types_of_scripts).quick(),
+    entry!(CHROMIUM, concurrent_calls::everybody_hears),
+    entry!(CHROMIUM, concurrent_calls::changes_from_two_tabs),
+    entry!(CHROMIUM, concurrent_calls::never_joined),
+    entry!(CHROMIUM, concurrent_calls::causes).waiting(),
+    entry!(CHROMIUM, concurrent_calls::options),
+];

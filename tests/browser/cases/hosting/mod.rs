@@ -1,0 +1,35 @@
+//! How the page is served, loaded, stored for offline use and updated.
+
+pub mod builds;
+pub mod service_worker;
+pub mod split;
+pub mod static_hosts;
+
+use tabraft_browser_tests::entry;
+use tabraft_browser_tests::runner::{ALL, BOTH, CHROMIUM, Entry, WITHOUT_FIREFOX};
+
+pub const CASES: &[Entry] = &[
+    entry!(CHROMIUM of BOTH, service_worker::new_version),
+    entry!(BOTH, service_worker::without_server).quick(),
+    entry!(BOTH, service_worker::lessons_without_server),
+    entry!(BOTH of ALL, service_worker::nothing_inline).quick(),
+    entry!(CHROMIUM of BOTH, service_worker::development_is_fresh),
+    entry!(CHROMIUM of BOTH, service_worker::worker_missing),
+    // Only a release build is split.
+    entry!(WITHOUT_FIREFOX, split::program_in_parts).quick(),
+    entry!(WITHOUT_FIREFOX, split::undisturbed_loading),
+    entry!(CHROMIUM, split::views_before_the_rest),
+    entry!(CHROMIUM, service_worker::installable),
+    // A busy machine makes the page call functions that a first visit doesn't need.
+    entry!(CHROMIUM, split::first_write_without_the_rest)
+        .quick()
+        .alone(),
+    entry!(CHROMIUM of BOTH, static_hosts::another_project_at_the_address).waiting(),
+    entry!(BOTH, static_hosts::causes_of_no_start).waiting(),
+    entry!(CHROMIUM, static_hosts::hosts_that_change_files),
+    entry!(BOTH of ALL, static_hosts::left_and_shown_again),
+    entry!(BOTH, static_hosts::in_a_frame),
+    entry!(CHROMIUM, static_hosts::prerendered),
+    entry!(CHROMIUM, static_hosts::links_changed_by_others),
+    entry!(CHROMIUM, static_hosts::damaged_links),
+];

@@ -1,0 +1,280 @@
+//! The first experiment, as a new user takes it: each node gets a tab, and the leader's is closed.
+
+use tabraft_browser_tests::animation::Animation;
+use tabraft_browser_tests::case::workspace;
+use tabraft_browser_tests::prelude::*;
+
+use super::guided::holds;
+use crate::header::Header;
+use view_model::summary::Absence;
+
+/// The most controls and words on the first screen.
+const FIRST_SCREEN_MAX: (usize, usize) = (33, 90);
+
+/// Lists what people can press and read. Numbers and signs aren't words.
+const FIRST_SCREEN: &str = "
+    const isSeen = (it) => it.checkVisibility({ visibilityProperty: true }) && !it.closest('.unseen, .sampled, title');
+    const controls = [...document.querySelectorAll('a, button, input, select, textarea, [role=slider]')].filter(isSeen);
+    const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+    const words = [];
+    while (texts.nextNode()) {
+        const { data, parentElement } = texts.currentNode;
+        if (isSeen(parentElement)) words.push(...data.split(/\\s+/).filter((it) => /\\p{L}/u.test(it)));
+    }
+    return [controls.map((it) => it.dataset.testid), words]";
+
+/// The node that this tab was opened for, and the one that would get the next tab with the status in `args`.
+const OWN_AND_NEXT: &str = "
+    const { closeTab } = await import(new URL('experiments/tabs.js', document.baseURI));
+    const lab = {};
+    closeTab.steps[1].seen(lab, { ...args, nodes: args.nodes.map((it) => ({ ...it, here: false })) });
+    return [Number(new URLSearchParams(location.search).get('host')), lab.moving]";
+
+pub async fn first_screen_is_quiet(case: &Case) -> Result<()> {
+    // On a slow machine, a second node could time out while the others start. The page would then explain that contest.
+    let tab = case.open("main", "&tick_ms=1000").await?;
+    tab.shows_badge("healthy").await?;
+    tab.claims("log-1", "commit=2").await?;
+    tab.until("the('diagram')?.hidden").await?;
+    let (controls, words): (Vec<String>, Vec<String>) = tab.query(FIRST_SCREEN).await?;
+    println!(
+        "  {}: {} controls, {} words",
+        case.name,
+        controls.len(),
+        words.len()
+    );
+    ensure!(
+        controls.len() <= FIRST_SCREEN_MAX.0 && words.len() <= FIRST_SCREEN_MAX.1,
+        "{controls:?} {words:?}"
+    );
+    Ok(())
+}
+
+/// After six presses, each node has a tab, the leader's is really closed, and the page has shown who took over and that the
+/// write is still there. The experiment goes on in each new tab.
+pub async fn close_the_leaders_tab(case: &Case) -> Result<()> {
+    let first = case.open("main", "").await?;
+    first.shows_badge("healthy").await?;
+    first.claims("log-1", "commit=2").await?;
+    first.press("guide-me").await?;
+    first.until(ASKS_FOR_PUT).await?;
+    first.press("put").await?;
+    first.until(EXPLAINS).await?;
+    first.press("next-it").await?;
+    let unmoved = first.call("status", json!([])).await?;
+    let second = open_tab(case, &first).await?;
+    // A quick user presses again before the new tab's node has arrived.
+    let (own, next): (u64, u64) = second.eval(OWN_AND_NEXT, unmoved).await?;
+    ensure!(own != next, "node {own} would get a second tab");
+    let tab = open_tab(case, &second).await?;
+    tab.until(ASKS_TO_CLOSE).await?;
+    tab.shows("own-tab", "a hint", |it| !it.is_empty()).await?;
+    let status = tab.status().await?;
+    let old = status.leader;
+    ensure!(!tab.hosts(old).await?, "the new tab has the leader");
+
+    // The replay also opens if the guide's read is slow.
+    tab.execute("const { get } = tabraft; tabraft.get = async (...all) => { tabraft.get = get; await new Promise((over) => setTimeout(over, 1500)); return get(...all); }").await?;
+    tab.allow_replays().await?;
+    tab.press(&format!("close-tab-{old}")).await?;
+    crate::views::same_moment::replay_waits(&tab).await?;
+    tab.claims(
+        "replay",
+        &format!("LeaderLost {{ node: {old}, how: Ended(TabClosed)"),
+    )
+    .await?;
+    tab.claims("diagram-list", &format!("TabClosed node={old}"))
+        .await?;
+    tab.press("replay-skip").await?;
+    // The second half of a double click may land on one of the experiment's buttons.
+    tab.until("the('guide-seen')?.offsetHeight").await?;
+    tab.execute("for (const id of ['next-it', 'stop-it']) document.querySelector(`[data-testid=${id}]`).dispatchEvent(new MouseEvent('click', { bubbles: true, detail: 2 }))").await?;
+    let (new, _) = tab.leader_other_than(&[old]).await?;
+    tab.says("guide-now", "“hello”").await?;
+    tab.shows_numbers("guide-now", &[new]).await?;
+    tab.until(&format!("the('frame-{old}')?.matches('.closed')"))
+        .await?;
+    tab.shows_absent(&[old], Absence::TabClosed).await?;
+
+    let locks = "return (await navigator.locks.query()).held.map((it) => it.name).filter((it) => it.includes(':tab:')).length";
+    ensure!(
+        tab.query::<usize>(locks).await? == 2,
+        "the tab hasn't ended"
+    );
+
+    // An underlined word opens its definition.
+    tab.execute("harness.replays = false; document.querySelector('.why .defined').click()")
+        .await?;
+    tab.shows("lesson/definition", "a definition", |it| !it.is_empty())
+        .await?;
+    tab.press("next-it").await?;
+    tab.until(ASKS_FOR_PUT).await?;
+    let double_click = "let puts = 0;
+        document.querySelector('[data-testid=put]').addEventListener('click', () => puts++);
+        const button = document.querySelector('[data-puts]');
+        for (const detail of [1, 2]) button.dispatchEvent(new MouseEvent('click', { bubbles: true, detail }));
+        return puts";
+    ensure!(
+        tab.query::<u64>(double_click).await? == 1,
+        "a double click must write once"
+    );
+    tab.until(EXPLAINS).await?;
+    tab.press("next-it").await?;
+    let rows = holds(&tab).await?;
+    ensure!(rows.len() == 3, "{rows:?}");
+    tab.agreement(3).await?;
+    ensure!(
+        tab.settings().await?["revive"] == "auto",
+        "the settings weren't restored"
+    );
+
+    // A tab that the page has opened disappears.
+    let status = tab.status().await?;
+    let other = status
+        .nodes
+        .iter()
+        .find(|it| !it.here)
+        .context("all nodes are here")?;
+    let before = case.browser.windows().await?.len();
+    tab.call("closeTab", json!([other.id])).await?;
+    eventually("the tab to disappear", SOON, async || {
+        ensure!(
+            case.browser.windows().await?.len() < before,
+            "it is still open"
+        );
+        Ok(())
+    })
+    .await
+}
+
+/// The × of a crashed node's tab also works in a tab that was opened after the crash.
+pub async fn close_the_tab_of_a_crashed_node(case: &Case) -> Result<()> {
+    let first = case.open("main", "&host=1&revive=manual").await?;
+    let second = case.open("main", "&host=2,3&revive=manual").await?;
+    second.healthy(3).await?;
+    first.call("crash", json!([1])).await?;
+    let tab = case.open("main", "&host=none&revive=manual").await?;
+    tab.until("the('frame-1')?.matches(':not(.closed)')")
+        .await?;
+    tab.press("close-tab-1").await?;
+    tab.until("the('frame-1')?.matches('.closed')").await?;
+    Ok(())
+}
+
+/// Otherwise, the past would have a moment at which that tab is both open and closed.
+pub async fn nodes_end_together_with_their_tab(case: &Case) -> Result<()> {
+    const ENDS: &str = "[...the('diagram').querySelectorAll('path.end')]";
+    let tab = case.open("main", "&host=none&revive=manual").await?;
+    let host = case.open("main", "&host=1,2,3&revive=manual").await?;
+    tab.healthy(3).await?;
+    // Nothing else may happen while the tab ends. Even a paused node would notice its leader's end.
+    tab.call(
+        "configure",
+        json!([{ "succession": false, "salvage": false }]),
+    )
+    .await?;
+    for id in 1..=3 {
+        tab.call("pause", json!([id])).await?;
+    }
+    // The tab's last message may be lost.
+    host.execute("BroadcastChannel.prototype.postMessage = () => {}")
+        .await?;
+    host.execute(
+        "history.replaceState(null, '', location.href.replace(/host=[^&]*/, 'host=none'))",
+    )
+    .await?;
+    host.reload().await?;
+    tab.open_messages().await?;
+    tab.until(&format!(
+        "{ENDS}.length === 3 && new Set({ENDS}.map((it) => it.getBBox().x)).size === 1"
+    ))
+    .await
+}
+
+const ASKS_FOR_PUT: &str =
+    "the('put').closest('[data-pointed]') && the('help-it')?.ariaDisabled === null";
+const ASKS_TO_CLOSE: &str = "document.querySelector('[data-testid^=close-tab-][data-pointed]')";
+const EXPLAINS: &str = "the('guide-now')?.querySelector('.why').checkVisibility()";
+/// Only a step with a button of its own enables both.
+const OFFERS_TAB: &str =
+    "[the('next-it'), the('help-it')].every((it) => it && it.ariaDisabled !== 'true')";
+
+pub async fn open_tab(case: &Case, tab: &Tab) -> Result<Tab> {
+    tab.until(OFFERS_TAB).await?;
+    let before = case.browser.windows().await?;
+    tab.press("next-it").await?;
+    case.opened_tab(&before).await
+}
+
+/// Makes the animation of the README from the real page. `make animation` runs this.
+pub async fn animation(case: &Case) -> Result<()> {
+    const SCREEN: Screen = Screen::new(1180, 720, false);
+    let mut film = Animation::default();
+    let mut tab = case.open_at(&case.server.page("")).await?;
+    tab.on_screen(SCREEN).await?;
+    tab.claims("log-1", "commit=2").await?;
+    tab.until("the('diagram')?.hidden").await?;
+    film.add(&tab, 2_000).await?;
+    tab.press("guide-me").await?;
+    tab.until(ASKS_FOR_PUT).await?;
+    tab.allow_replays().await?;
+    tab.press("put").await?;
+    add_scenes(&mut film, &tab, 1..4).await?;
+    tab.press("next-it").await?;
+    for step in [OFFERS_TAB, ASKS_TO_CLOSE] {
+        tab = open_tab(case, &tab).await?;
+        tab.on_screen(SCREEN).await?;
+        tab.healthy(3).await?;
+        tab.until(step).await?;
+        tab.says("logs", "greeting = hello").await?;
+        film.add(&tab, 2_000).await?;
+    }
+    tab.allow_replays().await?;
+    tab.press(&format!("close-tab-{}", tab.status().await?.leader))
+        .await?;
+    add_scenes(&mut film, &tab, 0..9).await?;
+    tab.until(EXPLAINS).await?;
+    film.add(&tab, 5_000).await?;
+    film.save(&workspace().join("docs/pictures/close-a-tab.png"))
+}
+
+/// Makes the manual's pictures of the first write and of a failover.
+pub async fn pictures_of_the_tour(case: &Case) -> Result<()> {
+    let path = |name| workspace().join(format!("docs/pictures/{name}.png"));
+    let tab = case.open_at(&case.server.page("")).await?;
+    tab.on_screen(Screen::new(1280, 800, false)).await?;
+    let leader = tab.healthy(3).await?;
+    tab.press("put").await?;
+    tab.shows_write().await?;
+    tab.agreement(3).await?;
+    for log in ["log-1", "log-2", "log-3"] {
+        tab.claims(log, "commit=4").await?;
+    }
+    tab.screenshot(&path("tour")).await?;
+
+    tab.open_messages().await?;
+    tab.call("crash", json!([leader])).await?;
+    let (next, _) = tab.leader_other_than(&[leader]).await?;
+    tab.claims(&format!("log-{next}"), "commit=5").await?;
+    tab.claims("diagram-list", "Leader term=3").await?;
+    tab.screenshot(&path("failover")).await
+}
+
+/// Goes through a replay, and adds these of its scenes.
+async fn add_scenes(film: &mut Animation, tab: &Tab, wanted: std::ops::Range<usize>) -> Result<()> {
+    crate::views::same_moment::replay_waits(tab).await?;
+    for scene in 0.. {
+        if tab
+            .property::<String>("replay", "textContent")
+            .await?
+            .is_empty()
+        {
+            break;
+        }
+        if wanted.contains(&scene) {
+            film.add(tab, 2_200).await?;
+        }
+        tab.press("replay-next").await?;
+    }
+    Ok(())
+}

@@ -1,0 +1,59 @@
+//! The course, with its stories, puzzles and experiments.
+
+pub mod close_tab;
+pub mod course;
+pub mod experiments;
+pub mod guided;
+pub mod layout;
+pub mod paper;
+pub mod puzzles;
+pub mod story;
+pub mod wrong_steps;
+
+use tabraft_browser_tests::entry;
+use tabraft_browser_tests::runner::{ALL, BOTH, CHROMIUM, Entry, NONE};
+
+pub const CASES: &[Entry] = &[
+    entry!(CHROMIUM of BOTH, experiments::experiments_run).quick(),
+    entry!(CHROMIUM of BOTH, experiments::experiments_run_on).quick(),
+    entry!(CHROMIUM, guided::experiments_by_hand),
+    entry!(CHROMIUM, guided::learn),
+    entry!(CHROMIUM, course::whole_course).quick(),
+    entry!(CHROMIUM, course::experiments_get_their_cluster),
+    entry!(CHROMIUM of ALL, course::lesson_hands_nodes_over).quick(),
+    entry!(CHROMIUM, wrong_steps::experiments_gone_astray),
+    entry!(CHROMIUM, wrong_steps::wrong_tab_closed),
+    entry!(CHROMIUM, close_tab::close_the_tab_of_a_crashed_node),
+    entry!(CHROMIUM, close_tab::nodes_end_together_with_their_tab),
+    entry!(CHROMIUM, wrong_steps::first_button_on_a_phone),
+    entry!(CHROMIUM, wrong_steps::another_experiment),
+    entry!(CHROMIUM, wrong_steps::step_is_not_offered_early),
+    entry!(CHROMIUM, wrong_steps::script_is_overtaken),
+    entry!(CHROMIUM, wrong_steps::script_begins_again),
+    entry!(CHROMIUM, wrong_steps::simulated_tools_are_honest),
+    entry!(CHROMIUM of BOTH, wrong_steps::experiment_cut_short),
+    entry!(CHROMIUM, experiments::experiments_of_ones_own),
+    entry!(CHROMIUM, experiments::experiments_keep_the_rules),
+    entry!(CHROMIUM, experiments::experiments_with_paper_rules),
+    entry!(NONE of CHROMIUM, close_tab::animation),
+    entry!(CHROMIUM of ALL, puzzles::puzzle_by_keyboard).quick(),
+    entry!(CHROMIUM, puzzles::puzzle_by_finger),
+    entry!(NONE of CHROMIUM, puzzles::pictures_of_a_puzzle),
+    entry!(CHROMIUM of ALL, story::story_by_keyboard).quick(),
+    entry!(CHROMIUM, story::story_by_finger),
+    entry!(CHROMIUM, story::story_takes_answers).quick(),
+    entry!(CHROMIUM, story::story_fits_every_screen),
+    entry!(NONE of CHROMIUM, story::pictures_of_the_story),
+    entry!(CHROMIUM, paper::rules_in_tabs),
+    entry!(CHROMIUM, paper::write_is_sent_once),
+    entry!(CHROMIUM of ALL, paper::logs_and_questions).quick(),
+    entry!(CHROMIUM, paper::differences_are_told),
+    entry!(CHROMIUM, paper::retry_is_told),
+    entry!(CHROMIUM, paper::logs_are_read_from_entry_1),
+    entry!(CHROMIUM, paper::copy_keeps_faults),
+    entry!(CHROMIUM, paper::copy_keeps_commit_index),
+    entry!(CHROMIUM, paper::timeout_after_new_members),
+    entry!(NONE of CHROMIUM, paper::pictures_for_teachers),
+    entry!(NONE of CHROMIUM, close_tab::pictures_of_the_tour),
+    entry!(CHROMIUM, experiments::experiments_for_real_nodes),
+];

@@ -1,0 +1,28 @@
+//! Saved runs, simulated ones, and those of other programs.
+
+pub mod other_rafts;
+pub mod sharing;
+pub mod simulated;
+
+use tabraft_browser_tests::entry;
+use tabraft_browser_tests::runner::{ALL, BOTH, CHROMIUM, Entry, NONE};
+
+pub const CASES: &[Entry] = &[
+    entry!(CHROMIUM of ALL, other_rafts::messages_of_another_raft).quick(),
+    entry!(NONE of CHROMIUM, other_rafts::pictures_of_a_finding),
+    entry!(CHROMIUM of ALL, simulated::back_in_time),
+    entry!(CHROMIUM, simulated::keys_of_the_future),
+    entry!(CHROMIUM of BOTH, simulated::links_to_runs),
+    entry!(CHROMIUM, simulated::scenarios_cut_links),
+    entry!(CHROMIUM, simulated::simulated_in_a_frame),
+    entry!(CHROMIUM of ALL, simulated::single_events),
+    entry!(CHROMIUM of ALL, simulated::simulated_experiments),
+    entry!(CHROMIUM, simulated::disk_fails_at_once),
+    // `experiments_run` includes these in Chromium.
+    entry!(NONE of ALL, simulated::slow_experiments),
+    entry!(CHROMIUM of ALL, simulated::stop_time).quick(),
+    entry!(CHROMIUM, simulated::time_waits_for_the_page),
+    entry!(CHROMIUM, simulated::copy_of_lost_disks),
+    entry!(CHROMIUM of BOTH, sharing::saved_run),
+    entry!(CHROMIUM, sharing::link_for_others),
+];

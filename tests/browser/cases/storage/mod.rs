@@ -1,0 +1,50 @@
+//! Disks, snapshots, backups and the archive.
+
+pub mod archive;
+pub mod backups;
+pub mod databases;
+pub mod disk_faults;
+pub mod lost_data;
+pub mod power_cuts;
+pub mod released;
+pub mod reset;
+pub mod slow_disks;
+pub mod snapshots;
+
+use tabraft_browser_tests::entry;
+use tabraft_browser_tests::runner::{ALL, BOTH, CHROMIUM, Entry, NONE};
+
+pub const CASES: &[Entry] = &[
+    entry!(BOTH, released::released_data).quick(),
+    entry!(CHROMIUM, backups::export_restore).quick(),
+    entry!(BOTH, databases::full_disks).quick(),
+    entry!(CHROMIUM, snapshots::wal_bounded),
+    entry!(CHROMIUM, snapshots::far_behind),
+    entry!(CHROMIUM, snapshots::configure_live),
+    entry!(CHROMIUM, lost_data::torn_browser_log),
+    entry!(CHROMIUM of BOTH, lost_data::lost_databases),
+    entry!(CHROMIUM of BOTH, lost_data::lost_record),
+    entry!(CHROMIUM of BOTH, lost_data::lost_majority).quick(),
+    entry!(CHROMIUM, disk_faults::disk_faults),
+    entry!(CHROMIUM, disk_faults::steps_of_a_write),
+    entry!(CHROMIUM, released::released_calls).quick(),
+    entry!(CHROMIUM of BOTH, reset::reset_everything),
+    entry!(CHROMIUM, reset::reset_half_done).waiting(),
+    entry!(CHROMIUM of ALL, archive::archive_brings_both_nodes_back).quick(),
+    entry!(CHROMIUM of ALL, archive::archive_fails).quick(),
+    entry!(CHROMIUM, archive::archive_outlives_tabs_and_records),
+    entry!(CHROMIUM, archive::archive_is_refused),
+    entry!(CHROMIUM of ALL, archive::archive_of_many_keys),
+    entry!(NONE of CHROMIUM, archive::pictures_of_the_archive),
+    // It measures memory.
+    entry!(CHROMIUM, archive::archive_long).alone(),
+    entry!(CHROMIUM, slow_disks::slow_and_hung_disks).waiting(),
+    entry!(CHROMIUM, slow_disks::one_of_two_removed),
+    entry!(CHROMIUM, slow_disks::stopped_after_a_long_pause).waiting(),
+    entry!(CHROMIUM of BOTH, databases::closed_databases),
+    entry!(CHROMIUM, databases::cleared_site),
+    entry!(CHROMIUM of BOTH, databases::newer_database),
+    entry!(CHROMIUM, databases::sqlite_has_no_log),
+    entry!(CHROMIUM, databases::data_is_kept),
+    entry!(CHROMIUM, databases::dead_connection),
+];

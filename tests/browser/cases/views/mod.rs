@@ -1,0 +1,57 @@
+//! What the page shows of a cluster, and its controls.
+
+pub mod cards;
+pub mod controls;
+pub mod diagram;
+pub mod first_visit;
+pub mod inside;
+pub mod links;
+pub mod log_entry;
+pub mod logs;
+pub mod map;
+pub mod monkey;
+pub mod network_split;
+pub mod page_states;
+pub mod replica_differences;
+pub mod same_moment;
+pub mod timeline;
+
+use tabraft_browser_tests::entry;
+use tabraft_browser_tests::runner::{ALL, BOTH, CHROMIUM, Entry, NONE};
+
+pub const CASES: &[Entry] = &[
+    entry!(CHROMIUM, same_moment::panels_agree).quick(),
+    entry!(CHROMIUM, monkey::monkey).seeded(monkey::seeds),
+    entry!(CHROMIUM of ALL, timeline::look_back),
+    entry!(CHROMIUM of ALL, log_entry::entry_of_the_log),
+    entry!(CHROMIUM of ALL, replica_differences::replicas_differ),
+    entry!(CHROMIUM of BOTH, logs::logs_scroll),
+    entry!(CHROMIUM, controls::from_the_page),
+    entry!(CHROMIUM, map::messages_on_the_map),
+    entry!(CHROMIUM, same_moment::panels_agree_on_a_split_vote),
+    entry!(CHROMIUM of ALL, diagram::diagram_of_a_live_cluster),
+    entry!(CHROMIUM of ALL, diagram::a_new_tab_shows_what_was_before),
+    entry!(CHROMIUM of ALL, diagram::diagram_of_a_simulation),
+    entry!(CHROMIUM, same_moment::replay_only_if_wanted),
+    entry!(CHROMIUM, cards::data_on_the_cards),
+    entry!(CHROMIUM, cards::cards_open_the_inside),
+    entry!(CHROMIUM, cards::a_damaged_log_is_not_drawn),
+    entry!(CHROMIUM, map::nothing_is_covered),
+    entry!(CHROMIUM of BOTH, map::picture_of_the_screen),
+    entry!(CHROMIUM, map::replay_of_an_election),
+    entry!(CHROMIUM of BOTH, map::votes_and_tabs_on_the_map),
+    entry!(CHROMIUM, links::link_faults_by_hand),
+    entry!(CHROMIUM, links::many_links),
+    entry!(CHROMIUM, first_visit::first_visit),
+    entry!(CHROMIUM of BOTH, first_visit::settings_kept),
+    entry!(CHROMIUM, network_split::walls),
+    entry!(CHROMIUM of BOTH, timeline::look_back_at_keys),
+    entry!(CHROMIUM, page_states::page_states),
+    entry!(CHROMIUM, page_states::advice_ends_with_its_cause),
+    entry!(CHROMIUM, page_states::every_view),
+    entry!(BOTH, inside::inside_shows_indexed_db).quick(),
+    entry!(CHROMIUM, inside::inside_of_broken_disks),
+    entry!(CHROMIUM, inside::inside_a_simulated_node),
+    entry!(CHROMIUM, inside::read_disk_in_bounded_pages),
+    entry!(NONE of CHROMIUM, inside::pictures_of_a_disk),
+];
