@@ -24,8 +24,6 @@ mod released;
 mod released_items;
 mod replay;
 mod room;
-#[cfg(target_os = "linux")]
-mod setup;
 mod steer;
 mod trace;
 mod transcripts;

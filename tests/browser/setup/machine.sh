@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2016
-# Turns the current folder into a machine for setup.rs: a user who isn't root, with the tools of a build, but without
+# Turns the current folder into a machine for main.rs: a user who isn't root, with the tools of a build, but without
 # browsers or a network. PATH has only mocks and harmless programs.
 
 mkdir -p bin served packages web lib/rustlib/wasm32-unknown-unknown

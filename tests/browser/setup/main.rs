@@ -1,5 +1,7 @@
 //! Runs web/setup.sh among mock programs, and looks for browsers there as the browser tests do.
 
+#![cfg(target_os = "linux")]
+
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -12,7 +14,7 @@ struct Run {
     succeeded: bool,
 }
 
-/// Prepares a new machine with these commands of setup_machine.sh, and runs `setup.sh goal` on it.
+/// Prepares a new machine with these commands of machine.sh, and runs `setup.sh goal` on it.
 fn setup(name: &str, prepare: &str, goal: &str) -> Run {
     let home = Path::new(env!("CARGO_TARGET_TMPDIR"))
         .join("setup")
@@ -21,14 +23,14 @@ fn setup(name: &str, prepare: &str, goal: &str) -> Run {
         fs::remove_dir_all(&home).unwrap();
     }
     fs::create_dir_all(&home).unwrap();
-    let machine = include_str!("setup_machine.sh");
+    let machine = include_str!("machine.sh");
     let script = format!("exec 2>&1\n{machine}\n{prepare}\nbash web/setup.sh {goal}");
     let ended = Command::new("bash")
         .args(["-ec", &script])
         .current_dir(&home)
         .env_clear()
         .env("PATH", std::env::var_os("PATH").unwrap())
-        .env("WORKSPACE", crate::workspace())
+        .env("WORKSPACE", tabraft_browser_tests::case::workspace())
         .output()
         .unwrap();
     let output = String::from_utf8(ended.stdout).unwrap();
