@@ -5,6 +5,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use base64::prelude::{BASE64_STANDARD, Engine};
+use model::archive::{Head, is_damaged, remains};
+use model::ledger::Ledger;
 use serde_json::Value;
 use tabraft::check::edn::read;
 use tabraft::check::linear::{Verdict, check};
@@ -117,6 +119,40 @@ fn formats_have_not_changed() {
         records > 0 && snapshots > 0,
         "{records} records, {snapshots} snapshots"
     );
+}
+
+#[test]
+fn released_archives_and_ledgers_open() {
+    let mut all = all();
+    all.retain(|released| released.expected["archived"].is_object());
+    assert!(!all.is_empty());
+    for released in all {
+        let row = |database: &str, store: &str, key: &str| {
+            let rows = released.origin["databases"][database]["stores"][store].as_array();
+            rows.unwrap().iter().find(|row| row[0] == key).unwrap()[1].clone()
+        };
+        let head = row("tabraft:archived:archive", "owner", "head");
+        let head = BASE64_STANDARD
+            .decode(head["bytes"].as_str().unwrap())
+            .unwrap();
+        let head = Head::decode(&head).unwrap().expect("a lost archive");
+        let tables = released.tables("tabraft:archived:archive");
+        assert!(!is_damaged(Some(&head), &tables));
+        let state = remains(head.content.unwrap().cluster, tables).unwrap();
+        let keys = released.expected["archived"]["keys"].as_object().unwrap();
+        for (key, value) in keys {
+            assert_eq!(
+                state.store.get(key).map(|found| &found[..]),
+                value.as_str().map(str::as_bytes)
+            );
+        }
+        let ledger: Ledger =
+            serde_json::from_value(row("tabraft:archived", "meta", "ledger")).unwrap();
+        assert_eq!(
+            keys[&ledger.key()],
+            ledger.stored_count().unwrap().to_string()
+        );
+    }
 }
 
 #[test]

@@ -98,11 +98,59 @@ pub async fn released_data(case: &Case) -> Result<()> {
         pair.run(&show, json!(fs::read(folder.join("run.tbrf"))?))
             .await?;
         pair.close().await?;
+        if expected["archived"].is_object() {
+            archive_and_ledger(case, &server, &expected["archived"]).await?;
+        }
+        if let Ok(progress) = json_of(&folder.join("progress.json")) {
+            blank
+                .run(
+                    "Object.assign(localStorage, args)",
+                    progress["localStorage"].clone(),
+                )
+                .await?;
+            course_progress(case, &server, &progress).await?;
+        }
         if let Ok(simulated) = json_of(&folder.join("simulated.json")) {
             simulated_run(case, &server, &simulated).await?;
         }
     }
     Ok(())
+}
+
+/// New nodes continue from the archive alone, and the counter from its ledger.
+async fn archive_and_ledger(case: &Case, server: &Server, expected: &Value) -> Result<()> {
+    let tab = case.open_at(&server.page("?cluster=archived")).await?;
+    let restore =
+        "for (const id of args) await tabraft.wipe(id); await tabraft.restoreFromArchive()";
+    tab.run(restore, expected["nodes"].clone()).await?;
+    let keys: BTreeMap<String, String> = serde_json::from_value(expected["keys"].clone())?;
+    for (key, value) in &keys {
+        tab.ensure_value(key, value).await?;
+    }
+    let count: u64 = keys["count"].parse()?;
+    tab.claims("counter", &format!("saved={count} lost=0"))
+        .await?;
+    tab.press("keep-writing").await?;
+    tab.until(&format!("await tabraft.get('count') > {count}"))
+        .await?;
+    tab.claims("counter", "lost=0").await?;
+    tab.close().await
+}
+
+/// *Learn* ticks the same lessons as in that build, and continues at the same place.
+async fn course_progress(case: &Case, server: &Server, expected: &Value) -> Result<()> {
+    let tab = case
+        .open_at(&server.page("?nodes=1&host=none#learn"))
+        .await?;
+    let done = "[...document.querySelectorAll('#learn-all .done > *')].map((it) => it.dataset.testid).sort().join()";
+    tab.until(&format!("{done} === {}.join()", expected["done"]))
+        .await?;
+    tab.until(&format!(
+        "the('learn-continue').closest('a').search === {}",
+        expected["next"]
+    ))
+    .await?;
+    tab.close().await
 }
 
 /// A link to a simulated run leads to the same moment as in the build that made it.

@@ -383,7 +383,11 @@ fn open_link(stories: &[Story], link: &str) -> String {
 #[test]
 fn released_links_lead_to_the_same_clusters() {
     let stories = stories();
-    for line in include_str!("../../../../tests/released/5f1023e/story_links.tsv").lines() {
+    let files = [
+        include_str!("../../../../tests/released/5f1023e/story_links.tsv"),
+        include_str!("../../../../tests/released/5eae2e7/story_links.tsv"),
+    ];
+    for line in files.into_iter().flat_map(str::lines) {
         let (link, nodes) = line.split_once('\t').unwrap();
         assert_eq!(open_link(&stories, link), nodes, "{link}");
     }
