@@ -178,7 +178,7 @@ class Run {
     const archive = await tabraft.archive();
     if (!this.#round.length) this.#round = ["leader", "follower", "both"].flatMap((kind) => (archive ? [false, true] : [false]).map((wipe) => ({ kind, wipe })));
     const [next] = this.#round.splice(Math.floor(Math.random() * this.#round.length), 1);
-    // A person may have wiped the archive.
+    // That call has checked every row.
     const wipe = next.wipe && archive?.state === "complete";
     const victims = nodes.filter(({ id, member }) => member && (next.kind === "both" || (id === leader) === (next.kind === "leader"))).map(({ id }) => id);
     await ledger.plan(victims, wipe);

@@ -32,7 +32,7 @@ impl Replica {
         if self.is_paused() {
             return None;
         }
-        let released = archiver.pop_released();
+        let released = archiver.pop_released(node);
         if released.is_none()
             && let Some(request) = archiver.next_request(ticking_ms(), node)
         {

@@ -3,18 +3,18 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use futures_util::future::{Either, select};
+use futures_util::future::{Either, LocalBoxFuture, select};
 use gloo_timers::future::TimeoutFuture;
-use indexed_db_futures::Build;
 use indexed_db_futures::database::{Database, VersionChangeEvent};
 use indexed_db_futures::error::{Error, UnexpectedDataError};
 use indexed_db_futures::factory::DBFactory;
 use indexed_db_futures::internals::SystemRepr;
+use indexed_db_futures::prelude::*;
 use indexed_db_futures::transaction::{
-    Transaction, TransactionDurability, TransactionMode, TransactionOptions,
+    Transaction, TransactionDurability, TransactionMode, TransactionOptions, TransactionRef,
 };
-use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::Closure;
+use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::spawn_local;
 
 use super::error::{DiskError, unlisted, unopened};
@@ -198,7 +198,36 @@ impl Connection {
         })
     }
 
-    /// Begins a read-only transaction.
+    /// Issues requests in a read-only transaction, and commits it in the same turn of the event loop. Writers wait for a
+    /// transaction until it is committed, and a tab can freeze between two turns.
+    ///
+    /// # Errors
+    /// The browser's reason.
+    pub async fn read_at_once<T, const N: usize>(
+        &self,
+        stores: [&str; N],
+        request: impl FnOnce(&TransactionRef<'_>) -> Result<T, DiskError>,
+    ) -> Result<T, DiskError> {
+        let transaction = self.read(stores)?;
+        let requests = request(&transaction)?;
+        // If it is aborted, the requests have the reason.
+        _ = transaction.commit().await;
+        Ok(requests)
+    }
+
+    /// Reads one value, or `undefined`.
+    ///
+    /// # Errors
+    /// The browser's reason.
+    pub async fn get(&self, store: &str, key: impl Into<JsValue>) -> Result<JsValue, DiskError> {
+        self.read_at_once([store], |transaction| {
+            request_value(transaction, store, key.into())
+        })
+        .await?
+        .await
+    }
+
+    /// Begins a read-only transaction whose requests can depend on each other. It is only for a disk whose host has ended.
     ///
     /// # Errors
     /// The browser's reason.
@@ -239,6 +268,23 @@ impl Drop for Connection {
         sys.set_onclose(None);
         sys.close();
     }
+}
+
+/// The result of a request that has been issued.
+pub type Pending<T> = LocalBoxFuture<'static, Result<T, DiskError>>;
+
+/// # Errors
+/// The browser's reason.
+pub fn request_value(
+    transaction: &TransactionRef<'_>,
+    store: &str,
+    key: JsValue,
+) -> Result<Pending<JsValue>, DiskError> {
+    let value = transaction
+        .object_store(store)?
+        .get::<JsValue, JsValue, _>(key)
+        .primitive()?;
+    Ok(Box::pin(async { Ok(value.await?.unwrap_or_default()) }))
 }
 
 /// Commits a transaction and waits for its `complete` event. It isn't durable before that.

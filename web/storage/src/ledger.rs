@@ -36,10 +36,7 @@ impl Row for Deaths {
 /// The browser's, or `Unreadable`.
 pub async fn read<T: Row>(cluster: &str) -> Result<T, DiskError> {
     let connection = Connection::open(&database_name(cluster), STORES).await?;
-    let transaction = connection.read([META])?;
-    let ledger = get(&transaction).await?;
-    idb::commit(transaction).await?;
-    Ok(ledger)
+    decode(connection.get(META, T::KEY).await?)
 }
 
 /// Reads, changes and writes a row in one strict transaction, and returns it.
@@ -59,19 +56,16 @@ pub async fn change<T: Row>(
     {
         return Err(RegistryError::NoSuchCluster);
     }
-    let mut ledger = get(&transaction).await?;
+    let mut ledger = decode(idb::request_value(&transaction, META, T::KEY.into())?.await?)?;
     change(&mut ledger);
     put(&transaction, &ledger)?;
     idb::commit(transaction).await?;
     Ok(ledger)
 }
 
-async fn get<T: Row>(transaction: &TransactionRef<'_>) -> Result<T, DiskError> {
-    let meta = transaction.object_store(META)?;
-    match meta.get::<JsValue, &str, _>(T::KEY).primitive()?.await? {
-        Some(stored) => serde_wasm_bindgen::from_value(stored).map_err(unreadable),
-        None => Ok(T::default()),
-    }
+fn decode<T: Row>(stored: JsValue) -> Result<T, DiskError> {
+    let row: Option<T> = serde_wasm_bindgen::from_value(stored).map_err(unreadable)?;
+    Ok(row.unwrap_or_default())
 }
 
 fn put<T: Row>(transaction: &TransactionRef<'_>, ledger: &T) -> Result<(), DiskError> {

@@ -14,7 +14,7 @@ const STEPS: [(&str, RestoreStep); 4] = [
 
 pub fn install(api: &Api) {
     api.add_for_nodes("archive", |me, _| async move {
-        plain(&me.archive.fresh_status().await?)
+        plain(&me.archive.verified_status().await?)
     });
     api.add_for_nodes("breakArchive", |me, _| async move {
         done(me.archive.set_broken(true).await)

@@ -77,7 +77,7 @@ impl Control {
     pub(super) async fn newest_state(&self) -> Result<Option<(u64, Snapshot)>, ApiError> {
         let (peers, deadline) = (self.peers, Deadline::after(TIMEOUT_MS));
         let mut newest: Option<(u64, Snapshot)> = None;
-        if peers.state().check_quorum("").is_ok() {
+        if peers.state().check_quorum("").is_ok() && !self.archive.is_needed() {
             return Ok(None);
         }
         for node in self.status().nodes.into_iter().filter(|node| node.member) {

@@ -13,6 +13,10 @@
 //!
 //! A leader first writes a head without content. No node replies while that is there. Then it proposes an entry. Once it has
 //! applied that, it has every write that was acknowledged before, and swaps this very head for its snapshot.
+//!
+//! # If the archive is ahead
+//!
+//! A node that finds that the cluster has lost entries of the archive shuts all members out. Only a restore goes on from there.
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -22,6 +26,7 @@ use tabraft::wire::{
     self, Address, Answer, Ask, Body, ClientId, ClusterId, Envelope, LogEntry, NodeId, Read, Reply,
 };
 
+use super::log_end::LogEnd;
 use super::rows::Batches;
 use super::{ARCHIVE, Content, Head, Request, Response, Swap};
 use crate::{ApiError, Code};
@@ -47,14 +52,25 @@ pub struct Archiver {
     requests: u64,
     in_flight_ms: Option<f64>,
     retry_ms: f64,
-    /// When this leader last verified the archive, or began to lead.
-    verified_ms: Option<f64>,
+    /// When the last request was made, and in which term.
+    requested: (f64, u64),
+    /// When anybody last verified the archive.
+    verified_ms: f64,
+    /// The index of the snapshot in flight, and of the last one that the database has refused.
+    writing_snapshot: Option<u64>,
+    refused_snapshot: u64,
+    /// The next index and the term of this leader when it saw that the archive had that index already.
+    taken_index: Option<(u64, u64)>,
+    /// Whether the archive has entries that the cluster has lost.
+    is_ahead: bool,
     proposal: Option<Proposal>,
     /// The stale reads of the last input. A node answers them at once.
     stale_reads: BTreeSet<(ClientId, u64)>,
     held: VecDeque<Held>,
     held_bytes: usize,
-    /// The last request that found the archive usable, and its last index then.
+    /// A request that found the archive usable, until the node's log has the archive's last entry of that time.
+    unmatched: Option<(u64, LogEnd)>,
+    /// The last one for which it does, and that entry's index.
     confirmed: (u64, u64),
 }
 
@@ -86,7 +102,13 @@ impl Archiver {
             requests: 0,
             in_flight_ms: None,
             retry_ms: f64::MIN,
-            verified_ms: None,
+            requested: (f64::MIN, 0),
+            verified_ms: f64::MIN,
+            writing_snapshot: None,
+            refused_snapshot: 0,
+            taken_index: None,
+            is_ahead: false,
+            unmatched: None,
             proposal: None,
             stale_reads: BTreeSet::new(),
             held: VecDeque::new(),
@@ -174,7 +196,8 @@ impl Archiver {
         }
     }
 
-    pub fn pop_released(&mut self) -> Option<Output> {
+    pub fn pop_released(&mut self, node: &Node) -> Option<Output> {
+        self.compare_logs(node);
         let (request, index) = self.confirmed;
         let held = self
             .held
@@ -183,35 +206,45 @@ impl Archiver {
         Some(held.output)
     }
 
-    /// There is one at a time. A follower only uses the archive to answer a read.
+    /// There is one at a time. A follower only uses the archive at its start, and to answer a read.
     pub fn next_request(&mut self, now_ms: f64, node: &Node) -> Option<Request> {
-        self.verified_ms = node.is_leader().then(|| self.verified_ms.unwrap_or(now_ms));
         let may_retry = now_ms >= self.retry_ms;
         if self.in_flight_ms.is_some()
-            || !self.is_needed(node)
+            || (self.requests > 0 && !self.is_needed(node))
             || (self.error.is_some() && !may_retry)
         {
             return None;
         }
-        let usable_bytes = self.usable(node).map(|content| content.bytes as f64);
-        let request = if self.error.is_none()
-            && self
-                .verified_ms
-                .zip(usable_bytes)
-                .is_some_and(|(last_ms, bytes)| {
-                    now_ms - last_ms >= VERIFY_MS + bytes * VERIFY_MS_PER_BYTE
-                }) {
-            self.verified_ms = Some(now_ms);
+        self.compare_logs(node);
+        let (requested_ms, requested_term) = self.requested;
+        let usable = self.usable(node).filter(|_| self.error.is_none());
+        let is_due = |content: &Content| {
+            now_ms - self.verified_ms >= VERIFY_MS + content.bytes as f64 * VERIFY_MS_PER_BYTE
+        };
+        // An idle leader looks, too, because a page can have found damage.
+        let wants_head = usable.is_none()
+            || !self.held.is_empty() && self.unmatched.is_none()
+            || now_ms - requested_ms >= VERIFY_MS;
+        let request = if requested_term != node.term() {
+            Request::ReadHead
+        } else if node.is_leader() && usable.is_some_and(is_due) {
+            self.verified_ms = now_ms;
             Request::Verify
         } else if let Some(swap) = self.swap(node) {
             Request::Swap(Box::new(swap))
-        } else if may_retry
-            && (usable_bytes.is_none() || self.error.is_some() || !self.held.is_empty())
-        {
+        } else if may_retry && wants_head {
             Request::ReadHead
         } else {
             return None;
         };
+        self.writing_snapshot = match &request {
+            Request::Swap(swap) => swap
+                .batch
+                .as_ref()
+                .and_then(|batch| Some(batch.snapshot.as_ref()?.0)),
+            _ => None,
+        };
+        self.requested = (now_ms, node.term());
         (self.requests, self.in_flight_ms) = (self.requests + 1, Some(now_ms));
         Some(request)
     }
@@ -225,19 +258,61 @@ impl Archiver {
         self.retry_ms = now_ms + RETRY_MS + (3.0 * took_ms).min(STUCK_MS);
         let mut response = match result {
             Ok(response) => response,
-            Err(error) => return self.error = Some(error),
+            Err(error) => {
+                // A broken archive takes the snapshot after its repair.
+                if let Some(index) = self
+                    .writing_snapshot
+                    .filter(|_| error.code != Code::ArchiveFailed)
+                {
+                    self.refused_snapshot = index;
+                }
+                return self.error = Some(error);
+            }
         };
+        self.verified_ms = self.verified_ms.max(now_ms - response.unverified_ms);
         let fill = |response: &Response| response.head.as_ref().map(|head| head.fill);
         response.is_damaged |= self
             .last
             .as_ref()
             .is_some_and(|last| last.is_damaged && fill(last) == fill(&response));
         self.last = Some(response);
-        if let Some(content) = self.usable(node) {
-            self.confirmed = (self.requests, content.last_index);
-            self.retry_ms = now_ms;
-        }
         self.error = None;
+        match self.log_end(node) {
+            Some(end) => {
+                self.unmatched.get_or_insert((self.requests, end));
+                self.retry_ms = now_ms;
+            }
+            None => (self.unmatched, self.taken_index, self.is_ahead) = (None, None, false),
+        }
+        self.compare_logs(node);
+    }
+
+    fn log_end(&self, node: &Node) -> Option<LogEnd> {
+        Some(LogEnd::new(
+            self.usable(node)?,
+            self.last.as_ref()?.last_term,
+        ))
+    }
+
+    fn compare_logs(&mut self, node: &Node) {
+        let Some(end) = self.log_end(node) else {
+            return;
+        };
+        // Such a leader is deposed, unless it goes on to commit an entry of its own there.
+        if node.is_leader() && node.log().last() < end.index {
+            self.taken_index.take_if(|(_, term)| *term != node.term());
+            self.taken_index
+                .get_or_insert((node.log().last() + 1, node.term()));
+        }
+        let is_committed =
+            |(index, term)| index <= node.commit() && node.log().term_at(index) == Some(term);
+        self.is_ahead |= end.is_lost_by(node) || self.taken_index.is_some_and(is_committed);
+        if let Some((request, end)) = self
+            .unmatched
+            .take_if(|(_, end)| !self.is_ahead && end.is_in(node))
+        {
+            self.confirmed = (request, end.index);
+        }
     }
 
     /// The entry that lets this leader fill the archive. It opens a session, with the node as the client, and so changes no data.
@@ -275,7 +350,10 @@ impl Archiver {
         let reason = match &self.error {
             _ if !self.is_needed(node) => return None,
             Some(error) => &error.message,
-            None if self.is_shut_out(node) => "It belongs to other nodes.",
+            None if self.is_shut_out(node) => "It has shut this node out.",
+            None if node.is_leader() && self.unmatched.is_some() => {
+                "It has entries that this leader lacks."
+            }
             None if now_ms - self.in_flight_ms? >= STUCK_MS => {
                 "It doesn't answer. If a tab is frozen, show it or close it."
             }
@@ -321,6 +399,7 @@ impl Archiver {
                 expected: last.head.clone(),
                 head,
                 batch: None,
+                last_entry: None,
             });
         };
         let Some(content) = &head.content else {
@@ -329,8 +408,16 @@ impl Archiver {
                 .filter(|proposal| proposal.is_applied && proposal.head == *head)?;
             return self.write_snapshot(node, head);
         };
-        let has_new_snapshot = node.is_leader() && node.snapshot().0 > content.snapshot_index;
-        if node.applied() < content.last_index {
+        let has_new_snapshot = node.is_leader()
+            && node.snapshot().0 > content.snapshot_index.max(self.refused_snapshot);
+        if self.is_ahead {
+            let last_id = node
+                .membership()
+                .members()
+                .into_iter()
+                .fold(node.id(), u64::max);
+            Some(head.shut_out(content, last_id + 1, content.voters.len() as u64))
+        } else if node.applied() < content.last_index {
             None
         } else if has_new_snapshot || node.log().first() > content.last_index + 1 {
             self.write_snapshot(node, head)
@@ -367,6 +454,7 @@ impl Archiver {
             expected: Some(head.clone()),
             head: head.with(content),
             batch: Some(batch),
+            last_entry: Some((index, term)),
         })
     }
 
@@ -376,8 +464,9 @@ impl Archiver {
             .iter_from(before.last_index + 1)
             .take_while(|entry| entry.index <= node.applied());
         let entries = Vec::from_iter(new.cloned().map(LogEntry::from));
+        let term = entries.last()?.term;
         let batch = self
-            .batches(node.applied(), entries.last()?.term)
+            .batches(node.applied(), term)
             .entries(before.last_seq + 1, entries);
         let content = Content {
             voters: node.membership().voters,
@@ -392,6 +481,7 @@ impl Archiver {
             expected: Some(head.clone()),
             head: head.with(content),
             batch: Some(batch),
+            last_entry: Some((node.applied(), term)),
         })
     }
 

@@ -4,6 +4,8 @@ use serde::{Deserialize, Serialize};
 use tabraft::frame::{self, FrameError, Kind};
 use tabraft::wire::{ClusterId, NodeId};
 
+use super::Swap;
+
 /// The version of the head's format. It doesn't follow that of WAL records.
 const VERSION: u8 = 2;
 
@@ -45,6 +47,31 @@ impl Head {
         match frame::decode_version(Kind::Record, VERSION, bytes) {
             Err(error @ (FrameError::Version { .. } | FrameError::Contents)) => Err(error),
             result => Ok(result.ok()),
+        }
+    }
+
+    /// Only a new snapshot replaces rows.
+    pub fn has_rows_of(&self, earlier: &Self) -> bool {
+        let snapshot = |head: &Self| {
+            head.content
+                .as_ref()
+                .map(|content| (content.cluster, content.snapshot_index))
+        };
+        self.fill == earlier.fill && snapshot(self) == snapshot(earlier)
+    }
+
+    /// Refuses all ids below `first_id`, and names as many new voters.
+    pub(super) fn shut_out(&self, content: &Content, first_id: NodeId, voters: u64) -> Swap {
+        let voters = Vec::from_iter(first_id..first_id + voters);
+        Swap {
+            expected: Some(self.clone()),
+            head: self.with(Content {
+                first_id,
+                voters,
+                ..*content
+            }),
+            batch: None,
+            last_entry: None,
         }
     }
 

@@ -11,6 +11,8 @@
 
 mod archiver;
 mod head;
+mod log_end;
+mod owner;
 mod restore;
 mod rows;
 mod status;
@@ -20,6 +22,7 @@ use tabraft::wire::NodeId;
 
 pub use self::archiver::Archiver;
 pub use self::head::{Content, Head};
+pub use self::owner::Owner;
 pub use self::restore::{Plan, Restore, Storage};
 pub use self::rows::{is_damaged, remains};
 pub use self::status::{ArchiveState, ArchiveStatus, RestoreStatus, RestoreStep};
@@ -43,6 +46,8 @@ pub struct Swap {
     pub head: Head,
     /// One with a snapshot replaces all rows.
     pub batch: Option<WriteBatch>,
+    /// The index and the term at which the batch ends.
+    pub last_entry: Option<(u64, u64)>,
 }
 
 /// The archive at the end of a transaction that is durable.
@@ -50,4 +55,7 @@ pub struct Swap {
 pub struct Response {
     pub head: Option<Head>,
     pub is_damaged: bool,
+    /// How long ago any node or page has verified it.
+    pub unverified_ms: f64,
+    pub last_term: Option<u64>,
 }

@@ -8,8 +8,7 @@ use tabraft::wire::{ClusterId, EntryKind, LogEntry, Membership, NodeId};
 
 use super::rows::Batches;
 use super::{
-    ARCHIVE, ArchiveState, Content, Head, Request, Response, RestoreStatus, RestoreStep, Swap,
-    is_damaged,
+    ARCHIVE, ArchiveState, Content, Head, Request, Response, RestoreStatus, RestoreStep, is_damaged,
 };
 use crate::cluster::{ArchiveRecord, ClusterRecord};
 use crate::preview::Preview;
@@ -59,19 +58,8 @@ impl Restore {
         while let (old, content) = complete(plan, head.as_ref())?
             && content.first_id < first_id
         {
-            let sealed = old.with(Content {
-                first_id,
-                voters: nodes.clone(),
-                ..*content
-            });
-            head = storage
-                .transact(&Request::Swap(Box::new(Swap {
-                    expected: head,
-                    head: sealed,
-                    batch: None,
-                })))
-                .await?
-                .head;
+            let swap = old.shut_out(content, first_id, voters);
+            head = storage.transact(&Request::Swap(Box::new(swap))).await?.head;
         }
         let (head, tables) = storage.read().await?;
         let (_, content) = complete(plan, head.as_ref())?;

@@ -55,6 +55,9 @@ pub struct ArchiveStatus {
     /// Whether an archive that isn't complete still has some state. Only known after a majority was lost.
     #[serde(skip)]
     pub has_remains: bool,
+    /// Whether it has shut the nodes out, because they have lost entries that it has.
+    #[serde(skip)]
+    pub is_ahead: bool,
     /// A restore that has begun, until its nodes have a leader.
     #[serde(skip)]
     pub restore: Option<RestoreStatus>,

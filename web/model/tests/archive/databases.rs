@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::task::Poll;
 
-use model::archive::{Head, Request, Response, Storage, is_damaged};
+use model::archive::{Head, Owner, Request, Response, Storage, is_damaged};
 use model::cluster::ClusterRecord;
 use model::{ApiError, Code};
 use tabraft::wal::{Snapshot, Tables, WriteBatch};
@@ -16,41 +16,53 @@ use crate::Bug;
 pub struct Databases {
     pub record: ClusterRecord,
     pub disks: BTreeMap<u64, Tables>,
-    pub head: Option<Head>,
+    pub owner: Owner,
     pub archive: Tables,
-    pub is_broken: bool,
+    pub now_ms: u64,
+    /// Whether the archive has no room for a second snapshot.
+    pub is_nearly_full: bool,
     pub bug: Option<Bug>,
 }
 
 impl Databases {
     pub fn transact(&mut self, request: &Request) -> Result<Response, ApiError> {
-        if self.is_broken {
+        if self.owner.is_broken {
             return Err(ApiError::new(Code::ArchiveFailed, ""));
         }
         if let Request::Swap(swap) = request
-            && swap.expected == self.head
+            && swap.expected == self.owner.head
         {
-            self.head = Some(swap.head.clone());
+            let has_snapshot = swap
+                .batch
+                .as_ref()
+                .is_some_and(|batch| batch.snapshot.is_some());
+            if self.is_nearly_full && has_snapshot {
+                return Err(ApiError::new(Code::StorageFull, ""));
+            }
+            self.owner.apply(swap);
             if let Some(batch) = &swap.batch {
-                if batch.snapshot.is_some() {
+                if has_snapshot {
                     self.archive = Tables::default();
                 }
                 self.archive.write(batch);
             }
         }
-        Ok(Response {
-            head: self.head.clone(),
-            is_damaged: matches!(request, Request::Verify)
-                && is_damaged(self.head.as_ref(), &self.archive),
-        })
+        match request {
+            Request::Verify if is_damaged(self.owner.head.as_ref(), &self.archive) => {
+                self.owner.damaged = self.owner.head.clone()
+            }
+            Request::Verify => self.owner.verified_ms = self.now_ms as f64,
+            _ => {}
+        }
+        Ok(self.owner.response(self.now_ms as f64))
     }
 
     pub fn last_index(&self) -> Option<u64> {
-        Some(self.head.as_ref()?.content.as_ref()?.last_index)
+        Some(self.owner.head.as_ref()?.content.as_ref()?.last_index)
     }
 
     pub fn is_complete(&self) -> bool {
-        self.last_index().is_some() && !is_damaged(self.head.as_ref(), &self.archive)
+        self.last_index().is_some() && !is_damaged(self.owner.head.as_ref(), &self.archive)
     }
 }
 

@@ -36,7 +36,7 @@ impl World {
             }
             10 => self.freeze(id, until_ms),
             11..14 => self.cut = (id, until_ms),
-            14..16 => self.databases().is_broken = true,
+            14..16 => self.databases().owner.is_broken = true,
             16 => self.add_learner(id),
             // Otherwise most runs would soon end with a loss.
             _ if self.needs_restore() && self.random.u8(..4) > 0 => {}
@@ -76,11 +76,11 @@ impl World {
         );
     }
 
-    fn hit_archive(&mut self, only_one_row: bool) {
+    pub fn hit_archive(&mut self, only_one_row: bool) {
         self.is_archive_hit = true;
         let databases = &mut *self.shared.0.borrow_mut();
         if !only_one_row {
-            return (databases.head, databases.archive) = Default::default();
+            return (databases.owner.head, databases.archive) = Default::default();
         }
         let rows = if self.random.bool() {
             &mut databases.archive.records
@@ -107,7 +107,7 @@ impl World {
     /// Several tabs do this, without any lock. They don't end the old nodes.
     pub fn repair(&mut self) {
         if self.random.u8(..10) == 0 {
-            self.databases().is_broken = false;
+            self.databases().owner.is_broken = false;
         }
         let record = self.databases().record.clone();
         for id in record.to_run() {

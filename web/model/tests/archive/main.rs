@@ -6,6 +6,7 @@
 mod clients;
 mod databases;
 mod faults;
+mod scenarios;
 mod world;
 
 use std::collections::BTreeMap;

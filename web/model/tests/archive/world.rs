@@ -26,7 +26,7 @@ const SETTLED_MS: u64 = 60_000;
 
 pub struct Host {
     pub node: Node,
-    archiver: Archiver,
+    pub archiver: Archiver,
     epoch: u64,
     /// It handles nothing before this time.
     pub frozen_until_ms: u64,
@@ -58,7 +58,9 @@ pub struct World {
     /// Whether a fault has hit the archive since it was last filled.
     pub is_archive_hit: bool,
     rules: Rules,
-    limits: Limits,
+    pub limits: Limits,
+    /// When calls and faults end.
+    pub faults_ms: u64,
     pub counts: Counts,
     failure: Option<String>,
 }
@@ -95,7 +97,8 @@ impl World {
             },
             random,
             now_ms: 0,
-            agenda: BTreeMap::new(),
+            faults_ms: FAULTS_MS,
+            agenda: BTreeMap::from([((0, 0), Event::Tick)]),
             last_number: 0,
             shared: Shared(Rc::new(RefCell::new(databases))),
             hosts: BTreeMap::new(),
@@ -108,15 +111,30 @@ impl World {
         }
     }
 
+    /// Lets time pass, without random faults. Clients go on making calls.
+    pub fn run_for(&mut self, ms: u64) {
+        let end_ms = self.now_ms + ms;
+        while self.now_ms < end_ms
+            && let Some(((at_ms, _), event)) = self.agenda.pop_first()
+        {
+            (self.now_ms, self.databases().now_ms) = (at_ms, at_ms);
+            self.handle(event);
+        }
+        assert_eq!(self.failure, None);
+    }
+
     pub fn run(mut self) -> Result<Counts, String> {
-        self.schedule(0, Event::Tick);
         self.schedule(1_500, Event::Fault);
         while let Some(((at_ms, _), event)) = self.agenda.pop_first() {
-            self.now_ms = at_ms;
+            (self.now_ms, self.databases().now_ms) = (at_ms, at_ms);
             let may_end = matches!(event, Event::Tick) && !self.has_faults();
             self.handle(event);
             if let Some(failure) = self.failure {
                 return Err(failure);
+            } else if self.counts.contains_key("found ahead") {
+                return Err(
+                    "archive: it counts as ahead, but no disk has lost its last records".into(),
+                );
             } else if may_end && self.counts.contains_key("loss reported") {
                 self.clients.check()?;
                 break;
@@ -141,7 +159,7 @@ impl World {
                 }));
                 return Err(format!(
                     "progress: not settled, with {nodes:?}, {:?} and {:?}",
-                    self.databases().head,
+                    self.databases().owner,
                     self.counts
                 ));
             }
@@ -165,7 +183,7 @@ impl World {
     }
 
     pub fn has_faults(&self) -> bool {
-        self.now_ms < FAULTS_MS
+        self.now_ms < self.faults_ms
     }
 
     pub fn databases(&self) -> RefMut<'_, Databases> {
@@ -206,6 +224,11 @@ impl World {
         };
         let after_ms = self.random.u64(..longest_ms);
         self.schedule(after_ms, event);
+    }
+
+    /// As when the browser ends.
+    pub fn drop_messages(&mut self) {
+        self.agenda.retain(|_, event| matches!(event, Event::Tick));
     }
 
     pub fn is_restoring(&self) -> bool {
@@ -341,6 +364,12 @@ impl World {
                 ));
             }
         }
+        if let Request::Swap(swap) = request
+            && swap.batch.is_none()
+            && swap.head.content.is_some()
+        {
+            self.count("found ahead");
+        }
         if result.as_ref().is_ok_and(|response| response.is_damaged) {
             self.count("damage found");
         }
@@ -352,7 +381,7 @@ impl World {
                 .and_then(|head| head.content.as_ref())
                 .is_some_and(|content| id < content.first_id)
         {
-            response.head = Some(swap.head.clone());
+            (response.head, response.last_term) = (Some(swap.head.clone()), None);
         }
         self.schedule_soon(Event::Respond(id, epoch, result));
     }
@@ -426,7 +455,7 @@ impl World {
             }
             outputs.extend(archiver.filter(node, output));
         }
-        outputs.extend(std::iter::from_fn(|| archiver.pop_released()));
+        outputs.extend(std::iter::from_fn(|| archiver.pop_released(node)));
         if is_current {
             let next = self
                 .clients

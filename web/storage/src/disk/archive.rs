@@ -1,31 +1,23 @@
-//! The archive's database. It has the stores of a node's disk, and two more keys in `owner`.
+//! The archive's database. It has the stores of a node's disk, and more keys in `owner`.
 
 use std::cell::RefCell;
-use std::future::ready;
 use std::rc::Rc;
 
-use futures_util::future::try_join;
+use browser::clock::wall_ms;
 use indexed_db_futures::prelude::*;
-use indexed_db_futures::transaction::TransactionRef;
-use indexed_db_futures::typed_array::Uint8ArraySlice;
 use model::ApiError;
-use model::archive::{ARCHIVE, Head, Request, Response, Storage, Swap, is_damaged};
+use model::archive::{ARCHIVE, Head, Owner, Request, Response, Storage, Swap, is_damaged};
 use model::cluster::ClusterRecord;
 use tabraft::wal::{Tables, WriteBatch};
-use wasm_bindgen::JsValue;
 
-use super::reader::all_keys;
-use super::rows::{self, Row, Snapshots, bytes_of, key};
+use super::archive_owner::{self as owner, BROKEN, DAMAGED, HEAD, LAST_ENTRY, VERIFIED};
+use super::rows::{self, Row, bytes_of, key};
 use super::{
     DiskError, Durability, LOG_STORES, OWNER, SNAPSHOTS, STORES, WAL, clear_all, database_name,
     put_all,
 };
 use crate::idb::{self, Connection};
 use crate::registry::record;
-
-const HEAD: &str = "head";
-/// While this is true, nodes and restores can't use the archive.
-const BROKEN: &str = "broken";
 
 /// Opens the database when it is first used, and again if it was deleted.
 pub struct ArchiveDisk {
@@ -62,21 +54,19 @@ impl ArchiveDisk {
         Ok(opened)
     }
 
-    /// The head, and whether the archive is broken.
-    pub async fn look(&self) -> Result<(Option<Head>, bool), DiskError> {
-        let connection = self.connection().await?;
-        let transaction = connection.read([OWNER])?;
-        read_owner(&transaction).await
+    /// Also works while the archive is broken.
+    pub async fn look(&self) -> Result<Owner, DiskError> {
+        self.connection()
+            .await?
+            .read_at_once([OWNER], owner::request)
+            .await?
+            .await
     }
 
     pub async fn set_broken(&self, is_broken: bool) -> Result<(), DiskError> {
         let connection = self.connection().await?;
         let transaction = connection.write(&[OWNER], Durability::Strict)?;
-        let _put = transaction
-            .object_store(OWNER)?
-            .put(is_broken)
-            .with_key(BROKEN)
-            .primitive()?;
+        owner::put(&transaction, BROKEN, is_broken.into())?;
         idb::commit(transaction).await
     }
 
@@ -100,30 +90,40 @@ impl ArchiveDisk {
         idb::commit(transaction).await
     }
 
-    async fn read_all(&self) -> Result<(Option<Head>, Tables), DiskError> {
+    /// Reads and checks all rows, and stores the result for all nodes and pages.
+    pub async fn verify(&self) -> Result<(Owner, Tables), DiskError> {
         let connection = self.connection().await?;
-        let transaction = connection.read([WAL, SNAPSHOTS, OWNER])?;
-        let head = unless_broken(read_owner(&transaction).await?)?;
-        match rows::read(
-            &transaction,
-            Snapshots::All,
-            Tables::default(),
-            ready(Ok(true)),
-        )
-        .await
-        {
-            Err(DiskError::Unreadable(_)) => Ok((
-                head,
-                Tables {
-                    records: read_each(&connection, WAL).await?,
-                    snapshots: read_each(&connection, SNAPSHOTS).await?,
-                },
-            )),
-            tables => Ok((head, tables?)),
-        }
+        let (found, tables) =
+            match rows::read_at_once(&connection, Tables::default(), owner::request).await {
+                Err(DiskError::Unreadable(_)) => (
+                    self.look().await?,
+                    Tables {
+                        records: read_each(&connection, WAL).await?,
+                        snapshots: read_each(&connection, SNAPSHOTS).await?,
+                    },
+                ),
+                read => read?,
+            };
+        let mut found = unless_broken(found)?;
+        let damaged = found
+            .head
+            .clone()
+            .filter(|head| is_damaged(Some(head), &tables));
+        let store = async {
+            let transaction = connection.write(&[OWNER], Durability::Strict)?;
+            match &damaged {
+                Some(head) => owner::put_head(&transaction, DAMAGED, head)?,
+                None => owner::put(&transaction, VERIFIED, wall_ms().into())?,
+            }
+            idb::commit(transaction).await
+        };
+        // The disk may be full. The others then verify it themselves.
+        _ = store.await;
+        found.damaged = damaged.or(found.damaged);
+        Ok((found, tables))
     }
 
-    async fn swap(&self, swap: &Swap) -> Result<Option<Head>, DiskError> {
+    async fn swap(&self, swap: &Swap) -> Result<Owner, DiskError> {
         let replaces_all = swap
             .batch
             .as_ref()
@@ -133,8 +133,8 @@ impl ArchiveDisk {
             if replaces_all { STORES } else { LOG_STORES },
             Durability::Strict,
         )?;
-        let found = unless_broken(read_owner(&transaction).await?)?;
-        if found != swap.expected {
+        let mut found = unless_broken(owner::request(&transaction)?.await?)?;
+        if found.head != swap.expected {
             return Ok(found);
         }
         if replaces_all {
@@ -143,14 +143,17 @@ impl ArchiveDisk {
         if let Some(batch) = &swap.batch {
             put_all(&transaction, batch)?;
         }
-        let head = swap.head.encode();
-        let _put = transaction
-            .object_store(OWNER)?
-            .put(Uint8ArraySlice::new(&head))
-            .with_key(HEAD)
-            .primitive()?;
+        owner::put_head(&transaction, HEAD, &swap.head)?;
+        if let Some((index, term)) = swap.last_entry {
+            owner::put(
+                &transaction,
+                LAST_ENTRY,
+                js_sys::Array::of2(&key(index).into(), &key(term).into()).into(),
+            )?;
+        }
         idb::commit(transaction).await?;
-        Ok(Some(swap.head.clone()))
+        found.apply(swap);
+        Ok(found)
     }
 }
 
@@ -163,25 +166,17 @@ impl Storage for ArchiveDisk {
     }
 
     async fn transact(&self, request: &Request) -> Result<Response, ApiError> {
-        let head = match request {
+        let found = match request {
             Request::ReadHead => unless_broken(self.look().await?)?,
             Request::Swap(swap) => self.swap(swap).await?,
-            Request::Verify => {
-                let (head, tables) = self.read_all().await?;
-                return Ok(Response {
-                    is_damaged: is_damaged(head.as_ref(), &tables),
-                    head,
-                });
-            }
+            Request::Verify => self.verify().await?.0,
         };
-        Ok(Response {
-            head,
-            is_damaged: false,
-        })
+        Ok(found.response(wall_ms()))
     }
 
     async fn read(&self) -> Result<(Option<Head>, Tables), ApiError> {
-        Ok(self.read_all().await?)
+        let (found, tables) = self.verify().await?;
+        Ok((found.head, tables))
     }
 
     /// No host has this disk yet, so it needs no epoch.
@@ -195,37 +190,20 @@ impl Storage for ArchiveDisk {
 
 /// A large row whose file is gone has no bytes, and so counts as damaged. Reading it aborts its transaction.
 async fn read_each(connection: &Connection, store: &str) -> Result<Vec<Row>, DiskError> {
-    let keys = all_keys(&connection.read([store])?.object_store(store)?).await?;
     let mut found = Vec::new();
-    for at in keys {
-        let transaction = connection.read([store])?;
-        let value = transaction
-            .object_store(store)?
-            .get::<JsValue, f64, _>(key(at))
-            .primitive()?
-            .await;
-        found.push(match value.map_err(DiskError::from) {
+    for at in rows::keys(connection, store).await? {
+        found.push(match connection.get(store, key(at)).await {
             Err(DiskError::Unreadable(_)) => (at, Vec::new()),
-            value => (at, value?.map(bytes_of).unwrap_or_default()),
+            value => (at, bytes_of(value?)),
         });
     }
     Ok(found)
 }
 
-async fn read_owner(transaction: &TransactionRef<'_>) -> Result<(Option<Head>, bool), DiskError> {
-    let owner = transaction.object_store(OWNER)?;
-    let get = |key| owner.get::<JsValue, &str, _>(key).primitive();
-    let (head, broken) = try_join(get(HEAD)?, get(BROKEN)?).await?;
-    Ok((
-        Head::decode(&head.map(bytes_of).unwrap_or_default()).map_err(|_| DiskError::Newer)?,
-        broken.is_some_and(|value| value.is_truthy()),
-    ))
-}
-
-fn unless_broken((head, is_broken): (Option<Head>, bool)) -> Result<Option<Head>, DiskError> {
-    if is_broken {
+fn unless_broken(found: Owner) -> Result<Owner, DiskError> {
+    if found.is_broken {
         Err(DiskError::Broken)
     } else {
-        Ok(head)
+        Ok(found)
     }
 }

@@ -42,6 +42,7 @@ use indexed_db_futures::typed_array::Uint8ArraySlice;
 use tabraft::wal::{Replay, Tables, WriteBatch};
 
 pub mod archive;
+mod archive_owner;
 pub mod read_ahead;
 pub mod reader;
 mod rows;

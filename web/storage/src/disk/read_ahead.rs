@@ -13,9 +13,9 @@ use js_sys::Number;
 use tabraft::wal::{Replay, Tables};
 use tabraft::wire::{ClusterId, NodeId};
 
-use super::rows::{self, Snapshots, whole};
-use super::{DiskError, EPOCH, OWNER, SNAPSHOTS, WAL};
-use crate::idb::{self, Connection};
+use super::rows::{self, whole};
+use super::{DiskError, EPOCH, OWNER};
+use crate::idb::{Connection, Pending};
 
 /// Gets a new random number whenever existing rows change, other than by adding or deleting some.
 const REWRITTEN: &str = "rewritten";
@@ -44,10 +44,22 @@ impl Known {
     /// # Errors
     /// The browser's.
     pub async fn refreshed(self, connection: &Connection) -> Result<Self, DiskError> {
-        let reading = connection.read([WAL, SNAPSHOTS, OWNER])?;
-        let known = self.completed(&reading, |now| now).await?;
-        idb::commit(reading).await?;
-        Ok(known)
+        let mut known = self;
+        loop {
+            let reuses_rows = !known.tables.is_empty();
+            let (stamp, mut tables) =
+                rows::read_at_once(connection, known.tables, Stamp::request).await?;
+            if stamp == known.stamp || !reuses_rows {
+                tables.snapshots = Vec::from_iter(tables.snapshots.pop());
+                let replay = known.replay.filter(|_| stamp == known.stamp);
+                return Ok(Self {
+                    stamp,
+                    tables,
+                    replay,
+                });
+            }
+            known = Self::default();
+        }
     }
 
     /// Reads what is stored, and reuses these rows if they are still valid. `whose` gets the stamp found on
@@ -59,12 +71,12 @@ impl Known {
     ) -> Result<Self, DiskError> {
         let (mut stamp, mut replay) = (Stamp::default(), self.replay);
         let holds = async {
-            stamp = Stamp::read(reading).await?;
+            stamp = Stamp::request(reading)?.await?;
             let holds = self.stamp == whose(stamp);
             replay.take_if(|_| !holds);
             Ok(holds)
         };
-        let tables = rows::read(reading, Snapshots::Newest, self.tables, holds).await?;
+        let tables = rows::read(reading, self.tables, holds).await?;
         Ok(Self {
             stamp,
             tables,
@@ -87,15 +99,17 @@ impl Known {
 }
 
 impl Stamp {
-    pub async fn read(transaction: &TransactionRef<'_>) -> Result<Self, DiskError> {
+    pub fn request(transaction: &TransactionRef<'_>) -> Result<Pending<Self>, DiskError> {
         let owner = transaction.object_store(OWNER)?;
         let epoch = owner.get::<f64, &str, _>(EPOCH).primitive()?;
         let rewritten = owner.get::<f64, &str, _>(REWRITTEN).primitive()?;
-        let (epoch, rewritten) = try_join(epoch, rewritten).await?;
-        Ok(Self {
-            epoch: epoch.map_or(Ok(0), whole)?,
-            rewritten: rewritten.map_or(Ok(0), whole)?,
-        })
+        Ok(Box::pin(async {
+            let (epoch, rewritten) = try_join(epoch, rewritten).await?;
+            Ok(Self {
+                epoch: epoch.map_or(Ok(0), whole)?,
+                rewritten: rewritten.map_or(Ok(0), whole)?,
+            })
+        }))
     }
 
     /// The stamp of the previous host.

@@ -5,9 +5,9 @@
 //! keeps it open as a [`DiskReader`].
 
 use std::cell::Cell;
-use std::future::ready;
 use std::rc::Rc;
 
+use futures_util::future::{try_join, try_join3};
 use futures_util::lock::Mutex;
 use indexed_db_futures::KeyRange;
 use indexed_db_futures::cursor::CursorDirection;
@@ -15,13 +15,16 @@ use indexed_db_futures::object_store::ObjectStore;
 use indexed_db_futures::prelude::*;
 use tabraft::wal::Tables;
 use tabraft::wire::ClusterId;
-use wasm_bindgen::JsValue;
 
 use super::read_ahead::{Known, Stamp};
-use super::rows::{self, Row, Snapshots, bytes_of, key, whole};
+use super::rows::{self, Row, bytes_of, key, whole};
 use super::{DiskError, OWNER, SNAPSHOTS, WAL, existing};
-use crate::idb::{self, Connection};
+use crate::idb::Connection;
 use model::inside::{DiskPage, DiskQuery, PAGE_BYTES, SnapshotRow};
+
+/// How often to begin a page whose records the node deletes meanwhile. The last try returns those that it got.
+const PAGE_TRIES: usize = 8;
+const RECORDS_AT_ONCE: usize = 16;
 
 /// The end of a node's log.
 #[derive(Debug)]
@@ -140,29 +143,70 @@ impl DiskReader {
     /// # Errors
     /// The browser's.
     pub async fn page(&self, query: DiskQuery) -> Result<(Stamp, DiskPage), DiskError> {
-        let transaction = self.connection.read([WAL, SNAPSHOTS, OWNER])?;
-        let wal = transaction.object_store(WAL)?;
-        let stamp = Stamp::read(&transaction).await?;
-        let snapshots = all_keys(&transaction.object_store(SNAPSHOTS)?).await?;
-        let keys = all_keys(&wal).await?;
-        // One at a time, because nothing tells the size of a row before it is read.
-        let (mut rows, mut bytes) = (Vec::new(), 0);
-        for &seq in keys[query.select(&keys)].iter().rev() {
-            let value = wal.get::<JsValue, f64, _>(key(seq)).primitive()?.await?;
-            let row = value.map(bytes_of).unwrap_or_default();
-            bytes += row.len();
-            rows.insert(0, (seq, row));
-            if bytes >= PAGE_BYTES {
-                break;
+        let mut tries = 0;
+        loop {
+            let (stamp, snapshots, keys) = self
+                .connection
+                .read_at_once([WAL, SNAPSHOTS, OWNER], |transaction| {
+                    let keys = |store| rows::request_keys(&transaction.object_store(store)?);
+                    Ok(try_join3(
+                        Stamp::request(transaction)?,
+                        keys(SNAPSHOTS)?,
+                        keys(WAL)?,
+                    ))
+                })
+                .await?
+                .await?;
+            let (rows, is_whole) = self.last_records(stamp, &keys[query.select(&keys)]).await?;
+            tries += 1;
+            if is_whole || tries == PAGE_TRIES {
+                let page = DiskPage {
+                    epoch: stamp.epoch,
+                    snapshots: snapshots.into_iter().map(SnapshotRow::unread).collect(),
+                    ..DiskPage::from_rows(&keys, &rows, query)
+                };
+                return Ok((stamp, page));
             }
         }
-        idb::commit(transaction).await?;
-        let page = DiskPage {
-            epoch: stamp.epoch,
-            snapshots: snapshots.into_iter().map(SnapshotRow::unread).collect(),
-            ..DiskPage::from_rows(&keys, &rows, query)
-        };
-        Ok((stamp, page))
+    }
+
+    /// Reads these records from the last one back, until they fill a page. Also returns whether none was deleted meanwhile.
+    async fn last_records(
+        &self,
+        stamp: Stamp,
+        mut keys: &[u64],
+    ) -> Result<(Vec<Row>, bool), DiskError> {
+        let (mut found, mut bytes, mut count) = (Vec::new(), 0, 1);
+        while bytes < PAGE_BYTES
+            && let Some(last) = keys.last()
+        {
+            let (rest, chunk) = keys.split_at(keys.len().saturating_sub(count));
+            let (now, values) = self
+                .connection
+                .read_at_once([WAL, OWNER], |transaction| {
+                    let values = rows::request_values(
+                        &transaction.object_store(WAL)?,
+                        key(chunk[0])..key(last + 1),
+                    )?;
+                    Ok(try_join(Stamp::request(transaction)?, values))
+                })
+                .await?
+                .await?;
+            if now != stamp || values.len() != chunk.len() {
+                return Ok((found, false));
+            }
+            // Nothing tells the size of a row before it is read. So these stand for the next ones.
+            let largest = values.iter().map(Vec::len).fold(1, usize::max);
+            for (seq, row) in chunk.iter().zip(values).rev() {
+                if bytes < PAGE_BYTES {
+                    bytes += row.len();
+                    found.insert(0, (*seq, row));
+                }
+            }
+            count = (PAGE_BYTES.saturating_sub(bytes) / largest).clamp(1, RECORDS_AT_ONCE);
+            keys = rest;
+        }
+        Ok((found, true))
     }
 
     /// Reads the snapshot at an index, as bytes.
@@ -170,14 +214,8 @@ impl DiskReader {
     /// # Errors
     /// The browser's.
     pub async fn snapshot(&self, index: u64) -> Result<Option<Vec<u8>>, DiskError> {
-        let transaction = self.connection.read([SNAPSHOTS])?;
-        let snapshots = transaction.object_store(SNAPSHOTS)?;
-        let found = snapshots
-            .get::<JsValue, f64, _>(key(index))
-            .primitive()?
-            .await?;
-        idb::commit(transaction).await?;
-        Ok(found.map(bytes_of))
+        let found = self.connection.get(SNAPSHOTS, key(index)).await?;
+        Ok((!found.is_undefined()).then(|| bytes_of(found)))
     }
 }
 
@@ -198,7 +236,7 @@ pub async fn read_tables(cluster: &str, node: u64) -> Result<Tables, DiskError> 
 /// As [`open`](super::open).
 pub async fn is_empty(cluster: &str, node: u64) -> Result<bool, DiskError> {
     match DiskReader::open(cluster, node).await? {
-        Some(reader) => Ok(reader.tail(1).await?.records.is_empty()),
+        Some(reader) => Ok(rows::keys(&reader.connection, WAL).await?.is_empty()),
         None => Ok(true),
     }
 }
@@ -219,21 +257,11 @@ pub async fn read_snapshot(
 }
 
 pub async fn tables_of(connection: &Connection) -> Result<Tables, DiskError> {
-    let transaction = connection.read([WAL, SNAPSHOTS])?;
-    let tables = rows::read(
-        &transaction,
-        Snapshots::All,
-        Tables::default(),
-        ready(Ok(true)),
+    Ok(
+        rows::read_at_once(connection, Tables::default(), Stamp::request)
+            .await?
+            .1,
     )
-    .await?;
-    idb::commit(transaction).await?;
-    Ok(tables)
-}
-
-pub(super) async fn all_keys(store: &ObjectStore<'_>) -> Result<Vec<u64>, DiskError> {
-    let keys = store.get_all_keys::<f64>().primitive()?.await?;
-    keys.map(|key| whole(key?)).collect()
 }
 
 async fn last_key(store: &ObjectStore<'_>) -> Result<Option<u64>, DiskError> {

@@ -1,6 +1,7 @@
 //! Keys and values of a node's tables.
 
 use std::collections::VecDeque;
+use std::ops::Range;
 
 use futures_util::future::{try_join, try_join3};
 use indexed_db_futures::KeyRange;
@@ -11,7 +12,8 @@ use js_sys::Uint8Array;
 use tabraft::wal::Tables;
 use wasm_bindgen::{JsCast, JsValue};
 
-use super::{DiskError, SNAPSHOTS, WAL};
+use super::{DiskError, OWNER, SNAPSHOTS, WAL};
+use crate::idb::{Connection, Pending};
 
 /// Rows per request. Browsers limit the size of a result, and each row is in memory twice for a moment.
 const RECORDS_PER_READ: u32 = 256;
@@ -22,18 +24,112 @@ const READS_AHEAD: usize = 4;
 /// A key and its bytes.
 pub type Row = (u64, Vec<u8>);
 
-/// Which snapshots to read. The older one is needed only if the newest is damaged.
-#[derive(Clone, Copy)]
-pub enum Snapshots {
-    All,
-    Newest,
+/// Reads both tables as of one moment, while others write. It skips the `known` rows. `request_more` adds a request to the
+/// same transaction.
+pub async fn read_at_once<T>(
+    connection: &Connection,
+    known: Tables,
+    request_more: impl FnOnce(&TransactionRef<'_>) -> Result<Pending<T>, DiskError>,
+) -> Result<(T, Tables), DiskError> {
+    let (records, snapshots) = try_join(keys(connection, WAL), keys(connection, SNAPSHOTS)).await?;
+    let (more, records, snapshots) = connection
+        .read_at_once([WAL, SNAPSHOTS, OWNER], |transaction| {
+            Ok((
+                request_more(transaction)?,
+                request_rows(
+                    &transaction.object_store(WAL)?,
+                    known.records,
+                    &records,
+                    RECORDS_PER_READ,
+                )?,
+                request_rows(
+                    &transaction.object_store(SNAPSHOTS)?,
+                    known.snapshots,
+                    &snapshots,
+                    SNAPSHOTS_PER_READ,
+                )?,
+            ))
+        })
+        .await?;
+    Ok((
+        more.await?,
+        Tables {
+            records: records.await?,
+            snapshots: snapshots.await?,
+        },
+    ))
 }
 
-/// Reads what is stored. If `holds` returns true, the rows in `known` are still valid and those that still
+/// Requests the rows after the known ones. The keys of a moment ago only divide them among the requests.
+fn request_rows(
+    store: &ObjectStore<'_>,
+    mut rows: Vec<Row>,
+    earlier_keys: &[u64],
+    rows_per_read: u32,
+) -> Result<Pending<Vec<Row>>, DiskError> {
+    let first = rows.last().map_or(0, |(at, _)| at + 1);
+    let unknown = earlier_keys.iter().filter(|at| **at >= first);
+    let between = unknown
+        .step_by(rows_per_read as usize)
+        .skip(1)
+        .map(|at| key(*at));
+    let bounds = Vec::from_iter(
+        [key(first)]
+            .into_iter()
+            .chain(between)
+            .chain([f64::INFINITY]),
+    );
+    let keys = request_keys(store)?;
+    let chunks = bounds
+        .windows(2)
+        .map(|range| request_values(store, range[0]..range[1]));
+    let chunks = chunks.collect::<Result<Vec<_>, _>>()?;
+    Ok(Box::pin(async move {
+        let keys = keys.await?;
+        rows.retain(|(at, _)| keys.binary_search(at).is_ok());
+        let mut values = Vec::new();
+        for chunk in chunks {
+            values.extend(chunk.await?);
+        }
+        rows.extend(keys.into_iter().filter(|at| *at >= first).zip(values));
+        Ok(rows)
+    }))
+}
+
+pub fn request_values(
+    store: &ObjectStore<'_>,
+    keys: Range<f64>,
+) -> Result<Pending<Vec<Vec<u8>>>, DiskError> {
+    let range = KeyRange::Bound(keys.start, false, keys.end, true);
+    let values = store
+        .get_all::<JsValue>()
+        .with_query::<f64, _>(range)
+        .primitive()?;
+    Ok(Box::pin(async {
+        values.await?.map(|value| Ok(bytes_of(value?))).collect()
+    }))
+}
+
+pub fn request_keys(store: &ObjectStore<'_>) -> Result<Pending<Vec<u64>>, DiskError> {
+    let keys = store.get_all_keys::<f64>().primitive()?;
+    Ok(Box::pin(async {
+        keys.await?.map(|key| whole(key?)).collect()
+    }))
+}
+
+pub async fn keys(connection: &Connection, store: &str) -> Result<Vec<u64>, DiskError> {
+    connection
+        .read_at_once([store], |transaction| {
+            request_keys(&transaction.object_store(store)?)
+        })
+        .await?
+        .await
+}
+
+/// Reads the records and the newest snapshot for a new host. If `holds` returns true, the rows in `known` are still valid and those that still
 /// exist aren't read again. All requests that don't depend on another result are issued at once.
 pub async fn read(
     transaction: &TransactionRef<'_>,
-    which: Snapshots,
     known: Tables,
     holds: impl Future<Output = Result<bool, DiskError>>,
 ) -> Result<Tables, DiskError> {
@@ -41,10 +137,6 @@ pub async fn read(
         transaction.object_store(WAL)?,
         transaction.object_store(SNAPSHOTS)?,
     );
-    let keep = match which {
-        Snapshots::All => usize::MAX,
-        Snapshots::Newest => 1,
-    };
     let newer = list(&wal, &known.records, RECORDS_PER_READ);
     // If no snapshot is known, the first one found needn't be the newest.
     let newest = match known.snapshots.is_empty() {
@@ -55,13 +147,7 @@ pub async fn read(
     let (holds, newer, newest) = try_join3(holds, newer, newest).await?;
     let known = if holds { known } else { Tables::default() };
     let records = complete(&wal, newer, known.records, usize::MAX, RECORDS_PER_READ);
-    let snapshots = complete(
-        &snapshots,
-        newest,
-        known.snapshots,
-        keep,
-        SNAPSHOTS_PER_READ,
-    );
+    let snapshots = complete(&snapshots, newest, known.snapshots, 1, SNAPSHOTS_PER_READ);
     let (records, snapshots) = try_join(records, snapshots).await?;
     Ok(Tables { records, snapshots })
 }
@@ -73,7 +159,7 @@ struct Listing {
 }
 
 async fn list(store: &ObjectStore<'_>, known: &[Row], many: u32) -> Result<Listing, DiskError> {
-    let keys = store.get_all_keys::<f64>().primitive()?;
+    let keys = request_keys(store)?;
     // All keys are above this.
     let last = known.last().map_or(-1.0, |(at, _)| key(*at));
     let following = async {
@@ -81,10 +167,6 @@ async fn list(store: &ObjectStore<'_>, known: &[Row], many: u32) -> Result<Listi
             0 => Ok(Vec::new()),
             _ => read_from(store, KeyRange::LowerBound(last, true), many).await,
         }
-    };
-    let keys = async {
-        let keys = keys.await?.map(|key| whole(key?));
-        keys.collect::<Result<_, DiskError>>()
     };
     let (keys, following) = try_join(keys, following).await?;
     Ok(Listing { keys, following })

@@ -166,13 +166,10 @@ impl Registry {
     }
 
     pub async fn read(&self) -> Result<Option<ClusterRecord>, RegistryError> {
-        let transaction = match &self.0 {
-            Place::Database(connection) => connection.read([META])?,
-            Place::Remote(remote, _) => return decode(remote.read().await?),
-        };
-        let record = get(&transaction).await?;
-        idb::commit(transaction).await?;
-        Ok(record)
+        decode(match &self.0 {
+            Place::Database(connection) => connection.get(META, RECORD).await?,
+            Place::Remote(remote, _) => remote.read().await?,
+        })
     }
 
     /// The same, but it fails with `Replaced` if the record has another identity.
@@ -276,14 +273,7 @@ pub async fn change<T>(
 pub(crate) async fn get(
     transaction: &TransactionRef<'_>,
 ) -> Result<Option<ClusterRecord>, RegistryError> {
-    let meta = transaction.object_store(META).map_err(DiskError::from)?;
-    let stored = meta
-        .get::<JsValue, &str, _>(RECORD)
-        .primitive()
-        .map_err(DiskError::from)?
-        .await
-        .map_err(DiskError::from)?;
-    decode(stored.unwrap_or_default())
+    decode(idb::request_value(transaction, META, RECORD.into())?.await?)
 }
 
 pub(super) fn decode(stored: JsValue) -> Result<Option<ClusterRecord>, RegistryError> {

@@ -35,7 +35,7 @@ pub(super) async fn record_from_nodes(
 ) -> Result<Option<ClusterRecord>, RegistryError> {
     let archive = ArchiveDisk::existing(cluster).await?;
     let archived = match &archive {
-        Some(archive) => archive.look().await?.0.and_then(|head| head.content),
+        Some(archive) => archive.look().await?.head.and_then(|head| head.content),
         None => None,
     };
     let first_id = archived.as_ref().map_or(1, |content| content.first_id);

@@ -7,13 +7,16 @@ use super::facts::Facts;
 use super::{Badge, Claim, Help, Observation, Summary};
 
 impl Facts<'_> {
-    /// A restore has shut the old nodes out, and has yet to start the new ones.
-    pub fn unfinished_restore(&self) -> Option<Summary> {
+    /// The archive refuses the nodes: it is ahead of them, or a restore has yet to start the new ones.
+    pub fn shut_out(&self) -> Option<Summary> {
         let archive = self.archive?;
-        archive
+        let is_restoring = archive
             .restore
             .as_ref()
-            .filter(|restore| restore.step < RestoreStep::Start)?;
+            .is_some_and(|restore| restore.step < RestoreStep::Start);
+        if !is_restoring && !archive.is_ahead {
+            return None;
+        }
         let newest = self.status.survivors().and_then(|ids| ids.first().copied());
         Some(match self.restoring() {
             Some(summary) => summary.with(Some(Help::Restore), None),
@@ -56,6 +59,11 @@ impl Facts<'_> {
     /// The nodes can't go on. `newest` is the one with the newest data, if one has any.
     pub fn needs_archive(&self, archive: &ArchiveStatus, newest: Option<u64>) -> Summary {
         let mut claims = self.absences();
+        claims.extend(
+            archive
+                .is_ahead
+                .then_some(Claim::Page(Observation::ArchiveIsAhead)),
+        );
         claims.push(Claim::Page(Observation::Archive(archive.state)));
         let help = match archive.state {
             ArchiveState::Complete => {
@@ -69,6 +77,11 @@ impl Facts<'_> {
                 Help::Continue(newest)
             }
         };
-        Summary::new(Badge::NoQuorum, claims).with(Some(help), None)
+        let badge = if archive.is_ahead {
+            Badge::Waiting
+        } else {
+            Badge::NoQuorum
+        };
+        Summary::new(badge, claims).with(Some(help), None)
     }
 }

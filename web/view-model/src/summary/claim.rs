@@ -109,6 +109,7 @@ pub enum Observation {
     },
     /// What the page has found in the archive after a majority was lost.
     Archive(ArchiveState),
+    ArchiveIsAhead,
     /// A leader has yet to fill it.
     ArchiveRefills(ArchiveState),
     /// With the leader's words, unless it is simply broken.
@@ -217,6 +218,7 @@ impl Observation {
                 "The archive has every saved write.".to_owned()
             }
             Self::Archive(state) => format!("The archive is {}.", state.word()),
+            Self::ArchiveIsAhead => "The nodes' disks have lost committed entries.".to_owned(),
             Self::ArchiveRefills(state) => format!(
                 "The archive is {} until the leader has filled it.",
                 state.word()

@@ -17,7 +17,7 @@ fn about(ids: Vec<u64>, claim: impl FnOnce(Vec<u64>) -> Claim) -> Option<Claim> 
 impl Facts<'_> {
     /// `starting` are the nodes that this tab is starting.
     pub fn diagnose(&self, starting: &[u64]) -> Summary {
-        if let Some(summary) = self.unfinished_restore() {
+        if let Some(summary) = self.shut_out() {
             return summary;
         }
         if let Some(leader) = self.leader() {

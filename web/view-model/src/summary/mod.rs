@@ -161,7 +161,7 @@ pub fn describe(status: &Status, faults: &Faults<'_>) -> Summary {
     if !status.nodes.iter().any(has_reported) {
         let facts = Facts::new(status, faults);
         return facts
-            .unfinished_restore()
+            .shut_out()
             .unwrap_or_else(|| facts.starting(Observation::NoReports));
     }
     diagnose(status, faults)

@@ -6,12 +6,12 @@ use std::cell::{Cell, RefCell};
 
 use browser::clock::ticking_ms;
 use model::archive::{
-    ArchiveState, ArchiveStatus, Head, Restore, RestoreStatus, RestoreStep, Storage, is_damaged,
-    remains,
+    ArchiveState, ArchiveStatus, Owner, Restore, RestoreStatus, RestoreStep, Storage, remains,
 };
 use model::cluster::ArchiveRecord;
 use model::event::Occurrence;
 use model::{ApiError, Code, Update};
+use storage::disk::DiskError;
 use storage::disk::archive::ArchiveDisk;
 use tabraft::wal::Snapshot;
 
@@ -35,8 +35,7 @@ pub struct Archive {
 }
 
 struct Verified {
-    head: Option<Head>,
-    is_damaged: bool,
+    found: Owner,
     has_remains: bool,
 }
 
@@ -83,65 +82,77 @@ impl Archive {
         Some(status)
     }
 
-    pub async fn fresh_status(&self) -> Result<Option<ArchiveStatus>, ApiError> {
+    /// Reads and checks all rows.
+    pub async fn verified_status(&self) -> Result<Option<ArchiveStatus>, ApiError> {
+        self.read_status(true).await
+    }
+
+    async fn read_status(&self, must_verify: bool) -> Result<Option<ArchiveStatus>, ApiError> {
         let identity = self.peers.connected().await?.identity;
         if self.peers.state().record.archive.is_none() {
             return Ok(None);
         }
-        let (head, is_broken) = self.disk.look().await?;
+        let mut found = self.disk.look().await?;
         // While there is a leader, it verifies the archive itself.
         let is_unverified = self
             .verified
             .borrow()
             .as_ref()
-            .is_none_or(|last| last.head != head);
-        if !is_broken && (self.is_suspect.take() || (is_unverified && self.is_needed())) {
-            let (head, tables) = self.disk.read().await?;
-            let is_damaged = is_damaged(head.as_ref(), &tables);
-            let is_lost = is_damaged || head.as_ref().is_none_or(|head| head.content.is_none());
+            .is_none_or(|last| last.found.head != found.head && self.is_needed());
+        if !found.is_broken && (self.is_suspect.take() || is_unverified || must_verify) {
+            let tables;
+            (found, tables) = self.disk.verify().await?;
+            let is_lost = found.is_damaged()
+                || found
+                    .head
+                    .as_ref()
+                    .is_none_or(|head| head.content.is_none());
             self.verified.replace(Some(Verified {
-                head,
-                is_damaged,
+                found: found.clone(),
                 has_remains: is_lost && remains(identity, tables).is_some(),
             }));
         }
-        let mut status = ArchiveStatus::new(identity, head.as_ref());
-        // Only a new snapshot replaces rows.
-        let rows = |head: &Option<Head>| {
-            head.as_ref().map(|head| {
-                (
-                    head.fill,
-                    head.content.as_ref().map(|content| content.snapshot_index),
-                )
-            })
-        };
-        if let Some(verified) = self
-            .verified
-            .borrow()
-            .as_ref()
-            .filter(|last| rows(&last.head) == rows(&head))
-        {
+        let mut status = ArchiveStatus::new(identity, found.head.as_ref());
+        if self.has_shut_out(&found) {
+            // Another tab can have begun a restore.
+            self.peers.read_record().await;
+            status.is_ahead = self.has_shut_out(&found);
+        }
+        if let Some(verified) = &*self.verified.borrow() {
             status.has_remains = verified.has_remains;
-            if verified.is_damaged {
-                status.state = ArchiveState::Damaged;
+            // A full disk can't store the result.
+            if !found.is_damaged() {
+                found.damaged.clone_from(&verified.found.damaged);
             }
         }
-        if is_broken {
+        if found.is_broken {
             status.state = ArchiveState::Broken;
+        } else if found.is_damaged() {
+            status.state = ArchiveState::Damaged;
         }
         self.status.replace(Some(status));
         self.peers.page.updates.publish(Update::Archive);
         Ok(self.status())
     }
 
+    /// Whether the archive refuses the present nodes, although no restore has begun.
+    fn has_shut_out(&self, found: &Owner) -> bool {
+        let record = &self.peers.state().record;
+        let content = found.head.as_ref().and_then(|head| head.content.as_ref());
+        content
+            .zip(record.archive)
+            .is_some_and(|(content, archive)| {
+                content.cluster == record.identity
+                    && content.first_id > archive.first_id
+                    && archive.restoring_id.is_none()
+            })
+    }
+
     /// Fails unless a restore would bring every acknowledged write back.
     pub async fn check_complete(&self) -> Result<(), ApiError> {
-        let (head, tables) = self.disk.read().await?;
-        match ArchiveStatus::new(self.peers.connected().await?.identity, head.as_ref()).state {
-            ArchiveState::Complete if is_damaged(head.as_ref(), &tables) => {
-                Err(ArchiveState::Damaged.error())
-            }
+        match self.verified_status().await?.unwrap_or_default().state {
             ArchiveState::Complete => Ok(()),
+            ArchiveState::Broken => Err(DiskError::Broken.into()),
             state => Err(state.error()),
         }
     }
@@ -149,7 +160,12 @@ impl Archive {
     /// Whether the present nodes can't go on.
     pub fn is_needed(&self) -> bool {
         let state = self.peers.state();
-        state.record.restoring_id().is_some() || state.survivors().is_some()
+        let is_ahead = self
+            .status
+            .borrow()
+            .as_ref()
+            .is_some_and(|status| status.is_ahead);
+        is_ahead || state.record.restoring_id().is_some() || state.survivors().is_some()
     }
 
     /// Keeps the status current for views. Call it several times a second.
@@ -167,7 +183,7 @@ impl Archive {
         if !is_current || self.is_suspect.get() || ticking_ms() >= self.next_read_ms.get() {
             self.next_read_ms.set(ticking_ms() + IDLE_MS);
             // The nodes and a restore report what is wrong with the database.
-            _ = self.fresh_status().await;
+            _ = self.read_status(false).await;
         }
     }
 
@@ -196,8 +212,7 @@ impl Archive {
     }
 
     pub(super) async fn report_change(&self) -> Result<(), ApiError> {
-        self.on_changed();
-        let status = self.fresh_status().await?.unwrap_or_default();
+        let status = self.verified_status().await?.unwrap_or_default();
         self.peers.report(0, Occurrence::Archive(status.state));
         Ok(())
     }
@@ -213,8 +228,7 @@ impl Archive {
 
     /// What is left in an archive that has lost data. Fails with `NOT_LOST` if it has everything.
     pub(super) async fn remains(&self) -> Result<Option<Snapshot>, ApiError> {
-        self.on_changed();
-        match self.fresh_status().await?.map(|status| status.state) {
+        match self.verified_status().await?.map(|status| status.state) {
             None => Ok(None),
             Some(ArchiveState::Complete) => Err(ApiError::new(
                 Code::NotLost,

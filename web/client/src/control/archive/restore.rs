@@ -84,6 +84,15 @@ impl Control {
 
     async fn begin_restore(&'static self, first_id: u64) -> Result<Restore, ApiError> {
         let (peers, archive) = (self.peers, self.archive);
+        let blocked = || {
+            ApiError::new(
+                Code::ArchiveFailed,
+                "The archive doesn't answer. If a tab is frozen, show it or close it.",
+            )
+        };
+        within(archive.read_status(false), OTHER_TAB_MS)
+            .await
+            .ok_or_else(blocked)??;
         if !archive.is_needed() {
             peers.refresh().await?;
             self.newest_state().await?;
@@ -96,15 +105,6 @@ impl Control {
         {
             return Err(ArchiveState::Damaged.error());
         }
-        let blocked = || {
-            ApiError::new(
-                Code::ArchiveFailed,
-                "The archive doesn't answer. If a tab is frozen, show it or close it.",
-            )
-        };
-        within(archive.disk.look(), OTHER_TAB_MS)
-            .await
-            .ok_or_else(blocked)??;
         let (cluster, is_retry) = (
             peers.connected().await?.identity,
             peers.state().record.restoring_id().is_some(),
@@ -198,6 +198,9 @@ impl Control {
             .epochs
             .borrow_mut()
             .retain(|id, _| !record.is_replaced(*id));
+        if let Some(status) = &mut *self.archive.status.borrow_mut() {
+            status.is_ahead &= renamed.is_empty();
+        }
         for (old, _) in renamed {
             page.notices.remove_cause(Cause::Start(*old));
         }
