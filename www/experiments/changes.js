@@ -182,6 +182,8 @@ export const alone = async (run, { takes, stop, restore }) => {
     let last;
     /** @param {Content} [content] */
     const note = (content) => {
+      // Starting over deletes the note, and the run must not come back.
+      if (last && !read()) return;
       last = content;
       if (!hasMoved()) write(content && { ...content, turn, atMs: Date.now(), isHidden: document.hidden });
     };

@@ -9,7 +9,7 @@ use wasm_bindgen_futures::spawn_local;
 
 use super::Control;
 use super::snapshots::TIMEOUT_MS;
-use crate::page::{address, lost_cluster, reload, stored_data, window};
+use crate::page::{address, clusters, lost_cluster, reload, stored_data, window};
 use browser::deadline::Deadline;
 use browser::lock::{self, Mode};
 use model::archive::ARCHIVE;
@@ -56,8 +56,9 @@ impl Control {
         page.check_offered(page.capabilities.disks, "Starting over")?;
         let (identity, voters) = self.identity_and_size().await?;
         self.replace_all(registry::start_over(&page.name, identity, voters))
-            .await
-            .map(drop)
+            .await?;
+        clusters::forget_experiments(&page.name);
+        Ok(())
     }
 
     pub(super) fn check_majority_lost(&self) -> Result<(), ApiError> {

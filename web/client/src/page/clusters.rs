@@ -50,6 +50,7 @@ pub async fn delete(cluster: &str) -> Result<(), ApiError> {
         ));
     }
     registry::delete(cluster).await?;
+    forget_experiments(cluster);
     if let Some(storage) = web_storage::local() {
         let prefix = format!("{OURS}{cluster}:");
         for key in stored_data::names(&storage)
@@ -60,4 +61,19 @@ pub async fn delete(cluster: &str) -> Result<(), ApiError> {
         }
     }
     Ok(())
+}
+
+/// Deletes what `www/experiments` stores to continue or undo a run.
+pub(crate) fn forget_experiments(cluster: &str) {
+    for storage in [web_storage::local(), web_storage::session()]
+        .into_iter()
+        .flatten()
+    {
+        for name in ["experiment", "written"] {
+            warn_if_failed(
+                "forget an experiment",
+                storage.remove_item(&format!("tabraft.{name}/{cluster}")),
+            );
+        }
+    }
 }

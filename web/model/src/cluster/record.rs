@@ -67,6 +67,14 @@ impl ClusterRecord {
         self.archive.is_some_and(|archive| id < archive.first_id)
     }
 
+    /// Changes whenever new nodes replace all old ones.
+    pub fn generation(&self) -> (ClusterId, NodeId) {
+        (
+            self.identity,
+            self.archive.map_or(1, |archive| archive.first_id),
+        )
+    }
+
     /// See [`ArchiveRecord::restoring_id`].
     pub fn restoring_id(&self) -> Option<NodeId> {
         self.archive?.restoring_id

@@ -82,7 +82,7 @@ pub enum Output {
         timeout_ms: f64,
     },
     Unlock,
-    /// Make a linearizable read at this node, then get its status. Returns [`Input::Confirmed`].
+    /// Make a linearizable read at this node, then get its status, and read the record if a restore can have changed it. Returns [`Input::Confirmed`].
     Confirm {
         leader: u64,
         timeout_ms: f64,
@@ -147,6 +147,8 @@ pub struct Change {
     /// Set once a failure would leave something half done.
     begun: Option<Begun>,
     may_retry_reservation: bool,
+    /// [`ClusterRecord::generation`](crate::cluster::ClusterRecord::generation) when the change began.
+    generation: Option<(u64, u64)>,
 }
 
 impl Change {
@@ -163,10 +165,23 @@ impl Change {
             refusal: None,
             begun: None,
             may_retry_reservation: true,
+            generation: None,
         }
     }
 
     pub fn handle(&mut self, context: &mut Context, input: Input) -> Output {
+        let record = &context.cluster.record;
+        context.unfinished.retain(|id| !record.is_replaced(id));
+        // A page has no record until it has joined.
+        if record.complete
+            && (record.restoring_id().is_some()
+                || *self.generation.get_or_insert(record.generation()) != record.generation())
+        {
+            return Output::Done(Err(ApiError::new(
+                Code::Conflict,
+                "This change has ended, because new nodes replace all members.",
+            )));
+        }
         let output = self
             .on_input(input)
             .and_then(|()| self.next_output(context));
@@ -217,7 +232,7 @@ impl Change {
             self.prepend(next);
         }
         if self.begun.is_some() {
-            context.unfinished.forget(self.node);
+            context.unfinished.retain(|id| id != self.node);
         }
         Ok(Output::Done(Ok(self.node)))
     }

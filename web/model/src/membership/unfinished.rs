@@ -94,9 +94,9 @@ impl Unfinished {
         })
     }
 
-    /// Forgets the unfinished changes of a node whose change has now finished.
-    pub(super) fn forget(&mut self, id: u64) {
-        self.0.retain(|(_, begun)| begun.node() != id);
+    /// Forgets the unfinished changes of all other nodes.
+    pub(super) fn retain(&mut self, is_kept: impl Fn(u64) -> bool) {
+        self.0.retain(|(_, begun)| is_kept(begun.node()));
     }
 }
 

@@ -5,8 +5,6 @@ use std::task::{Context, Poll, Waker};
 
 use model::archive::{Plan, Restore, RestoreStep};
 use model::{ApiError, Code};
-use tabraft::node::Input;
-use tabraft::wire::{Address, Ask, Body, Envelope, MemberChange, Request};
 
 use crate::world::{CLUSTER, Event, FAULTS_MS, World};
 
@@ -22,7 +20,7 @@ impl World {
         let any = self.random.choice(&disks).copied().unwrap_or(0);
         let id = self.leader().filter(|_| self.random.bool()).unwrap_or(any);
         let until_ms = self.now_ms + self.random.u64(..3_000);
-        match self.random.u8(..20) {
+        match self.random.u8(..22) {
             0..3 => _ = self.hosts.remove(&id),
             3..6 => self.lose_disk(id),
             6..8 => disks.into_iter().for_each(|id| self.lose_disk(id)),
@@ -37,7 +35,7 @@ impl World {
             10 => self.freeze(id, until_ms),
             11..14 => self.cut = (id, until_ms),
             14..16 => self.databases().owner.is_broken = true,
-            16 => self.add_learner(id),
+            16 | 20.. => self.begin_addition(),
             // Otherwise most runs would soon end with a loss.
             _ if self.needs_restore() && self.random.u8(..4) > 0 => {}
             kind => self.hit_archive(kind == 17),
@@ -60,22 +58,6 @@ impl World {
         self.databases().disks.remove(&id);
     }
 
-    /// It never runs, but the archive gets a change of members.
-    fn add_learner(&mut self, leader: u64) {
-        self.databases().record.next_id += 1;
-        let ask = Ask::ChangeMembership(vec![MemberChange::AddLearner(
-            self.databases().record.next_id - 1,
-        )]);
-        self.step(
-            leader,
-            Some(Input::Receive(Envelope {
-                cluster: CLUSTER,
-                from: Address::Client(2_000),
-                body: Body::Requests(vec![Request { id: 1, ask }]),
-            })),
-        );
-    }
-
     pub fn hit_archive(&mut self, only_one_row: bool) {
         self.is_archive_hit = true;
         let databases = &mut *self.shared.0.borrow_mut();
@@ -96,12 +78,18 @@ impl World {
     pub fn needs_restore(&self) -> bool {
         let databases = self.databases();
         let members = &databases.record.members;
+        // The record doesn't say which of the added nodes vote.
+        let needed = if self.has_grown {
+            members.len()
+        } else {
+            members.len() / 2 + 1
+        };
         databases.record.restoring_id().is_some()
             || members
                 .iter()
                 .filter(|id| databases.disks.contains_key(id))
                 .count()
-                <= members.len() / 2
+                < needed
     }
 
     /// Several tabs do this, without any lock. They don't end the old nodes.
@@ -147,6 +135,7 @@ impl World {
                     .disks
                     .retain(|id, _| *id >= status.nodes[0]);
                 self.counts.remove("loss reported");
+                self.has_grown = false;
                 self.count("restored");
             }
             Poll::Ready(Err(error)) => match error.code {

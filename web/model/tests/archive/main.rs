@@ -6,6 +6,7 @@
 mod clients;
 mod databases;
 mod faults;
+mod members;
 mod scenarios;
 mod world;
 
@@ -55,6 +56,8 @@ fn histories_stay_linearizable_across_restores() {
         "damage found",
         "loss reported",
         "members changed",
+        "node added",
+        "change during a restore",
     ] {
         assert!(total.contains_key(name), "never: {name}");
     }

@@ -16,6 +16,7 @@ use tabraft::wire::{Address, Answer, Body, Envelope, LogEntry, Membership, Reply
 use crate::clients::{self, Clients};
 use crate::databases::{Databases, Shared};
 use crate::faults::Restoring;
+use crate::members::Operator;
 use crate::{Bug, Counts};
 
 pub const CLUSTER: u64 = 7;
@@ -57,6 +58,9 @@ pub struct World {
     pub highest_term: u64,
     /// Whether a fault has hit the archive since it was last filled.
     pub is_archive_hit: bool,
+    pub operator: Operator,
+    /// Whether a node was added since the last restore.
+    pub has_grown: bool,
     rules: Rules,
     pub limits: Limits,
     /// When calls and faults end.
@@ -71,6 +75,7 @@ impl World {
         let size = random.choice([1, 2, 2, 2, 3, 3, 5]).unwrap();
         let record = ClusterRecord {
             archive: Some(ArchiveRecord::new(1)),
+            complete: true,
             ..ClusterRecord::new(CLUSTER, size, false)
         };
         let mut databases = Databases {
@@ -104,6 +109,8 @@ impl World {
             hosts: BTreeMap::new(),
             clients: Clients::new(),
             cut: (0, 0),
+            operator: Operator::default(),
+            has_grown: false,
             highest_term: 0,
             is_archive_hit: true,
             counts: Counts::new(),
@@ -288,6 +295,8 @@ impl World {
 
     fn tick(&mut self) {
         self.repair();
+        self.advance_change();
+        self.check_members();
         let awake = self
             .hosts
             .iter()

@@ -13,6 +13,8 @@ use futures_util::future::{join, join_all};
 use model::archive::ARCHIVE;
 use model::cluster::ArchiveRecord;
 use model::ledger::Ledger;
+use model::ledger::deaths::Deaths;
+use model::ledger::writes::Writes;
 
 /// Empties the cluster with this `identity`, and begins one with members 1 to `nodes`. Opening it completes it.
 ///
@@ -31,6 +33,8 @@ pub async fn start_over(
             *ledger = Ledger::default()
         })
         .await?;
+        ledger::change(cluster, identity, &|writes| *writes = Writes::default()).await?;
+        ledger::change(cluster, identity, &|deaths| *deaths = Deaths::default()).await?;
     }
     // The databases stay, because their epochs fence off hosts in frozen tabs.
     for node in stored_nodes(cluster).await {

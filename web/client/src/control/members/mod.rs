@@ -73,6 +73,8 @@ impl Members {
         let (mut input, mut lock) = (Input::Ok, None);
         let cancellations = self.cancellations.get();
         while self.cancellations.get() == cancellations {
+            // A page closes when its cluster starts over.
+            self.peers.connected().await?;
             let output = change.handle(
                 &mut Context {
                     now_ms: cluster_ms(),
@@ -116,6 +118,9 @@ impl Members {
             Output::Confirm { leader, timeout_ms } => {
                 ask(leader, empty_read(), timeout_ms).await?;
                 if let Answer::Status(report) = ask(leader, Ask::Status, timeout_ms).await? {
+                    if peers.state().record.archive.is_some() {
+                        peers.read_record().await;
+                    }
                     return Ok(Input::Confirmed(report));
                 }
             }
