@@ -39,6 +39,8 @@ pub struct Plan {
 pub struct Restore {
     plan: Plan,
     archived: Recovered,
+    /// As the head had them. After an interrupted restore, those never ran.
+    old_voters: Vec<NodeId>,
     pub status: RestoreStatus,
 }
 
@@ -49,7 +51,8 @@ impl Restore {
     /// `ARCHIVE_LOST` unless the archive is complete; `CONFLICT` if another restore has overtaken this one.
     pub async fn begin(storage: &impl Storage, mut plan: Plan) -> Result<Self, ApiError> {
         let mut head = storage.transact(&Request::ReadHead).await?.head;
-        let voters = complete(plan, head.as_ref())?.1.voters.len() as u64;
+        let old_voters = complete(plan, head.as_ref())?.1.voters.clone();
+        let voters = old_voters.len() as u64;
         let first_id = storage
             .change_record(|record| reserve_ids(plan, voters, record))
             .await?;
@@ -80,6 +83,7 @@ impl Restore {
         Ok(Self {
             plan,
             archived,
+            old_voters,
             status,
         })
     }
@@ -166,7 +170,11 @@ impl Restore {
         let first_id = reserved
             .filter(|id| self.status.nodes.first() == Some(id))
             .ok_or_else(overtaken)?;
+        // Voters get a successor before learners do.
+        let mut old = record.members.clone();
+        old.sort_by_key(|id| !self.old_voters.contains(id));
         *record = ClusterRecord {
+            successors: record.successors_after(&old, &self.status.nodes),
             identity: record.identity,
             members: self.status.nodes.clone(),
             next_id: record.next_id,

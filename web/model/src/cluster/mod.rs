@@ -76,19 +76,8 @@ struct Host {
 impl ClusterState {
     /// After a restore from the archive, the new nodes inherit the tabs of the old ones. Returns each old id with its new one.
     pub fn set_record(&mut self, record: ClusterRecord) -> Vec<(u64, u64)> {
-        let mut old = self.voters().to_vec();
-        old.retain(|id| record.is_replaced(*id));
-        old.sort_unstable();
-        // A new node's status may have come first.
-        if old.is_empty() {
-            old.extend(
-                self.record
-                    .members
-                    .iter()
-                    .filter(|id| record.is_replaced(**id)),
-            );
-        }
-        let pairs = Vec::from_iter(old.into_iter().zip(record.members.iter().copied()));
+        let mut pairs = record.successors.clone();
+        pairs.retain(|(old, _)| !self.record.is_replaced(*old));
         for (old, new) in &pairs {
             if let Some(tab) = self.open_tab_of(*old).cloned() {
                 self.on_hosted(*new, tab);

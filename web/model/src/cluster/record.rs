@@ -29,7 +29,12 @@ pub struct ClusterRecord {
     /// Whether every founder has its first batch.
     pub complete: bool,
     pub archive: Option<ArchiveRecord>,
+    /// The ids that restores have replaced, oldest first, each with the newest id in its place.
+    pub successors: Vec<(NodeId, NodeId)>,
 }
+
+/// How many replaced ids a record remembers.
+const SUCCESSORS_MAX: usize = 256;
 
 /// What only a cluster with an archive needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -80,13 +85,21 @@ impl ClusterRecord {
         self.archive?.restoring_id
     }
 
-    /// The node itself or, for an address from before a restore, a member in its place.
-    pub fn current_id(&self, id: NodeId) -> NodeId {
-        let position = id.saturating_sub(1) % self.members.len().max(1) as u64;
-        self.members
-            .get(position as usize)
-            .filter(|_| self.is_replaced(id))
-            .map_or(id, |member| *member)
+    /// The node itself or, for an address from before a restore, the one in its place.
+    pub fn current_id(&self, id: NodeId) -> Option<NodeId> {
+        let successor = self.successors.iter().find(|(old, _)| *old == id);
+        Some(successor.map_or(id, |(_, new)| *new)).filter(|id| !self.is_replaced(*id))
+    }
+
+    /// The successors after a restore has replaced these nodes, in their order.
+    pub fn successors_after(&self, old: &[NodeId], new: &[NodeId]) -> Vec<(NodeId, NodeId)> {
+        let step = BTreeMap::from_iter(old.iter().copied().zip(new.iter().copied()));
+        let earlier = self
+            .successors
+            .iter()
+            .filter_map(|(first, last)| Some((*first, *step.get(last)?)));
+        let mut all = Vec::from_iter(earlier.chain(step.clone()));
+        all.split_off(all.len().saturating_sub(SUCCESSORS_MAX))
     }
 
     /// The members that should run by default.
@@ -116,5 +129,16 @@ impl ClusterRecord {
         if let Err(at) = list.binary_search(&id) {
             list.insert(at, id);
         }
+    }
+}
+
+#[test]
+fn each_old_id_leads_to_its_own_successor() {
+    let mut record = ClusterRecord::default();
+    for (old, new) in [([1, 3, 4], [5, 6, 7]), ([5, 6, 7], [8, 9, 10])] {
+        record.successors = record.successors_after(&old, &new);
+        record.archive = Some(ArchiveRecord::new(new[0]));
+        assert_eq!([1, 3, 4].map(|id| record.current_id(id)), new.map(Some));
+        assert_eq!(record.current_id(2), None);
     }
 }

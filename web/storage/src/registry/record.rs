@@ -60,6 +60,8 @@ struct Stored {
     complete: bool,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     archive: Option<ArchiveRecord>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    successors: Vec<(NodeId, NodeId)>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -90,6 +92,7 @@ impl From<&ClusterRecord> for Stored {
             restoring: record.restoring,
             complete: record.complete,
             archive: record.archive,
+            successors: record.successors.clone(),
         }
     }
 }
@@ -121,6 +124,7 @@ impl Stored {
             restoring: self.restoring,
             complete: self.complete,
             archive: self.archive,
+            successors: self.successors,
         })
     }
 }

@@ -207,17 +207,16 @@ impl Control {
         if let Hosting::Nodes(ids) = page.settings().host
             && ids.iter().any(|id| record.is_replaced(*id))
         {
-            let new_id = |id| {
-                renamed
-                    .iter()
-                    .find(|(old, _)| *old == id)
-                    .map_or(record.current_id(id), |(_, new)| *new)
-            };
-            let ids = Vec::from_iter(ids.into_iter().map(new_id));
+            let ids = Vec::from_iter(ids.into_iter().filter_map(|id| record.current_id(id)));
             address::set_host(&ids);
+            let host = if ids.is_empty() {
+                Hosting::Auto
+            } else {
+                Hosting::Nodes(ids)
+            };
             page.settings
                 .borrow_mut()
-                .overrule(|settings| settings.host = Hosting::Nodes(ids.clone()));
+                .overrule(|settings| settings.host = host.clone());
         }
         page.updates.publish(Update::Archive);
     }
