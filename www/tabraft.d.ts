@@ -75,7 +75,7 @@ declare namespace Tabraft {
     /** ° The state as a file: with every acknowledged write, as a majority confirms, or that of `node`, even if stopped. */
     exportSnapshot(options?: Timed & { node?: number }): Promise<NamedBlob>;
     /** ° Makes a new cluster from such a file. Open it at `url`. This cluster stays as it is. */
-    restore(file: Blob, options: { cluster: string; nodes?: number }): Promise<Restored>;
+    restore(file: Blob, options: { cluster: string; nodes?: number; archive?: boolean }): Promise<Restored>;
     /** ° If a majority has lost its data, replaces all nodes by new ones with the newest state left, and reloads the tabs. */
     continueWithRest(): Promise<{ from: number | null; keys: number; nodes: number[] }>;
     /** ° The state of the archive, or `null` if the cluster has none. */

@@ -6,6 +6,7 @@ use tabraft::kv::{NO_SESSION, Op};
 use tabraft::wire::{Answer, Ask};
 
 use self::Fault::*;
+use model::archive::{ArchiveState, ArchiveStatus};
 use model::membership::simulated_tab::Tab;
 use model::membership::{Goal, TIMEOUT_MS};
 use model::point::Ending;
@@ -35,14 +36,27 @@ const CUTS: [fn(usize, usize) -> bool; 5] = [
     |_, _| true,
 ];
 
+const ARCHIVES: [Option<ArchiveState>; 4] = [
+    None,
+    Some(ArchiveState::Complete),
+    Some(ArchiveState::Broken),
+    Some(ArchiveState::Damaged),
+];
+
 struct Run {
     tab: Tab,
     faults: BTreeMap<u64, Fault>,
+    archive: Option<ArchiveStatus>,
 }
 
 impl Run {
     /// The first fault is the leader's. The write before them is on as few disks as possible.
-    fn new(seed: u64, faults: &[Fault], is_cut: fn(usize, usize) -> bool) -> Self {
+    fn new(
+        seed: u64,
+        faults: &[Fault],
+        is_cut: fn(usize, usize) -> bool,
+        archive: Option<ArchiveState>,
+    ) -> Self {
         let mut tab = Tab::new(seed, faults.len() as u64);
         let (leader, mut ids) = (tab.cluster.leader().unwrap(), tab.cluster.members());
         ids.sort_by_key(|id| *id != leader);
@@ -84,6 +98,10 @@ impl Run {
         }
         Self {
             tab,
+            archive: archive.map(|state| ArchiveStatus {
+                state,
+                ..ArchiveStatus::default()
+            }),
             faults: ids.into_iter().zip(faults.iter().copied()).collect(),
         }
     }
@@ -115,7 +133,7 @@ impl Run {
         diagnose(
             &status,
             &Faults {
-                archive: None,
+                archive: self.archive.as_ref(),
                 links: &links,
                 ending: &ending,
                 starting: &[],
@@ -136,6 +154,10 @@ impl Run {
         self.tab.world.start(id);
     }
 
+    fn complete_archive(&mut self) {
+        self.archive.as_mut().unwrap().state = ArchiveState::Complete;
+    }
+
     fn follow_header(&mut self) -> Result<(), String> {
         let size = self.faults.len();
         let is_majority_lost = 2 * self
@@ -150,6 +172,7 @@ impl Run {
             let check = |is_right: bool, what: &str| {
                 is_right.then_some(()).ok_or(format!("{what}: {summary:?}"))
             };
+            let archive = self.archive.as_ref().map(|archive| archive.state);
             match summary.help {
                 Some(Help::Start(id) | Help::Reopen(id)) => self.start(id),
                 Some(Help::StartAll) => self
@@ -169,11 +192,25 @@ impl Run {
                         .change(Goal::Replace(id), TIMEOUT_MS)
                         .map_err(|error| error.message)?
                 }
-                Some(Help::Restore | Help::RepairArchive) => check(false, "there is no archive")?,
+                Some(Help::RepairArchive) => {
+                    check(archive == Some(ArchiveState::Broken), "it isn't broken")?;
+                    self.complete_archive();
+                }
+                // The tests of the archive cover what follows.
+                Some(Help::Restore) => {
+                    let is_accepted = archive == Some(ArchiveState::Complete)
+                        && self.tab.cluster.survivors().is_some();
+                    return check(is_majority_lost && is_accepted, "the restore would fail");
+                }
                 Some(Help::CrashAndStart(_)) => check(false, "no disk hangs")?,
                 // What follows is a new cluster, which the browser case `lost_majority` covers.
                 Some(Help::Continue(newest)) => {
-                    check(is_majority_lost, "it risks writes without need")?;
+                    let is_archived =
+                        matches!(archive, Some(ArchiveState::Complete | ArchiveState::Broken));
+                    check(
+                        is_majority_lost && !is_archived,
+                        "it risks writes without need",
+                    )?;
                     check(
                         self.tab.cluster.survivors().is_some(),
                         "the call would be refused",
@@ -182,6 +219,14 @@ impl Run {
                         summary.claims.contains(&Claim::MajorityLost { newest }),
                         "there is no warning",
                     );
+                }
+                // A leader fills it, if it can commit.
+                None if archive == Some(ArchiveState::Damaged)
+                    && summary.badge == Badge::Degraded =>
+                {
+                    let read = self.tab.read(self.tab.cluster.leader().unwrap(), 2_000.0);
+                    check(read.is_ok(), "no leader can fill the archive")?;
+                    self.complete_archive();
                 }
                 None if summary.badge == Badge::Healthy => {
                     check(
@@ -214,7 +259,7 @@ fn combinations(nodes: usize) -> Vec<Vec<Fault>> {
         .collect()
 }
 
-/// With four and five nodes, the kinds of cuts take turns, unless `ALL_CUTS` is set.
+/// With four and five nodes, the kinds of cuts take turns, unless `ALL_CUTS` is set. From three nodes on, the archives do.
 #[test]
 fn the_offered_steps_lead_back() {
     let has_all_cuts = std::env::var_os("ALL_CUTS").is_some();
@@ -223,11 +268,15 @@ fn the_offered_steps_lead_back() {
             if faults.len() > 3 && !has_all_cuts && cuts != seed as usize % CUTS.len() {
                 continue;
             }
-            assert_eq!(
-                Run::new(seed, &faults, is_cut).follow_header(),
-                Ok(()),
-                "{faults:?} with cuts {cuts}"
-            );
+            for (number, archive) in ARCHIVES.into_iter().enumerate() {
+                if faults.len() < 3 || number == (seed as usize + cuts) % ARCHIVES.len() {
+                    assert_eq!(
+                        Run::new(seed, &faults, is_cut, archive).follow_header(),
+                        Ok(()),
+                        "{faults:?} with cuts {cuts} and {archive:?}"
+                    );
+                }
+            }
         }
     }
 }

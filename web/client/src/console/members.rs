@@ -22,7 +22,7 @@ const EXPORT: Options = Options {
     optional: false,
 };
 const RESTORE: Options = Options {
-    decisive: &["cluster", "nodes"],
+    decisive: &["cluster", "nodes", "archive"],
     other: &[],
     optional: false,
 };
@@ -81,7 +81,10 @@ pub fn install(api: &Api) {
             .ok_or_else(|| ApiError::bad_argument("cluster must be the new cluster's name."))?;
         let nodes = args.whole(1, "nodes", 1.0, NODES_MAX as f64)?;
         let nodes = nodes.map(|nodes| nodes as u64);
-        let restored = me.snapshots.restore(file, &name, nodes).await?;
+        let restored = me
+            .snapshots
+            .restore(file, &name, nodes, args.flag(1, "archive")?)
+            .await?;
         object(&[
             ("cluster", restored.cluster.into()),
             ("url", restored.url.into()),

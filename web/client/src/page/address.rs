@@ -114,7 +114,7 @@ pub fn for_host(cluster: &str, id: u64) -> Result<String, ApiError> {
 /// The URL that opens another cluster and hosts it.
 pub fn for_cluster(cluster: &str) -> Result<String, ApiError> {
     let mut address = for_tab(cluster, "auto");
-    address.remove(&["nodes", "question", "answer"]);
+    address.remove(&["nodes", "archive", "question", "answer"]);
     url(&address)
 }
 

@@ -146,6 +146,7 @@ async fn complete(
 pub async fn create_restored(
     cluster: &str,
     nodes: u64,
+    archive: bool,
     backup: &Snapshot,
     mut progress: impl FnMut(u64, u64),
 ) -> Result<ClusterRecord, RegistryError> {
@@ -160,7 +161,10 @@ pub async fn create_restored(
             return Err(RegistryError::Foreign { node });
         }
     }
-    let new = ClusterRecord::new(random()?, nodes, true);
+    let new = ClusterRecord {
+        archive: archive.then(|| ArchiveRecord::new(1)),
+        ..ClusterRecord::new(random()?, nodes, true)
+    };
     let insert = |found: &mut Option<ClusterRecord>| match found {
         Some(_) => Err(RegistryError::ClusterExists),
         None => Ok(found.insert(new).clone()),

@@ -41,7 +41,7 @@ fn backup() -> Snapshot {
 }
 
 async fn restore(cluster: &str, nodes: u64) -> Result<registry::ClusterRecord, RegistryError> {
-    create_restored(cluster, nodes, &backup(), |_, _| ()).await
+    create_restored(cluster, nodes, false, &backup(), |_, _| ()).await
 }
 
 /// Leaves a restore unfinished, as a tab that ended when `done` of three founders had their first batch.
@@ -72,7 +72,7 @@ async fn every_founder_has_the_pairs_of_the_backup() {
     let cluster = fresh("restored");
     let told = RefCell::new(Vec::new());
     let progress = |done, total| told.borrow_mut().push((done, total));
-    let restored = create_restored(&cluster, 3, &backup(), progress).await;
+    let restored = create_restored(&cluster, 3, false, &backup(), progress).await;
     let restored = restored.expect("restore failed");
     assert_eq!(*told.borrow(), [(0, 3), (1, 3), (2, 3), (3, 3)]);
     assert_eq!(

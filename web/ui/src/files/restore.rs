@@ -18,6 +18,7 @@ pub fn Restore(client: Client) -> impl IntoView {
     let settings = client.cluster().page.settings();
     let name = RwSignal::new(format!("{}-restored", settings.cluster));
     let nodes = RwSignal::new(settings.nodes.to_string());
+    let archive = RwSignal::new(settings.archive);
 
     let go = move |event: SubmitEvent| {
         event.prevent_default();
@@ -41,7 +42,12 @@ pub fn Restore(client: Client) -> impl IntoView {
             let restored = cluster
                 .control()?
                 .snapshots
-                .restore(chosen.into(), &name, Some(count))
+                .restore(
+                    chosen.into(),
+                    &name,
+                    Some(count),
+                    Some(archive.get_untracked()),
+                )
                 .await?;
             let keys = figures::count(restored.keys, "key", "keys");
             Ok(Said {
@@ -69,6 +75,10 @@ pub fn Restore(client: Client) -> impl IntoView {
                     <span>"Nodes"</span>
                     <input class="data few" data-testid="restore-nodes" bind:value=nodes
                         inputmode="numeric" />
+                </label>
+                <label class="check">
+                    <input type="checkbox" data-testid="restore-archive" bind:checked=archive />
+                    <span>"With an archive"</span>
                 </label>
                 <button class="primary" type="submit" data-testid="restore-go" aria-disabled=move || action.disabled()>"Restore"</button>
             </div>

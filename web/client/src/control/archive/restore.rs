@@ -30,6 +30,7 @@ impl Control {
         until: RestoreStep,
     ) -> Result<RestoreStatus, ApiError> {
         let (peers, archive) = (self.peers, self.archive);
+        self.recover_record().await?;
         let first_id = archive.record().await?.first_id;
         // The lock only saves work.
         let name = names::restoring_lock(&peers.page.name);
@@ -52,6 +53,18 @@ impl Control {
             }
             result => result,
         }
+    }
+
+    /// Makes the cluster's record again if the browser has lost it under this page.
+    async fn recover_record(&self) -> Result<(), ApiError> {
+        let page = self.peers.page;
+        self.archive.record().await?;
+        if registry::find(&page.name).await?.is_none() {
+            self.archive.check_complete().await?;
+            registry::open_or_create(&page.name, page.settings().nodes, true).await?;
+            self.peers.record_changed().await;
+        }
+        Ok(())
     }
 
     async fn take_steps(

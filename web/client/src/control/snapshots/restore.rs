@@ -12,8 +12,8 @@ use model::{ApiError, Restored};
 use storage::registry;
 
 impl Snapshots {
-    /// Makes a new cluster from a file. It has `nodes` members, by default as in this page's
-    /// settings, and its own identity. This cluster stays as it is.
+    /// Makes a new cluster from a file. It has its own identity. By default, `nodes` and `archive` are as in this
+    /// page's settings. This cluster stays as it is.
     ///
     /// # Errors
     /// `BAD_ARGUMENT`; `BAD_FILE` with what is wrong; `CLUSTER_EXISTS`. In these cases, nothing is
@@ -23,6 +23,7 @@ impl Snapshots {
         file: Blob,
         cluster: &str,
         nodes: Option<u64>,
+        archive: Option<bool>,
     ) -> Result<Restored, ApiError> {
         let page = self.peers.page;
         page.check_offered(page.capabilities.disks, "Restoring a cluster")?;
@@ -34,6 +35,7 @@ impl Snapshots {
             let wanted = format!("nodes must be a whole number from 1 to {NODES_MAX}.");
             return Err(ApiError::bad_argument(wanted));
         }
+        let archive = archive.unwrap_or(page.settings().archive);
         let found = registry::find(&cluster).await?;
         if found.is_some_and(|record| record.complete || !record.restoring) {
             return Err(registry::RegistryError::ClusterExists.into());
@@ -51,7 +53,7 @@ impl Snapshots {
             page.progress
                 .set(what, Some(done as f64 / of.max(1) as f64));
         };
-        let record = registry::create_restored(&cluster, nodes, &backup, progress).await?;
+        let record = registry::create_restored(&cluster, nodes, archive, &backup, progress).await?;
         lost_cluster::remember(&cluster, record.identity);
         Ok(Restored {
             url: address::for_cluster(&cluster)?,
