@@ -201,6 +201,20 @@
   else if (!("noModule" in document.createElement("script")) || !self.fetch) tell(TOO_OLD);
 
   var stopped = false;
+  /// After a trap, the program can't settle its promises.
+  var rejectReady = function () {};
+  addEventListener("tabraft", function () {
+    var halted = new Promise(function (_, reject) {
+      rejectReady = function (error) {
+        tabraft.ready = halted;
+        reject(error);
+      };
+    });
+    tabraft.ready = Promise.race([tabraft.ready, halted]);
+    // The page shows the error.
+    tabraft.ready.catch(function () {});
+  });
+
   /// After a trap, the page would show an old state forever. So tell the user.
   function trapped(reason) {
     if (stopped || !(reason instanceof WebAssembly.RuntimeError)) return;
@@ -209,6 +223,7 @@
     line.className = "notice halted";
     line.setAttribute("role", "alert");
     line.textContent = "The page's program failed (" + reason.message + "). The page may show old data. ";
+    rejectReady(Object.assign(new Error(line.textContent.trim()), { code: "FAILED" }));
     var again = document.createElement("button");
     again.textContent = "Reload";
     again.onclick = function () { location.reload(); };

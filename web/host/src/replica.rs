@@ -423,6 +423,10 @@ impl Replica {
     }
 
     fn fail(&self, mut failure: ApiError) {
+        // Hidden tabs get a status only now and then.
+        if self.lives() && !matches!(failure.code, Code::Removed | Code::NoChannels) {
+            self.publish_now();
+        }
         if self.end() {
             // After other failures, the write may still succeed.
             if matches!(

@@ -42,7 +42,9 @@ pub enum DiskError {
     #[error("Another tab or worker has taken over this node (epoch {found}, after {ours}).")]
     LostEpoch { ours: u64, found: u64 },
     /// A write in progress may have been stored.
-    #[error("The browser or another tab closed the database.")]
+    #[error(
+        "The database was closed. Browsers do that when the disk is full, or when this site's data is deleted. Check the free disk space, then try again."
+    )]
     Closed,
     #[error("The node tried to write a record twice. Restart it.")]
     Exists,

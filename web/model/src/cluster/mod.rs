@@ -103,6 +103,14 @@ impl ClusterState {
                 .get(&id)
                 .is_some_and(|(epoch, _)| status.epoch <= *epoch)
         {
+            // A node's last status can arrive after its failure.
+            if let Some(last) = self
+                .reports
+                .get_mut(&id)
+                .filter(|last| last.status.as_of.turn < status.as_of.turn)
+            {
+                last.status = status;
+            }
             return;
         }
         self.on_started(id);
