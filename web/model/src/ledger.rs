@@ -4,6 +4,8 @@
 //! Each write of *Keep writing* is a compare-and-swap from the last acknowledged number to the next. So it overwrites nothing else, and it is
 //! refused if that number was lost. A read then finds out what the key has.
 //!
+//! Once somebody else has tried to write the key, it says nothing about the numbers before. They stay [unchecked](Ledger::unchecked).
+//!
 //! Any tab can take a [`Step`], also at the same time as another. Its result counts only if it is still the ledger's next step.
 
 pub mod deaths;
@@ -21,6 +23,8 @@ const LEASE_MS: f64 = 1_500.0;
 /// A longer time between two ticks means that no tab was open, or that the browser was too busy. That is no fault of the cluster.
 const GAP_MAX_MS: f64 = 3_000.0;
 pub const PERIODS_MAX: usize = 30;
+/// So many of the next keys are watched, too, because a write can take effect long after it has failed.
+const KEYS_AHEAD: u64 = 10;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
@@ -37,8 +41,10 @@ pub struct Ledger {
     pub node: u64,
     /// What happened, oldest first, each with its length in seconds.
     pub periods: VecDeque<(Outcome, u64)>,
-    /// How many keys were left to the user.
+    /// How many keys come before the present one.
     skipped_keys: u64,
+    /// The highest number of a key that the user has tried to write.
+    taken_keys: u64,
     /// `count` when the key was found to be free. `None` before that.
     base: Option<u64>,
     /// Whether the last tick's write has no answer yet.
@@ -76,10 +82,12 @@ pub struct Step {
 
 impl Ledger {
     pub fn key(&self) -> String {
-        match self.skipped_keys {
-            0 => "count".to_owned(),
-            skipped => format!("count{}", skipped + 1),
-        }
+        key_name(self.skipped_keys + 1)
+    }
+
+    /// How many saved writes went to earlier keys.
+    pub fn unchecked(&self) -> u64 {
+        self.base.unwrap_or(self.count)
     }
 
     /// The last number that was acknowledged under the present key.
@@ -89,15 +97,54 @@ impl Ledger {
 
     /// Whether a user's write of this key needs [`Self::leave_key`] first.
     pub fn uses(&self, key: &str) -> bool {
-        (self.is_on || self.base.is_some()) && key == self.key()
+        self.number_of(key).is_some()
+    }
+
+    /// The number of the present key, or of one that can follow it.
+    fn number_of(&self, key: &str) -> Option<u64> {
+        if !key.starts_with("count") || !(self.is_on || self.base.is_some() || self.saved > 0) {
+            return None;
+        }
+        let present = self.skipped_keys + 1;
+        let last = present.max(self.taken_keys);
+        [present]
+            .into_iter()
+            .chain(last + 1..=last + KEYS_AHEAD)
+            .find(|number| key == key_name(*number))
     }
 
     /// From now on, the key is the user's. Counting goes on under another.
     pub fn leave_key(&mut self, key: &str) {
-        if self.uses(key) {
-            self.skipped_keys += 1;
-            self.base = None;
+        self.taken_keys = self.taken_keys.max(self.number_of(key).unwrap_or(0));
+        if key == self.key() && self.uses(key) {
+            (self.skipped_keys, self.base) = (self.taken_keys, None);
         }
+    }
+
+    /// The cluster goes on without any data.
+    pub fn lose_all(&mut self) {
+        if self.count > 0 {
+            self.lost += std::mem::take(&mut self.count);
+            self.base = None;
+            self.record(Outcome::Lost, 1);
+        }
+    }
+
+    /// Makes a change of the stored ledger. If the browser has lost that, it goes on from the one that this tab knows.
+    pub fn revise(&mut self, known: &Self, change: impl FnOnce(&mut Self)) {
+        if self.revision < known.revision {
+            self.clone_from(known);
+        }
+        change(self);
+        self.revision += 1;
+    }
+
+    /// Forgets all writes.
+    pub fn reset(&mut self) {
+        *self = Self {
+            revision: self.revision + 1,
+            ..Self::default()
+        };
     }
 
     pub fn switch(&mut self, is_on: bool) {
@@ -173,6 +220,13 @@ impl Ledger {
         if self.periods.len() > PERIODS_MAX {
             self.periods.pop_front();
         }
+    }
+}
+
+fn key_name(number: u64) -> String {
+    match number {
+        1 => "count".to_owned(),
+        _ => format!("count{number}"),
     }
 }
 

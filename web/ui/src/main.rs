@@ -248,7 +248,7 @@ fn App(client: Client) -> impl IntoView {
                 })}
                 <div class="data-panel">
                     <Write client shown controls typed=keys.typed requests replay show_steps=move |index| { diagram.need(); selection.ask(index); } />
-                    {capabilities.disks.then(|| view! { <Counter client shown ledger is_guided=guide.runs /> })}
+                    {capabilities.disks.then(|| view! { <Counter client shown ledger summary is_guided=guide.runs /> })}
                     <RecentKeys shown source=keys />
                     <Verdict shown verdict=reports.verdict />
                 </div>

@@ -90,12 +90,10 @@ pub async fn counter_reports_losses(case: &Case) -> Result<()> {
     case.browser.restart().await?;
     let tab = case.open("main", "&host=1,2").await?;
     ensure!(counts_on(&tab).await? > saved + 1);
-    tab.press("keep-writing").await?;
-    tab.claims("counter", "on=false").await?;
+    tab.claims("counter", "NoneLost").await?;
     tab.put("count2", "1").await?;
-    let replaced = numbers(&tab.claims("counter", "on=false").await?)[0];
-    tab.press("keep-writing").await?;
     counts_on(&tab).await?;
+    tab.claims("counter", "Unchecked").await?;
     for key in ["count", "count2"] {
         tab.ensure_value(key, "1").await?;
     }
@@ -110,9 +108,10 @@ pub async fn counter_reports_losses(case: &Case) -> Result<()> {
     tab.call_each("wipe", [3, 4]).await?;
     tab.claims("help", "Continue(None)").await?;
     let saved = numbers(&tab.claims("counter", "NoMajority").await?)[0];
+    let put = tab.call("put", json!(["count3", "1", { "timeoutMs": 200 }]));
+    ensure!(put.await.is_err());
     tab.press("help").await?;
-    // The user's write of count2 has replaced the numbers before it.
-    tab.claims("counter", &format!("lost={}", saved - replaced))
+    tab.claims("counter", &format!("lost={saved}"))
         .await
         .map(drop)
 }

@@ -20,6 +20,7 @@ use model::ledger::{Ledger, Outcome, Step};
 use model::notice::Cause;
 use model::protocol::TabMessage;
 use model::{ApiError, CallOptions, Update};
+use storage::registry::RegistryError;
 
 pub struct Counter {
     peers: &'static Peers,
@@ -71,14 +72,31 @@ impl Counter {
 
     async fn change(&'static self, change: &dyn Fn(&mut Ledger)) -> Result<(), ApiError> {
         let identity = self.peers.connected().await?.identity;
-        let revise = |ledger: &mut Ledger| {
-            change(ledger);
-            ledger.revision += 1;
-        };
+        let known = self.ledger();
+        let revise = |ledger: &mut Ledger| ledger.revise(&known, change);
         let ledger = storage::ledger::change(&self.peers.page.name, identity, &revise).await?;
         self.peers.send(TabMessage::Ledger(ledger.clone()));
         self.on_ledger(ledger);
         Ok(())
+    }
+
+    /// Stores the ledger for the cluster that continues after a lost majority, with some data or with none.
+    pub(super) async fn carry_over(
+        &self,
+        identity: u64,
+        has_data: bool,
+    ) -> Result<(), RegistryError> {
+        let known = self.ledger();
+        let revise = |ledger: &mut Ledger| {
+            ledger.revise(&known, |ledger| {
+                if !has_data {
+                    ledger.lose_all()
+                }
+            })
+        };
+        storage::ledger::change(&self.peers.page.name, identity, &revise)
+            .await
+            .map(drop)
     }
 
     pub(super) fn on_ledger(&'static self, ledger: Ledger) {

@@ -40,9 +40,14 @@ impl Control {
             .max_by_key(|(_, state)| (state.term, state.index));
         let (identity, voters) = self.identity_and_size().await?;
         let state = kept.as_ref().map(|(_, state)| state);
-        let record = self
-            .replace_all(registry::replace_all(&page.name, identity, voters, state))
-            .await?;
+        let replace = async {
+            let record = registry::replace_all(&page.name, identity, voters, state).await?;
+            self.counter
+                .carry_over(record.identity, state.is_some())
+                .await?;
+            Ok(record)
+        };
+        let record = self.replace_all(replace).await?;
         Ok(Continued {
             from: kept.as_ref().map(|(id, _)| *id),
             keys: kept.map_or(0, |(_, state)| state.store.len() as u64),

@@ -29,10 +29,7 @@ pub async fn start_over(
     let registry = Registry::open(cluster).await?;
     let old = registry.read_unless_replaced(identity).await?;
     if old.is_some() {
-        ledger::change(cluster, identity, &|ledger: &mut Ledger| {
-            *ledger = Ledger::default()
-        })
-        .await?;
+        ledger::change(cluster, identity, &Ledger::reset).await?;
         ledger::change(cluster, identity, &|writes| *writes = Writes::default()).await?;
         ledger::change(cluster, identity, &|deaths| *deaths = Deaths::default()).await?;
     }

@@ -6,7 +6,8 @@ use crate::live::Client;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::shown::Shown;
 use model::ledger::{Ledger, Outcome};
-use view_model::counter::{bars, is_waiting, remark, total};
+use view_model::counter::{Doubt, Verdict, bars, is_waiting, remark, total};
+use view_model::summary::{Help, Summary};
 
 /// `is_guided` says whether an experiment runs. It needs the log for itself.
 #[component]
@@ -14,6 +15,7 @@ pub fn Counter(
     client: Client,
     shown: Shown,
     ledger: RwSignal<Ledger>,
+    summary: Memo<Summary>,
     is_guided: RwSignal<bool>,
 ) -> impl IntoView {
     let action = ActionStatus::passing();
@@ -29,19 +31,33 @@ pub fn Counter(
             switch(false);
         }
     });
-    let tone = move || match &*ledger.read() {
-        ledger if ledger.lost > 0 => "bad",
-        ledger if is_waiting(ledger) => "warn",
-        _ => "good",
+    let doubt = Memo::new(move |last: Option<&Doubt>| {
+        let is_majority_lost =
+            matches!(summary.read().help, Some(Help::Continue(_) | Help::Restore));
+        last.copied()
+            .unwrap_or_default()
+            .next(&ledger.read(), is_majority_lost)
+    });
+    let verdict = Memo::new(move |_| {
+        doubt
+            .get()
+            .verdict(&ledger.read(), browser::clock::wall_ms())
+    });
+    let tone = move || match verdict.get() {
+        Verdict::Lost(_) => "bad",
+        _ if is_waiting(&ledger.read()) => "warn",
+        Verdict::NoneLost => "good",
+        _ => "",
     };
     let claims = move || {
         ledger.with(|ledger| {
             format!(
-                "on={} saved={} lost={} {:?}",
+                "on={} saved={} lost={} {:?} {:?}",
                 ledger.is_on,
                 ledger.saved,
                 ledger.lost,
-                ledger.periods.back().map(|last| last.0)
+                ledger.periods.back().map(|last| last.0),
+                verdict.get()
             )
         })
     };
@@ -51,8 +67,8 @@ pub fn Counter(
             <button type="button" role="switch" aria-checked=move || is_on.get().to_string() aria-disabled=move || action.disabled()
                 data-testid="keep-writing" title="Counts up once a second, and checks that no saved number is lost"
                 on:click=move |_| switch(!is_on.get_untracked())>"Keep writing"</button>
-            <Show when=move || { ledger.read().revision > 0 }>
-                <b class=tone>{move || total(&ledger.read())}</b>
+            <Show when=move || { is_on.get() || !ledger.read().periods.is_empty() || ledger.read().saved > 0 }>
+                <b class=tone>{move || total(&ledger.read(), verdict.get())}</b>
                 <p class="seconds" aria-hidden="true">{move || bars(&ledger.read()).into_iter().map(bar).collect_view()}</p>
                 <p class="wait">{move || remark(&ledger.read(), browser::clock::wall_ms())}</p>
             </Show>
