@@ -79,8 +79,9 @@ pub async fn story_takes_answers(case: &Case) -> Result<()> {
     let tab = case.open("main", "&story=who-can-win").await?;
     tab.claims("story-step", "drawn=true").await?;
     for (picks, verdict, marks) in [
-        ([1, 2, 3], "right=false", "right,wrong,right,missing,"),
-        ([4, 3, 1], "right=true", "right,,right,right,"),
+        (&[1, 2, 3][..], "right=false", "right,wrong,right,missing,"),
+        // The ticks are still there.
+        (&[2, 4], "right=true", "right,,right,right,"),
     ] {
         for key in [Key::Home, Key::Space] {
             tab.press_key(key).await?;
@@ -90,10 +91,17 @@ pub async fn story_takes_answers(case: &Case) -> Result<()> {
             "step=1 tried=none drawn=true playing=false asks=true",
         )
         .await?;
+        for key in [Key::Space, Key::Right] {
+            tab.press_key(key).await?;
+        }
         for id in picks {
             tab.focus(&format!("story-pick-{id}")).await?;
             tab.press_key(Key::Space).await?;
         }
+        for key in [Key::Down, Key::PageDown] {
+            tab.press_key(key).await?;
+        }
+        tab.claims("story-step", "asks=true").await?;
         tab.bring_axe().await?;
         look(&tab, "an exercise").await?;
         tab.press_key(Key::Enter).await?;
@@ -116,8 +124,15 @@ pub async fn story_takes_answers(case: &Case) -> Result<()> {
     .await?;
     tab.claims("story-step", "asks=true").await?;
     tab.press("story-answer-1").await?;
+    tab.press("story-next").await?;
+    tab.press("story-back").await?;
     tab.claims("story-verdict", "right=true").await?;
-    Ok(())
+    tab.until("the('story-text').querySelector('.reply b').textContent.includes('x = 1')")
+        .await?;
+    // Reading counts after a jump, too.
+    tab.press("story-leave").await?;
+    tab.until("the('course-story-raft')?.search.endsWith('step=9')")
+        .await
 }
 
 /// At the end of each step, nothing scrolls, overlaps or has moved.

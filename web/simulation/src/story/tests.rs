@@ -258,6 +258,24 @@ fn each_caption_has_its_facts() {
 }
 
 #[test]
+fn the_right_answer_can_be_in_any_place() {
+    let questions = stories()
+        .into_iter()
+        .flat_map(|story| story.steps)
+        .filter_map(|step| step.question);
+    let places = questions.filter_map(|it| {
+        Some((
+            it.answers.len(),
+            it.answers.iter().position(|answer| answer.is_right)?,
+        ))
+    });
+    assert_eq!(
+        BTreeSet::from_iter(places),
+        [(2, 0), (2, 1), (3, 0), (3, 1), (3, 2)].into()
+    );
+}
+
+#[test]
 fn no_word_comes_before_its_meaning() {
     let mut seen = String::new();
     for step in stories().remove(0).steps {

@@ -168,7 +168,7 @@ impl Trial {
             let may_begin = found.is_none();
             self.progress.set(Progress::default());
             self.findings.set(None);
-            self.guess.set(None);
+            self.guess.write().clear();
             self.again.set(None);
             self.obstacle.set(found);
             self.by_hand.set(by_hand);

@@ -20,9 +20,9 @@ pub fn steps_read(id: &str) -> usize {
     stored.and_then(|text| text.parse().ok()).unwrap_or(0)
 }
 
-/// A step only counts after the one before. Reading works without the browser's storage.
+/// Reading works without the browser's storage.
 pub fn mark_read(id: &str, count: usize) {
-    if count == steps_read(id).max(1) + 1 {
+    if count > steps_read(id) {
         _ = web_storage::local()
             .map(|storage| storage.set_item(&format!("{READ}{id}"), &count.to_string()));
     }

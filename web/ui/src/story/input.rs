@@ -12,9 +12,31 @@ use crate::parts::focus::focus_first;
 /// In CSS pixels.
 const SWIPE_MIN: i32 = 50;
 
-/// Then Space and Enter go forward.
-pub fn focus_next() {
-    focus_first("[data-testid=story-next]");
+/// What a question offers.
+const CHOICES: &str = ".story-row input:enabled, .story-text button, [data-testid=story-next]";
+
+/// Then Space and Enter go forward, up to a question.
+pub fn focus_next(reader: Reader) {
+    focus_first(if reader.question.read_untracked().is_some() {
+        ".story-text"
+    } else {
+        "[data-testid=story-next]"
+    });
+}
+
+/// Focuses the next choice, or the one before.
+fn focus_choice(by: isize) -> Option<()> {
+    let all = document().query_selector_all(CHOICES).ok()?;
+    let active = document().active_element().map(web_sys::Node::from);
+    let place = (0..all.length()).find(|place| all.get(*place) == active);
+    let next = place.map_or(0, |place| {
+        (place as isize + by).rem_euclid(all.length() as isize)
+    });
+    all.get(next as u32)?
+        .dyn_into::<web_sys::HtmlElement>()
+        .ok()?
+        .focus()
+        .ok()
 }
 
 fn is_in(event: &Event, selector: &str) -> bool {
@@ -27,12 +49,26 @@ fn is_in(event: &Event, selector: &str) -> bool {
 /// `forward` is told whether this is a single press, and no repetition.
 pub fn listen(reader: Reader, is_blank: RwSignal<bool>, forward: Callback<bool>) {
     window_event_listener(ev::keydown, move |event| {
+        let (asks, has_picks) = (
+            reader.question.read().is_some(),
+            !reader.response().picks.is_empty(),
+        );
         match event.key().as_str() {
             _ if event.alt_key() || event.ctrl_key() || event.meta_key() => return,
             _ if is_blank.get() => is_blank.set(false),
             " " if event.shift_key() => reader.back(),
             " " if is_in(&event, "button, input") => return,
             "Enter" if is_in(&event, "button, a") => return,
+            key @ ("ArrowRight" | "ArrowDown" | "ArrowUp") if asks => {
+                focus_choice(if key == "ArrowUp" { -1 } else { 1 });
+                return event.prevent_default();
+            }
+            // Enter hands ticks in, as in a form. A remote control has no other key than Page Down to skip a question.
+            key @ (" " | "Enter" | "PageDown")
+                if asks && key != if has_picks { "Enter" } else { "PageDown" } =>
+            {
+                return event.prevent_default();
+            }
             "ArrowRight" | "ArrowDown" | "PageDown" | " " | "Enter" => forward.run(!event.repeat()),
             "ArrowLeft" | "ArrowUp" | "PageUp" | "Backspace" => reader.back(),
             "Home" => reader.open(0, None, true),
@@ -42,7 +78,7 @@ pub fn listen(reader: Reader, is_blank: RwSignal<bool>, forward: Callback<bool>)
             _ => return,
         }
         event.prevent_default();
-        focus_next();
+        focus_next(reader);
     });
     window_event_listener(ev::click, move |event| {
         is_blank.set(false);
@@ -52,7 +88,7 @@ pub fn listen(reader: Reader, is_blank: RwSignal<bool>, forward: Callback<bool>)
                 ".story :is(nav, .story-status, .story-buttons) button",
             )
         {
-            focus_next();
+            focus_next(reader);
         }
     });
     let start = StoredValue::new(None);
@@ -65,7 +101,9 @@ pub fn listen(reader: Reader, is_blank: RwSignal<bool>, forward: Callback<bool>)
             .get_value()
             .map(|(x, y)| (event.client_x() - x, event.client_y() - y))
         {
-            Some((x, y)) if -x > SWIPE_MIN.max(y.abs()) => forward.run(true),
+            Some((x, y)) if -x > SWIPE_MIN.max(y.abs()) && reader.question.read().is_none() => {
+                forward.run(true)
+            }
             Some((x, y)) if x > SWIPE_MIN.max(y.abs()) => reader.back(),
             _ => {}
         }

@@ -105,6 +105,7 @@ fn Steps(reader: Reader) -> impl IntoView {
             );
         }
         reader.forward();
+        input::focus_next(reader);
     });
     let is_blank = RwSignal::new(false);
     input::listen(reader, is_blank, forward);
@@ -185,7 +186,7 @@ fn Chapters(reader: Reader, topic: Signal<Option<String>>) -> impl IntoView {
 
 #[component]
 fn Buttons(reader: Reader, forward: Callback<bool>, place: Memo<Option<Place>>) -> impl IntoView {
-    let skips = move || reader.question.read().is_some() && reader.picks.read().is_empty();
+    let skips = move || reader.question.read().is_some() && reader.response().picks.is_empty();
     let label = move || match reader.step().next {
         _ if reader.is_trying() => word!("Back to the story"),
         _ if skips() => word!("Skip the question"),

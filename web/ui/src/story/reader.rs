@@ -1,5 +1,6 @@
 //! Where the reader is in a story, and which frame is on the screen.
 
+use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::time::Duration;
 
@@ -13,6 +14,14 @@ use model::story::question::{Pick, Question};
 use model::story::scene::{Frame, Scene};
 use model::story::{Script, Step, Story};
 
+/// What the reader has done about a question.
+#[derive(Clone, Default)]
+pub struct Response {
+    pub picks: Vec<Pick>,
+    /// `None` until it is handed in.
+    pub is_right: Option<bool>,
+}
+
 #[derive(Clone, Copy)]
 pub struct Reader {
     client: Client,
@@ -21,11 +30,10 @@ pub struct Reader {
     pub place: RwSignal<usize>,
     /// What the reader has done after taking over.
     pub tried: RwSignal<Option<Vec<String>>>,
-    /// The next step's question, while it is asked, and what the reader has picked for it.
+    /// The next step's question, while it is asked.
     pub question: RwSignal<Option<Question>>,
-    pub picks: RwSignal<Vec<Pick>>,
-    /// Whether the answer that led to this step was right.
-    pub was_right: RwSignal<Option<bool>>,
+    /// By the place of the step that resolves the question.
+    responses: RwSignal<BTreeMap<usize, Response>>,
     /// The node whose menu is open.
     pub menu: RwSignal<Option<u64>>,
     pub scene: RwSignal<Scene>,
@@ -43,8 +51,7 @@ impl Reader {
             place: RwSignal::new(place),
             tried: RwSignal::default(),
             question: RwSignal::default(),
-            picks: RwSignal::default(),
-            was_right: RwSignal::default(),
+            responses: RwSignal::default(),
             menu: RwSignal::default(),
             scene: RwSignal::default(),
             shown: RwSignal::default(),
@@ -74,6 +81,19 @@ impl Reader {
 
     pub fn step(self) -> Step {
         self.story.read_value().steps[self.place.get()].clone()
+    }
+
+    /// To the open question, or else to the one that has led to this step.
+    pub fn response(self) -> Response {
+        let is_open = self.question.read().is_some();
+        let response = self
+            .responses
+            .read()
+            .get(&(self.place.get() + usize::from(is_open)))
+            .cloned();
+        response
+            .filter(|response| is_open || response.is_right.is_some() && !self.is_trying())
+            .unwrap_or_default()
     }
 
     pub fn count(self) -> usize {
@@ -151,8 +171,6 @@ impl Reader {
         self.tried.set(tried);
         self.menu.set(None);
         self.question.set(None);
-        self.picks.set(Vec::new());
-        self.was_right.set(None);
         self.plays.set_value(plays);
         self.client.direct(&ToSimulation::Scene(self.script()));
         if self.is_current() {
@@ -175,13 +193,12 @@ impl Reader {
 
     /// Goes to the next question or step, or from the reader's own moves back to the story.
     pub fn forward(self) {
-        let (place, picks) = (self.place.get(), self.picks.get());
+        let (place, picks) = (self.place.get(), self.response().picks);
         match (self.question.get(), self.next_question()) {
             _ if self.is_trying() => self.open(place, None, false),
             _ if self.is_at_end() => {}
             (Some(question), _) if !picks.is_empty() => {
                 self.advance(Some(question.accepts(&picks)));
-                self.picks.set(picks);
             }
             (None, Some(question)) => {
                 self.open(place, None, false);
@@ -198,15 +215,22 @@ impl Reader {
             self.question.read().is_some() && is_right.is_none(),
         );
         self.open(place + 1, None, true);
-        self.was_right.set(is_right);
+        self.responses
+            .write()
+            .entry(place + 1)
+            .or_default()
+            .is_right = is_right;
         let story = self.story.read_value();
-        if !(story.is_exercise && has_skipped) {
+        // An exercise only counts up to a question that was left out.
+        if !story.is_exercise || !has_skipped && book::steps_read(&story.id).max(1) > place {
             book::mark_read(&story.id, place + 2);
         }
     }
 
     pub fn toggle(self, pick: Pick) {
-        let mut picks = self.picks.write();
+        let mut responses = self.responses.write();
+        let Response { picks, is_right } = responses.entry(self.place.get() + 1).or_default();
+        *is_right = None;
         match picks.iter().position(|other| *other == pick) {
             Some(place) => _ = picks.remove(place),
             None => picks.push(pick),

@@ -101,7 +101,7 @@ fn Row(reader: Reader, frame: Memo<Frame>, indexes: Memo<Vec<u64>>, id: u64) -> 
 
 /// Marks the reader's answer in one row. It names the entries, because they may be gone by now.
 fn marks(reader: Reader, id: u64) -> Option<impl IntoView> {
-    let picks = reader.picks.get();
+    let picks = reader.response().picks;
     if picks.is_empty() || reader.question.read().is_some() {
         return None;
     }
@@ -125,7 +125,7 @@ fn marks(reader: Reader, id: u64) -> Option<impl IntoView> {
 
 /// It covers what it picks. A picked node keeps its tick beside the result.
 fn checkbox(reader: Reader, pick: Pick, label: String) -> impl IntoView {
-    let is_picked = move || reader.picks.read().contains(&pick);
+    let is_picked = move || reader.response().picks.contains(&pick);
     let is_offered = move || {
         reader
             .question

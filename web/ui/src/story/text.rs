@@ -5,7 +5,7 @@ use leptos::prelude::*;
 
 use super::input::focus_next;
 use super::reader::Reader;
-use model::story::question::Answer;
+use model::story::question::{Answer, Question};
 use model::word;
 use view_model::story::caption::{direction, parts};
 
@@ -21,17 +21,19 @@ pub fn Text(reader: Reader) -> impl IntoView {
         scene if reader.is_playing() => scene.remark.clone(),
         scene => format!("{} {}", scene.remark, scene.result),
     });
-    let paragraph = |(text, was_right): (String, Option<bool>)| {
-        let verdict = was_right.map(|is_right| view! {
-            <strong class:good=is_right data-testid="story-verdict" data-claims=format!("right={is_right}")>{if is_right { word!("Right.") } else { word!("Not quite.") }}" "</strong>
-        });
-        view! { <p dir=direction(&text)>{verdict}{emphasized(&text)}</p> }
-    };
+    let paragraph = |text: String| view! { <p dir=direction(&text)>{emphasized(&text)}</p> };
+    let reply = Memo::new(move |_| {
+        let is_right = reader
+            .response()
+            .is_right
+            .filter(|_| reader.question.read().is_none())?;
+        Some((reader.step().question?, is_right))
+    });
     let answer = move |(number, answer): (usize, Answer)| {
         let choose = move |event: MouseEvent| {
             event.stop_propagation();
-            focus_next();
             reader.advance(Some(answer.is_right));
+            focus_next(reader);
         };
         let dir = direction(&answer.text);
         view! { <button type="button" dir=dir data-testid=format!("story-answer-{number}") on:click=choose>{answer.text}</button> }
@@ -46,11 +48,27 @@ pub fn Text(reader: Reader) -> impl IntoView {
         )
     };
     view! {
-        <div class="story-text" aria-live="polite" aria-atomic="true" data-testid="story-text">
+        <div class="story-text" tabindex="-1" aria-live="polite" aria-atomic="true" data-testid="story-text">
+            {move || reply.get().map(|(question, is_right)| verdict(question, is_right))}
             // A new element for each caption, because translators rearrange its parts.
-            <For each=move || [(caption.get(), reader.was_right.get())] key=Clone::clone children=paragraph />
+            <For each=move || [caption.get()] key=Clone::clone children=paragraph />
             {answers}
         </div>
+    }
+}
+
+/// Repeats the question, and names its right answer. The picture marks those that are ticks.
+fn verdict(question: Question, is_right: bool) -> impl IntoView {
+    let words = if is_right {
+        word!("Right.")
+    } else {
+        word!("Not quite.")
+    };
+    let right = question.answers.iter().find(|answer| answer.is_right);
+    let answer = right.map(|right| word!("The answer: {answer}.", answer = right.text));
+    let dir = direction(&question.text);
+    view! {
+        <p class="reply" dir=dir>{question.text}" "<strong class:good=is_right data-testid="story-verdict" data-claims=format!("right={is_right}")>{words}</strong>" "<b>{answer}</b></p>
     }
 }
 
