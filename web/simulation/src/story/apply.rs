@@ -29,6 +29,7 @@ impl Player {
             }
             Move::Members(all) => {
                 for (id, members) in (1..).zip(all) {
+                    self.first_members.insert(id, members.clone());
                     self.world.replicas.founded(&members);
                     self.world
                         .add_disk(id, wal::bootstrap(IDENTITY, id, members));

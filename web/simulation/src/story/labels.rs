@@ -84,7 +84,7 @@ impl Player {
             request
                 .entries
                 .iter()
-                .filter_map(|entry| self.entry_text(&entry.data)),
+                .filter_map(|entry| self.text_in_log(request.from, entry)),
         );
         match entries.len() {
             0 => None,

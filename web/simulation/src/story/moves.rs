@@ -203,6 +203,7 @@ fn membership(text: &str) -> Option<Membership> {
     let members = Membership {
         learners: ids(learners)?,
         voters_outgoing: ids(outgoing)?,
+        auto_leave: !outgoing.is_empty(),
         ..Membership::of_voters(ids(voters)?)
     };
     members.is_sound().then_some(members)

@@ -2,7 +2,7 @@
 
 use tabraft::node::Node;
 use tabraft::wal::{self, Recovered};
-use tabraft::wire::Answer;
+use tabraft::wire::{Answer, EntryKind, LogEntry};
 
 use super::labels::{self, QUESTION, assignment, write_of};
 use super::player::{Client, Player, TIMEOUT_MAX};
@@ -89,11 +89,10 @@ impl Player {
     fn crashed_view(&self, id: u64) -> NodeView {
         let commit = self.commits_at_crash.get(&id).copied().unwrap_or(0);
         let log = self.disk(id).map(|disk| {
-            let entries = disk
-                .entries
-                .iter()
-                .filter_map(|it| self.entry_view((it.index, it.term), &it.data, commit));
-            self.first_entry()
+            let entries = disk.entries.iter().filter_map(|it| {
+                self.entry_view((it.index, it.term), self.text_in_log(id, it)?, commit)
+            });
+            self.first_entry(id)
                 .into_iter()
                 .chain(entries.filter(|entry| entry.index > disk.snapshot.0))
                 .collect()
@@ -112,9 +111,28 @@ impl Player {
         }
     }
 
-    /// All nodes begin with entry 1 of term 1 in their first snapshot. Only rows show it.
-    fn first_entry(&self) -> Option<EntryView> {
-        self.entry_view((1, 1), &[], 1).filter(|_| self.parts.rows)
+    /// All nodes begin with entry 1 of term 1 in their first snapshot. It stands for their first configuration.
+    fn first_entry(&self, id: u64) -> Option<EntryView> {
+        let text = match self.first_members.get(&id).filter(|_| self.parts.members) {
+            Some(first) if first.voters_outgoing.is_empty() => id_range(&first.voters),
+            Some(first) => format!(
+                "{} & {}",
+                id_range(&first.voters_outgoing),
+                id_range(&first.voters)
+            ),
+            None => self.parts.rows.then(String::new)?,
+        };
+        self.entry_view((1, 1), text, 1)
+    }
+
+    /// An empty change of members leaves a joint configuration for its new voters.
+    pub fn text_in_log(&self, id: u64, entry: &LogEntry) -> Option<String> {
+        let leaves_joint =
+            self.parts.members && entry.kind != EntryKind::Normal && entry.data.is_empty();
+        match self.first_members.get(&id) {
+            Some(first) if leaves_joint => Some(id_range(&first.voters)),
+            _ => self.entry_text(&entry.data),
+        }
     }
 
     fn snapshot_view(&self, index: u64) -> Option<String> {
@@ -156,19 +174,23 @@ impl Player {
             .collect()
     }
 
-    fn entry_view(&self, (index, term): (u64, u64), data: &[u8], commit: u64) -> Option<EntryView> {
+    fn entry_view(
+        &self,
+        (index, term): (u64, u64),
+        text: String,
+        commit: u64,
+    ) -> Option<EntryView> {
         let place = self
             .terms
             .iter()
             .position(|other| *other == term)
             .filter(|_| self.parts.terms);
-        let text = self.entry_text(data).filter(|_| self.parts.log)?;
         let (text, place) = if self.parts.rows {
             (term.to_string(), Some(term as usize - 1))
         } else {
             (text, place)
         };
-        Some(EntryView {
+        self.parts.log.then_some(EntryView {
             index,
             term,
             text,
@@ -197,10 +219,13 @@ impl Player {
         };
         let (data, has_data) = self.data(node);
         let voters = node.membership().quorum().voters().len();
-        let entries = node
-            .log()
-            .iter()
-            .filter_map(|it| self.entry_view((it.index, it.term), &it.data, node.commit()));
+        let entries = node.log().iter().filter_map(|it| {
+            self.entry_view(
+                (it.index, it.term),
+                self.text_in_log(id, &it.clone().into())?,
+                node.commit(),
+            )
+        });
         NodeView {
             role: Some(role),
             is_deposed,
@@ -213,7 +238,7 @@ impl Player {
                 .ticks_left(id)
                 .filter(|_| parts.timers)
                 .map(|left| (f64::from(left) / f64::from(TIMEOUT_MAX)).min(1.0)),
-            log: self.first_entry().into_iter().chain(entries).collect(),
+            log: self.first_entry(id).into_iter().chain(entries).collect(),
             count: match (self.elections.get(&id), role) {
                 (Some((ids, wins)), _) => {
                     let ids = Vec::from_iter(ids.iter().map(u64::to_string)).join(", ");

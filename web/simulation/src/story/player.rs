@@ -6,7 +6,7 @@ use tabraft::node::{ELECTION_TICKS, Input, Role, Rules};
 use tabraft::sim::World;
 use tabraft::sim::agenda::{EventId, Happening};
 use tabraft::sim::meddling::Meddling;
-use tabraft::wire::{Address, Answer, Body, Envelope, Read};
+use tabraft::wire::{Address, Answer, Body, Envelope, Membership, Read};
 
 use super::labels::{Label, write_of};
 use super::moves::Move;
@@ -74,6 +74,8 @@ pub struct Player {
     pub elections: BTreeMap<u64, (Vec<u64>, bool)>,
     /// The data of each snapshot, by its index.
     pub snapshots: BTreeMap<u64, String>,
+    /// The configuration that each node has begun with, if the move `members` has made it.
+    pub first_members: BTreeMap<u64, Membership>,
     pub requests: u64,
     /// The highest index of a saved write.
     saved: u64,
@@ -97,6 +99,7 @@ impl Player {
             history: Vec::new(),
             elections: BTreeMap::new(),
             snapshots: BTreeMap::new(),
+            first_members: BTreeMap::new(),
             requests: 0,
             saved: 0,
         }

@@ -276,6 +276,25 @@ fn the_right_answer_can_be_in_any_place() {
 }
 
 #[test]
+fn indexes_and_terms_in_captions_are_drawn() {
+    for step in stories().into_iter().flat_map(|story| story.steps) {
+        let names = |word| {
+            step.caption
+                .split(word)
+                .skip(1)
+                .any(|rest: &str| rest.starts_with(char::is_numeric))
+        };
+        let shows = |part| step.script.shows(part) || step.script.shows("rows");
+        assert!(
+            shows("indexes") || !names("entry ") && !names("entries "),
+            "{}",
+            step.caption
+        );
+        assert!(shows("terms") || !names("term "), "{}", step.caption);
+    }
+}
+
+#[test]
 fn no_word_comes_before_its_meaning() {
     let mut seen = String::new();
     for step in stories().remove(0).steps {

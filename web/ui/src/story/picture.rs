@@ -55,7 +55,7 @@ pub fn Picture(reader: Reader) -> impl IntoView {
     let quoted = |text: String| format!("'{}'", text.replace(['\'', '\\'], "’"));
     view! {
         <div class="story-stage" node_ref=stage on:click=move |_| reader.menu.set(None)
-            style=("--log", quoted(word!("log"))) style=("--disk", quoted(word!("disk"))) style=("--memory", quoted(word!("memory")))>
+            style=("--term", quoted(word!("term"))) style=("--log", quoted(word!("log"))) style=("--disk", quoted(word!("disk"))) style=("--memory", quoted(word!("memory")))>
             <p class="unseen" data-testid="story-description" hidden=is_illustration>{move || reader.scene.read().description.clone()}</p>
             <Show when=is_illustration><Majorities /></Show>
             <Show when=has_rows><Rows reader frame /></Show>
