@@ -105,7 +105,7 @@ impl Ring {
         }
     }
 
-    /// One node is in the middle, two are side by side, and more go clockwise from the top.
+    /// One node is in the middle, two are side by side, and more go counterclockwise from the top, as in stories.
     pub fn with_cards(ids: &[u64], (width, height): (f64, f64), cards: &[Card]) -> Self {
         let with = |card: Card, places: fn(usize, Card, f64, f64) -> Vec<Point>| {
             let nodes = ids
@@ -252,7 +252,7 @@ pub fn pairs(ids: &[u64]) -> Vec<(u64, u64)> {
         .collect()
 }
 
-/// For many nodes on a phone. They still go clockwise.
+/// For many nodes on a phone. They go clockwise.
 pub(super) fn in_two_rows(count: usize, card: Card, width: f64, height: f64) -> Vec<Point> {
     let upper = count.div_ceil(2);
     let (step, y) = ((width - MARGIN) / upper as f64, MARGIN + card.height / 2.0);
@@ -294,9 +294,9 @@ pub(super) fn on_ellipse(count: usize, card: Card, width: f64, height: f64) -> V
         height.min(widest * 0.6) - card.height - 2.0 * MARGIN,
     );
     let at_step = |step: usize| {
-        let angle = TAU * (step as f64 / STEPS as f64 - if count == 2 { 0.5 } else { 0.25 });
+        let angle = TAU * (step as f64 / STEPS as f64 - if count == 2 { 0.0 } else { 0.25 });
         Point {
-            x: angle.cos() * wide / 2.0,
+            x: -angle.cos() * wide / 2.0,
             y: angle.sin() * high / 2.0,
         }
     };
@@ -309,7 +309,7 @@ pub(super) fn on_ellipse(count: usize, card: Card, width: f64, height: f64) -> V
     let place = |n: usize| {
         at_step(lengths.partition_point(|it| *it < lengths[STEPS] * n as f64 / count as f64))
     };
-    // The left half mirrors the right one exactly.
+    // The right half mirrors the left one exactly.
     let mirrored = |n: usize| Point {
         x: -place(count - n).x,
         ..place(count - n)
@@ -471,7 +471,7 @@ pub(super) mod tests {
                 .map(|way| way.with_arrow("x").replace('\u{fe0e}', ""))
         };
         assert_eq!(
-            [text(3, 2), text(2, 3), text(1, 4)],
+            [text(2, 3), text(3, 2), text(1, 4)],
             [Some("x →".into()), Some("← x".into()), None]
         );
     }
