@@ -174,10 +174,10 @@ async function fromOwn(request, name) {
   return kept ?? (LESSONS.test(name) ? fetch(request) : giveUp(request));
 }
 
-/// Keeps the server's newest text. A sign-in page is no such text.
+/// Keeps the server's newest text. A sign-in page is no such text, and that of another build is for another program.
 async function fromEditable(request, name) {
-  const response = await fromServer(request, name);
-  if (!response.ok || response.headers.get("content-type")?.includes("html")) return (await caches.match(name, { cacheName: CACHE })) ?? response;
+  const [response, { build }] = await Promise.all([fromServer(request, name), Promise.race([look("./"), after(PATIENCE_MS, {})])]);
+  if (build !== BUILD || !response.ok || response.headers.get("content-type")?.includes("html")) return (await caches.match(name, { cacheName: CACHE })) ?? response;
   const bytes = await response.arrayBuffer();
   // The disk may be full.
   if (await caches.has(CACHE)) await (await caches.open(CACHE)).put(name, new Response(bytes)).catch(() => {});
