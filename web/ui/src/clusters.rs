@@ -2,6 +2,8 @@
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use leptos::web_sys::{HtmlAnchorElement, MouseEvent};
+use wasm_bindgen::JsCast;
 
 use crate::controls::selected::{Selected, Selection};
 use crate::guide::GuideState;
@@ -32,6 +34,7 @@ pub fn Clusters(
     selected: Selected,
 ) -> impl IntoView {
     let is_open = move || selected.is(Selection::Clusters);
+    let taken = StoredValue::new(Vec::new());
     let name = if shown.capabilities.time {
         "simulation"
     } else {
@@ -43,13 +46,19 @@ pub fn Clusters(
                 aria-expanded=move || is_open().to_string() on:click=move |_| selected.toggle(Selection::Clusters)>
                 <span translate="no">{name}</span><span>{move || size(shown.members.read().len())}</span>
             </button>
-            <Show when=is_open><Menu client shown guide /></Show>
+            <Show when=is_open><Menu client shown guide taken /></Show>
         </div>
     }
 }
 
+/// `taken` are the names that this page has given to new clusters.
 #[component]
-fn Menu(client: Client, shown: Shown, guide: GuideState) -> impl IntoView {
+fn Menu(
+    client: Client,
+    shown: Shown,
+    guide: GuideState,
+    taken: StoredValue<Vec<String>>,
+) -> impl IntoView {
     let (action, is_simulated) = (ActionStatus::keeping(), shown.capabilities.time);
     let own = client.cluster().page.name.as_str();
     let is_own = move |name: &str| name == own && !is_simulated;
@@ -85,11 +94,6 @@ fn Menu(client: Client, shown: Shown, guide: GuideState) -> impl IntoView {
             Ok(String::new())
         });
     };
-    let link = move |hook: String, href: Option<String>, label: String| {
-        view! {
-            <a data-testid=hook href=href target="_blank" rel="noopener" on:click=move |event| follow_link(&event, guide, shown)>{label}</a>
-        }
-    };
     let row = move |(name, nodes): (String, usize)| {
         let label = name.clone() + &size(nodes);
         if is_own(&name) {
@@ -100,7 +104,7 @@ fn Menu(client: Client, shown: Shown, guide: GuideState) -> impl IntoView {
         let (hook, about) = (format!("delete-{name}"), format!("Delete {name}"));
         view! {
             <li>
-                {link(format!("cluster-{name}"), Some(format!("?cluster={name}")), label)}
+                <a data-testid=format!("cluster-{name}") href=format!("?cluster={name}") target="_blank" rel="noopener" on:click=move |event| follow_link(&event, guide, shown)>{label}</a>
                 <button class="quiet" type="button" data-testid=hook aria-label=about on:click=move |_| ask(Some(name.clone()))>"Delete"</button>
             </li>
         }.into_any()
@@ -125,20 +129,6 @@ fn Menu(client: Client, shown: Shown, guide: GuideState) -> impl IntoView {
         }
     };
     let content = move |mut all: Vec<(String, usize)>| {
-        let new = [2, 3, 5].map(|nodes| {
-            link(
-                format!("new-cluster-{nodes}"),
-                new_link(client, &all, nodes),
-                format!(
-                    "{nodes} nodes{}",
-                    if has_archive(client, nodes) {
-                        " + archive"
-                    } else {
-                        ""
-                    }
-                ),
-            )
-        });
         all.retain(|(name, _)| !is_own(name));
         view! {
             <h2 hidden=is_simulated && all.is_empty()>"Clusters in this browser"</h2>
@@ -148,7 +138,7 @@ fn Menu(client: Client, shown: Shown, guide: GuideState) -> impl IntoView {
             </ul>
             {move || asked.get().map(question)}
             <h2>{if is_simulated { "New simulation" } else { "New cluster" }}</h2>
-            <p class="new">{new}</p>
+            <p class="new">{[2, 3, 5].map(|nodes| view! { <NewCluster client shown guide stored taken nodes /> })}</p>
         }
     };
     view! {
@@ -159,19 +149,60 @@ fn Menu(client: Client, shown: Shown, guide: GuideState) -> impl IntoView {
     }
 }
 
+#[component]
+fn NewCluster(
+    client: Client,
+    shown: Shown,
+    guide: GuideState,
+    stored: RwSignal<Option<Vec<(String, usize)>>>,
+    taken: StoredValue<Vec<String>>,
+    nodes: u64,
+) -> impl IntoView {
+    let free_name = move || {
+        let is_stored = |name: &String| {
+            stored
+                .read_untracked()
+                .iter()
+                .flatten()
+                .any(|(other, _)| other == name)
+                || clusters::was_here(name)
+        };
+        let mut names = NEW_NAMES
+            .map(str::to_owned)
+            .into_iter()
+            .chain((1..).map(|number| format!("lab{number}")));
+        names
+            .find(|name| !is_stored(name) && !taken.read_value().contains(name))
+            .unwrap_or_default()
+    };
+    // The name is chosen at the press, because any tab can have made a cluster since the menu opened.
+    let follow = move |event: MouseEvent| {
+        let name = free_name();
+        if let (Some(link), Some(href)) = (event.current_target(), new_link(client, &name, nodes)) {
+            link.unchecked_into::<HtmlAnchorElement>().set_href(&href);
+        }
+        taken.write_value().push(name);
+        follow_link(&event, guide, shown);
+    };
+    let archive = if has_archive(client, nodes) {
+        " + archive"
+    } else {
+        ""
+    };
+    view! {
+        <a data-testid=format!("new-cluster-{nodes}") href=new_link(client, &free_name(), nodes) target="_blank" rel="noopener" on:click=follow>{format!("{nodes} nodes{archive}")}</a>
+    }
+}
+
 /// One lost disk is enough to end a pair, so it gets an archive if it can.
 fn has_archive(client: Client, nodes: u64) -> bool {
     nodes == 2 && client.cluster().page.settings().refuses_archive().is_none()
 }
 
-/// A link to a cluster with this one's settings, and a name that none of the `stored` ones has.
-fn new_link(client: Client, stored: &[(String, usize)], nodes: u64) -> Option<String> {
+/// A link to a cluster with this one's settings.
+fn new_link(client: Client, name: &str, nodes: u64) -> Option<String> {
     let mut settings = client.cluster().page.settings();
-    let mut names = NEW_NAMES
-        .map(str::to_owned)
-        .into_iter()
-        .chain((1..=stored.len()).map(|number| format!("lab{number}")));
-    settings.cluster = names.find(|name| stored.iter().all(|(other, _)| other != name))?;
+    name.clone_into(&mut settings.cluster);
     settings.nodes = nodes;
     settings.archive = has_archive(client, nodes);
     let mut parameters = settings.unusual();

@@ -6,10 +6,9 @@ use serde::de::DeserializeOwned;
 
 use browser::web_storage;
 use client::experiments;
-use client::page::{files, linked_file};
+use client::page::{files, home, linked_file};
 use model::course::Course;
 
-pub const LEARN: &str = "?#learn";
 /// Where `localStorage` has the lesson of the path that was opened last.
 const VISITED: &str = "tabraft.course.visited";
 
@@ -28,6 +27,11 @@ pub async fn load_json<T: DeserializeOwned>(file: &str) -> Result<T, String> {
 
 pub async fn load() -> Result<Course, String> {
     load_json("course.json").await
+}
+
+/// Opens *Learn* over the visitor's own cluster.
+pub fn learn_link() -> String {
+    home::link() + "#learn"
 }
 
 pub fn visited() -> String {
@@ -84,6 +88,6 @@ impl Place {
     }
 
     pub fn next_link(&self) -> String {
-        self.next.as_deref().map_or(LEARN.to_owned(), link)
+        self.next.as_deref().map_or_else(learn_link, link)
     }
 }

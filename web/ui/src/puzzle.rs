@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::course::{LEARN, Place};
+use crate::course::{Place, learn_link};
 use crate::live::{Client, VirtualTime};
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::copy_link::copy;
@@ -196,7 +196,7 @@ impl Session {
                 });
             }
             Next::Puzzle(name) => self.begin(name.id),
-            Next::Learn => _ = window().location().set_href(LEARN),
+            Next::Learn => _ = window().location().set_href(&learn_link()),
         }
     }
 
@@ -408,7 +408,7 @@ pub fn PuzzleBar() -> impl IntoView {
         <header class="bar puzzle-bar">
             <h1>"tabraft "<span class="place">"puzzles"</span></h1>
             <p>"You are the network and the clocks. Nothing happens until you press."</p>
-            <nav aria-label="Page"><a href=LEARN data-testid="puzzle-leave">"Learn"</a></nav>
+            <nav aria-label="Page"><a href=learn_link() data-testid="puzzle-leave">"Learn"</a></nav>
         </header>
     }
 }

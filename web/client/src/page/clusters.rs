@@ -1,5 +1,6 @@
 //! Lists and deletes the clusters that this browser stores.
 
+pub use super::lost_cluster::was_here;
 use super::stored_data;
 use crate::error::warn_if_failed;
 use browser::{lock, web_storage};

@@ -1,6 +1,6 @@
 //! What belongs to the page itself: its address, its files, and the data that it keeps.
 //!
-//! - [`address`]: the page's URL; [`files`]: the files of this build
+//! - [`address`]: the page's URL; [`home`]: the one that lessons lead back to; [`files`]: the files of this build
 //! - [`saved_file`]: a file that the user chose; [`linked_file`]: one that the URL names
 //! - [`stored_data`]: everything that tabraft stores in this browser, and its deletion
 //! - `lost_cluster`, `reload`: what it remembers of clusters and of the nodes that it hosted
@@ -10,6 +10,7 @@ pub mod address;
 pub mod clusters;
 pub mod download;
 pub mod files;
+pub mod home;
 pub mod linked_file;
 pub(crate) mod lost_cluster;
 pub mod reload;

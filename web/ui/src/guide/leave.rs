@@ -9,10 +9,14 @@ use super::GuideState;
 use crate::live::Client;
 use crate::shown::Shown;
 use browser::frame::is_framed;
-use client::page::clusters;
+use client::page::{clusters, home};
+
+/// The clusters of experiments have names that begin with this, as `OWN` in `lab.js` says.
+const OF_EXPERIMENT: &str = "try-";
 
 /// Handles a click on a link with `target="_blank"`, and opens it in this tab if no other has the cluster open.
 pub fn follow_link(event: &MouseEvent, guide: GuideState, shown: Shown) {
+    remember_home(shown);
     // A simulation has no disks, and other devices depend on the nodes of a room.
     let loses_work =
         !shown.capabilities.disks || guide.runs.get_untracked() || shown.viewing.get_untracked();
@@ -24,6 +28,7 @@ pub fn follow_link(event: &MouseEvent, guide: GuideState, shown: Shown) {
 }
 
 pub fn follow_lesson(event: &MouseEvent, client: Client, shown: Shown) {
+    remember_home(shown);
     if let Some(address) = take_link(event) {
         open_lesson(address, client, shown);
     }
@@ -31,6 +36,7 @@ pub fn follow_lesson(event: &MouseEvent, client: Client, shown: Shown) {
 
 /// The course stays in one tab, so other tabs get this one's nodes.
 pub fn open_lesson(address: String, client: Client, shown: Shown) {
+    remember_home(shown);
     let cluster = client.cluster();
     if !shown.capabilities.disks || shown.viewing.get_untracked() {
         return open(
@@ -45,6 +51,14 @@ pub fn open_lesson(address: String, client: Client, shown: Shown) {
             is_alone(shown).await || hand_over.await == Some(true),
         );
     });
+}
+
+fn remember_home(shown: Shown) {
+    if shown.capabilities.disks
+        && !untrack(|| shown.status(|status| status.cluster.starts_with(OF_EXPERIMENT)))
+    {
+        home::remember();
+    }
 }
 
 /// Keeps the browser from following a plain click, and returns the address.

@@ -13,7 +13,7 @@ use super::prediction::{Answers, verdict};
 use super::terms::Terms;
 use super::trial::{Phase, Trial};
 use crate::controls::Controls;
-use crate::course::{LEARN, Place};
+use crate::course::{Place, learn_link};
 use crate::live::{Client, VirtualTime};
 use crate::parts::action::ActionMessage;
 use crate::parts::copy_link::CopyLink;
@@ -110,7 +110,7 @@ pub fn Lesson(
     let runs = Memo::new(move |_| !matches!(phase.get(), Phase::Idle | Phase::Over));
     let leave = move |_| match runs.get_untracked() {
         true => trial.stop(),
-        false if it.is_lesson => open_lesson(LEARN.to_owned(), client, player.shown),
+        false if it.is_lesson => open_lesson(learn_link(), client, player.shown),
         false => guide.open(None, false),
     };
     Effect::new(move |_| {

@@ -82,7 +82,7 @@ fn failure(why: String, offer: String, address: String) -> AnyView {
         <main class="story-message">
             <h1 role="alert" data-testid="story-error">{why}</h1>
             <a href=address>{offer}</a>
-            <a href="?#learn">"See all lessons"</a>
+            <a href=course::learn_link()>"See all lessons"</a>
         </main>
     }
     .into_any()
@@ -101,7 +101,7 @@ fn Steps(reader: Reader) -> impl IntoView {
             _ = location().assign(
                 &link
                     .or(place.get().map(|place| place.next_link()))
-                    .unwrap_or(course::LEARN.to_owned()),
+                    .unwrap_or_else(course::learn_link),
             );
         }
         reader.forward();
@@ -138,9 +138,9 @@ fn Steps(reader: Reader) -> impl IntoView {
     };
     view! {
         <header>
-            <a class="brand" href="?" translate="no">"tabraft"</a>
+            <a class="brand" href=client::page::home::link() translate="no">"tabraft"</a>
             <Chapters reader topic=Signal::derive(topic) />
-            <a class="leave" href="?#learn" data-testid="story-leave">{word!("Leave")}</a>
+            <a class="leave" href=course::learn_link() data-testid="story-leave">{word!("Leave")}</a>
         </header>
         <main data-testid="story-step" data-claims=claims class:blank=is_blank>
             <div class="story-status">
