@@ -6,20 +6,28 @@ use crate::text::figures;
 use model::names::{OURS, ROTATION_DATABASE};
 use model::reset::{Deleted, Kept, Stage};
 
+/// How the keys of `localStorage` begin that lessons write.
+const PROGRESS: [&str; 4] = [
+    "tabraft.course.",
+    "tabraft.finished.",
+    "tabraft.puzzle.",
+    "tabraft.story.",
+];
+
 /// What will be lost, line by line.
 pub fn lines(kept: &Kept) -> Vec<String> {
     let mut lines = clusters(&kept.databases);
-    lines.extend(
-        kept.stored
-            .iter()
-            .map(|key| format!("The stored setting {key}.")),
-    );
-    lines.extend(kept.caches.iter().map(|name| match name.rsplit_once(' ') {
-        Some((_, build)) if !build.is_empty() => {
-            format!("The offline copy of the page, build {build}.")
-        }
-        _ => "The offline copy of the page.".to_owned(),
-    }));
+    let is_progress = |key: &String| PROGRESS.iter().any(|prefix| key.starts_with(prefix));
+    for (is_there, line) in [
+        (
+            kept.stored.iter().any(is_progress),
+            "Your progress in the course.",
+        ),
+        (!kept.stored.iter().all(is_progress), "Your settings."),
+        (!kept.caches.is_empty(), "The offline copy of the page."),
+    ] {
+        lines.extend(is_there.then(|| line.to_owned()));
+    }
     if lines.is_empty() {
         lines.push("Nothing: tabraft has stored nothing here.".to_owned());
     }
@@ -56,16 +64,22 @@ fn clusters(databases: &[String]) -> Vec<String> {
             None => _ = nodes.entry(rest).or_default(),
         }
     }
-    let words = nodes
-        .into_iter()
-        .map(|(cluster, nodes)| match nodes.as_slice() {
-            [] => format!("Cluster {cluster}: its record."),
-            [node] => format!("Cluster {cluster}: its record, and all that node {node} stored."),
+    let words = nodes.into_iter().map(|(cluster, mut nodes)| {
+        let has_archive = nodes.extract_if(.., |name| *name == "archive").count() > 0;
+        let rest = if has_archive {
+            "its record, its archive"
+        } else {
+            "its record"
+        };
+        match nodes.as_slice() {
+            [] => format!("Cluster {cluster}: {rest}."),
+            [node] => format!("Cluster {cluster}: {rest}, and all that node {node} stored."),
             nodes => format!(
-                "Cluster {cluster}: its record, and all that nodes {} stored.",
+                "Cluster {cluster}: {rest}, and all that nodes {} stored.",
                 nodes.join(", ")
             ),
-        });
+        }
+    });
     words.chain(others).collect()
 }
 
@@ -123,19 +137,25 @@ mod tests {
                 "tabraft:a:1",
                 "tabraft:a:2",
                 "tabraft:b",
+                "tabraft:b:archive",
                 "tabraft-rotation",
             ]),
-            stored: texts(&["tabraft:a:identity"]),
+            stored: texts(&[
+                "tabraft:a:identity",
+                "tabraft.story.raft",
+                "tabraft.puzzle.first",
+            ]),
             caches: texts(&["tabraft http://x/ 12ab"]),
             bytes: Some(12_000_000.0),
             other_tabs: 2,
         };
         let wanted = [
             "Cluster a: its record, and all that nodes 1, 2 stored.",
-            "Cluster b: its record.",
+            "Cluster b: its record, its archive.",
             "An empty database.",
-            "The stored setting tabraft:a:identity.",
-            "The offline copy of the page, build 12ab.",
+            "Your progress in the course.",
+            "Your settings.",
+            "The offline copy of the page.",
             "About 12.0 MB in total, with all other data of this site.",
             "2 other tabs of this site will be ended, with their nodes.",
         ];
