@@ -15,11 +15,7 @@ pub fn listen(selected: Selected, tools: RwSignal<bool>, replay: Replay) {
                 Ok(Some(_))
             )
         };
-        if event.key() != "Escape"
-            || event.default_prevented()
-            || event.is_composing()
-            || is_taken()
-        {
+        if event.key() != "Escape" || event.default_prevented() || is_taken() {
             return;
         }
         untrack(|| {

@@ -133,6 +133,7 @@ fn mount(cluster: Cluster) {
     if let Some(loading) = document().get_element_by_id("loading") {
         loading.remove();
     }
+    parts::input::guard_input_methods();
     match cluster.page.settings().simulation.story {
         Some(link) => mount_story(cluster, link),
         None => mount_to_body(move || view! { <App client=Client::new(cluster) /> }),

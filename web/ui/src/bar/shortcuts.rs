@@ -21,8 +21,6 @@ const TEXT: &str = "input:not([type=range], [type=radio], [type=checkbox], [type
 
 /// The question marks that keyboards type.
 const ASKS: [&str; 3] = ["?", "؟", "？"];
-/// The code of a key that goes to an input method. Some browsers report it in no other way.
-const COMPOSING: u32 = 229;
 
 /// Moves the focus to a part of the page.
 fn focus_target(shown: Shown, tools: RwSignal<bool>, target: Target) {
@@ -160,7 +158,7 @@ impl Shortcuts {
         // the question mark.
         let graph = event.get_modifier_state("AltGraph");
         let held = event.meta_key() || !graph && (event.ctrl_key() || event.alt_key());
-        let composing = event.is_composing() || event.key_code() == COMPOSING;
+        let composing = crate::parts::input::is_composing(event);
         let taken = event.default_prevented() || composing || event.repeat();
         if held || taken || self.is_open() {
             return;

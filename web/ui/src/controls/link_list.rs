@@ -99,7 +99,7 @@ fn Item(controls: Controls, pair: (u64, u64), edited: Edited) -> impl IntoView {
         edited.set(next);
     };
     let escape = move |event: KeyboardEvent| {
-        if event.key() == "Escape" && !event.is_composing() && open.get_untracked() {
+        if event.key() == "Escape" && open.get_untracked() {
             event.prevent_default();
             edited.set(None);
             focus(button.get_untracked().as_ref());

@@ -11,6 +11,29 @@ pub fn has_modifier(event: &KeyboardEvent) -> bool {
     event.ctrl_key() || event.alt_key() || event.meta_key()
 }
 
+/// Whether a key belongs to an input method. Safari ends the composition before its last key, which only has this code.
+pub fn is_composing(event: &KeyboardEvent) -> bool {
+    event.is_composing() || event.key_code() == 229
+}
+
+/// From now on, no handler and no form gets the Enter or Esc that ends a word of an input method.
+pub fn guard_input_methods() {
+    let guard = Closure::<dyn Fn(KeyboardEvent)>::new(|event: KeyboardEvent| {
+        if is_composing(&event) && ["Enter", "Escape"].contains(&&*event.key()) {
+            event.stop_immediate_propagation();
+            if !event.is_composing() {
+                event.prevent_default();
+            }
+        }
+    });
+    // Adding a listener doesn't throw.
+    _ = window().add_event_listener_with_callback_and_bool(
+        "keydown",
+        guard.into_js_value().unchecked_ref(),
+        true,
+    );
+}
+
 /// A handler of keys that calls `close` for Esc, unless something inside has already handled it.
 pub fn on_escape(close: impl Fn()) -> impl Fn(KeyboardEvent) {
     move |event| {

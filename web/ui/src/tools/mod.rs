@@ -133,7 +133,7 @@ pub fn Tools(
         focus_first("#tools-open");
     };
     let escape = move |event: KeyboardEvent| {
-        if event.key() == "Escape" && !event.default_prevented() && !event.is_composing() {
+        if event.key() == "Escape" && !event.default_prevented() {
             event.prevent_default();
             close();
         }

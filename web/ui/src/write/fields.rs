@@ -106,7 +106,7 @@ fn is_first(field: &HtmlInputElement) -> bool {
 }
 
 fn is_plain_enter(event: &KeyboardEvent) -> bool {
-    event.key() == "Enter" && !event.shift_key() && !event.is_composing()
+    event.key() == "Enter" && !event.shift_key()
 }
 
 /// A value may have several lines, so its field is one for long texts. There, Enter would begin a new line.
