@@ -14,6 +14,7 @@ use crate::live::{Client, Live};
 use crate::parts::program::is_whole;
 use crate::preference::REPLAYS;
 use crate::shown::player::Player;
+use client::experiments;
 use gloo_timers::future::TimeoutFuture;
 use model::{ApiError, Code, NodeStatus, State};
 use view_model::replay::Claim;
@@ -63,6 +64,8 @@ pub struct Replay {
     timer: StoredValue<u64>,
     /// What has been replayed without a request.
     seen: StoredValue<Vec<What>>,
+    /// Number of elections that this page has seen.
+    elections: StoredValue<u64>,
     /// Number of calls to [`Replay::dismiss`].
     requests: StoredValue<u64>,
     /// Number of calls to [`Replay::begin_write`].
@@ -95,6 +98,7 @@ impl Replay {
             speed: RwSignal::new(1.0),
             timer: StoredValue::new(0),
             seen: StoredValue::new(Vec::new()),
+            elections: StoredValue::new(0),
             requests: StoredValue::new(0),
             writes: StoredValue::new(0),
         };
@@ -105,10 +109,11 @@ impl Replay {
         });
         Effect::new(move |_| {
             if let Some(is_watched) = live.elected.get() {
+                replay.elections.update_value(|count| *count += 1);
                 if guide.skips_replays.get_untracked() {
                     return replay.latest.set(None);
                 }
-                replay.soon(ELECTION_WAITS, move || {
+                replay.soon(What::Election, move || {
                     // The first election formed the cluster. A write may be kept before it, but happened later.
                     if is_watched || replay.latest.with_untracked(Option::is_none) {
                         let scenes = election::scenes(&live.history.read_value());
@@ -221,14 +226,27 @@ impl Replay {
 
     /// Calls `f` once the nodes have reported what has just happened, and the page's whole program
     /// is there.
-    fn soon(self, waits: u32, f: impl FnOnce() + 'static) {
+    fn soon(self, what: What, f: impl FnOnce() + 'static) {
         // The guide holds back its answer until it is known whether there is a replay.
         let (guide, holds) = (self.guide, u32::from(REPLAYS.is_on().unwrap_or(true)));
         guide.replays_due.update(|count| *count += holds);
-        let step = guide.step.get_untracked();
+        let (step, elections) = (guide.step.get_untracked(), self.elections.get_value());
+        let waits = if what == What::Election {
+            ELECTION_WAITS
+        } else {
+            1
+        };
         spawn_local(async move {
             TimeoutFuture::new(REPORTED_MS).await;
             while !is_whole() {
+                TimeoutFuture::new(REPORTED_MS).await;
+            }
+            // An experiment that moves between tabs takes any time to arrive here, and to see the result of its step.
+            while what == What::Election
+                && experiments::ongoing().is_some()
+                && !guide.explains.get_untracked()
+                && self.elections.get_value() == elections
+            {
                 TimeoutFuture::new(REPORTED_MS).await;
             }
             for _ in 0..waits {
@@ -269,7 +287,7 @@ impl Replay {
             return;
         }
         let (requests, writes) = (self.requests.get_value(), self.writes.get_value());
-        self.soon(1, move || {
+        self.soon(What::Write, move || {
             if self.writes.get_value() != writes {
                 return;
             }

@@ -108,6 +108,7 @@ pub fn open() -> Cluster {
     let (cluster, object) = (Cluster::open(), Object::new());
     let ready = future_to_promise(async move {
         cluster.page.ready().await.map_err(|error| thrown(&error))?;
+        drop(cluster.page.preparing.lock().await);
         Ok(JsValue::UNDEFINED)
     });
     // The page shows the error, and scripts that await this promise get it as well. Handle it here in

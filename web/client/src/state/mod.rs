@@ -9,6 +9,7 @@ pub mod updates;
 use std::cell::RefCell;
 
 use futures_channel::oneshot;
+use futures_util::lock::Mutex;
 
 use self::capabilities::Capabilities;
 use self::events::Events;
@@ -30,6 +31,8 @@ pub struct PageState {
     pub events: Events,
     pub progress: Progress,
     pub(crate) settings: RefCell<CurrentSettings>,
+    /// Held while the page causes the faults that its address asks for. `tabraft.ready` waits for that.
+    pub(crate) preparing: Mutex<()>,
     /// Whether the page has joined the cluster, and the callers that wait to know.
     ready: RefCell<Option<Ready>>,
     waiting: RefCell<Vec<oneshot::Sender<()>>>,
@@ -46,6 +49,7 @@ impl PageState {
             events: Events::new(updates),
             progress: Progress::new(updates),
             settings: RefCell::new(CurrentSettings::new(settings)),
+            preparing: Mutex::default(),
             ready: RefCell::default(),
             waiting: RefCell::default(),
         }

@@ -116,6 +116,7 @@ pub fn Lesson(
     Effect::new(move |_| {
         let asks = matches!(phase.get(), Phase::Asks | Phase::Announces);
         guide.asks.set(asks);
+        guide.explains.set(phase.get() == Phase::Explains);
         guide.skips_replays.set(it.stoppable || it.is_lesson);
         guide.step.set(at());
         guide.by_itself.set(runs.get() && !trial.by_hand.get());
@@ -131,6 +132,7 @@ pub fn Lesson(
     });
     on_cleanup(move || {
         guide.asks.set(false);
+        guide.explains.set(false);
         guide.skips_replays.set(false);
         guide.pointed.set(String::new());
         guide.entry.set(None);

@@ -39,6 +39,8 @@ pub struct GuideState {
     pub step: RwSignal<usize>,
     /// Whether that waits for an action. The map must show the present then.
     pub asks: RwSignal<bool>,
+    /// Whether it is done, and a person reads what happened.
+    pub explains: RwSignal<bool>,
     /// The test ids of what the step refers to, and the entry that it names.
     pub pointed: RwSignal<String>,
     pub entry: RwSignal<Option<u64>>,

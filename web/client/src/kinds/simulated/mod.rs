@@ -143,7 +143,9 @@ impl SimulatedCluster {
             return time.send(&ToSimulation::Puzzle(position.clone()));
         }
         time.open_linked_runs();
+        let preparing = page.preparing.lock().await;
         spawn_local(async move {
+            let _preparing = preparing;
             if let Err(error) = self.cause_first_faults(&settings.simulation).await {
                 page.notices.add(
                     Cause::Error(error.code),
