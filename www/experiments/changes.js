@@ -58,7 +58,7 @@ export class Moved extends Error {
 
 const PREFIX = "tabraft.experiment/";
 let cluster = "";
-const learnCluster = async () => (cluster ||= (await tabraft.status()).cluster);
+export const learnCluster = async () => (cluster ||= (await tabraft.status()).cluster);
 const lockName = () => `tabraft/experiment/${cluster}`;
 const announce = () => dispatchEvent(new Event("tabraftexperiments"));
 

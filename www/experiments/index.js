@@ -18,6 +18,7 @@ import { figure7, figure8, preVote, splitVote } from "./paper.js";
 import { run } from "./run.js";
 import { salvage } from "./salvage.js";
 import { compaction, farBehind } from "./snapshots.js";
+import { load } from "./stored.js";
 import { closeTab } from "./tabs.js";
 
 /** Where a newcomer begins, in this order: each uses terms that the ones before have explained. */
@@ -101,6 +102,8 @@ let running;
 let isScripted;
 /** The id of the experiment that this tab was opened to start, until it runs. */
 let requested;
+/** How many of its steps were finished before a reload. */
+let finishedSteps = 0;
 let ended = Promise.resolve();
 
 const restore = () => restoreAfterSlowWrite(new Lab(new AbortController().signal));
@@ -164,10 +167,11 @@ globalThis.tabraftExperiments = {
     const options = typeof byItself === "object" && byItself ? byItself : {};
     // The guide must learn that it no longer waits, or it would miss a later offer of the same experiment.
     if (requested) queueMicrotask(() => dispatchEvent(new Event("tabraftexperiments")));
+    const repeats = id === requested ? finishedSteps : 0;
     requested = undefined;
     running?.stop();
     const mine = (running = new Guidance());
-    const how = { byItself: Boolean(byItself), options, paced, canMove: Boolean(experiment.portable && paced && !byItself && canMove()) };
+    const how = { byItself: Boolean(byItself), options, paced, repeats, canMove: Boolean(experiment.portable && paced && !byItself && canMove()) };
     const tab = { takes: how.canMove ? id : undefined, stop: () => mine.stop(), restore };
     const variant = (!isSimulated() && FOR_REAL_NODES.get(experiment)) || (() => experiment);
     isScripted = experiment.scripted;
@@ -239,7 +243,16 @@ const startIfRequested = async () => {
   dispatchEvent(new Event("tabraftexperiments"));
 };
 
+/** After a reload, a lesson comes back to its step. In a visitor's own cluster, nothing happens without a press. */
+const resume = async () => {
+  const { id, done } = (clusterName().startsWith(OWN) && (await load("sessionStorage", "experiment"))) || {};
+  if (!id || id !== new URLSearchParams(location.search).get("experiment")) return;
+  await mend(restore);
+  finishedSteps = done;
+  await startIfRequested();
+};
+
 // If the cluster doesn't work, the guide says why.
-whenLoaded(() => location.hash === "#start" && startIfRequested().catch(() => {}));
+whenLoaded(() => (location.hash === "#start" ? startIfRequested() : resume()).catch(() => {}));
 watch(restore);
 dispatchEvent(new Event("tabraftexperiments"));

@@ -4,6 +4,7 @@ import { Moved } from "./changes.js";
 import { showInside } from "./inside.js";
 import { Astray, Lab, isSetback, isSimulated, noticeOf, obstacle, retryOnTimeout, valueOf } from "./lab.js";
 import { Attempt } from "./step.js";
+import { save } from "./stored.js";
 
 /** @typedef {import("./changes.js").Turn} Turn */
 
@@ -49,9 +50,9 @@ const labOf = ({ id, title }, signal, turn, progressOf) => {
 /**
  * Runs an experiment, and returns the rows of its outcome.
  * @param {Tabraft.Experiment} experiment
- * @param {Tabraft.How & { paced: boolean }} how With `byItself` it takes all steps. Otherwise it waits for a person to
+ * @param {Tabraft.How & { paced: boolean, repeats: number }} how With `byItself` it takes all steps. Otherwise it waits for a person to
  *   take each, or to ask for help. With `paced`, the person also decides when the page acts and when the next step
- *   begins. With `canMove`, other tabs may take it over: see changes.js.
+ *   begins. With `canMove`, other tabs may take it over: see changes.js. The page takes the first `repeats` steps.
  * @param {Tabraft.Tell} report Gets a step's number, "now" or "done", a sentence about what is missing or what
  *   happened, and `at` or `why` of the step.
  * @param {import("./lab.js").Guidance} guidance
@@ -60,11 +61,14 @@ const labOf = ({ id, title }, signal, turn, progressOf) => {
 export const run = async (experiment, how, report, guidance, turn) => {
   const { done = [], isPaused = false, hasBegun = false, notice = "" } = turn.taken?.progress ?? {};
   const progress = { done, isPaused, hasBegun, notice };
+  let { repeats } = how;
   let isOffered = Boolean(turn.taken);
   const lab = labOf(experiment, guidance.signal, turn, () => (isOffered ? progress : undefined));
   /** @param {Partial<typeof progress>} changes */
   const advance = (changes) => {
     Object.assign(progress, changes);
+    // A reload ends this tab's nodes, so the page must take the finished steps again: index.js
+    if (how.paced && !how.canMove) save("sessionStorage", "experiment", { id: experiment.id, done: Math.max(repeats, done.length) });
     return lab.keep();
   };
   const stay = () => {
@@ -92,6 +96,7 @@ export const run = async (experiment, how, report, guidance, turn) => {
     if (to === 0) lab.leaders.clear();
     if (isEarlier) guidance.wantsHelp = false;
     done.length = to;
+    repeats = 0;
     return advance({ hasBegun: false, notice: `${reason} ${isEarlier ? `Back to step ${to + 1}.` : "This step begins again."}` });
   };
   /** @param {number} n @param {string} seen */
@@ -103,7 +108,7 @@ export const run = async (experiment, how, report, guidance, turn) => {
     const entry = valueOf(step.entry, lab) || undefined;
     done.push([seen, why, Date.now(), entry]);
     saved[n + 1] = dataOf(lab);
-    await advance({ hasBegun: false, isPaused: how.paced && !step.goesOn, notice: "" });
+    await advance({ hasBegun: false, isPaused: how.paced && !step.goesOn && done.length >= repeats, notice: "" });
     // In slow motion, the picture stays while a person reads about it.
     const holdsTime = how.paced && step.page && !experiment.scripted && experiment.speed !== undefined && isSimulated();
     try {
@@ -124,11 +129,14 @@ export const run = async (experiment, how, report, guidance, turn) => {
     if (settings && !turn.taken) await retryOnTimeout(lab, () => tabraft.configure(settings));
     isOffered = how.canMove;
     done.forEach(([seen, why, atMs = 0, entry], n) => tell(n, "done", seen, why, { atMs, entry }));
+    await advance({});
     await pauseIfDue();
     for (let setbacks = 0; done.length < experiment.steps.length; ) {
       const n = done.length;
+      const mode = n < repeats ? { ...how, byItself: true, paced: false } : how;
+      if (n < repeats) progress.notice = "The reload restarted the nodes, so the page repeats your steps.";
       try {
-        await complete(n, (await new Attempt({ experiment, lab, how, guidance, progress, tell, stay }, n).take()) ?? "");
+        await complete(n, (await new Attempt({ experiment, lab, how: mode, guidance, progress, tell, stay }, n).take()) ?? "");
       } catch (error) {
         if (!experiment.steps[n].needs || !isSetback(error) || (how.byItself && ++setbacks > SETBACKS_MAX)) throw error;
         const back = error instanceof Astray ? error.back : undefined;
@@ -140,6 +148,7 @@ export const run = async (experiment, how, report, guidance, turn) => {
     // However it ended here, the tab that has taken over restores the cluster.
     stay();
     isOffered = false;
+    save("sessionStorage", "experiment");
     await lab.keep();
     lab.goOn();
     if (lab.settings) await retryOnTimeout(lab, () => tabraft.configure(lab.settings));

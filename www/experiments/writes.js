@@ -1,12 +1,15 @@
 // A handful of short writes, such as x = 1. They never replace a value that a person has stored.
 
-import { Astray } from "./lab.js";
+import { Astray, isSimulated } from "./lab.js";
+import { load, save } from "./stored.js";
 
 /** The panel shows this many keys, in their order. */
 const KEYS_SHOWN = 12;
 
-/** What the experiments of this tab last wrote to each key. @type {Map<string, string>} */
+/** What experiments last wrote to each key. @type {Map<string, string>} */
 const written = new Map();
+/** So the next run deletes these keys, also after a reload. A simulated cluster ends with its page. */
+const saveWritten = () => isSimulated() || save("localStorage", "written", [...written]);
 
 /** "a", "a and b", "a, b and c". @param {string[]} words */
 export const joined = (words) => [words.slice(0, -1).join(", "), words.at(-1)].filter(Boolean).join(" and ");
@@ -31,6 +34,7 @@ export const deleteOwn = async (lab, keys) => {
     }
     written.delete(key);
   }
+  await saveWritten();
   return deleted;
 };
 
@@ -39,6 +43,7 @@ export const deleteOwn = async (lab, keys) => {
  * @param {Tabraft.Lab} lab @param {string[]} names
  */
 export const chooseKeys = async (lab, names) => {
+  for (const [key, value] of (!isSimulated() && (await load("localStorage", "written"))) || []) written.set(key, value);
   const deleted = await deleteOwn(lab, [...written.keys()]);
   const { id, keys: count } = await lab.leader();
   // "!" comes before letters and digits.
@@ -65,6 +70,7 @@ export const readOwn = (id, keys) =>
 /** Puts a key that the caller has checked with `readOwn`. @param {string} key @param {string} value @param {Tabraft.Call} options */
 export const putOwn = (key, value, options) => {
   written.set(key, value);
+  saveWritten();
   return tabraft.put(key, value, options);
 };
 
