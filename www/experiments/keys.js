@@ -71,6 +71,8 @@ export const sourceOf = (value, writes, committed) => {
  */
 export const readKey = async (before, put, back, options = {}) => {
   const read = await tabraft.get(put.key, options);
+  // The map shows it as the client's last request.
+  dispatchEvent(new CustomEvent("tabraftread", { detail: [put.key, options.node] }));
   const value = read === null ? null : shortened(read);
   const asked = before.nodes.filter(({ id }) => options.consistency !== "stale" || id === options.node);
   const { nodes } = await tabraft.status();

@@ -1,7 +1,7 @@
 // Runs an experiment from its first step to its outcome, and goes back if a step must be taken again.
 
 import { Moved } from "./changes.js";
-import { showInside } from "./inside.js";
+import { hideInside, showInside } from "./inside.js";
 import { Astray, Lab, isSetback, isSimulated, noticeOf, obstacle, retryOnTimeout, valueOf } from "./lab.js";
 import { Attempt } from "./step.js";
 import { save } from "./stored.js";
@@ -145,6 +145,7 @@ export const run = async (experiment, how, report, guidance, turn) => {
     }
     return await experiment.outcome(lab);
   } finally {
+    hideInside();
     // However it ended here, the tab that has taken over restores the cluster.
     stay();
     isOffered = false;

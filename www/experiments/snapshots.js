@@ -5,7 +5,7 @@ import {
   restoreAfterSlowWrite, showFollower, startFollower,
 } from "./follower.js";
 import { hasHad } from "./hands.js";
-import { showInside } from "./inside.js";
+import { hideInside, showInside } from "./inside.js";
 import { Astray, followersOf, nodeOf, restore } from "./lab.js";
 import { HEALTHY, notRestarted } from "./needs.js";
 import { pairs, readBack, write } from "./writes.js";
@@ -15,6 +15,12 @@ const EARLIER_MAX = 3;
 
 /** @param {Tabraft.Lab} lab */
 const hasInstalled = (lab) => hasHad(lab, lab.node.id, ["snapshot-installed"]);
+
+/** @param {number} id */
+const recordsOf = async (id) => {
+  const { records, older } = await tabraft.readDisk(id, { limit: 1 });
+  return older + records.length;
+};
 
 /** @type {Tabraft.Experiment} */
 export const compaction = {
@@ -32,6 +38,7 @@ export const compaction = {
       why: "Each write is an entry, in memory and in the write-ahead log (WAL) on disk. The data has only the last of each key.",
       terms: ["log", "snapshot"],
       look: async (lab) => {
+        hideInside("epoch numbers fallback recovery");
         const note = await chooseFollower(lab);
         const { id, applied, snapshotIndex } = lab.node;
         if (applied - snapshotIndex > EARLIER_MAX) await tabraft.snapshot(id);
@@ -59,6 +66,23 @@ export const compaction = {
       },
     },
     {
+      title: "Shorten the WAL",
+      needs: [diskUntouched, ...HEALTHY, noSlowWrite],
+      page: "The WAL still has the old entries. The page writes once more, and takes a second snapshot.",
+      at: "records",
+      why: "This node keeps the snapshot before as a fallback, in case the new one is damaged. It deletes the records that both cover.",
+      before: showFollower,
+      look: async (lab) => {
+        const { id } = lab.node;
+        [lab.x] = await write(lab, "x=5");
+        await allStored(lab);
+        const before = await recordsOf(id);
+        await tabraft.snapshot(id);
+        hideInside("epoch numbers recovery");
+        return `The WAL went from ${before} records to ${await recordsOf(id)}.`;
+      },
+    },
+    {
       title: "Write to a slow disk",
       needs: [diskUntouched, ...HEALTHY, noSlowWrite, follows],
       page: "The page writes once more. Then it slows this disk down to one write a minute, and writes again.",
@@ -68,11 +92,11 @@ export const compaction = {
       before: showFollower,
       look: async (lab) => {
         const { id } = lab.node;
-        [lab.y] = await write(lab, "y=5");
+        [lab.y] = await write(lab, "y=6");
         await allStored(lab);
         lab.slowed = id;
         await tabraft.disk(id, { delayMs: SLOW_MS });
-        [lab.z] = await write(lab, "z=6");
+        [lab.z] = await write(lab, "z=7");
         lab.node = await lab.until(`node ${id} lacks the entry`, (status) => nodeOf(status, id).lastIndex >= lab.z.index && nodeOf(status, id));
         const isStored = (await diskOf(id)).lastIndex >= lab.z.index;
         return isStored ? `${pairs([lab.y, lab.z])} reached the WAL.` : `${pairs([lab.y])} reached the WAL. ${pairs([lab.z])} was still being written.`;
@@ -81,11 +105,12 @@ export const compaction = {
     crashFollower({ predict: "What is left after a crash?", why: "A crash destroys the memory, and any write that isn't complete." }, async (lab) => {
       if (lab.disk.snapshot >= lab.y.index) throw new Astray("A newer snapshot has left nothing to recover from the WAL.", 0);
       if (lab.disk.lastIndex < lab.z.index) return `Only the snapshots and the WAL were left. This node lost ${pairs([lab.z])}.`;
-      [lab.z] = await write(lab, "z=7");
+      [lab.z] = await write(lab, "z=8");
       return `Only the snapshots and the WAL were left. The slow write had finished, so the page wrote ${pairs([lab.z])} without this node.`;
     }),
     startFollower({ predict: "Where will each of the three values come from?" }),
     recovery(1, { title: "Load the snapshot", why: "With it, the node needn't apply the whole log again." }, async (lab) => {
+      hideInside("epoch");
       lab.kept = await readBack(lab, lab.node.id, [lab.x, lab.y, lab.z]);
       return `${pairs([lab.x])} came from the snapshot, and so did the old value of ${lab.y.key}.`;
     }),

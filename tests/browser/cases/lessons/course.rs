@@ -152,7 +152,7 @@ pub async fn experiments_get_their_cluster(case: &Case) -> Result<()> {
         tab.press("stop-it").await?;
         if id == "members" {
             tab.press("skip-lesson").await?;
-            tab.until("the('lesson')?.dataset.experiment === 'e4-and-e5'")
+            tab.until("the('lesson')?.dataset.experiment === 'both-disks'")
                 .await?;
         }
         tab.close().await?;

@@ -188,21 +188,27 @@ async fn compaction(tab: &Tab) -> Result<()> {
     waits(tab, 1).await?;
     tab.press(&format!("inside/snapshot-{victim}")).await?;
     done(tab, 1).await?;
+    let first_write = "the('records').textContent.includes('= 1')";
+    tab.until("!the('disk-owner').checkVisibility({ visibilityProperty: true })")
+        .await?;
     show(tab, 2).await?;
+    tab.until(&format!("!{first_write} && the('older-records').hidden"))
+        .await?;
+    show(tab, 3).await?;
     tab.until("the('records').querySelector('.writing')")
         .await?;
-    waits(tab, 3).await?;
-    tab.press(&format!("inside/crash-{victim}")).await?;
-    done(tab, 3).await?;
     waits(tab, 4).await?;
+    tab.press(&format!("inside/crash-{victim}")).await?;
+    done(tab, 4).await?;
+    waits(tab, 5).await?;
     tab.press(&format!("inside/start-{victim}")).await?;
     for step in 1..=4 {
         tab.until(&format!("the('recovery-{step}').ariaPressed === 'true'"))
             .await?;
-        done(tab, 4 + step).await?;
+        done(tab, 5 + step).await?;
     }
     let rows = holds(tab).await?;
-    ensure!(has_numbers(&rows[0].1, &[3, 5, 6]), "{rows:?}");
+    ensure!(has_numbers(&rows[0].1, &[5, 6, 7]), "{rows:?}");
     tab.ensure_value("x", "mine").await?;
     let after = tab.settings().await?;
     ensure!(before == after, "{before} before, {after} after");

@@ -1,4 +1,4 @@
-//! Chooses the request that the map shows: a person's last one, or that of *Keep writing*.
+//! Chooses the request that the map shows: the last one of a person or an experiment, or that of *Keep writing*.
 
 use std::time::Duration;
 
@@ -17,6 +17,8 @@ use view_model::text::invisible::plain;
 
 /// How long a person's answer stays before the counter's replace it.
 const SHOWN_FOR: Duration = Duration::from_secs(4);
+/// An experiment sends this to the window when it has read a key. Its `detail` has the key, and the node if it chose one.
+const READ: &str = "tabraftread";
 const LETTERS: usize = 10;
 
 #[derive(Clone, Copy)]
@@ -37,6 +39,17 @@ impl Requests {
             shown.track_jumps();
             is_counting.with(|_| ());
             own.set(None);
+        });
+        window_event_listener_untyped(READ, move |event| {
+            let detail = js_sys::Reflect::get(&event, &"detail".into()).unwrap_or_default();
+            if let Ok((key, node)) = serde_wasm_bindgen::from_value::<(String, Option<u64>)>(detail)
+            {
+                own.set(Some(Request {
+                    text: isolated(&plain(&with_verb("read", &key))),
+                    node: node.unwrap_or(asked_node(client)),
+                    outcome: Outcome::Answered,
+                }));
+            }
         });
         let shown = Memo::new(move |_| {
             if shown.is_past() {
