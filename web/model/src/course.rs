@@ -34,11 +34,14 @@ impl Course {
         self.path().skip_while(|other| *other != lesson).nth(1)
     }
 
-    /// The first open lesson from the one that was visited last. Skipped ones come at the end.
+    /// The first open lesson from the one that was visited last. `None` after the last one, even if some were skipped.
     pub fn resume(&self, visited: &str, is_done: impl Fn(&str) -> bool) -> Option<&String> {
         self.path()
-            .skip_while(|lesson| *lesson != visited)
-            .chain(self.path())
+            .skip(
+                self.path()
+                    .position(|lesson| lesson == visited)
+                    .unwrap_or(0),
+            )
             .find(|lesson| !is_done(lesson))
     }
 }
@@ -73,7 +76,7 @@ mod tests {
     }
 
     #[test]
-    fn a_skipped_lesson_waits_until_the_end() {
+    fn the_course_ends_after_its_last_lesson() {
         let course: Course = serde_json::from_str(
             r#"[{"title":"","about":"","path":["a","b"]},{"title":"","about":"","path":["c"]}]"#,
         )
@@ -90,7 +93,7 @@ mod tests {
                 resume("c", "bc"),
                 resume("c", "abc")
             ],
-            [Some("a"), Some("c"), Some("a"), None]
+            [Some("a"), Some("c"), None, None]
         );
         assert_eq!(
             (

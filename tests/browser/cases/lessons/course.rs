@@ -53,7 +53,8 @@ pub async fn whole_course(case: &Case) -> Result<()> {
         })
         .await?;
     }
-    tab.until("the('learn')?.open && the('course-puzzle-first')?.matches('.next') && localStorage.verdict").await?;
+    tab.until("the('learn')?.open && the('course-summary') && localStorage.verdict")
+        .await?;
     let done: usize = tab
         .query("return document.querySelectorAll('#learn-all .done').length")
         .await?;

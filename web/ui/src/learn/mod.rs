@@ -3,6 +3,7 @@
 
 mod catalog;
 mod sections;
+mod summary;
 mod topics;
 
 use leptos::prelude::*;
@@ -121,7 +122,7 @@ fn Dialog(guide: GuideState, client: Client, shown: Shown) -> impl IntoView {
                 <button class="quiet" type="button" data-testid="learn-close" on:click=move |_| is_open.set(false)>"Close"</button>
             </div>
             <p class="bad" role="alert">{catalog.error}</p>
-            <div class="topics" id="learn-course" hidden=move || view.get() != "course"><Topics catalog lessons follow /></div>
+            <div class="topics" id="learn-course" hidden=move || view.get() != "course"><Topics catalog lessons follow is_open /></div>
             <div class="sections" id="learn-all" hidden=move || view.get() != "all"><Sections guide lessons follow /></div>
             <div id="learn-words" tabindex="0" role="group" aria-label="Glossary" hidden=move || view.get() != "words">{move || (view.get() == "words").then(Words)}</div>
         </dialog>

@@ -5,14 +5,19 @@ use leptos::prelude::*;
 
 use super::catalog::{Catalog, Kind, Lesson};
 use super::sections::words;
+use super::summary::Summary;
 use crate::course;
 use model::course::Topic;
+
+/// Stands for the summary, which comes after the topics.
+const SUMMARY: usize = usize::MAX;
 
 #[component]
 pub fn Topics(
     catalog: Catalog,
     lessons: Memo<Vec<Lesson>>,
     follow: Callback<MouseEvent>,
+    is_open: RwSignal<bool>,
 ) -> impl IntoView {
     let find = move |name: &str| {
         lessons
@@ -40,7 +45,7 @@ pub fn Topics(
                 .iter()
                 .position(|topic| topic.path.contains(&next))
         });
-        chosen.get().or(current).unwrap_or(0)
+        chosen.get().or(current).unwrap_or(SUMMARY)
     });
     let row = move |lesson: Lesson, is_next: bool| {
         let verb = match lesson.kind {
@@ -97,6 +102,9 @@ pub fn Topics(
     };
     view! {
         {move || catalog.course.get().0.into_iter().enumerate().map(topic).collect_view()}
-        <p class="finished" hidden=move || next.read().is_some() || catalog.course.read().0.is_empty()>"You have finished the course."</p>
+        <Show when=move || !catalog.course.read().0.is_empty()>
+            <button type="button" data-testid="topic-summary" aria-expanded=move || (open.get() == SUMMARY).to_string() on:click=move |_| chosen.set(Some(SUMMARY))><i aria-hidden="true">"★"</i>"Summary"</button>
+            <Show when=move || open.get() == SUMMARY><Summary is_open /></Show>
+        </Show>
     }
 }
