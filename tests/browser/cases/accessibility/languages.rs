@@ -245,3 +245,20 @@ async fn forced_colours(tab: &Tab) -> Result<()> {
     ensure!(same.is_empty(), "these look the same: {same:?}");
     Ok(())
 }
+
+/// Safari sends the Enter that confirms a word after the composition has ended.
+pub async fn input_method_writes_nothing(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(1, "").await?;
+    tab.execute("window.submits = 0; addEventListener('submit', () => submits++, true)")
+        .await?;
+    for (field, code, submits) in [("value", 229, 0), ("key", 229, 0), ("value", 13, 1)] {
+        tab.focus(field).await?;
+        let key = json!({ "type": "keyDown", "key": "Enter", "text": "\r", "windowsVirtualKeyCode": code });
+        tab.cdp("Input.dispatchKeyEvent", key).await?;
+        ensure!(
+            tab.execute("return submits").await? == submits,
+            "{code} in {field}"
+        );
+    }
+    Ok(())
+}

@@ -26,4 +26,5 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, languages::typed_and_seen),
     entry!(CHROMIUM, languages::lines_and_newest_keys),
     entry!(CHROMIUM, languages::newest_keys_in_all_tabs),
+    entry!(CHROMIUM, languages::input_method_writes_nothing),
 ];

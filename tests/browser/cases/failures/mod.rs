@@ -63,4 +63,5 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, revivals::two_long_run).alone(),
     // It measures waits.
     entry!(CHROMIUM, endurance::endurance_long).alone(),
+    entry!(CHROMIUM, repairs::new_clusters_are_new),
 ];

@@ -187,3 +187,16 @@ pub async fn nothing_unasked_happens(case: &Case) -> Result<()> {
     ensure!(tab.call("links", json!([])).await? == json!([]));
     Ok(())
 }
+
+/// With a second tab, new clusters get tabs of their own, and the menu stays open.
+pub async fn new_clusters_are_new(case: &Case) -> Result<()> {
+    case.open_healthy(1, "").await?;
+    let tab = case.open("main", "&host=none").await?;
+    tab.press("clusters").await?;
+    for nodes in [3, 2] {
+        let before = case.browser.windows().await?;
+        tab.press(&format!("new-cluster-{nodes}")).await?;
+        hosts(&case.opened_tab(&before).await?, &Vec::from_iter(1..=nodes)).await?;
+    }
+    Ok(())
+}

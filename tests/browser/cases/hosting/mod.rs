@@ -32,4 +32,5 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, static_hosts::prerendered),
     entry!(CHROMIUM, static_hosts::links_changed_by_others),
     entry!(CHROMIUM, static_hosts::damaged_links),
+    entry!(CHROMIUM of BOTH, service_worker::story_survives_an_update),
 ];

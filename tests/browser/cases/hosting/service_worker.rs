@@ -447,3 +447,24 @@ pub async fn installable(case: &Case) -> Result<()> {
     );
     Ok(())
 }
+
+/// The next build's story has a line that this one can't read.
+pub async fn story_survives_an_update(case: &Case) -> Result<()> {
+    let first = Build::first(&case.folder().join("first"))?;
+    case.server.serve_build(&first.folder);
+    let tab = case.open("main", "&story=raft").await?;
+    tab.until("navigator.serviceWorker.controller && await caches.match('story.txt') && await caches.match('simulation_bg.wasm')").await?;
+    let second = first.another(&case.folder().join("second"), "second")?;
+    std::fs::write(second.folder.join("story.txt"), "novelty: 1")?;
+    case.server.serve_build(&second.folder);
+    reload(&tab).await?;
+    tab.claims("story-step", "drawn=true").await?;
+    looks_for_update(
+        &tab,
+        "the offer",
+        "document.getElementById('version').hasChildNodes()",
+    )
+    .await?;
+    tab.press("use-version").await?;
+    tab.until("window.edition === 'second'").await
+}

@@ -83,6 +83,11 @@ pub async fn program_in_parts(case: &Case) -> Result<()> {
         Ok(())
     })
     .await?;
+    ensure!(
+        tab.execute("return tabraft.ready.catch((error) => error.code)")
+            .await?
+            == "FAILED"
+    );
     case.forget_errors().await
 }
 

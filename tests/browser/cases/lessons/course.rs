@@ -5,6 +5,8 @@ use std::time::Duration;
 use tabraft_browser_tests::case::workspace;
 use tabraft_browser_tests::prelude::*;
 
+use super::guided::{done, show, waits};
+
 const LESSON: Duration = Duration::from_secs(180);
 
 /// Presses the main button, or what stands in for a person. Returns what the lesson says, or nothing at its end.
@@ -159,4 +161,73 @@ pub async fn experiments_get_their_cluster(case: &Case) -> Result<()> {
         tab.close().await?;
     }
     Ok(())
+}
+
+pub async fn lesson_leads_home(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "").await?;
+    tab.put("x", "mine").await?;
+    for button in [
+        "experiments",
+        "learn-continue",
+        "story-leave",
+        "learn-close",
+    ] {
+        tab.until(&format!("the('{button}')?.checkVisibility()"))
+            .await?;
+        tab.press(button).await?;
+    }
+    tab.until("[...document.querySelectorAll('.labels .strip')].filter((it) => it.textContent.includes('mine')).length === 3").await
+}
+
+/// The step comes back with the same keys, until the cluster starts over.
+pub async fn lesson_survives_a_reload(case: &Case) -> Result<()> {
+    let tab = case
+        .open_at(
+            &case
+                .server
+                .page("?cluster=try-compaction-lesson&experiment=compaction#start"),
+        )
+        .await?;
+    show(&tab, 0).await?;
+    waits(&tab, 1).await?;
+    let keys = tab.call("scan", json!([""])).await?;
+    tab.reload().await?;
+    done(&tab, 0).await?;
+    waits(&tab, 1).await?;
+    ensure!(tab.call("scan", json!([""])).await? == keys);
+    for button in ["clusters", "restart-cluster", "confirm-cluster"] {
+        tab.press(button).await?;
+    }
+    tab.until("the('let-me') && !Object.keys({ ...localStorage, ...sessionStorage }).some((key) => /^tabraft.(experiment|written)/.test(key))").await
+}
+
+/// The leader's tab ends while the next one is too busy to take the experiment over.
+pub async fn replay_in_a_late_tab(case: &Case) -> Result<()> {
+    let first = case.open("main", "&experiment=close-tab").await?;
+    let last = close_tab(case, first.clone()).await?;
+    last.until("the('guide-now')?.dataset.step === '2'").await?;
+    let own = last
+        .status()
+        .await?
+        .nodes
+        .iter()
+        .find(|node| node.here)
+        .context("it has no node")?
+        .id;
+    last.call("transferLeader", json!([own])).await?;
+    first.allow_replays().await?;
+    first
+        .execute("Object.defineProperty(document, 'hidden', { value: true, configurable: true })")
+        .await?;
+    last.until(&format!(
+        "the('guide-now')?.dataset.at === 'close-tab-{own}'"
+    ))
+    .await?;
+    last.close().await?;
+    first.leader_other_than(&[own]).await?;
+    first.execute("setTimeout(() => { delete document.hidden; document.dispatchEvent(new Event('visibilitychange')) }, 2000)").await?;
+    first
+        .claims("replay", &format!("LeaderLost {{ node: {own}"))
+        .await
+        .map(drop)
 }

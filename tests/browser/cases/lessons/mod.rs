@@ -56,4 +56,9 @@ pub const CASES: &[Entry] = &[
     entry!(NONE of CHROMIUM, paper::pictures_for_teachers),
     entry!(NONE of CHROMIUM, close_tab::pictures_of_the_tour),
     entry!(CHROMIUM, experiments::experiments_for_real_nodes),
+    entry!(CHROMIUM, course::lesson_leads_home),
+    entry!(CHROMIUM, course::lesson_survives_a_reload),
+    entry!(CHROMIUM, course::replay_in_a_late_tab),
+    entry!(CHROMIUM, story::story_zoomed_and_printed),
+    entry!(CHROMIUM, paper::ready_waits_for_first_faults),
 ];

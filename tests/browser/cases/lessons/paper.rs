@@ -337,3 +337,20 @@ pub async fn logs_are_read_from_entry_1(case: &Case) -> Result<()> {
     tab.press_key(Key::Home).await?;
     tab.until("the('log-cursor').ariaValueNow === '1'").await
 }
+
+pub async fn ready_waits_for_first_faults(case: &Case) -> Result<()> {
+    let tab = Tab::open_blank(&case.browser).await?;
+    let source = "addEventListener('tabraft', () => (window.first = tabraft.ready.then(() => tabraft.status())))";
+    tab.cdp(
+        "Page.addScriptToEvaluateOnNewDocument",
+        json!({ "source": source }),
+    )
+    .await?;
+    tab.go_to(&case.url("main", "&down=3,4,5&logs=1-1-1-1-1"))
+        .await?;
+    let running: u64 = tab
+        .query("return (await first).nodes.filter((it) => it.state === 'running').length")
+        .await?;
+    ensure!(running == 2, "{running} nodes run");
+    Ok(())
+}

@@ -178,3 +178,18 @@ pub async fn pictures_of_the_story(case: &Case) -> Result<()> {
     tab.screenshot(&workspace().join("docs/pictures/story.png"))
         .await
 }
+
+pub async fn story_zoomed_and_printed(case: &Case) -> Result<()> {
+    let tab = case.open("main", "&story=raft&step=20").await?;
+    tab.claims("story-step", "drawn=true").await?;
+    let size = "return parseFloat(getComputedStyle(document.querySelector('.story-text')).fontSize) / innerWidth";
+    tab.on_screen(Screen::new(853, 533, false)).await?;
+    let zoomed: f64 = tab.query(size).await?;
+    tab.on_screen(Screen::new(1280, 800, false)).await?;
+    ensure!(zoomed > 1.2 * tab.query::<f64>(size).await?);
+    // Printing keeps the script's layout for the screen. A4 has room for 718 pixels.
+    tab.cdp("Emulation.setEmulatedMedia", json!({ "media": "print" }))
+        .await?;
+    tab.until("document.querySelector('.ring:not(.upright)').getBoundingClientRect().width < 718")
+        .await
+}

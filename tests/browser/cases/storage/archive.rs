@@ -12,11 +12,11 @@ use crate::header::Header;
 use crate::lessons::experiments::WHOLE;
 use crate::lessons::guided::{announces, begin, done, explains, show, waits};
 
-const ON: &str = "&archive=on";
-const WIPE_ALL: &str = "await Promise.all((await tabraft.status()).nodes.map(({ id }) => tabraft.crash(id, { wipe: true })))";
+pub const ON: &str = "&archive=on";
+pub const WIPE_ALL: &str = "await Promise.all((await tabraft.status()).nodes.map(({ id }) => tabraft.crash(id, { wipe: true })))";
 
 /// Waits until the cluster has only its record, its archive and the disks of these nodes.
-async fn has_only_disks(tab: &Tab, ids: &[u64]) -> Result<()> {
+pub async fn has_only_disks(tab: &Tab, ids: &[u64]) -> Result<()> {
     let prefix = format!("tabraft:{}:", tab.status().await?.cluster);
     eventually("no old disks", SOON, async || {
         let mut found = Vec::from_iter(

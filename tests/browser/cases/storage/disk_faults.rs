@@ -141,3 +141,23 @@ pub async fn steps_of_a_write(case: &Case) -> Result<()> {
     }
     Ok(())
 }
+
+pub async fn hidden_tab_gets_a_last_status(case: &Case) -> Result<()> {
+    let hidden = case.open("main", "&nodes=1&host=none&view=none").await?;
+    hidden
+        .execute("Object.defineProperty(document, 'hidden', { value: true })")
+        .await?;
+    let tab = case.open("main", "&host=1&view=none").await?;
+    tab.healthy(1).await?;
+    let fail = "const { index } = await tabraft.put('x', '1');
+        await tabraft.disk(1, { full: true });
+        await tabraft.put('x', '2', { timeoutMs: 300 }).catch(() => {});
+        return index";
+    let index: u64 = tab.query(fail).await?;
+    hidden.sees_state(1, "failed").await?;
+    hidden
+        .until(&format!(
+            "(await tabraft.status()).nodes[0].applied === {index}"
+        ))
+        .await
+}

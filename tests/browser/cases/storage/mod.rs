@@ -1,6 +1,7 @@
 //! Disks, snapshots, backups and the archive.
 
 pub mod archive;
+pub mod archive_faults;
 pub mod backups;
 pub mod databases;
 pub mod disk_faults;
@@ -47,4 +48,12 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, databases::sqlite_has_no_log),
     entry!(CHROMIUM, databases::data_is_kept),
     entry!(CHROMIUM, databases::dead_connection),
+    entry!(CHROMIUM of ALL, archive_faults::archive_is_checked_before_a_wipe).quick(),
+    entry!(CHROMIUM of ALL, archive_faults::archive_is_ahead).quick(),
+    entry!(CHROMIUM, archive_faults::frozen_reader_blocks_nothing),
+    entry!(CHROMIUM, archive_faults::restore_ends_an_addition),
+    entry!(CHROMIUM, archive_faults::restore_without_a_record),
+    entry!(CHROMIUM, archive_faults::backup_gets_an_archive),
+    entry!(CHROMIUM, archive_faults::old_addresses_find_their_nodes),
+    entry!(CHROMIUM, disk_faults::hidden_tab_gets_a_last_status),
 ];
