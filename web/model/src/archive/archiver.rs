@@ -20,6 +20,7 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
+use tabraft::kv::Refusal;
 use tabraft::node::{Input, Node, Output};
 use tabraft::wal::snapshot;
 use tabraft::wire::{
@@ -157,7 +158,8 @@ impl Archiver {
         }
         let (waiting, others): (Vec<_>, Vec<_>) =
             replies.into_iter().partition(|reply| match reply.answer {
-                Answer::Applied(_) => true,
+                // A node that has lost records also lacks their sessions.
+                Answer::Applied(_) | Answer::Refused(Refusal::SessionExpired) => true,
                 Answer::Value(_) | Answer::Pairs(_) => {
                     !self.stale_reads.contains(&(client, reply.id))
                 }
