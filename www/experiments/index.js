@@ -69,7 +69,7 @@ const taker = ({ act, page, stoppable }) => (act || stoppable ? "person" : page 
 
 /** The fields of an experiment and of its steps. A misspelt one of the first list would change what happens. */
 const FIELDS = {
-  experiment: [["id", "title", "about", "nodes", "orMore", "query", "destroys", "real", "speed", "steps", "outcome", "after", "settings"], ["replaces", "archive", "salvages", "portable", "scripted", "labels"]],
+  experiment: [["id", "title", "about", "nodes", "orMore", "query", "destroys", "real", "speed", "steps", "outcome", "after", "settings"], ["replaces", "durable", "archive", "salvages", "portable", "scripted", "labels"]],
   step: [["ask", "act", "seen", "page", "look", "broken"], ["wait", "before", "title", "predict", "why", "terms", "at", "button", "goesOn", "needs", "notice", "entry", "stoppable"]],
 };
 
@@ -102,8 +102,8 @@ let running;
 let isScripted;
 /** The id of the experiment that this tab was opened to start, until it runs. */
 let requested;
-/** How many of its steps were finished before a reload. */
-let finishedSteps = 0;
+/** How far that one came before a reload. */
+let saved;
 let ended = Promise.resolve();
 
 const restore = () => restoreAfterSlowWrite(new Lab(new AbortController().signal));
@@ -167,11 +167,11 @@ globalThis.tabraftExperiments = {
     const options = typeof byItself === "object" && byItself ? byItself : {};
     // The guide must learn that it no longer waits, or it would miss a later offer of the same experiment.
     if (requested) queueMicrotask(() => dispatchEvent(new Event("tabraftexperiments")));
-    const repeats = id === requested ? finishedSteps : 0;
+    const reloaded = id === requested ? saved : undefined;
     requested = undefined;
     running?.stop();
     const mine = (running = new Guidance());
-    const how = { byItself: Boolean(byItself), options, paced, repeats, canMove: Boolean(experiment.portable && paced && !byItself && canMove()) };
+    const how = { byItself: Boolean(byItself), options, paced, reloaded, canMove: Boolean(experiment.portable && paced && !byItself && canMove()) };
     const tab = { takes: how.canMove ? id : undefined, stop: () => mine.stop(), restore };
     const variant = (!isSimulated() && FOR_REAL_NODES.get(experiment)) || (() => experiment);
     isScripted = experiment.scripted;
@@ -245,10 +245,10 @@ const startIfRequested = async () => {
 
 /** After a reload, a lesson comes back to its step. In a visitor's own cluster, nothing happens without a press. */
 const resume = async () => {
-  const { id, done } = (clusterName().startsWith(OWN) && (await load("sessionStorage", "experiment"))) || {};
-  if (!id || id !== new URLSearchParams(location.search).get("experiment")) return;
+  const found = clusterName().startsWith(OWN) && (await load("sessionStorage", "experiment"));
+  if (!found || found.id !== new URLSearchParams(location.search).get("experiment")) return;
   await mend(restore);
-  finishedSteps = done;
+  saved = found;
   await startIfRequested();
 };
 

@@ -11,6 +11,8 @@
 //   labels       other names of the nodes, from node 1 on, to show beside their logs: ["", "(a)", "(b)"]
 //   destroys     true if the cluster can't be used afterwards: it then runs only in a cluster of its own
 //   replaces     true if it leaves the cluster with other members. The guide starts a built-in one in a cluster of its own
+//   durable      true if the results of its steps outlast a restart of the nodes. After a reload, the page then doesn't
+//                repeat them. Steps may keep only JSON in `lab`
 //   real         true if it needs real tabs or their storage, which simulated clusters and rooms don't have
 //   salvages     true if nodes must read each other's disks, which they can't in a room
 //   archive      true if its cluster needs an archive
@@ -101,7 +103,7 @@ export class Astray extends Error {
 }
 
 /** Whether an error comes from the state of the cluster, so that another try may succeed. */
-export const isSetback = (error) => error instanceof Astray || (Boolean(error?.code) && !(error instanceof Stopped));
+export const isSetback = (error) => error instanceof Astray || (Boolean(error?.code) && !["STOPPED", "CLOSED"].includes(error.code));
 
 /** What the guide says about a setback. It stays while the cluster changes. */
 export const noticeOf = (error) => (error instanceof Astray ? error.message : `The last try failed: “${error.message}”`);

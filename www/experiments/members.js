@@ -18,8 +18,10 @@ const onlyLeaderLeaves = ({ old, led }, status) => {
   const gone = old.voters.filter((id) => !voters.includes(id));
   const hasJoined = [...voters, ...learners].some((id) => !old.voters.includes(id));
   if (hasJoined || gone.length > 1) return { words: "The members have changed.", back: 0 };
-  return gone.some((id) => !led?.has(id)) && { words: `Node ${gone[0]} has left, but not as this step's leader.`, back: 0 };
+  return gone.some((id) => !led?.includes(id)) && { words: `Node ${gone[0]} has left, but not as this step's leader.`, back: 0 };
 };
+
+const noteLeader = ({ led }, id) => led.includes(id) || led.push(id);
 
 export const members = {
   id: "members",
@@ -28,6 +30,7 @@ export const members = {
   nodes: 3,
   orMore: true,
   replaces: true,
+  durable: true,
   steps: [
     {
       title: "Add a node",
@@ -79,22 +82,22 @@ export const members = {
       predict: "Can the cluster go on without its leader?",
       ask: "Click the leader, press More and Remove, and confirm.",
       at: (_, { leader: id }) => `more-${id} remove-${id} confirm-remove-${id}`,
-      why: "A change of members is an entry in the log, committed like a write.",
+      why: "The other nodes are a majority, so they elected one of their own. The removal is an entry in the log, committed like a write.",
       terms: ["log"],
       before: async (lab) => {
         lab.old = await lab.leader();
-        lab.led = new Set([lab.old.id]);
+        lab.led = [lab.old.id];
       },
       act: async (lab) => {
         const { id, voters } = await lab.leader();
-        lab.led.add(id);
+        noteLeader(lab, id);
         if (voters.length === lab.most) await tabraft.removeNode(id);
       },
       seen: (lab, status) => {
         lab.next = leaderOf(status);
         lab.quorum = status.quorum;
         // The leader may change before it is removed.
-        lab.led.add(lab.next.id);
+        noteLeader(lab, lab.next.id);
         lab.gone = lab.old.voters.find((id) => !lab.next.voters.includes(id));
         lab.memberIds = memberIds(status);
         return lab.gone && lab.gone !== lab.next.id && `Yes. Node ${lab.gone} has left, and node ${lab.next.id} led.`;
@@ -108,7 +111,7 @@ export const members = {
   ],
   outcome: (lab) => [
     {
-      theory: "A new node gets all existing data.",
+      theory: "A new node gets the same data as the leader.",
       seen: `Node ${lab.joined} ${lab.has ? "had" : "lacked"} the leader's data.`,
       holds: lab.has,
     },

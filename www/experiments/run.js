@@ -2,11 +2,12 @@
 
 import { Moved } from "./changes.js";
 import { hideInside, showInside } from "./inside.js";
-import { Astray, Lab, isSetback, isSimulated, noticeOf, obstacle, retryOnTimeout, valueOf } from "./lab.js";
+import { Astray, EVERY_MS, Lab, isSetback, isSimulated, noticeOf, obstacle, retryOnTimeout, sleep, valueOf } from "./lab.js";
 import { Attempt } from "./step.js";
 import { save } from "./stored.js";
 
 /** @typedef {import("./changes.js").Turn} Turn */
+/** @typedef {{ id: string, steps: number, progress?: NonNullable<Turn["taken"]>["progress"], data?: object }} Saved */
 
 /** How often a run without a person goes back before it gives up. */
 const SETBACKS_MAX = 3;
@@ -50,25 +51,27 @@ const labOf = ({ id, title }, signal, turn, progressOf) => {
 /**
  * Runs an experiment, and returns the rows of its outcome.
  * @param {Tabraft.Experiment} experiment
- * @param {Tabraft.How & { paced: boolean, repeats: number }} how With `byItself` it takes all steps. Otherwise it waits for a person to
+ * @param {Tabraft.How & { paced: boolean, reloaded?: Saved }} how With `byItself` it takes all steps. Otherwise it waits for a person to
  *   take each, or to ask for help. With `paced`, the person also decides when the page acts and when the next step
- *   begins. With `canMove`, other tabs may take it over: see changes.js. The page takes the first `repeats` steps.
+ *   begins. With `canMove`, other tabs may take it over: see changes.js. `reloaded` is how far it came before a reload.
  * @param {Tabraft.Tell} report Gets a step's number, "now" or "done", a sentence about what is missing or what
  *   happened, and `at` or `why` of the step.
  * @param {import("./lab.js").Guidance} guidance
  * @param {Turn} turn
  */
 export const run = async (experiment, how, report, guidance, turn) => {
-  const { done = [], isPaused = false, hasBegun = false, notice = "" } = turn.taken?.progress ?? {};
+  const { done = [], isPaused = false, hasBegun = false, notice = "" } = turn.taken?.progress ?? how.reloaded?.progress ?? {};
   const progress = { done, isPaused, hasBegun, notice };
-  let { repeats } = how;
+  let repeats = how.reloaded?.progress ? 0 : (how.reloaded?.steps ?? 0);
   let isOffered = Boolean(turn.taken);
   const lab = labOf(experiment, guidance.signal, turn, () => (isOffered ? progress : undefined));
+  Object.assign(lab, how.reloaded?.data);
   /** @param {Partial<typeof progress>} changes */
   const advance = (changes) => {
     Object.assign(progress, changes);
-    // A reload ends this tab's nodes, so the page must take the finished steps again: index.js
-    if (how.paced && !how.canMove) save("sessionStorage", "experiment", { id: experiment.id, done: Math.max(repeats, done.length) });
+    // A reload ends this tab's nodes, so the page must repeat the steps whose results aren't durable.
+    const results = experiment.durable && !isSimulated() ? { progress, data: dataOf(lab) } : {};
+    if (how.paced && !how.canMove) save("sessionStorage", "experiment", { id: experiment.id, steps: Math.max(repeats, done.length), ...results });
     return lab.keep();
   };
   const stay = () => {
@@ -136,11 +139,14 @@ export const run = async (experiment, how, report, guidance, turn) => {
       const mode = n < repeats ? { ...how, byItself: true, paced: false } : how;
       if (n < repeats) progress.notice = "The reload restarted the nodes, so the page repeats your steps.";
       try {
-        await complete(n, (await new Attempt({ experiment, lab, how: mode, guidance, progress, tell, stay }, n).take()) ?? "");
+        const seen = (await new Attempt({ experiment, lab, how: mode, guidance, progress, tell, stay }, n).take()) ?? "";
+        await complete(n, n + 1 === repeats ? `${seen} The page repeated your steps after the reload.` : seen);
       } catch (error) {
         if (!experiment.steps[n].needs || !isSetback(error) || (how.byItself && ++setbacks > SETBACKS_MAX)) throw error;
         const back = error instanceof Astray ? error.back : undefined;
         await goBack(typeof back === "number" ? Math.min(back, n) : n, noticeOf(error));
+        // A call that keeps failing at once would block the page.
+        await sleep(EVERY_MS);
       }
     }
     return await experiment.outcome(lab);

@@ -14,7 +14,9 @@ export const load = (place, name) =>
     .catch(() => null);
 
 /** Without a value, it deletes. @param {Place} place @param {string} name @param {unknown} [value] */
-export const save = (place, name, value) =>
-  keyOf(name)
-    .then((key) => (value ? globalThis[place].setItem(key, JSON.stringify(value)) : globalThis[place].removeItem(key)))
+export const save = (place, name, value) => {
+  const text = value ? JSON.stringify(value) : "";
+  return keyOf(name)
+    .then((key) => (text ? globalThis[place].setItem(key, text) : globalThis[place].removeItem(key)))
     .catch(() => {});
+};
