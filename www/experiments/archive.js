@@ -60,7 +60,7 @@ export const bothDisks = {
       needs: [archiveWorks],
       ask: "Press Wipe both nodes.",
       at: "wipe-disks",
-      why: "They have forgotten their votes and their logs, so they must never run again.",
+      why: "The crash destroyed their memory, and the wipe their disks. They have forgotten their votes, so they must never run again.",
       act: async (lab) => {
         await lab.until("the archive isn't complete", async () => (await tabraft.archive())?.state === "complete");
         await Promise.all(members(await lab.status()).map(({ id }) => tabraft.crash(id, { wipe: true })));
@@ -90,7 +90,7 @@ export const bothDisks = {
       needs: [archiveWorks],
       page: "The page adds the entries after the snapshot, in their order.",
       why: "The archive has only committed entries, so all of them count.",
-      look: async () => `The new nodes have everything up to index ${(await restoreUntil("wal")).index}.`,
+      look: async () => `The new nodes have everything up to the archive's last entry, number ${(await restoreUntil("wal")).index}.`,
     },
     {
       title: "Elect a leader",

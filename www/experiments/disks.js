@@ -276,7 +276,7 @@ export const twoNodes = {
   outcome: ({ alone, next, revived, took, kept }) => [
     { theory: "One of two nodes is not a majority.", seen: `With one node, a write ${ending(alone)}.`, holds: alone !== "acknowledged" },
     {
-      theory: "With shared storage and revival, writes go on.",
+      theory: "Writes go on if a tab restarts dead nodes from shared storage.",
       seen: `The write after the crash took ${ms(took)}.`,
       holds: revived.epoch > next.epoch,
     },

@@ -18,7 +18,7 @@ export const endurance = {
   steps: [
     {
       title: "Write and kill",
-      page: "A tab restarts each dead node from its disk. If the cluster has an archive, the page also wipes disks, and restores from that. This isn't part of Raft: it needs storage that the nodes share. Two ordinary servers stop when one fails.",
+      page: "A tab restarts each dead node from its disk. That isn't part of Raft: it needs shared storage. Two ordinary servers stop when one fails. Only in a cluster with an archive does the page also wipe disks.",
       stoppable: true,
       goesOn: true,
       look: async (lab, notify, how) => (await load()).writeAndKill(endurance, lab, /** @type {Tabraft.Notify} */ (notify), /** @type {Tabraft.Stoppable} */ (how)),

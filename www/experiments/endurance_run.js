@@ -246,7 +246,7 @@ export const outcome = ({ state, figures }) => {
   };
   const waits = medianWaitMs === null ? "" : ` The median wait was ${ms(medianWaitMs)}, and the longest measured one ${ms(longestWaitMs)}.`;
   const goesOn = {
-    theory: "With shared storage and revival, writes go on.",
+    theory: "Writes go on if a tab restarts dead nodes from shared storage.",
     seen: state.problem ? `The run ended while it waited for the cluster: “${state.problem}”` : `They went on after ${counted(deaths.length, "death")}.${waits}`,
     holds: !state.problem,
   };

@@ -116,7 +116,7 @@ export const startFollower = (texts) =>
       if (node.epoch === lab.node.epoch) return;
       if (node.epoch > lab.node.epoch + 1) throw new Astray(`Node ${node.id} has started more than once.`, 0);
       lab.back = node;
-      return `Node ${node.id} started.`;
+      return `Node ${node.id} started. The next steps show where its data came from.`;
     },
   );
 

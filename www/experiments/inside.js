@@ -8,7 +8,7 @@ export const showInside = (id = 0, step = 0) => {
   dispatchEvent(new CustomEvent("tabraftinside", { detail: { id, step } }));
 };
 
-/** Hides what a lesson hasn't explained: any of "epoch", "numbers", "fallback" and "recovery", with spaces between. */
+/** Hides what a lesson hasn't explained: any of "epoch", "fallback" and "recovery", with spaces between. */
 export const hideInside = (parts = "") => {
   document.documentElement.dataset.insideHides = parts;
 };

@@ -28,7 +28,7 @@ const writeAlone = {
   title: "Write e4 and e5",
   needs: arranged(ALONE),
   page: "The page cuts all links, and writes twice more.",
-  why: "A leader that reaches no majority can't commit. This one also steps down. That is check quorum, which the paper lacks.",
+  why: "A leader that reaches no majority can't commit. After an election timeout, this one also steps down. The paper's leader would keep trying.",
   terms: ["commit"],
   before: async (lab) => showInside((await lab.leader()).id),
   look: async (lab) => {
@@ -108,7 +108,7 @@ export const salvage = {
       why: "The leader stored them on a majority.",
       terms: ["majority"],
       look: async (lab) => {
-        hideInside("epoch numbers fallback recovery");
+        hideInside("epoch fallback recovery");
         showInside((await lab.leader()).id);
         const note = await chooseKeys(lab, ["e1", "e2", "e3", "e4", "e5"]);
         return `${note}${pairs(await write(lab, "e1=1 e2=2 e3=3"))} were committed.`;

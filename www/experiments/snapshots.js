@@ -38,7 +38,7 @@ export const compaction = {
       why: "Each write is an entry, in memory and in the write-ahead log (WAL) on disk. The data has only the last of each key.",
       terms: ["log", "snapshot"],
       look: async (lab) => {
-        hideInside("epoch numbers fallback recovery");
+        hideInside("epoch fallback recovery");
         const note = await chooseFollower(lab);
         const { id, applied, snapshotIndex } = lab.node;
         if (applied - snapshotIndex > EARLIER_MAX) await tabraft.snapshot(id);
@@ -78,7 +78,7 @@ export const compaction = {
         await allStored(lab);
         const before = await recordsOf(id);
         await tabraft.snapshot(id);
-        hideInside("epoch numbers recovery");
+        hideInside("epoch recovery");
         return `The WAL went from ${before} records to ${await recordsOf(id)}.`;
       },
     },

@@ -5,7 +5,7 @@ use std::time::Duration;
 use tabraft_browser_tests::case::workspace;
 use tabraft_browser_tests::prelude::*;
 
-use super::guided::{done, show, waits};
+use super::guided::{announces, done, explains, show, waits};
 
 const LESSON: Duration = Duration::from_secs(180);
 
@@ -201,6 +201,25 @@ pub async fn lesson_survives_a_reload(case: &Case) -> Result<()> {
     tab.until("the('let-me') && !Object.keys({ ...localStorage, ...sessionStorage }).some((key) => /^tabraft.(experiment|written)/.test(key))").await
 }
 
+pub async fn reload_adds_no_node(case: &Case) -> Result<()> {
+    let tab = case
+        .open_at(
+            &case
+                .server
+                .page("?cluster=try-members-lesson&experiment=members#start"),
+        )
+        .await?;
+    tab.press("help-it").await?;
+    done(&tab, 0).await?;
+    waits(&tab, 1).await?;
+    tab.reload().await?;
+    waits(&tab, 1).await?;
+    ensure!(tab.status().await?.nodes.len() == 4);
+    tab.press("put").await?;
+    done(&tab, 1).await?;
+    done(&tab, 2).await.map(drop)
+}
+
 /// The leader's tab ends while the next one is too busy to take the experiment over.
 pub async fn replay_in_a_late_tab(case: &Case) -> Result<()> {
     let first = case.open("main", "&experiment=close-tab").await?;
@@ -230,4 +249,23 @@ pub async fn replay_in_a_late_tab(case: &Case) -> Result<()> {
         .claims("replay", &format!("LeaderLost {{ node: {own}"))
         .await
         .map(drop)
+}
+
+pub async fn lesson_on_a_phone(case: &Case) -> Result<()> {
+    let tab = case
+        .open_at(
+            &case
+                .server
+                .page("?cluster=try-compaction-lesson&experiment=compaction#start"),
+        )
+        .await?;
+    tab.on_screen(Screen::new(390, 664, false)).await?;
+    announces(&tab, 0).await?;
+    let place = "document.querySelector('.guide .main').getBoundingClientRect().top";
+    let first = tab.execute(&format!("return {place}")).await?;
+    show(&tab, 0).await?;
+    waits(&tab, 1).await?;
+    tab.press("help-it").await?;
+    explains(&tab, 1).await?;
+    tab.until(&format!("Math.abs({place} - {first}) < 2 && getComputedStyle(document.querySelector('.predict')).clipPath === 'none'")).await
 }

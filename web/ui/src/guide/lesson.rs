@@ -71,7 +71,17 @@ pub fn Lesson(
         let place = course.get().filter(|_| it.is_lesson)?;
         let words = place.next_topic.map_or(
             "That was the last lesson of the course.".to_owned(),
-            |topic| format!("Next in the course: {topic}"),
+            |topic| {
+                if topic == place.topic {
+                    format!(
+                        "Next: lesson {} of {} in “{topic}”",
+                        place.number + 1,
+                        place.count
+                    )
+                } else {
+                    format!("Next in the course: {topic}")
+                }
+            },
         );
         Some(view! { <p class="hint">{words}</p> })
     };
