@@ -111,16 +111,15 @@ impl Player {
         }
     }
 
-    /// All nodes begin with entry 1 of term 1 in their first snapshot. It stands for their first configuration.
+    /// All nodes begin with entry 1 of term 1 in their first snapshot. It shows in rows, and if it holds a joint configuration.
     fn first_entry(&self, id: u64) -> Option<EntryView> {
         let text = match self.first_members.get(&id).filter(|_| self.parts.members) {
-            Some(first) if first.voters_outgoing.is_empty() => id_range(&first.voters),
-            Some(first) => format!(
+            Some(first) if !first.voters_outgoing.is_empty() => format!(
                 "{} & {}",
                 id_range(&first.voters_outgoing),
                 id_range(&first.voters)
             ),
-            None => self.parts.rows.then(String::new)?,
+            _ => self.parts.rows.then(String::new)?,
         };
         self.entry_view((1, 1), text, 1)
     }
