@@ -2,6 +2,7 @@
 
 use leptos::html;
 use leptos::prelude::*;
+use leptos::task::spawn_local;
 use leptos::web_sys::SubmitEvent;
 
 use super::open::files_of;
@@ -19,6 +20,12 @@ pub fn Restore(client: Client) -> impl IntoView {
     let name = RwSignal::new(format!("{}-restored", settings.cluster));
     let nodes = RwSignal::new(settings.nodes.to_string());
     let archive = RwSignal::new(settings.archive);
+    // The cluster's record decides, not the address.
+    let page = client.cluster().page;
+    spawn_local(async move {
+        _ = page.ready().await;
+        archive.try_set(page.settings().archive);
+    });
 
     let go = move |event: SubmitEvent| {
         event.prevent_default();
