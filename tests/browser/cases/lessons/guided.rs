@@ -65,7 +65,7 @@ pub async fn learn(case: &Case) -> Result<()> {
     tab.press("learn-story-no-majority").await?;
     let exercise = case.opened_tab(&before).await?;
     exercise.press("story-next").await?;
-    exercise.press_key(Key::Right).await?;
+    exercise.press_key(Key::PageDown).await?;
     exercise.claims("story-step", "step=2").await?;
     ensure!(
         exercise
