@@ -22,7 +22,7 @@ fn request_size(card: Card) -> (f64, f64) {
     }
 }
 
-/// Node 1 is at the top, and the others follow clockwise.
+/// Node 1 is at the top, and the others follow counterclockwise, as on the map.
 pub fn layout((width, height): (f64, f64)) -> Ring {
     let body = |card: Card| card.height - card.header;
     // Between the middles of the cards.
@@ -39,7 +39,7 @@ pub fn layout((width, height): (f64, f64)) -> Ring {
     };
     let card = WITH_DATA.iter().copied().find(fits).unwrap_or(SMALL);
     let (across, down) = distances(card);
-    let places = [(0.0, -down), (across, down), (-across, down)].map(|(x, y)| Point {
+    let places = [(0.0, -down), (-across, down), (across, down)].map(|(x, y)| Point {
         x: ((width + x) / 2.0).round(),
         y: ((height + y - card.header) / 2.0).round(),
     });

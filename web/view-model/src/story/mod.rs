@@ -335,7 +335,11 @@ fn no_lost_message_passes_the_wall() {
 
 #[test]
 fn nodes_are_on_the_same_sides_as_on_the_map() {
-    for ring in [Layout::new(3, 0, WIDE).ring, Ring::new(&[1, 2, 3], WIDE)] {
+    for ring in [
+        Layout::new(3, 0, WIDE).ring,
+        Ring::new(&[1, 2, 3], WIDE),
+        crate::map::puzzle::layout(WIDE),
+    ] {
         assert!(ring.body(2).right < ring.body(3).left);
     }
 }
