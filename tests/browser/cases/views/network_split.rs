@@ -18,7 +18,7 @@ pub async fn walls(case: &Case) -> Result<()> {
     tab.press("heal").await?;
     tab.until("!document.querySelector('.wall')").await?;
 
-    tab.touch(&[("map-open-1", 0.5), ("map-open-2", 1.1)])
+    tab.touch(&[("map-open-1", 0.5), ("map-open-2", -0.1)])
         .await?;
     tab.shows_numbers("side-1", &[1, 5]).await?;
     ensure!(!tab.has("map-menu").await?, "a drag has opened the menu");
@@ -26,7 +26,7 @@ pub async fn walls(case: &Case) -> Result<()> {
         .await?;
     tab.shows_numbers("side-2", &[3, 5]).await?;
     // Both nodes stay where they were dropped.
-    tab.until("the('map-open-1').getBoundingClientRect().left > the('map-open-2').getBoundingClientRect().left")
+    tab.until("the('map-open-1').getBoundingClientRect().left < the('map-open-2').getBoundingClientRect().left")
         .await?;
     tab.shows_numbers("links-count", &[12, 20]).await?;
     tab.until("document.querySelectorAll('.ring .link').length === 4")
