@@ -28,7 +28,7 @@ impl Exercise {
     }
 
     pub fn is_finished(&self) -> bool {
-        finished::has(&self.key())
+        finished::has(&self.key()) || finished::has(&finished::exercise_key(&self.title))
     }
 
     pub fn link(&self) -> String {
