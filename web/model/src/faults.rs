@@ -46,6 +46,39 @@ pub struct DiskFault {
     pub full: bool,
 }
 
+impl DiskFault {
+    /// The longest delay. Such a disk hangs.
+    pub const HANG_MS: f64 = 60_000.0;
+
+    pub fn delay(delay_ms: f64) -> Self {
+        Self {
+            delay_ms,
+            ..Self::default()
+        }
+    }
+
+    /// The worst of its faults, if it has any.
+    pub fn kind(&self) -> Option<DiskFaultKind> {
+        if self.delay_ms >= Self::HANG_MS {
+            Some(DiskFaultKind::Hung)
+        } else if self.full {
+            Some(DiskFaultKind::Full)
+        } else if self.delay_ms > 0.0 {
+            Some(DiskFaultKind::Slow)
+        } else {
+            (self.fail_next > 0).then_some(DiskFaultKind::FailsNext)
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum DiskFaultKind {
+    Hung,
+    Full,
+    Slow,
+    FailsNext,
+}
+
 /// What `corrupt` damages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Stored {

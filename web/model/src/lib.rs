@@ -85,7 +85,7 @@ pub use self::code::Code;
 pub use self::entry::{EntryAt, Step};
 pub use self::error::ApiError;
 pub use self::event::{Event, Recovery};
-pub use self::faults::{DiskFault, FaultyLink, LinkFault, Place, Stored};
+pub use self::faults::{DiskFault, DiskFaultKind, FaultyLink, LinkFault, Place, Stored};
 pub use self::files::{Continued, Restored};
 pub use self::status::{NodeStatus, Progress, Role, State, Status, Traffic};
 pub use self::update::{Update, Work};

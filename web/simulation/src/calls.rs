@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use tabraft::node::Input;
+use tabraft::sim::agenda::Happening;
 use tabraft::sim::host::{Host, State as HostState};
 use tabraft::sim::meddling::Meddling;
 use tabraft::wire::NodeId;
@@ -57,8 +58,29 @@ impl Stage {
             self.runs.add(self.place(), Act::Call(node, action));
         }
         self.changes += 1;
+        let delay_ms = self
+            .world
+            .hosts
+            .get(&node)
+            .map_or(0, |host| host.disk.delay_ms);
         self.carry_out(Some(call), node, action);
         self.record(None);
+        if matches!(action, Action::Do(NodeCommand::Disk(fault)) if (fault.delay_ms as u64) < delay_ms)
+        {
+            self.release_write(node);
+        }
+    }
+
+    /// Ends the write that a repaired disk has delayed. That is an act of its own, so saved runs without it stay the same.
+    fn release_write(&mut self, node: NodeId) {
+        let current = self.world.hosts.get(&node).map(|host| (node, host.life()));
+        let write = self.world.agenda.coming().find_map(|(_, event, what)| {
+            matches!(*what, Happening::Written { id, life, .. } if Some((id, life)) == current)
+                .then_some(event)
+        });
+        if let Some(event) = write {
+            self.act(Act::Meddle(event, Meddling::Now));
+        }
     }
 
     /// `call` is who waits for the answer.

@@ -31,7 +31,7 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use futures_util::future::try_join;
+use futures_util::future::{AbortHandle, abortable, try_join};
 use gloo_timers::future::TimeoutFuture;
 use indexed_db_futures::KeyRange;
 use indexed_db_futures::error::Error;
@@ -55,6 +55,7 @@ pub use tools::{corrupt, destroy, wipe};
 
 pub use super::error::DiskError;
 use super::idb::{self, Connection};
+use browser::clock::ticking_ms;
 use model::DiskFault;
 use model::archive::ARCHIVE;
 pub use model::settings::Durability;
@@ -86,6 +87,8 @@ pub struct Disk {
     /// Set during a write. Each batch continues the previous one, so the next must wait for its outcome.
     writing: Cell<bool>,
     fault: Cell<DiskFault>,
+    /// Wakes a delayed write when the fault changes.
+    delayed: Cell<Option<AbortHandle>>,
 }
 
 /// The result of opening a disk.
@@ -138,6 +141,7 @@ async fn own(
         durability,
         writing: Cell::new(false),
         fault: Cell::default(),
+        delayed: Cell::default(),
     };
     Ok(Opened {
         disk,
@@ -196,9 +200,17 @@ impl Disk {
         reader::tables_of(&self.connection).await
     }
 
-    /// Makes this disk fail or slow down from the next transaction on. `DiskFault::default()` ends that.
+    /// Makes this disk fail or slow down from the next transaction on. `DiskFault::default()` ends that, and releases a
+    /// write that is being delayed.
     pub fn set_fault(&self, fault: DiskFault) {
         self.fault.set(fault);
+        if let Some(delayed) = self.delayed.take() {
+            delayed.abort();
+        }
+    }
+
+    pub fn fault(&self) -> DiskFault {
+        self.fault.get()
     }
 
     /// Writes a batch in one transaction. Returns once the browser has reported it complete; with strict
@@ -261,8 +273,7 @@ impl Disk {
         requests: &impl Requests,
     ) -> Result<(), DiskError> {
         if self.fault.get().delay_ms > 0.0 {
-            let delay = self.fault.get().delay_ms.min(f64::from(i32::MAX));
-            TimeoutFuture::new(delay as u32).await;
+            self.delay().await;
         }
         let transaction = self.connection.write(stores, self.durability)?;
         // Issue all requests at once, the epoch's first. Nothing is committed before the epoch has been
@@ -283,6 +294,21 @@ impl Disk {
             Some(refusal) => match transaction.abort().await {
                 Ok(()) | Err(_) => Err(refusal),
             },
+        }
+    }
+
+    /// Waits for the injected delay, which can change in the meantime.
+    async fn delay(&self) {
+        let began_ms = ticking_ms();
+        loop {
+            let left_ms = began_ms + self.fault.get().delay_ms - ticking_ms();
+            let (timer, handle) = abortable(TimeoutFuture::new(
+                left_ms.ceil().min(f64::from(i32::MAX)) as u32,
+            ));
+            self.delayed.set(Some(handle));
+            if timer.await.is_ok() {
+                return;
+            }
         }
     }
 

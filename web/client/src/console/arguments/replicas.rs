@@ -22,7 +22,7 @@ impl Arguments {
     pub fn disk_fault(&self, at: u32) -> Result<DiskFault, ApiError> {
         self.check_names(at, &["delayMs", "failNext", "full"])?;
         Ok(DiskFault {
-            delay_ms: self.number(at, "delayMs", 60_000.0)?,
+            delay_ms: self.number(at, "delayMs", DiskFault::HANG_MS)?,
             fail_next: self.whole(at, "failNext", 0.0, 1e6)?.unwrap_or(0.0) as u32,
             full: self.flag(at, "full")?.unwrap_or(false),
         })
