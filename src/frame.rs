@@ -50,7 +50,7 @@ impl Kind {
             Kind::Snapshot => 1,
             Kind::Envelope => 3,
             Kind::Backup => 1,
-            Kind::Run => 7,
+            Kind::Run => 8,
             Kind::Simulation => 5,
         }
     }

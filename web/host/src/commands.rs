@@ -70,6 +70,7 @@ impl Replica {
             }
             NodeCommand::Disk(fault) => {
                 self.0.disk.set_fault(fault);
+                self.publish_now();
                 CommandResult::Nothing
             }
             NodeCommand::NewestKeys => {

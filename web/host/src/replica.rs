@@ -485,7 +485,7 @@ impl Replica {
         }
     }
 
-    fn publish_now(&self) {
+    pub(super) fn publish_now(&self) {
         self.publish_points();
         self.publish(Audience::All);
     }
@@ -513,7 +513,7 @@ impl Replica {
     fn publish(&self, audience: Audience) {
         let (report, activity) = {
             let node = self.0.node.borrow();
-            (node.report(), Activity::new(&node))
+            (node.report(), Activity::new(&node, self.0.disk.fault()))
         };
         let as_of = self.0.recorder.borrow().as_of();
         let mut publisher = self.0.publisher.borrow_mut();

@@ -1,12 +1,12 @@
-//! What a node reports beside its status, because scripts don't get it: its election timer, and the size
+//! What a node reports beside its status, because scripts don't get it: its election timer, its disk's faults, and the size
 //! and a preview of its data. On request, it also reports a heartbeat.
 
 use serde::{Deserialize, Serialize};
 use tabraft::node::{Election, Node};
 use tabraft::wire::{Address, Body, Envelope, RaftKind};
 
-use crate::Role;
 use crate::preview::Preview;
+use crate::{DiskFault, Role};
 
 /// After at most this many ticks, a follower of a leader that works hears from it. An idle leader
 /// sends a heartbeat every four ticks.
@@ -18,6 +18,8 @@ pub struct Activity {
     /// The total length of its keys and values.
     pub data_bytes: u64,
     pub preview: Preview,
+    #[serde(default)]
+    pub disk_fault: DiskFault,
 }
 
 /// A node's election timer and votes, with the term and the role that they belong to.
@@ -31,7 +33,7 @@ pub struct Timer {
 impl Activity {
     /// While heartbeats arrive, a timer moves by a few ticks and starts again. Then it counts as
     /// full, so that a healthy node has nothing new to report. With the paper's rules, people watch it.
-    pub fn new(node: &Node) -> Self {
+    pub fn new(node: &Node, disk_fault: DiskFault) -> Self {
         let mut election = node.election();
         if election.elapsed <= HEARD_TICKS && !node.rules().is_paper || node.is_leader() {
             election.elapsed = 0;
@@ -40,6 +42,7 @@ impl Activity {
             election,
             data_bytes: node.data_bytes(),
             preview: Preview::new(node.store()),
+            disk_fault,
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use tabraft::node::{Event, Report, Role as RaftRole};
 
+use crate::DiskFault;
 use crate::event::Occurrence;
 use crate::status::{NodeStatus, Progress, Role, State};
 use crate::turn::AsOf;
@@ -48,6 +49,7 @@ pub fn status_of(report: &Report, state: State, epoch: u64) -> NodeStatus {
         on_device: false,
         as_of: AsOf::default(),
         preview: None,
+        disk_fault: DiskFault::default(),
     }
 }
 

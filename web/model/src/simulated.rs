@@ -220,9 +220,9 @@ pub struct Jump {
     pub keeps_ms: f64,
     /// The nodes' statuses after that, each with its time. Only moments in which something
     /// happened.
-    pub past: Vec<(f64, Vec<(NodeStatus, AsOf)>)>,
+    pub past: Vec<(f64, Vec<Reported>)>,
     /// The last known status of each node, also of those that don't run.
-    pub last: Vec<(NodeStatus, AsOf)>,
+    pub last: Vec<Reported>,
     pub conditions: Conditions,
     pub live: Live,
     pub links: Vec<FaultyLink>,
@@ -231,3 +231,6 @@ pub struct Jump {
     pub down: Vec<u64>,
     pub removed: Vec<u64>,
 }
+
+/// A status, and the fields that are sent beside it.
+pub type Reported = (NodeStatus, AsOf, crate::DiskFault);

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 use tabraft::wire::Quorum;
 
-use crate::Code;
 use crate::preview::Preview;
 use crate::turn::AsOf;
+use crate::{Code, DiskFault};
 
 /// The state of a node's host, independent of its Raft role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -98,6 +98,9 @@ pub struct NodeStatus {
     /// The last preview that came beside a status. It may be of an earlier state.
     #[serde(skip)]
     pub preview: Option<Arc<Preview>>,
+    /// What was injected into its disk. It ends with its host, and is sent and saved beside the status.
+    #[serde(skip)]
+    pub disk_fault: DiskFault,
 }
 
 /// What a leader knows about a member's log (raft-rs's `Progress`).
@@ -146,6 +149,7 @@ impl NodeStatus {
             on_device: false,
             as_of: AsOf::default(),
             preview: None,
+            disk_fault: DiskFault::default(),
         }
     }
 

@@ -103,6 +103,9 @@ pub struct AsOf {
     /// Whether the node doesn't run, and its disk was damaged since it last started. Only the record can tell.
     #[serde(skip)]
     pub is_damaged: bool,
+    /// The same for a node that still runs, and so hasn't read the damage.
+    #[serde(skip)]
+    pub has_unread_damage: bool,
 }
 
 #[test]

@@ -14,9 +14,9 @@ use model::inside::RecordRow;
 use model::names;
 use model::protocol::{TAB_PROTOCOL, TabEnvelope, TabMessage};
 use model::report::status_of;
-use model::simulated::{CHANNEL, FromSimulation, IDENTITY, Moment, PLACE};
+use model::simulated::{CHANNEL, FromSimulation, IDENTITY, Moment, PLACE, Reported};
 use model::turn::{AsOf, Stamp, Turn};
-use model::{ApiError, Code};
+use model::{ApiError, Code, DiskFault};
 use model::{NodeStatus, State};
 
 /// Minimum time between two routine statuses, in milliseconds.
@@ -171,11 +171,12 @@ impl Stage {
     fn publish_statuses(&mut self) {
         let mut messages = Vec::new();
         for host in self.world.hosts.values() {
-            let (Some(node), Some((status, as_of))) = (host.node(), status(host, self.stamp()))
+            let (Some(node), Some((status, as_of, disk_fault))) =
+                (host.node(), status(host, self.stamp()))
             else {
                 continue;
             };
-            let news = (status.clone(), Activity::new(node));
+            let news = (status.clone(), Activity::new(node, disk_fault));
             if self.reports.statuses.get(&host.id) != Some(&news) {
                 messages.push(TabMessage::Status(Box::new(status), news.1.clone(), as_of));
                 self.reports.statuses.insert(host.id, news);
@@ -188,7 +189,7 @@ impl Stage {
 }
 
 /// The status of a node that is running or paused, and its place in the record.
-pub fn status(host: &Host, stamp: Stamp) -> Option<(NodeStatus, AsOf)> {
+pub fn status(host: &Host, stamp: Stamp) -> Option<Reported> {
     let state = match host.state {
         HostState::Up(_) => State::Running,
         HostState::Paused(_) => State::Paused,
@@ -201,7 +202,12 @@ pub fn status(host: &Host, stamp: Stamp) -> Option<(NodeStatus, AsOf)> {
         unstored: marks.last.saturating_sub(marks.persisted),
         ..AsOf::default()
     };
-    Some((status_of(&node.report(), state, epoch), as_of))
+    let disk_fault = DiskFault {
+        delay_ms: host.disk.delay_ms as f64,
+        fail_next: host.disk.aborts,
+        full: host.disk.full,
+    };
+    Some((status_of(&node.report(), state, epoch), as_of, disk_fault))
 }
 
 fn problem_of(host: &Host) -> Option<ApiError> {

@@ -13,10 +13,8 @@ use super::recording::{Place, Runs};
 use super::reports::status;
 use super::stage::Stage;
 use crate::port;
-use model::NodeStatus;
 use model::protocol::TabMessage;
-use model::simulated::{FromSimulation, Jump, Start};
-use model::turn::AsOf;
+use model::simulated::{FromSimulation, Jump, Reported, Start};
 
 /// What is said if a run had too many acts to keep them.
 pub const TOO_LONG: &str = "This run is too long to go back.";
@@ -34,9 +32,9 @@ const STATUSES_MAX: usize = 200;
 #[derive(Default)]
 pub struct Repetition {
     events: VecDeque<(f64, TabMessage)>,
-    statuses: VecDeque<(f64, Vec<(NodeStatus, AsOf)>)>,
+    statuses: VecDeque<(f64, Vec<Reported>)>,
     /// The last known status of each node.
-    last: BTreeMap<NodeId, (NodeStatus, AsOf)>,
+    last: BTreeMap<NodeId, Reported>,
 }
 
 impl Repetition {
@@ -237,7 +235,7 @@ impl Stage {
         let Some(repetition) = &mut self.repetition else {
             return;
         };
-        let statuses: Vec<(NodeStatus, AsOf)> = self
+        let statuses: Vec<Reported> = self
             .world
             .hosts
             .values()
@@ -245,7 +243,7 @@ impl Stage {
             .collect();
         let last = statuses
             .iter()
-            .map(|(status, as_of)| (status.id, (status.clone(), *as_of)));
+            .map(|reported| (reported.0.id, reported.clone()));
         repetition.last.extend(last);
         keep(&mut repetition.statuses, (ms, statuses), STATUSES_MAX);
     }
@@ -253,8 +251,8 @@ impl Stage {
     fn say_jump(
         &self,
         known_ms: u64,
-        statuses: VecDeque<(f64, Vec<(NodeStatus, AsOf)>)>,
-        last: BTreeMap<NodeId, (NodeStatus, AsOf)>,
+        statuses: VecDeque<(f64, Vec<Reported>)>,
+        last: BTreeMap<NodeId, Reported>,
     ) {
         let hosts = || self.world.hosts.values();
         let is_removed = |id: &u64| self.world.lost.get(id) == Some(&Loss::Removed);

@@ -202,7 +202,9 @@ impl Run {
                         && self.tab.cluster.survivors().is_some();
                     return check(is_majority_lost && is_accepted, "the restore would fail");
                 }
-                Some(Help::CrashAndStart(_)) => check(false, "no disk hangs")?,
+                Some(Help::CrashAndStart(_) | Help::RepairDisks(_)) => {
+                    check(false, "no disk hangs")?
+                }
                 // What follows is a new cluster, which the browser case `lost_majority` covers.
                 Some(Help::Continue(newest)) => {
                     let is_archived =

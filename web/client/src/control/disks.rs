@@ -81,6 +81,20 @@ impl Disks {
         Ok(())
     }
 
+    /// Removes the injected faults of all disks.
+    pub async fn repair_all(self) -> Result<(), ApiError> {
+        let status = self.peers.state().status("", &[]);
+        for id in status.ids(|node| node.is_hosted() && node.disk_fault.kind().is_some()) {
+            self.set_fault(id, DiskFault::default()).await?;
+        }
+        Ok(())
+    }
+
+    /// Whether a node's disk is in this browser, so that it can be damaged.
+    pub fn is_local(self, id: u64) -> bool {
+        self.peers.backend.has_disk(id)
+    }
+
     /// Flips one bit in a node's stored data. Fails with `NOTHING_STORED` if there is none.
     pub async fn corrupt(self, id: u64, what: Stored, at: Place) -> Result<(), ApiError> {
         let peers = self.peers;

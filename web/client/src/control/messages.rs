@@ -44,7 +44,7 @@ impl Control {
                 peers.state.borrow_mut().on_hosted(node, from);
             }
             TabMessage::Status(mut status, activity, as_of) => {
-                status.as_of = as_of;
+                (status.as_of, status.disk_fault) = (as_of, activity.disk_fault);
                 status.set_preview(activity.preview);
                 let id = status.id;
                 let timer = Timer {

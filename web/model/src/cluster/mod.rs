@@ -174,7 +174,9 @@ impl ClusterState {
         answer.as_of = last.as_of;
         let appended = answer.last_index.saturating_sub(last.last_index);
         answer.as_of.unstored = last.as_of.unstored.saturating_add(appended);
-        answer.preview = last.preview.filter(|_| last.epoch == answer.epoch);
+        if last.epoch == answer.epoch {
+            (answer.preview, answer.disk_fault) = (last.preview, last.disk_fault);
+        }
         Some(answer)
     }
 

@@ -104,6 +104,7 @@ impl Controls {
                 // A node may turn out to have lost its disk. The status says which ones run.
                 Help::StartAll => control.nodes.start_all().await.map(|_| ""),
                 Help::Heal => control.links.heal().await.map(|_| "All links work."),
+                Help::RepairDisks(_) => control.disks.repair_all().await.map(|()| ""),
                 Help::RepairArchive => control.archive.set_broken(false).await.map(|()| ""),
                 Help::Restore => control
                     .restore_from_archive(RestoreStep::Start)

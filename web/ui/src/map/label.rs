@@ -11,7 +11,7 @@ use model::State;
 use view_model::map::frames::Frame;
 use view_model::map::ring::Ring;
 use view_model::map::strip::Strip;
-use view_model::nodes::look::{Look, OLD_LEADER, failure};
+use view_model::nodes::look::{Look, OLD_LEADER, disk_fault, failure};
 use view_model::nodes::vote::is_undecided;
 use view_model::text::bidi::isolated;
 use view_model::text::figures::short_id;
@@ -55,6 +55,7 @@ pub fn NodeLabel(
         node.with(|it| match (it.state, it.term) {
             (State::Stopped, 0) if shown.is_wiped(id) => "disk is wiped".to_owned(),
             (State::Failed, _) => it.problem_code.map_or("", failure).to_owned(),
+            _ if it.as_of.is_damaged => "disk was damaged".to_owned(),
             (_, 0) => String::new(),
             (State::Stopped, _) if shown.capabilities.control && !shown.foreign.get() => {
                 "disk is kept".to_owned()
@@ -100,6 +101,7 @@ pub fn NodeLabel(
             word: word.to_owned(),
             term: node.read().term,
             below: below.get(),
+            fault: node.with(disk_fault),
             term_decided: term_decided(),
             vote: vote.get(),
             vote_decided: vote_decided(),
@@ -124,6 +126,8 @@ pub struct CardText {
     /// The line below the word.
     pub below: String,
     pub vote: Option<String>,
+    /// What was injected into its disk.
+    pub fault: Option<String>,
     /// Whether the term or the vote is the reason for a refusal.
     pub term_decided: bool,
     pub vote_decided: bool,
@@ -145,6 +149,7 @@ pub fn NodeCard(id: u64, ring: StoredValue<Ring>, text: Memo<CardText>) -> impl 
             <p class="word" data-testid=format!("map-role-{id}")>{move || text.read().word.clone()}</p>
             <p class="term" data-testid=format!("map-term-{id}") class:decided=move || text.read().term_decided>{move || text.read().below.clone()}</p>
             <p class="voted" class:decided=move || text.read().vote_decided data-testid=format!("map-vote-{id}")>{move || text.read().vote.clone()}</p>
+            {move || text.read().fault.clone().map(|fault| view! { <p class="fault" data-testid=format!("map-fault-{id}")>{fault}</p> })}
             <p class="strip" class:none=move || !text.read().has_data hidden=card.strip == 0.0 id=format!("map-data-{id}")>
                 <span data-testid=format!("map-data-{id}")>{move || text.read().data.clone()}</span>
                 <span data-testid=format!("map-more-{id}")>{move || text.read().more.clone()}</span>

@@ -86,7 +86,7 @@ impl Sample {
 
     /// Whether both look the same on the timeline.
     fn looks_like(&self, other: &Self) -> bool {
-        let look = |n: &NodeStatus| (n.id, n.state, n.role, n.term, n.member);
+        let look = |n: &NodeStatus| (n.id, n.state, n.role, n.term, n.member, n.disk_fault);
         self.leader == other.leader
             && self.faults == other.faults
             && self.nodes.len() == other.nodes.len()

@@ -11,7 +11,7 @@ use super::marks::{Mark, MarkKind};
 use super::readings::Then;
 use crate::nodes::log_range::is_log_unknown;
 use model::point::{Ending, NodeState, Point, What};
-use model::{FaultyLink, NodeStatus, Progress, Role, State, Status};
+use model::{DiskFault, FaultyLink, NodeStatus, Progress, Role, State, Status};
 
 /// The moment after all points.
 pub const PRESENT: f64 = f64::INFINITY;
@@ -49,6 +49,8 @@ impl History {
         for node in &mut status.nodes {
             *node = self.node_at(node, at_ms);
             node.as_of.is_damaged = self.is_damaged(node, at_ms);
+            node.as_of.has_unread_damage =
+                node.is_hosted() && self.was_damaged_since_start(node, at_ms);
         }
         for at in 0..status.nodes.len() {
             status.nodes[at].as_of.may_have_more =
@@ -78,11 +80,7 @@ impl History {
         status
     }
 
-    /// A status names damage only from a failed start until the node is removed.
-    fn is_damaged(&self, node: &NodeStatus, at_ms: f64) -> bool {
-        if node.is_hosted() || is_log_unknown(node) {
-            return false;
-        }
+    fn was_damaged_since_start(&self, node: &NodeStatus, at_ms: f64) -> bool {
         let damages = |mark: &Mark| {
             (mark.node, mark.kind) == (node.id, MarkKind::Damaged)
                 && mark.at_ms <= at_ms
@@ -92,6 +90,14 @@ impl History {
                     .at(node.id, mark.at_ms)
                     .is_some_and(|then| then.position.epoch >= node.epoch)
         };
+        self.marks.iter().any(damages)
+    }
+
+    /// A status names damage only from a failed start until the node is removed.
+    fn is_damaged(&self, node: &NodeStatus, at_ms: f64) -> bool {
+        if node.is_hosted() || is_log_unknown(node) {
+            return false;
+        }
         let earlier = self
             .samples
             .iter()
@@ -102,7 +108,7 @@ impl History {
                 .node(node.id)
                 .filter(|then| !then.is_hosted() && then.epoch >= node.epoch)
         });
-        self.marks.iter().any(damages)
+        self.was_damaged_since_start(node, at_ms)
             || since_end
                 .chain([node])
                 .any(|then| then.problem_code == Some(model::Code::Damaged))
@@ -135,6 +141,7 @@ impl History {
     /// Brings the sampled status of one node to a moment.
     fn node_at(&self, sampled: &NodeStatus, at_ms: f64) -> NodeStatus {
         let (id, lanes) = (sampled.id, &self.points.lanes);
+        let (epoch, disk_fault) = (sampled.epoch, sampled.disk_fault);
         let unknown = NodeStatus {
             member: sampled.member,
             ..NodeStatus::unknown(id)
@@ -184,6 +191,12 @@ impl History {
         if node.commit > sampled.commit && !node.quorum().is_majority(&Vec::from_iter(current)) {
             node.progress.clear();
         }
+        // Only samples have it.
+        node.disk_fault = if node.is_hosted() && node.epoch == epoch {
+            disk_fault
+        } else {
+            DiskFault::default()
+        };
         if !node.is_hosted() {
             keep_stored(&mut node);
         } else if is_log_unknown(&node) && node.term == 0 {

@@ -1,6 +1,7 @@
 //! What a node is shown as: its role or, if it doesn't run, its state.
 
-use model::{Code, NodeStatus, Role, State, Status};
+use crate::text::figures::grouped;
+use model::{Code, DiskFaultKind, NodeStatus, Role, State, Status};
 
 /// The word for a leader that [is deposed](is_deposed).
 pub const OLD_LEADER: &str = "old leader";
@@ -36,6 +37,21 @@ pub fn failure(code: Code) -> &'static str {
         Code::Unreachable => "device is offline",
         _ => "worker error",
     }
+}
+
+/// What people have done to the disk of a node that runs, for its card.
+pub fn disk_fault(node: &NodeStatus) -> Option<String> {
+    Some(match node.disk_fault.kind() {
+        Some(DiskFaultKind::Hung) => "disk hangs".to_owned(),
+        Some(DiskFaultKind::Full) => "disk is full".to_owned(),
+        Some(DiskFaultKind::Slow) => format!(
+            "slow disk: {} ms",
+            grouped(node.disk_fault.delay_ms.ceil() as u64)
+        ),
+        Some(DiskFaultKind::FailsNext) => "next write fails".to_owned(),
+        None if node.as_of.has_unread_damage => "disk was damaged".to_owned(),
+        None => return None,
+    })
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,7 +1,7 @@
 //! Saves what a page has seen as a file, to look at it again later.
 //!
 //! The file is a frame of kind 5 that contains an [`Image`], the points, the known commands,
-//! the place of each status in the record, and the previews, in postcard's encoding. Statuses and
+//! the place of each status in the record, the previews, and each status's disk fault, in postcard's encoding. Statuses and
 //! sets of faulty links that several samples share are saved once, and samples refer to them by
 //! index. The types of [`model`] in it are part of the format. If you change one of them,
 //! raise the version of the kind in `src/frame.rs` (a test here reminds you), and keep the old type
@@ -29,7 +29,7 @@ use self::old_commands::CommandsV5;
 use self::old_facts::PointV6;
 use self::old_points::PointV5;
 use self::old_versions::{
-    NodeV2, NodeV3, NodeV4, VERSION_2, VERSION_3, VERSION_4, VERSION_5, VERSION_6,
+    NodeV2, NodeV3, NodeV4, VERSION_2, VERSION_3, VERSION_4, VERSION_5, VERSION_6, VERSION_7,
 };
 use self::saved_readings::Image as ReadingsImage;
 use self::trace::Verdict;
@@ -44,7 +44,7 @@ use model::command::CommandAt;
 use model::point::{Point, What};
 use model::preview::Preview;
 use model::turn::{AsOf, Stamp};
-use model::{Event, FaultyLink, NodeStatus};
+use model::{DiskFault, Event, FaultyLink, NodeStatus};
 
 /// Maximum number of nodes in a sample, members or not.
 const NODES_MAX: usize = 64;
@@ -132,6 +132,7 @@ pub fn encode<'a>(
     let marks = history.marks.iter().filter(|mark| is_text(&mark.text));
     let readings = ReadingsImage::new(&history.readings, about.saved_ms);
     let places: Vec<AsOf> = nodes.iter().map(|node| node.as_of).collect();
+    let disk_faults = Vec::from_iter(nodes.iter().map(|node| node.disk_fault));
     let image = Image {
         about,
         nodes,
@@ -156,6 +157,7 @@ pub fn encode<'a>(
             commands,
             places,
             Vec::from_iter(history.previews.iter()),
+            disk_faults,
         ),
     )
 }
@@ -182,6 +184,7 @@ impl Run {
     /// What is wrong with the frame, or `Contents` if its contents can't be a run.
     pub fn decode(bytes: &[u8]) -> Result<Self, FrameError> {
         let mut previews = Vec::<Arc<Preview>>::new();
+        let mut disk_faults = Vec::<DiskFault>::new();
         let alone = |image| (image, Vec::new(), Vec::new(), Vec::new());
         let (mut image, points, commands, places): Payload = match bytes.get(VERSION_OFFSET) {
             Some(&VERSION_2) => alone(frame::decode::<Image<NodeV2>>(Kind::Run, bytes)?.upgrade()),
@@ -207,12 +210,20 @@ impl Run {
                 let points = points.into_iter().map(Point::from).collect();
                 (image.upgrade(), points, commands, places)
             }
-            _ => {
+            Some(&VERSION_7) => {
                 let payload;
                 (payload, previews) = frame::decode(Kind::Run, bytes)?;
                 payload
             }
+            _ => {
+                let payload;
+                (payload, previews, disk_faults) = frame::decode(Kind::Run, bytes)?;
+                payload
+            }
         };
+        for (node, fault) in image.nodes.iter_mut().zip(disk_faults) {
+            node.disk_fault = fault;
+        }
         for (node, as_of) in image.nodes.iter_mut().zip(places) {
             node.as_of = as_of;
         }
@@ -361,6 +372,7 @@ fn is_status(node: &NodeStatus) -> bool {
     is_text(&node.digest)
         && is_text(&node.problem)
         && is_text(&node.tab)
+        && is_moment(node.disk_fault.delay_ms)
         && node.voters.len().max(node.learners.len()) <= LIST_MAX
         && node.outgoing.len() <= LIST_MAX
         && node.terms.len().max(node.progress.len()) <= LIST_MAX

@@ -12,6 +12,7 @@ pub const VERSION_4: u8 = 4;
 pub const VERSION_5: u8 = 5;
 /// Version 6 has [facts in sentences](super::old_facts).
 pub const VERSION_6: u8 = 6;
+pub const VERSION_7: u8 = 7;
 
 /// Version 2 has neither the tab nor an error code.
 #[derive(Deserialize)]
@@ -69,6 +70,8 @@ struct Fields {
     as_of: model::turn::AsOf,
     #[serde(skip)]
     preview: Option<std::sync::Arc<model::preview::Preview>>,
+    #[serde(skip)]
+    disk_fault: model::DiskFault,
 }
 
 impl From<NodeV2> for NodeStatus {

@@ -168,7 +168,7 @@ fn what_samples_share_is_there_once() {
         history.record(1_000.0 * i as f64, &status, &[]);
     }
     let bytes = encode(about(), &history, [].iter()).len();
-    let ((image, ..), _): (Payload, Vec<Preview>) =
+    let ((image, ..), ..): (Payload, Vec<Preview>, Vec<DiskFault>) =
         frame::decode(Kind::Run, &encode(about(), &history, [].iter())).expect("one");
     assert_eq!((image.links.len(), image.samples.len()), (1, 1_000));
     assert_eq!(image.nodes.len(), 1_000 + led(1, 2).nodes.len() - 1);
@@ -205,7 +205,7 @@ fn refused(change: impl FnOnce(&mut Image)) -> bool {
 }
 
 fn refused_payload(change: impl FnOnce(&mut Payload)) -> bool {
-    let mut payload: (Payload, Vec<Preview>) =
+    let mut payload: (Payload, Vec<Preview>, Vec<DiskFault>) =
         frame::decode(Kind::Run, &saved()).expect("an image");
     change(&mut payload.0);
     let bytes = frame::encode(Kind::Run, &payload);
@@ -275,14 +275,14 @@ fn damage_is_refused_and_nothing_panics() {
     }
 }
 
-/// The types in the file are those of version 7. If one of them changes, the version must change,
+/// The types in the file are those of version 8. If one of them changes, the version must change,
 /// too.
 #[test]
 fn the_format_is_that_of_its_version() {
     let bytes = saved();
-    assert_eq!(Kind::Run.version(), 7);
+    assert_eq!(Kind::Run.version(), 8);
     let checksum = u32::from_le_bytes([bytes[12], bytes[13], bytes[14], bytes[15]]);
-    assert_eq!((bytes.len(), checksum), (968, 1_838_544_036));
+    assert_eq!((bytes.len(), checksum), (1_029, 1_655_135_022));
 }
 
 /// The same history, saved by builds that wrote versions 2 to 4.

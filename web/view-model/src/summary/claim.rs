@@ -4,8 +4,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::nodes::look::failure;
 use crate::text::node_names::{are, name, nodes, with_verb};
-use model::Code;
 use model::archive::{ARCHIVE, ArchiveState};
+use model::{Code, DiskFaultKind};
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Claim {
@@ -119,6 +119,13 @@ pub enum Observation {
     },
     /// A restore also replaces the nodes that have their disks.
     ReplacesAll,
+    DiskFault {
+        ids: Vec<u64>,
+        kind: DiskFaultKind,
+    },
+    UnreadDamage {
+        ids: Vec<u64>,
+    },
 }
 
 /// The next thing worth trying.
@@ -232,6 +239,19 @@ impl Observation {
                 with_verb(ids, "continues", "continue")
             ),
             Self::ReplacesAll => "A restore replaces all nodes.".to_owned(),
+            Self::DiskFault { ids, kind } => match kind {
+                DiskFaultKind::Hung => disks(ids, "hangs.", "hang."),
+                DiskFaultKind::Full => disks(ids, "is full.", "are full."),
+                DiskFaultKind::Slow => disks(ids, "is slow.", "are slow."),
+                DiskFaultKind::FailsNext => disks(
+                    ids,
+                    "will fail its next write.",
+                    "will fail their next write.",
+                ),
+            },
+            Self::UnreadDamage { ids } => {
+                disks(ids, "was", "were") + " damaged. A node checks its disk when it starts."
+            }
             Self::NoReports => "No node has reported yet.".to_owned(),
             Self::Unheard { ids } => format!("This tab has not heard from {} yet.", nodes(ids)),
             Self::StartingNodes => "This tab is starting its nodes.".to_owned(),
@@ -244,6 +264,14 @@ impl Observation {
             Self::LeaderHidden => "etcd doesn't tell this page which node leads.".to_owned(),
             Self::Silent { ids } => with_verb(ids, "doesn't", "don't") + " answer this page.",
         }
+    }
+}
+
+/// "Node 1's disk hangs.", "The disks of nodes 1 and 3 hang."
+fn disks(ids: &[u64], singular: &str, plural: &str) -> String {
+    match ids {
+        [id] => format!("Node {id}'s disk {singular}"),
+        _ => format!("The disks of {} {plural}", nodes(ids)),
     }
 }
 

@@ -3,6 +3,7 @@
 mod archive;
 mod claim;
 mod diagnosis;
+mod disks;
 mod facts;
 pub mod machines;
 
@@ -62,7 +63,7 @@ pub enum Help {
     StartAll,
     /// Opens a new tab for a node whose own has ended.
     Reopen(u64),
-    /// Gives a node whose disk hangs a new connection to it.
+    /// Makes a running node open and read its disk again.
     CrashAndStart(u64),
     /// Adds a new node in place of one that has lost its data.
     Replace(u64),
@@ -73,6 +74,8 @@ pub enum Help {
     /// Makes new nodes from the archive.
     Restore,
     RepairArchive,
+    /// Removes the injected faults of so many disks.
+    RepairDisks(usize),
 }
 
 impl Help {
@@ -87,6 +90,8 @@ impl Help {
             Self::Heal => "Heal all links".to_owned(),
             Self::Restore => "Restore from the archive".to_owned(),
             Self::RepairArchive => "Repair the archive".to_owned(),
+            Self::RepairDisks(1) => "Repair the disk".to_owned(),
+            Self::RepairDisks(_) => "Repair the disks".to_owned(),
             Self::Continue(Some(_)) => "Continue anyway".to_owned(),
             Self::Continue(None) => "Begin anew".to_owned(),
         }
@@ -174,6 +179,7 @@ pub fn diagnose(status: &Status, faults: &Faults<'_>) -> Summary {
     if matches!(summary.badge, Badge::Degraded | Badge::NoQuorum) {
         summary.help = summary.help.or_else(|| facts.other_help());
     }
+    summary.add_disk_faults(status);
     summary
 }
 

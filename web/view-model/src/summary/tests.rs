@@ -691,3 +691,39 @@ fn only_a_complete_archive_is_restored_and_any_loss_is_announced() {
         );
     }
 }
+
+#[test]
+fn injected_faults_of_disks_are_named_and_repaired() {
+    use model::DiskFault;
+    let mut status = cluster(3);
+    status.nodes[0].disk_fault = DiskFault::delay(200.0);
+    let text = "Node 2 leads in term 5. Node 1's disk is slow.";
+    check(
+        &status,
+        &[],
+        Badge::Degraded,
+        text,
+        Some(Help::RepairDisks(1)),
+    );
+
+    status.nodes[2].disk_fault = DiskFault::delay(DiskFault::HANG_MS);
+    status.nodes[2].problem_code = Some(Code::StorageStuck);
+    let text = "Node 2 leads in term 5. Node 3's disk hangs. Node 1's disk is slow.";
+    check(
+        &status,
+        &[],
+        Badge::Degraded,
+        text,
+        Some(Help::RepairDisks(2)),
+    );
+
+    // A fault ends with its host.
+    let text = "Node 2 leads in term 5. Node 3 is down. Node 1's disk is slow.";
+    check(
+        &with(status, &[(3, State::Stopped)]),
+        &[],
+        Badge::Degraded,
+        text,
+        Some(Help::Start(3)),
+    );
+}

@@ -41,21 +41,29 @@ pub fn on_jump(control: &Control, data: &Data, jump: Jump) {
     state.links.set_all(&stamp, jump.links);
     let mut past = Vec::new();
     for (ms, statuses) in jump.past {
-        state.set_running(statuses.iter().map(|(status, _)| status.id).collect());
-        for (status, as_of) in statuses {
+        state.set_running(statuses.iter().map(|(status, ..)| status.id).collect());
+        for (status, as_of, disk_fault) in statuses {
             state.on_status(
                 ticking_ms(),
                 PLACE.to_owned(),
-                NodeStatus { as_of, ..status },
+                NodeStatus {
+                    as_of,
+                    disk_fault,
+                    ..status
+                },
             );
         }
         past.push((time.unix_ms(ms), state.status(&page.name, &[])));
     }
-    for (status, as_of) in jump.last {
+    for (status, as_of, disk_fault) in jump.last {
         state.on_status(
             ticking_ms(),
             PLACE.to_owned(),
-            NodeStatus { as_of, ..status },
+            NodeStatus {
+                as_of,
+                disk_fault,
+                ..status
+            },
         );
     }
     // They report at once.
