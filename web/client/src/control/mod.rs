@@ -94,7 +94,11 @@ impl Control {
     ) -> &'static Self {
         let peers = leak(Peers::new(page, time, backend));
         let local = leak(LocalNodes::new(peers));
-        let nodes = leak(Nodes { peers, local });
+        let nodes = leak(Nodes {
+            peers,
+            local,
+            starting_elsewhere: Default::default(),
+        });
         let members = leak(Members::new(peers, local, nodes));
         let archive = leak(Archive::new(peers));
         let control = leak(Self {
@@ -191,12 +195,13 @@ impl Control {
             .status(&self.peers.page.name, &self.local.workers.running())
     }
 
-    /// The nodes whose workers in this tab don't run them yet.
+    /// The nodes that don't run yet, but have a worker in this tab, or a tab that was asked to start them.
     pub fn starting(&self) -> Vec<u64> {
         let workers = self.local.workers.list().into_iter();
-        workers
+        let here = workers
             .filter(|worker| !worker.runs)
-            .map(|worker| worker.node)
+            .map(|worker| worker.node);
+        here.chain(self.nodes.starting_elsewhere.borrow().iter().copied())
             .collect()
     }
 

@@ -63,6 +63,7 @@ pub fn CardButtons(
             State::Running => [Some(Button::Verb(Verb::Crash)), second],
             State::Paused if node.problem_code == Some(model::Code::TabAsleep) => [None; 2],
             State::Paused => [Some(Button::Verb(Verb::Resume)), second],
+            _ if live.starting.read().contains(&id) => [None; 2],
             // What helps a node without a disk depends on the others, so the header offers it.
             _ if node.has_lost_its_disk() || is_wiped.get() => [None; 2],
             _ if has_tabs && is_tab_closed.get() => {

@@ -84,7 +84,7 @@ pub struct Live {
     pub present: RwSignal<Status>,
     /// Ids of the members, ascending. Changes only with the membership.
     pub members: Memo<Vec<u64>>,
-    /// The nodes that this tab is starting.
+    /// The nodes that are being started.
     pub starting: RwSignal<Vec<u64>>,
     /// What is known of the nodes besides their status.
     pub facts: RwSignal<Vec<NodeFacts>>,

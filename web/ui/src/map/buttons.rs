@@ -13,7 +13,6 @@ use crate::parts::action::ActionStatus;
 use crate::parts::size::rem;
 use crate::shown::Shown;
 use view_model::map::ring::Ring;
-use view_model::nodes::look::Look;
 use view_model::text::node_names::name;
 
 fn drop_label(change: &SideChange) -> &'static str {
@@ -73,7 +72,7 @@ pub fn NodeButtons(
             }
         };
         let words = move |looks_inside: bool| {
-            let look = shown.status(|status| status.node(id).map(Look::from_node));
+            let look = shown.status(|status| status.node(id).map(|node| shown.look(node)));
             let word = look.map_or("", |look| word(shown, id, look));
             let does = if looks_inside { "look inside" } else { "open its menu" };
             format!("Node {}, {word}: {does}", name(id))

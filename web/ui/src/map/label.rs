@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use tabraft::node::{Reason, Refused};
 
-use crate::nodes::role::{STARTING, short_word};
+use crate::nodes::role::short_word;
 use crate::parts::size::rem;
 use crate::shown::Shown;
 use crate::shown::marked::Marked;
@@ -27,7 +27,7 @@ pub fn NodeLabel(
     details: RwSignal<bool>,
 ) -> impl IntoView {
     let node = shown.node(id, follows);
-    let look = Memo::new(move |_| node.with(Look::from_node));
+    let look = Memo::new(move |_| shown.look(&node.read()));
     let card = ring.read_value().card;
     // Then its card is a part of its tab's frame.
     let is_alone = Memo::new(move |_| frames.read().iter().any(|it| it.nodes == [id]));
@@ -53,6 +53,7 @@ pub fn NodeLabel(
 
     let below = Memo::new(move |_| {
         node.with(|it| match (it.state, it.term) {
+            _ if look.get() == Look::Starting => String::new(),
             (State::Stopped, 0) if shown.is_wiped(id) => "disk is wiped".to_owned(),
             (State::Failed, _) => it.problem_code.map_or("", failure).to_owned(),
             _ if it.as_of.is_damaged => "disk was damaged".to_owned(),
@@ -93,7 +94,7 @@ pub fn NodeLabel(
                 look.get().class(),
                 match word {
                     OLD_LEADER => " deposed",
-                    STARTING => " starting",
+
                     _ => "",
                 },
                 if is_alone.get() { " alone" } else { "" }

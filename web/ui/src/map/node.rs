@@ -44,7 +44,7 @@ pub fn MapNode(
 ) -> impl IntoView {
     let node = shown.node(id, follows);
     let campaign = Memo::new(move |_| node.with(|node| campaign(shown, node)));
-    let look = Memo::new(move |_| node.with(Look::from_node));
+    let look = Memo::new(move |_| shown.look(&node.read()));
     let votes = Memo::new(move |_| campaign.with(|it| it.votes));
     let timer = Memo::new(move |_| campaign.with(|it| it.timer));
     let deposed = Memo::new(move |_| shown.status(|status| is_deposed(status, id)));
@@ -66,7 +66,12 @@ pub fn NodeShape(
     // Shapes without a mark of their own have room for the number in the middle.
     let line = move || match look.get() {
         _ if votes.get().is_some() => 3,
-        Look::Follower | Look::Candidate | Look::Precandidate | Look::Learner | Look::Unknown => 7,
+        Look::Follower
+        | Look::Candidate
+        | Look::Precandidate
+        | Look::Learner
+        | Look::Starting
+        | Look::Unknown => 7,
         _ => 15,
     };
     view! {

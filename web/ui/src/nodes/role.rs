@@ -7,12 +7,9 @@ use crate::shown::Shown;
 use model::point::Ending;
 use view_model::nodes::look::{Look, OLD_LEADER, is_deposed};
 
-pub const STARTING: &str = "starting";
-
 /// The word that people read.
 pub fn word(shown: Shown, id: u64, look: Look) -> &'static str {
     match (look, (look == Look::Stopped).then(|| shown.ending(id))) {
-        (Look::Stopped, _) if shown.starting().contains(&id) => STARTING,
         (_, Some(Ending::Crashed | Ending::TabClosed)) => "crashed",
         (_, Some(Ending::Unknown)) => "down",
         (Look::Leader, _) if shown.status(|status| is_deposed(status, id)) => OLD_LEADER,

@@ -16,7 +16,6 @@ use crate::shown::Shown;
 use model::NodeStatus;
 use view_model::map::whereabouts;
 use view_model::nodes::log_range::{log_range, plus, short_log_range};
-use view_model::nodes::look::Look;
 use view_model::nodes::progress;
 use view_model::text::figures;
 use view_model::text::node_names::name;
@@ -56,7 +55,7 @@ pub const HEADS: [(&str, &str, &str); 10] = [
 pub fn Row(shown: Shown, controls: Controls, id: u64, action: ActionStatus) -> impl IntoView {
     let row = NodeRef::<html::Tbody>::new();
     let node = shown.node(id, shown.follows(in_sight(row)));
-    let look = Memo::new(move |_| node.with(Look::from_node));
+    let look = Memo::new(move |_| shown.look(&node.read()));
     let controls = controls.node(id);
     let open = RwSignal::new(false);
     view! {

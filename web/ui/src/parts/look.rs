@@ -14,7 +14,7 @@ pub fn shape(look: Look, mark: &'static str) -> AnyView {
             view! { <circle class="body dashed" r="10"></circle> }.into_any()
         }
         Look::Learner => view! { <circle class="body thin" r="7.5"></circle> }.into_any(),
-        Look::Stopped | Look::Unknown => {
+        Look::Stopped | Look::Starting | Look::Unknown => {
             view! { <circle class="body thin" r="10"></circle> }.into_any()
         }
         Look::Failed => view! { <path class="body" d="M0-10 11 9H-11Z"></path> }.into_any(),
@@ -29,9 +29,12 @@ pub fn shape(look: Look, mark: &'static str) -> AnyView {
         Look::Stopped => Some(("mark", "M-4-4 4 4M-4 4 4-4")),
         Look::Failed => Some(("mark", "M0-3V3M0 5.5V6.5")),
         Look::Removed => Some(("mark", "M-4.5 0H4.5")),
-        Look::Follower | Look::Candidate | Look::Precandidate | Look::Learner | Look::Unknown => {
-            None
-        }
+        Look::Follower
+        | Look::Candidate
+        | Look::Precandidate
+        | Look::Learner
+        | Look::Starting
+        | Look::Unknown => None,
     };
     let inside = inside.map(|(class, d)| view! { <path class=class d=d transform=mark></path> });
     view! {

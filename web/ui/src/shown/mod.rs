@@ -35,6 +35,7 @@ use view_model::history::History;
 use view_model::history::moment::PRESENT;
 use view_model::history::pace::Pace;
 use view_model::map::frames::Home;
+use view_model::nodes::look::Look;
 use view_model::paper::differences::{self, Difference};
 use view_model::paper::refusals;
 use view_model::replay::{Delivery, Scene};
@@ -202,12 +203,19 @@ impl Shown {
         self.live.archive_rows.get().filter(|_| !self.is_past())
     }
 
-    /// The nodes that this tab is starting. That isn't recorded, so the past has none.
+    /// The nodes that are being started. That isn't recorded, so the past has none.
     pub fn starting(self) -> Vec<u64> {
         if self.is_past() {
             Vec::new()
         } else {
             self.live.starting.get()
+        }
+    }
+
+    pub fn look(self, node: &NodeStatus) -> Look {
+        match Look::from_node(node) {
+            Look::Stopped if self.starting().contains(&node.id) => Look::Starting,
+            look => look,
         }
     }
 

@@ -62,6 +62,8 @@ pub enum Look {
     Precandidate,
     Learner,
     Unknown,
+    /// It is on its way to running. No status says that.
+    Starting,
     Paused,
     Stopped,
     Failed,
@@ -128,6 +130,7 @@ impl Look {
             Self::Precandidate => "precandidate",
             Self::Learner => "learner",
             Self::Unknown => "unknown",
+            Self::Starting => "starting",
             Self::Paused => "paused",
             Self::Stopped => "stopped",
             Self::Failed => "failed",

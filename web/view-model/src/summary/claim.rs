@@ -85,6 +85,7 @@ pub enum Absence {
     Paused,
     Failed(Code),
     LostData,
+    Starting,
 }
 
 /// What the page does or has been told. It draws no conclusion about the nodes.
@@ -166,6 +167,7 @@ impl Claim {
                 }
                 Absence::Crashed => with_verb(ids, "has", "have") + " crashed.",
                 Absence::Stopped => are(ids, "stopped."),
+                Absence::Starting => are(ids, "starting."),
                 Absence::Down => are(ids, "down."),
                 Absence::TabAsleep => are(
                     ids,
@@ -254,7 +256,7 @@ impl Observation {
             }
             Self::NoReports => "No node has reported yet.".to_owned(),
             Self::Unheard { ids } => format!("This tab has not heard from {} yet.", nodes(ids)),
-            Self::StartingNodes => "This tab is starting its nodes.".to_owned(),
+            Self::StartingNodes => "The nodes are starting.".to_owned(),
             Self::CheckFailed => "A check has failed, so time stands still.".to_owned(),
             Self::Offline => "This device can't see which nodes run.".to_owned(),
             Self::ReportedLeader { node, term } => {

@@ -15,7 +15,7 @@ fn about(ids: Vec<u64>, claim: impl FnOnce(Vec<u64>) -> Claim) -> Option<Claim> 
 }
 
 impl Facts<'_> {
-    /// `starting` are the nodes that this tab is starting.
+    /// `starting` are the nodes that are being started.
     pub fn diagnose(&self, starting: &[u64]) -> Summary {
         if let Some(summary) = self.shut_out() {
             return summary;
@@ -280,7 +280,10 @@ impl Facts<'_> {
                 node.state == state
                     && !is_away
                     && !node.has_lost_its_disk()
-                    && self.absent.iter().any(|(_, id)| *id == node.id)
+                    && self
+                        .absent
+                        .iter()
+                        .any(|(why, id)| *id == node.id && *why != Absence::Starting)
                     && (missing == 0 || self.quorum.contains(node.id))
             })
         };

@@ -134,6 +134,7 @@ fn absence(node: &NodeStatus, faults: &Faults<'_>) -> Option<Absence> {
         State::Paused => Absence::Paused,
         State::Failed if node.has_lost_its_disk() => Absence::LostData,
         State::Failed => Absence::Failed(node.problem_code.unwrap_or(Code::Failed)),
+        State::Stopped if faults.starting.contains(&node.id) => Absence::Starting,
         State::Stopped => match (faults.ending)(node.id) {
             Ending::Crashed => Absence::Crashed,
             Ending::TabClosed => Absence::TabClosed,

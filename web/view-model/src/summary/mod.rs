@@ -152,7 +152,7 @@ pub struct Faults<'a> {
     pub links: &'a [FaultyLink],
     /// Why a node has ended.
     pub ending: &'a dyn Fn(u64) -> Ending,
-    /// The nodes that this tab is starting.
+    /// The nodes that are being started.
     pub starting: &'a [u64],
     /// `None` if the cluster has no archive, and in the past.
     pub archive: Option<&'a ArchiveStatus>,

@@ -8,6 +8,9 @@ mod close_tab;
 mod entries;
 mod open_tab;
 
+use std::cell::RefCell;
+use std::collections::BTreeSet;
+
 use futures_util::future::join_all;
 
 use super::local::LocalNodes;
@@ -17,7 +20,7 @@ use browser::deadline::Deadline;
 use gloo_timers::future::TimeoutFuture;
 use model::protocol::{Action, TabMessage};
 use model::simulated::ToSimulation;
-use model::{ApiError, Code, State};
+use model::{ApiError, Code, State, Update};
 use storage::registry;
 
 /// How long to wait for a node that is being stopped, and how often to check, in
@@ -32,6 +35,7 @@ const RESTART_MS: f64 = 4_000.0;
 pub struct Nodes {
     pub(super) peers: &'static Peers,
     pub(super) local: &'static LocalNodes,
+    pub(super) starting_elsewhere: RefCell<BTreeSet<u64>>,
 }
 
 impl Nodes {
@@ -75,11 +79,21 @@ impl Nodes {
             .cloned();
         if let Some(tab) =
             home.filter(|_| peers.page.capabilities.disks && !peers.state().is_running(id))
-            && self.start_in(tab, id).await?
+            && self.while_starting(id, self.start_in(tab, id)).await?
         {
             return Ok(());
         }
         self.start(id).await
+    }
+
+    /// Lists a node as starting while another tab starts it.
+    async fn while_starting<T>(&self, id: u64, start: impl Future<Output = T>) -> T {
+        self.starting_elsewhere.borrow_mut().insert(id);
+        self.peers.page.updates.publish(Update::Status);
+        let result = start.await;
+        self.starting_elsewhere.borrow_mut().remove(&id);
+        self.peers.page.updates.publish(Update::Status);
+        result
     }
 
     /// Asks another tab to start a node, and returns whether it did.

@@ -35,6 +35,16 @@ impl Nodes {
         if !self.peers.state().awaited.contains(&id) {
             open_window(&url).await?;
         }
+        self.while_starting(id, self.await_new_tab(id, before, &url))
+            .await
+    }
+
+    async fn await_new_tab(
+        &self,
+        id: u64,
+        before: Option<TabId>,
+        url: &str,
+    ) -> Result<(), ApiError> {
         let deadline = wall_ms() + OPEN_TAB_TIMEOUT_MS;
         while wall_ms() < deadline {
             if self.is_elsewhere(id, before.as_ref()) {
