@@ -85,6 +85,12 @@ build: setup-build ## Put a release build into dist/, for any static file server
 package: build ## Make a package of the program `tabraft` that includes the page: target/package/tabraft-<version>.tar.gz
 	@$(TOOL) package target/package
 
+# The file is in the repository, so that every build has it without this tool. A test fails if it lacks a crate.
+.PHONY: licences
+licences: ## Renew the crates' licence notices in www/licences.txt, after a change of dependencies
+	@web/setup.sh licences
+	@cargo about generate --workspace --locked --fail --config web/licences/about.toml web/licences/notices.hbs | tr -d '\r' >www/licences.txt
+
 .PHONY: test
 test: test-native ## Test that tabraft works: native tests, planted bugs, and the main cases in Chromium
 	$(call stage,main browser tests,$(MAIN_CASES))

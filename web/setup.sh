@@ -10,6 +10,7 @@
 #   web/setup.sh browsers  also the other two browsers that split a release build
 #   web/setup.sh test      what `make test` needs: as for `serve`, and Chromium with its driver
 #   web/setup.sh test-all  everything: also axe-core and etcd
+#   web/setup.sh licences  cargo-about, for `make licences`
 #   web/setup.sh bench     also Dexie, which the benchmark compares with tabraft
 #
 # `--no-wasm-bindgen` after the part leaves out the only tool that may take minutes.
@@ -33,6 +34,7 @@ GECKODRIVER_VERSION=0.37.1
 AXE=4.14.1
 ESLINT=9.39.5 # later ones need a newer Node.js than Debian and Ubuntu have
 TYPESCRIPT=7.1.2
+CARGO_ABOUT=0.9.3
 DEXIE=4.4.7
 # The tool and the crate must have the same version.
 WASM_BINDGEN=$(awk '$0 == "name = \"wasm-bindgen\"" { getline; gsub(/[^0-9.]/, ""); print }' Cargo.lock)
@@ -307,6 +309,14 @@ get_languages() {
   have g++ || from_apt "the manual's tests" g++
 }
 
+get_cargo_about() {
+  [ "$(version cargo-about)" != "$CARGO_ABOUT" ] || return 0
+  local crate optimized=()
+  # These compare each file with all known licences.
+  for crate in spdx regex-automata unicode-normalization; do optimized+=(--config "profile.release.package.$crate.opt-level=2"); done
+  from_crate cargo-about "$CARGO_ABOUT" --features cli "${optimized[@]}"
+}
+
 get_linters() { from_npm eslint "$ESLINT" && from_npm typescript "$TYPESCRIPT"; }
 
 # optional NAME COMMAND...: goes on without a tool. The build and the tests say what that costs, and fail in CI.
@@ -363,7 +373,8 @@ case $goal in
   browsers) for_browsers ;;
   test) for_test ;;
   test-all) for_all ;;
+  licences) get_rust; get_cargo_about ;;
   bench) for_all; optional Dexie from_npm dexie "$DEXIE" ;;
-  *) die "unknown part '$1': use rust, lint, serve, build, browsers, test, test-all or bench" ;;
+  *) die "unknown part '$1': use rust, lint, serve, build, browsers, test, test-all, licences or bench" ;;
 esac
 link_missing

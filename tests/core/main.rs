@@ -13,6 +13,7 @@ mod hostile_bytes;
 mod imports;
 mod inside;
 mod journal;
+mod licences;
 mod limits;
 mod linear;
 mod mem_storage;

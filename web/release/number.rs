@@ -9,8 +9,8 @@ use sha2::{Digest, Sha256};
 
 pub(crate) const PAGE: &str = "index.html";
 const SERVICE_WORKER: &str = "sw.js";
-/// A room needs its server anyway, and the types are for editors.
-const NOT_STORED: [&str; 2] = ["room/", "tabraft.d.ts"];
+/// A room needs its server anyway, the types are for editors, and the licences open as a page of their own.
+const NOT_STORED: [&str; 3] = ["room/", "tabraft.d.ts", "licences.txt"];
 
 /// Numbers the build in this folder, even if it already has a number. Returns the number.
 pub fn number(folder: &Path) -> Result<String> {
