@@ -1,6 +1,7 @@
 //! The page's settings, read from the URL.
 
 pub mod address;
+mod behaviour;
 mod current;
 mod rules;
 pub mod spelling;
@@ -16,6 +17,7 @@ use serde::{Deserialize, Serialize};
 use tabraft::node::Limits;
 use tabraft::sim::copies::VolatileState;
 
+pub use self::behaviour::Behaviour;
 pub use self::current::CurrentSettings;
 pub use self::rules::RULE_NAMES;
 pub use self::table::{ALL, Setting, Values};
