@@ -174,6 +174,7 @@ impl Control {
                             .map(|(_, new)| *new),
                     )
                 };
+                self.settings.store_for(record.identity);
                 lost_cluster::remember(&page.name, record.identity);
                 reload::remember(&page.name, own, &new_ids(&hosted));
                 if let Hosting::Nodes(ids) = page.settings().host {

@@ -1,7 +1,7 @@
 //! Changes settings in all tabs while the cluster runs, and keeps them for the next visit.
 //!
-//! Only differences from the defaults are stored. A new cluster of the same name starts without
-//! them. Every tab stores all changes that it knows of. So if several tabs change settings at the
+//! Only differences from the defaults are stored. They survive *Start over*, but not the
+//! deletion of the cluster. Every tab stores all changes that it knows of. So if several tabs change settings at the
 //! same time, the last one to write has all of them.
 
 use serde::Serialize;
@@ -146,19 +146,28 @@ impl LiveSettings {
     }
 
     fn store(self) {
+        if let Some(connection) = self
+            .peers
+            .connection()
+            .filter(|_| !self.peers.page.is_closed())
+        {
+            self.store_for(connection.identity);
+        }
+    }
+
+    /// Stores the settings for this cluster, or for the one that takes its place.
+    pub(super) fn store_for(self, identity: u64) {
         let page = self.peers.page;
         // A cluster in this browser may have the same name as one that isn't.
-        let storage = web_storage::local().filter(|_| page.capabilities.disks && !page.is_closed());
-        let (Some(storage), Some(connection)) = (storage, self.peers.connection()) else {
+        let Some(storage) = web_storage::local().filter(|_| page.capabilities.disks) else {
             return;
         };
         let change = Settings::default().less(&page.settings.borrow().to_store());
         let stored = if change.is_empty() {
             storage.remove_item(&self.key())
         } else {
-            json(&change).and_then(|json| {
-                storage.set_item(&self.key(), &format!("{:016x} {json}", connection.identity))
-            })
+            json(&change)
+                .and_then(|json| storage.set_item(&self.key(), &format!("{identity:016x} {json}")))
         };
         warn_if_failed("store the settings", stored);
     }
