@@ -14,6 +14,10 @@ permissions:
 
 concurrency: pages
 
+env:
+  # The page links to the manual and the source.
+  TABRAFT_REPOSITORY: ${{ github.server_url }}/${{ github.repository }}
+
 jobs:
   build:
     name: Build

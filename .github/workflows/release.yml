@@ -9,6 +9,10 @@ on:
 permissions:
   contents: read
 
+env:
+  # The page links to the manual and the source.
+  TABRAFT_REPOSITORY: ${{ github.server_url }}/${{ github.repository }}
+
 jobs:
   page:
     runs-on: ubuntu-24.04

@@ -226,7 +226,7 @@ export const twoNodes = {
       { revive: "manual" },
       {
         title: "Turn revival off",
-        ask: "In Tools, under Settings, set Revive to manual. Press Apply in all tabs.",
+        ask: "In Settings, under Single rules, set Revive to manual.",
         why: "A crashed node now stays down.",
       },
     ),
@@ -250,7 +250,7 @@ export const twoNodes = {
       { revive: "auto" },
       {
         title: "Turn revival on",
-        ask: "In Tools, under Settings, set Revive to auto. Press Apply in all tabs.",
+        ask: "In Settings, under Single rules, set Revive to auto.",
         why: "A tab now restarts a crashed node from its disk.",
       },
     ),

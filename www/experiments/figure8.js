@@ -49,13 +49,14 @@ export const figure8 = {
       PAPER,
       {
         title: "Rely on timeouts",
-        ask: "In Tools, under Settings, turn Salvage and Succession off and set Revive to manual. Press Apply in all tabs.",
+        ask: "In Settings, choose Ordinary servers.",
+        at: "open-settings behave-servers",
         why: "The paper has no such shortcuts.",
         terms: ["salvage", "succession", "election timeout"],
       },
       async ({ now: { tickMs } }) => {
         if (!isSimulated() && tickMs < TICK_MS_MIN) {
-          throw new Error(`With a tick of ${tickMs} ms, elections are too fast to interrupt. Set a tick of at least ${TICK_MS_MIN} ms.`);
+          throw new Error(`These elections are too fast to interrupt. In Settings, set an election timeout of at least ${10 * TICK_MS_MIN} ms.`);
         }
       },
     ),

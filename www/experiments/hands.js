@@ -72,7 +72,7 @@ export const put = (name, texts, { again } = {}) => ({
 /** The test ids of these settings, and of what leads to them. */
 const fieldsOf = (wanted) => {
   const fields = Object.keys(wanted).map((name) => `settings-${name.replace(/[A-Z]/g, (it) => `-${it.toLowerCase()}`)}`);
-  return ["open-tool-settings", ...fields, "settings-apply"].join(" ");
+  return ["open-settings", ...fields].join(" ");
 };
 
 /** A step that changes settings until the experiment ends. `before` may refuse the current ones, `lab.now`. */

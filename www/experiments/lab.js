@@ -424,7 +424,7 @@ const inTheWay = async (experiment, status) => {
     const { id, state, problem } = idle;
     if (isAsleep(idle)) return { words: problem, help: "move" };
     if (isLost(idle)) {
-      return { words: `Node ${id} has lost its data. Click it, then press More and Replace.`, help: "move", isFinal: true };
+      return { words: `Node ${id} has lost its data.`, help: "move", isFinal: true };
     }
     if (state === "paused") return { words: `Node ${id} is paused.`, help: "resume", node: id };
     return { words: `Node ${id} ${state === "failed" ? "has failed" : "isn't running"}.`, help: "start", node: id };
@@ -433,7 +433,7 @@ const inTheWay = async (experiment, status) => {
   if ((await tabraft.links()).some(isUsed)) return { words: "Some links are faulty.", help: "heal" };
   const learner = members.find(({ role }) => role === "learner");
   if (learner) {
-    return { words: `Node ${learner.id} has no vote. Click it, then press More and Promote.`, help: "move" };
+    return { words: `Node ${learner.id} has no vote. Click it, then press Promote.`, help: "move" };
   }
   if ((await tabraft.loadFigures())?.running) return { words: "The load is running.", help: "unload" };
 };

@@ -1,6 +1,6 @@
 // Members: how nodes join and leave, and what happens when a majority is lost.
 
-import { addVoter, buttons, ending, list, put } from "./hands.js";
+import { addVoter, ending, list, put } from "./hands.js";
 import { Astray, BeyondRepair, hasEnded, leaderOf, membersOf, nodeOf, restore } from "./lab.js";
 import { HEALTHY, aLeader, memberIds, working } from "./needs.js";
 
@@ -80,8 +80,8 @@ export const members = {
       title: "Remove the leader",
       needs: [...CHANGING, onlyLeaderLeaves],
       predict: "Can the cluster go on without its leader?",
-      ask: "Click the leader, press More and Remove, and confirm.",
-      at: (_, { leader: id }) => `more-${id} remove-${id} confirm-remove-${id}`,
+      ask: "Click the leader, press Remove, and confirm.",
+      at: (_, { leader: id }) => `remove-${id} confirm-remove-${id}`,
       why: "The other nodes are a majority, so they elected one of their own. The removal is an entry in the log, committed like a write.",
       terms: ["log"],
       before: async (lab) => {
@@ -185,10 +185,10 @@ export const lostQuorum = {
     {
       title: "Wipe two nodes",
       needs: working({ down: (_, { state }) => state !== "paused" }),
-      ask: "Click each follower and press Stop. Then press More and Wipe, and confirm.",
+      ask: "Click each follower, press Break and Wipe, and confirm.",
       at: (lab, status) =>
         toWipe(lab, status)
-          .map(({ id, state }) => (state === "running" ? `stop-${id}` : `more-${id} wipe-${id} confirm-wipe-${id}`))
+          .map(({ id }) => `break-list-${id} wipe-${id} confirm-wipe-${id}`)
           .join(" "),
       why: "The wiped nodes have lost their logs and their votes.",
       terms: ["vote"],
@@ -210,8 +210,8 @@ export const lostQuorum = {
       title: "Restart them",
       needs: working({ down: ({ lost }, { id }) => lost.includes(id) }),
       predict: "Will the cluster accept writes again?",
-      ask: "Click each wiped node, then press Restart. The page then tries to write.",
-      at: ({ lost }) => buttons("start", lost.map((id) => ({ id }))),
+      ask: "The page restarts the wiped nodes, and tries to write.",
+      button: "Restart them",
       why: "A node that forgot its vote could vote twice in a term, and elect two leaders. One node of three is no majority.",
       terms: ["majority"],
       act: (lab) => Promise.all(lab.lost.map((id) => lab.refusal(tabraft.start(id)))),

@@ -41,7 +41,7 @@ const nodesRun = (down) => (lab, status) => {
   if (!node) return;
   const { id, state } = node;
   if (node === lost) {
-    return { words: `Click node ${id}, then press More and Replace.`, at: `more-${id} replace-${id}`, repair: () => tabraft.replace(id) };
+    return { words: `Click node ${id}, then press Replace.`, at: `replace-${id} confirm-replace-${id}`, repair: () => tabraft.replace(id) };
   }
   const words = `This step needs node ${id}. Click it, then press`;
   return state === "paused"
@@ -52,7 +52,7 @@ const nodesRun = (down) => (lab, status) => {
 /** @type {Need} */
 const noLoad = async () =>
   (await tabraft.loadFigures())?.running && {
-    words: "The load disturbs this step. In Tools, under Load, press Stop.",
+    words: "The load disturbs this step. In Measure, under Load, press Stop.",
     at: "load-stop",
     repair: () => tabraft.stopLoad(),
   };
@@ -86,14 +86,14 @@ export const fits = ({ nodes, orMore }) => (_, status) => {
   const words = `The experiment needs ${nodes} nodes, not ${all.length}.`;
   if (all.length > nodes && !orMore) return { words: `${words} Remove one.`, repair: () => tabraft.removeNode(all[all.length - 1].id) };
   const id = all.find(({ role }) => role === "learner")?.id;
-  if (id) return { words: `Node ${id} has no vote. Click it, then press More and Promote.`, at: `more-${id} promote-${id}`, repair: () => tabraft.promote(id) };
+  if (id) return { words: `Node ${id} has no vote. Click it, then press Promote.`, at: `promote-${id}`, repair: () => tabraft.promote(id) };
   return all.length < nodes && { words: `${words} Add one.`, at: "add-node", repair: () => tabraft.addNode() };
 };
 
 /** The page's labels of the settings that experiments change. @type {Record<string, string>} */
 const LABELS = {
-  snapshotEntries: "Snapshot entries",
-  catchupEntries: "Catch-up entries",
+  snapshotEntries: "“Take a snapshot every”",
+  catchupEntries: "“Keep for slow followers”",
   salvage: "Salvage",
   succession: "Succession",
   revive: "Revive",
@@ -116,7 +116,7 @@ export const wrongSettings = (wanted, now) => {
 /** @param {Partial<Tabraft.LiveSettings>} wanted @returns {Need} */
 export const settingsAre = (wanted) => async () => {
   const wrong = wrongSettings(wanted, await tabraft.settings());
-  if (wrong) return { words: `In Tools, under Settings, set ${wrong}.`, at: "open-tool-settings", repair: () => tabraft.configure(wanted) };
+  if (wrong) return { words: `In Settings, set ${wrong}.`, at: "open-settings", repair: () => tabraft.configure(wanted) };
 };
 
 /** What was seen in a simulated cluster is void once that has gone back in time. @type {Need} */
@@ -148,7 +148,7 @@ const disksWork = async (_, status) => {
   for (const { id } of members(status)) {
     const event = await diskEvent(id);
     if (Object.values(event?.fault ?? {}).some(Boolean)) {
-      return { words: `This step needs a working disk on node ${id}.`, at: `more-${id} mend-disk-${id}`, repair: () => tabraft.disk(id, {}) };
+      return { words: `This step needs a working disk on node ${id}.`, at: `repair-disk-${id}`, repair: () => tabraft.disk(id, {}) };
     }
   }
 };

@@ -21,14 +21,19 @@ pub(crate) fn selector(name: &str) -> String {
 }
 
 /// Finds an element. Opens what contains it, from the outside in: the button that does so names it in
-/// `aria-controls`. Closes the tools first if they cover the element.
+/// `aria-controls`, or is that of a node's menu. Closes a panel first if it covers the element.
 const REVEAL: &str = "\
     const wanted = document.querySelector(arguments[0]);\
-    const tools = document.querySelector('.tools:not([hidden])');\
-    const isBelow = (it) => it && it.getBoundingClientRect().left + 1 < tools.getBoundingClientRect().right;\
-    const covered = tools && wanted && isBelow(wanted.closest('.logs, .openers, .diagram, .column'));\
+    const node = /^[^ ]*\"(?:crash|stop|start|pause|resume|open-tab|snapshot|transfer|promote|remove|replace|wipe|damage-wal|[a-z]+-disk)-([0-9]+)\"]$/.exec(arguments[0])?.[1];\
+    if (!wanted && node && !document.querySelector(`.menu[aria-label='Node ${node}']`)) {\
+      document.querySelector(`[data-testid=map-open-${node}], [data-testid=more-${node}]`)?.click();\
+    }\
+    const panel = document.querySelector('.panel:not([hidden])');\
+    const overlap = (a, b) => Math.min(a.right, b.right) - Math.max(a.left, b.left) > 1;\
+    const part = wanted?.closest('.logs, .openers, .diagram, .column');\
+    const covered = panel && part && (!part.offsetWidth || overlap(part.getBoundingClientRect(), panel.getBoundingClientRect()));\
     if (covered) {\
-      tools.querySelector('[data-testid=tools-close]').click();\
+      panel.querySelector('.close').click();\
     }\
     const closed = [];\
     for (let it = wanted; it; it = it.parentElement) {\
@@ -163,6 +168,14 @@ impl Tab {
             .send_keys(text)
             .await
             .with_context(|| format!("typing into `{name}`"))
+    }
+
+    /// Types over the value of a setting, and presses Enter.
+    pub async fn set(&self, name: &str, text: &str) -> Result<()> {
+        self.press(name).await?;
+        self.execute("document.activeElement.select()").await?;
+        self.type_keys(text).await?;
+        self.press_key(Key::Enter).await
     }
 
     /// Waits until a drop-down list has an option with this value, and selects it.

@@ -1,4 +1,4 @@
-//! *Reset everything*: deletes everything that tabraft stores in this browser, for all tabs at
+//! *Delete everything*: deletes everything that tabraft stores in this browser, for all tabs at
 //! once.
 //!
 //! A tab that continued would write, or create databases again. So every page holds a shared lock

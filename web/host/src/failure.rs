@@ -11,7 +11,7 @@ pub fn forgotten(node: u64) -> ApiError {
         Code::Forgotten,
         format!(
             "Node {node}'s disk is empty. It has forgotten its vote, so it must not return under \
-             the same id. Replace it."
+             the same id."
         ),
     )
 }
@@ -19,7 +19,7 @@ pub fn forgotten(node: u64) -> ApiError {
 pub fn damaged(node: u64, damage: &Damage) -> ApiError {
     ApiError::new(
         Code::Damaged,
-        format!("Node {node}'s disk is damaged: {damage}. Replace the node."),
+        format!("Node {node}'s disk is damaged: {damage}."),
     )
 }
 

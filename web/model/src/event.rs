@@ -353,9 +353,9 @@ impl Occurrence {
             }
             Self::NotStopped { reason } => format!("Node {node} could not be stopped. {reason}"),
             Self::Disk(fault) => disk_sentence(node, fault),
-            Self::Wiped { is_member: true } => format!(
-                "Node {node}'s disk was wiped, so it has forgotten its vote. Remove or replace it."
-            ),
+            Self::Wiped { is_member: true } => {
+                format!("Node {node}'s disk was wiped, so it has forgotten its vote.")
+            }
             Self::Wiped { is_member: false } => format!("Node {node}'s disk was wiped."),
             Self::Corrupted { what, at } => {
                 let what = match what {

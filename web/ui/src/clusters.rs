@@ -1,17 +1,22 @@
-//! The menu that is named after the cluster: this browser's other clusters, a new one, and starting over.
+//! The menu that is named after the cluster: adding nodes, files, etcd, starting over, and this browser's other clusters.
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use leptos::web_sys::{HtmlAnchorElement, MouseEvent};
 use wasm_bindgen::JsCast;
 
-use crate::controls::selected::{Selected, Selection};
+use crate::controls::Controls;
+use crate::controls::add_nodes::AddNodes;
+use crate::controls::question::Question;
+use crate::controls::selected::{Actions, Selected, Selection};
 use crate::guide::GuideState;
 use crate::guide::leave::follow_link;
 use crate::live::Client;
+use crate::panel::{OpenPanel, Panel, PanelButton};
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus::focus_first;
 use crate::parts::input::guard_double_clicks;
+use crate::parts::program::Later;
 use crate::shown::Shown;
 use client::page::{address, clusters};
 use view_model::text::figures::count;
@@ -22,68 +27,78 @@ fn size(nodes: usize) -> String {
     if nodes == 0 {
         String::new()
     } else {
-        format!(" · {}", count(nodes as u64, "node", "nodes"))
+        count(nodes as u64, "node", "nodes")
     }
 }
 
+/// `below` is the line below the map.
 #[component]
 pub fn Clusters(
     client: Client,
     shown: Shown,
+    controls: Controls,
     guide: GuideState,
     selected: Selected,
+    open: OpenPanel,
+    below: ActionStatus,
 ) -> impl IntoView {
-    let is_open = move || selected.is(Selection::Clusters);
-    let taken = StoredValue::new(Vec::new());
-    let name = if shown.capabilities.time {
-        "simulation"
-    } else {
-        client.cluster().page.name.as_str()
+    let is_open = Memo::new(move |_| selected.is(Selection::Clusters));
+    let actions = Actions {
+        selected,
+        inside: ActionStatus::keeping(),
+        below,
     };
+    let name = Memo::new(
+        move |_| match (shown.viewing.get(), shown.capabilities.time) {
+            (true, _) => shown.status(|status| status.cluster.clone()),
+            (_, true) => "simulation".to_owned(),
+            _ => client.cluster().page.name.clone(),
+        },
+    );
     view! {
-        <div class="clusters" hidden=shown.viewing>
-            <button class="opens-form" type="button" data-testid="clusters" aria-haspopup="dialog" title="Other clusters, and starting over"
-                aria-expanded=move || is_open().to_string() on:click=move |_| selected.toggle(Selection::Clusters)>
-                <span translate="no">{name}</span><span>{move || size(shown.members.read().len())}</span>
+        <div class="clusters">
+            <button class="opens-form drops" type="button" data-testid="clusters" aria-haspopup="dialog" aria-controls="cluster-menu" title="The cluster's menu"
+                aria-expanded=move || is_open.get().to_string() on:click=move |_| selected.toggle(Selection::Clusters)>
+                <span translate="no">{name}</span><span>{move || Some(size(shown.members.read().len())).filter(|size| !size.is_empty()).map(|size| format!(" · {size}"))}</span>
             </button>
-            <Show when=is_open><Menu client shown guide taken /></Show>
+            <div class="menu over-map" id="cluster-menu" role="dialog" aria-label="Cluster" hidden=move || !is_open.get() on:click:capture=guard_double_clicks()>
+                <Later or=is_open><Menu client shown controls guide actions open is_open /></Later>
+            </div>
         </div>
     }
 }
 
-/// `taken` are the names that this page has given to new clusters.
 #[component]
 fn Menu(
     client: Client,
     shown: Shown,
+    controls: Controls,
     guide: GuideState,
-    taken: StoredValue<Vec<String>>,
+    actions: Actions,
+    open: OpenPanel,
+    is_open: Memo<bool>,
 ) -> impl IntoView {
-    let (action, is_simulated) = (ActionStatus::keeping(), shown.capabilities.time);
+    let (action, can) = (actions.inside, shown.capabilities);
     let own = client.cluster().page.name.as_str();
-    let is_own = move |name: &str| name == own && !is_simulated;
+    let is_own = move |name: &str| name == own && can.disks;
     let stored = RwSignal::new(None::<Vec<(String, usize)>>);
+    // The names that this page has given to new clusters.
+    let taken = StoredValue::new(Vec::new());
+    // Without storage there are none, and simulations still work.
     let list = move || {
-        spawn_local(async move {
-            // Without storage there are none, and simulations still work.
-            stored.try_set(Some(clusters::list().await.unwrap_or_default()));
-        })
+        spawn_local(async move { stored.set(Some(clusters::list().await.unwrap_or_default())) })
     };
-    list();
     // The cluster whose data is about to be deleted.
     let asked = RwSignal::new(None::<String>);
-    let ask = move |name: Option<String>| {
-        let next = if name.is_some() {
-            "[data-testid=keep-cluster]"
-        } else {
-            "[data-testid=clusters]"
-        };
-        action.clear();
-        asked.set(name);
-        request_animation_frame(move || _ = focus_first(next));
-    };
+    Effect::new(move |_| {
+        asked.set(None);
+        if is_open.get() {
+            action.forget_success();
+            action.forget_failure();
+            list();
+        }
+    });
     let delete = move |name: String| {
-        ask(None);
         action.run(async move {
             if is_own(&name) {
                 client.cluster().control()?.start_over().await?;
@@ -94,58 +109,69 @@ fn Menu(
             Ok(String::new())
         });
     };
+    let question = move |name: String| {
+        let (then, verb) = match is_own(&name) {
+            true => (
+                " Empty nodes then start in the same tabs, with the same settings and with healed links.",
+                "Delete and start over",
+            ),
+            false => ("", "Delete"),
+        };
+        let text = format!("Delete all data of “{name}”?{then}");
+        let answer = Callback::new(move |is_confirmed| {
+            if is_confirmed {
+                delete(name.clone());
+            }
+            asked.set(None);
+            focus_first(&Selection::Clusters.button());
+        });
+        view! { <Question text verb hook="cluster" answer /> }
+    };
     let row = move |(name, nodes): (String, usize)| {
-        let label = name.clone() + &size(nodes);
-        if is_own(&name) {
-            return view! {
-                <li><b>{label}</b><button type="button" data-testid="restart-cluster" on:click=move |_| ask(Some(own.to_owned()))>"Start over"</button></li>
-            }.into_any();
-        }
-        let (hook, about) = (format!("delete-{name}"), format!("Delete {name}"));
+        let (label, hook, about) = (
+            name.clone(),
+            format!("delete-{name}"),
+            format!("Delete {name}"),
+        );
         view! {
             <li>
-                <a data-testid=format!("cluster-{name}") href=format!("?cluster={name}") target="_blank" rel="noopener" on:click=move |event| follow_link(&event, guide, shown)>{label}</a>
-                <button class="quiet" type="button" data-testid=hook aria-label=about on:click=move |_| ask(Some(name.clone()))>"Delete"</button>
+                <a data-testid=format!("cluster-{name}") href=format!("?cluster={name}") target="_blank" rel="noopener"
+                    on:click=move |event| follow_link(&event, guide, shown)><span translate="no">{label}</span>" "<small>{size(nodes)}</small></a>
+                <button class="quiet" type="button" data-testid=hook aria-label=about on:click=move |_| asked.set(Some(name.clone()))>"Delete…"</button>
             </li>
-        }.into_any()
-    };
-    let question = move |name: String| {
-        let (then, verb) = if is_own(&name) {
-            (
-                " Empty nodes then start in the same tabs.",
-                "Delete and start over",
-            )
-        } else {
-            ("", "Delete")
-        };
-        view! {
-            <div class="question" role="group" aria-labelledby="ask-cluster">
-                <p id="ask-cluster">{format!("Delete all data of “{name}”?{then}")}</p>
-                <div class="acts">
-                    <button class="danger" type="button" data-testid="confirm-cluster" on:click=move |_| delete(name.clone())>{verb}</button>
-                    <button type="button" data-testid="keep-cluster" aria-describedby="ask-cluster" on:click=move |_| ask(None)>"Keep"</button>
-                </div>
-            </div>
         }
     };
-    let content = move |mut all: Vec<(String, usize)>| {
+    let others = move |mut all: Vec<(String, usize)>| {
         all.retain(|(name, _)| !is_own(name));
         view! {
-            <h2 hidden=is_simulated && all.is_empty()>"Clusters in this browser"</h2>
-            <ul>
-                {(!is_simulated).then(|| row((own.to_owned(), shown.members.read_untracked().len())))}
-                {all.iter().cloned().map(row).collect_view()}
-            </ul>
-            {move || asked.get().map(question)}
-            <h2>{if is_simulated { "New simulation" } else { "New cluster" }}</h2>
-            <p class="new">{[2, 3, 5].map(|nodes| view! { <NewCluster client shown guide stored taken nodes /> })}</p>
+            <p class="new">{if can.time { "New simulation" } else { "New cluster" }}<span>{[2, 3, 5].map(|nodes| view! { <NewCluster client shown guide stored taken nodes /> })}</span></p>
+            <a href="?engine=sim&rules=paper&logs=1-1-1-1-1" target="_blank" rel="noopener" data-testid="first-election">"Simulate a first election"<small>"new tab"</small></a>
+            <ul aria-label="Other clusters in this browser">{all.into_iter().map(row).collect_view()}</ul>
         }
     };
+    let entry = move |panel| view! { <PanelButton panel open on:click=move |_| actions.selected.leave()>"…"</PanelButton> };
+    let can_reset = client
+        .cluster()
+        .room()
+        .map_or(can.reset, |room| room.is_teacher);
     view! {
-        <div class="menu over-map" role="dialog" aria-label="Clusters" hidden=move || stored.read().is_none() on:click:capture=guard_double_clicks()>
-            {move || stored.get().map(content)}
-            <ActionMessage action hook="clusters-told" />
+        <div hidden=move || asked.read().is_some()>
+            <div class="items">
+                <Show when=move || controls.can_change_members() && !shown.viewing.get()><AddNodes controls actions /></Show>
+                {entry(Panel::Files)}
+                {(can.disks || can.users).then(|| entry(Panel::Etcd))}
+            </div>
+            <div class="items">
+                {can.disks.then(|| view! {
+                    <button type="button" data-testid="restart-cluster" hidden=shown.viewing on:click=move |_| asked.set(Some(own.to_owned()))>"Start over…"</button>
+                })}
+                {can_reset.then(|| entry(Panel::Reset))}
+            </div>
+            // These come last, because they are read when the menu opens, and would move the others.
+            {(can.disks || can.time).then(|| view! { <div class="items" hidden=shown.viewing>{move || stored.get().map(others)}</div> })}
         </div>
+        {move || asked.get().map(question)}
+        <ActionMessage action hook="clusters-told" />
     }
 }
 

@@ -4,9 +4,10 @@ use leptos::ev;
 use leptos::prelude::*;
 
 use crate::controls::selected::Selected;
+use crate::panel::OpenPanel;
 use crate::replay::Replay;
 
-pub fn listen(selected: Selected, tools: RwSignal<bool>, replay: Replay) {
+pub fn listen(selected: Selected, panel: OpenPanel, replay: Replay) {
     window_event_listener(ev::keydown, move |event| {
         // Dialogs and dragged nodes handle it themselves.
         let is_taken = || {
@@ -21,8 +22,8 @@ pub fn listen(selected: Selected, tools: RwSignal<bool>, replay: Replay) {
         untrack(|| {
             if selected.get().is_some() {
                 selected.close();
-            } else if tools.get() {
-                tools.set(false);
+            } else if panel.get().is_some() {
+                panel.set(None);
             } else if selected.inside.get().is_some() {
                 selected.inside.set(None);
             } else if replay.is_on() {

@@ -8,8 +8,8 @@
 //! Each panel has a module. [`bar`] describes the cluster in a sentence, beside the menu of [`clusters`]. [`map`], [`logs`] and
 //! [`diagram`] draw it, with more [`details`] on request, and [`inside`] one node's memory and disk.
 //! [`openers`] has the buttons for the last two. Beside them are the guide,
-//! [`write`](mod@write) and [`keys`], and below them the bar of [`timeline`]. [`tools`] has everything
-//! else: [`nodes`], [`load`], [`settings`], [`files`], the [`room`], and so on. [`parts`] has what
+//! [`write`](mod@write) and [`keys`], and below them the bar of [`timeline`]. The bar opens one [`panel`] at a time:
+//! [`settings`], [`inspect`] with the [`nodes`], [`load`], [`files`], [`help`] or the [`room`]. [`parts`] has what
 //! several panels use.
 //! A [`story`] has a page of its own, and the [`endurance`] run a board.
 //! What needs no browser is in [`view_model`].
@@ -27,7 +27,9 @@ mod endurance;
 mod escape;
 mod files;
 mod guide;
+mod help;
 mod inside;
+mod inspect;
 mod keys;
 mod learn;
 mod live;
@@ -37,6 +39,7 @@ mod map;
 mod narrator;
 mod nodes;
 mod openers;
+mod panel;
 mod parts;
 mod preference;
 mod puzzle;
@@ -47,26 +50,30 @@ mod shown;
 mod signal;
 mod story;
 mod timeline;
-mod tools;
 mod write;
 
 use leptos::prelude::*;
 use wasm_bindgen_futures::spawn_local;
 
+use self::bar::entries::Entries;
 use self::bar::notices::Notices;
 use self::bar::shortcuts::{Shortcuts, ShortcutsDialog};
 use self::bar::{Bar, summary, title};
 use self::clusters::Clusters;
 use self::controls::Controls;
-use self::controls::rules::RulesButton;
 use self::controls::selected::Selected;
 use self::controls::stop_time::StopTime;
 use self::details::DetailsButton;
 use self::diagram::Diagram;
+use self::files::moving::Moving;
 use self::files::open::open_dropped;
-use self::files::reset::ResetScreen;
+use self::files::reset::{Reset, ResetScreen};
+use self::files::{ClusterFiles, Link, Runs};
 use self::guide::{Guide, GuideState, pointer};
+use self::help::About;
+use self::help::glossary::Glossary;
 use self::inside::Inside;
+use self::inspect::Inspect;
 use self::keys::recent::RecentKeys;
 use self::learn::{Learn, LearnButton};
 use self::live::{Client, Live, Reports, updates};
@@ -75,13 +82,16 @@ use self::logs::entry::Entry;
 use self::map::Map;
 use self::narrator::Narrator;
 use self::openers::{DiagramSwitch, Openers};
-use self::parts::action::{Situation, Viewing};
+use self::panel::{OpenPanel, Panel, PanelFrame};
+use self::parts::action::{ActionStatus, Situation, Viewing};
 use self::parts::highlight::mark_node;
 use self::parts::program::Later;
 use self::parts::{focus, program};
 use self::puzzle::{PuzzleBar, PuzzlePanel};
 use self::replay::Replay;
-use self::room::RoomBar;
+use self::room::{RoomBar, RoomPanel, RoomReset};
+use self::settings::SettingsForm;
+use self::settings::break_raft::BreakRaft;
 use self::shown::Shown;
 use self::shown::entry::EntrySelection;
 use self::shown::keys::KeySource;
@@ -92,10 +102,9 @@ use self::timeline::View;
 use self::timeline::bar::TimeBar;
 use self::timeline::run_bar::RunBar;
 use self::timeline::verdict::Findings;
-use self::tools::Tools;
 use self::write::Write;
 use self::write::counter::Counter;
-use self::write::judge::Verdict;
+use self::write::judge::{History, Verdict};
 use self::write::requests::Requests;
 use crate::endurance::Endurance;
 use client::Cluster;
@@ -147,8 +156,7 @@ fn mount_story(cluster: Cluster, link: StoryLink) {
 #[component]
 fn App(client: Client) -> impl IntoView {
     let (cluster, capabilities) = (client.cluster(), client.capabilities());
-    // Whether the tools are open.
-    let tools = RwSignal::new(false);
+    let open = OpenPanel::new(None);
     // Whether hidden views are drawn, too. Their code is in the part of the program that is loaded
     // later.
     let draws_all = program::whole();
@@ -157,7 +165,7 @@ fn App(client: Client) -> impl IntoView {
     let (virtual_time, settings) = (live.virtual_time, reports.settings);
     let shown = Shown::new(live, capabilities, settings);
     let marked = Marked::new(shown);
-    let player = Player::new(client, shown, tools);
+    let player = Player::new(client, shown, open);
     let controls = Controls::new(client, live, settings);
     let guide = GuideState::default();
     guide.experiment.set(cluster.page.settings().experiment);
@@ -179,7 +187,7 @@ fn App(client: Client) -> impl IntoView {
     let keys = KeySource::new(client, shown);
     focus::keep(live.status);
     let selected = Selected::new();
-    pointer::follow(guide.pointed, live.status, tools, selected);
+    pointer::follow(guide.pointed, live.status, open, selected);
     live::commands::follow(client, live);
     live::archive::follow(client, live);
     open_dropped(client);
@@ -187,11 +195,11 @@ fn App(client: Client) -> impl IntoView {
     if !linked.is_empty() {
         spawn_local(player.open_linked(linked));
     }
-    let shortcuts = Shortcuts::new(shown, tools, draws_all);
+    let shortcuts = Shortcuts::new(shown, open, draws_all);
     let selection = EntrySelection::new(client, shown);
     let time = View::new(player, live);
-    let replay = Replay::new(client, live, player, guide, tools, selected);
-    escape::listen(selected, tools, replay);
+    let replay = Replay::new(client, live, player, guide, open, selected);
+    escape::listen(selected, open, replay);
     // Whether the visitor has begun to use the cluster.
     let has_begun = Memo::new(move |had| {
         had == Some(&true) || requests.shown.read().is_some() || summary.read().help.is_some()
@@ -204,30 +212,42 @@ fn App(client: Client) -> impl IntoView {
     // The paper's rules enlarge the map. It stays large, so that nothing moves while people compare the rules.
     let is_for_projector = Memo::new(move |was| was == Some(&true) || shown.is_paper.get());
     Effect::new(move |_| {
-        if room.is_some() || tools.get() || reports.reset.with(Option::is_some) {
+        if room.is_some() || open.get().is_some() || reports.reset.with(Option::is_some) {
             draws_all.set(true);
         }
     });
+    // The inside of a node needs the same room.
+    Effect::new(move |_| {
+        if selected.inside.get().is_some() {
+            open.write().take_if(|panel| panel.is_below_map());
+        }
+    });
+    let (below_map, viewing, work) = (
+        ActionStatus::passing().until_any_action(),
+        shown.viewing,
+        reports.work,
+    );
     let all = move || draws_all.get() && !shown.is_puzzle;
     view! {
         <Show when=move || !shown.is_puzzle fallback=PuzzleBar>
-            <Bar shown controls summary tab_name tools is_guided=guide.runs
-                clusters=(capabilities.disks || capabilities.time).then(|| view! { <Clusters client shown guide selected /> }.into_any())>
-                {capabilities.control.then(|| view! { <LearnButton guide /><RulesButton controls selected viewing=shown.viewing is_past=Signal::derive(move || shown.is_past()) /> })}
+            <Bar shown controls summary tab_name is_guided=guide.runs
+                clusters=view! { <Clusters client shown controls guide selected open below=below_map /> }.into_any()>
+                {capabilities.control.then(|| view! { <LearnButton guide /> })}
+                <Entries shown open selected shortcuts settings />
             </Bar>
         </Show>
         <Notices client notices=reports.notices />
-        {room.map(|room| view! { <RoomBar shown room tools /> })}
+        {room.map(|room| view! { <RoomBar shown room panel=open /> })}
         <RunBar player />
         <Later>{untrack(|| shown::heartbeats::sample(client, shown))}{parts::input::guard_behind_dialogs()}</Later>
-        <main class="lab" class:machines=!capabilities.control class:foreign=shown.foreign class:saved=shown.viewing class:puzzle=shown.is_puzzle class:paper-rules=shown.is_paper class:projector=is_for_projector class:messages=diagram.is_open class:tools-open=tools
+        <main class="lab" class:machines=!capabilities.control class:foreign=shown.foreign class:saved=shown.viewing class:puzzle=shown.is_puzzle class:paper-rules=shown.is_paper class:projector=is_for_projector class:messages=diagram.is_open class:panel-below=move || open.get().is_some_and(Panel::is_below_map)
             class:inside-open=move || selected.inside.get().is_some()
             on:pointerover=move |event| {
                 if program::is_whole() {
                     mark_node(&event);
                 }
             }>
-            <Map shown controls replay selected details marked request=requests.shown />
+            <Map shown controls replay selected details marked request=requests.shown action=below_map />
             <Inside client shown controls open=selected.inside guide_step=guide.step />
             {capabilities.logs.then(|| view! {
                 <Logs shown selection named=guide.entry labels=guide.labels details marked>
@@ -259,8 +279,26 @@ fn App(client: Client) -> impl IntoView {
                 {capabilities.disks.then(|| view! { <StopTime controls /> })}
             </TimeBar>
             <Show when=all>
-                <Tools open=tools client player time replay virtual_time controls keys shortcuts settings work=reports.work
-                    measured=reports.measured history=live.history experiment=guide.experiment />
+                <Inspect open client player controls selected keys />
+                <PanelFrame panel=Panel::Measure open viewing><timeline::Timeline player time /><load::Load client /><load::speed::Speed client measured=reports.measured /></PanelFrame>
+                {capabilities.control.then(|| view! {
+                    <PanelFrame panel=Panel::Settings open viewing>
+                        <SettingsForm controls viewing>
+                            {capabilities.time.then(|| view! { <BreakRaft client virtual_time replay close=move || Panel::Settings.close(open) /> })}
+                        </SettingsForm>
+                    </PanelFrame>
+                })}
+                <PanelFrame panel=Panel::Files open viewing>
+                    {capabilities.disks.then(|| view! { <ClusterFiles client work /> })}
+                    <Runs client history=live.history /><Link client experiment=guide.experiment /><History client />
+                </PanelFrame>
+                {(capabilities.disks || capabilities.users).then(|| view! { <PanelFrame panel=Panel::Etcd open viewing><Moving client work /></PanelFrame> })}
+                {room.map(|_| view! { <PanelFrame panel=Panel::Room open viewing><RoomPanel client shown /></PanelFrame> })}
+                <PanelFrame panel=Panel::Reset open viewing>
+                    {if room.is_some() { view! { <RoomReset client /> }.into_any() } else { view! { <Reset client open /> }.into_any() }}
+                </PanelFrame>
+                <PanelFrame panel=Panel::Glossary open viewing><Glossary /></PanelFrame>
+                <PanelFrame panel=Panel::About open viewing><About /></PanelFrame>
             </Show>
         </main>
         {(capabilities.control && !shown.is_puzzle).then(|| view! { <Learn guide client shown /> })}

@@ -11,6 +11,7 @@ use leptos::task::spawn_local;
 use crate::controls::selected::{Selected, Selection};
 use crate::guide::GuideState;
 use crate::live::{Client, Live};
+use crate::panel::OpenPanel;
 use crate::parts::program::is_whole;
 use crate::preference::REPLAYS;
 use crate::shown::player::Player;
@@ -48,8 +49,7 @@ pub struct Replay {
     live: Live,
     player: Player,
     guide: GuideState,
-    /// Whether the tools cover the logs and the diagram.
-    tools: RwSignal<bool>,
+    panel: OpenPanel,
     selected: Selected,
     latest: RwSignal<Option<Tape>>,
     /// The one that is shown, and the place of the scene.
@@ -81,7 +81,7 @@ impl Replay {
         live: Live,
         player: Player,
         guide: GuideState,
-        tools: RwSignal<bool>,
+        panel: OpenPanel,
         selected: Selected,
     ) -> Self {
         let replay = Self {
@@ -89,7 +89,7 @@ impl Replay {
             live,
             player,
             guide,
-            tools,
+            panel,
             selected,
             latest: RwSignal::new(None),
             shown: RwSignal::new(None),
@@ -136,7 +136,7 @@ impl Replay {
             // A menu acts on the present, so people must see that before they choose.
             if selected
                 .get()
-                .is_some_and(|it| !matches!(it, Selection::Message(_)))
+                .is_some_and(|it| !matches!(it, Selection::Message(_) | Selection::Help))
             {
                 replay.show_present();
             }
@@ -331,7 +331,7 @@ impl Replay {
             && !live.busy.get_untracked()
             && !self.guide.asks.get_untracked()
             && !self.guide.skips_replays.get_untracked()
-            && !self.tools.get_untracked()
+            && self.panel.get_untracked().is_none()
             && self.selected.inside.get_untracked().is_none()
             && !document().hidden();
         // If the cluster has failed in the meantime, that is what people must see.

@@ -4,7 +4,7 @@
 #[derive(Clone, Copy, Debug)]
 pub enum Target {
     Lab(&'static str),
-    Tools(&'static str),
+    Panel(&'static str),
     /// The leader's row in the table of nodes, or the one after the row that has the focus.
     NextNode,
 }
@@ -26,7 +26,7 @@ pub const SHORTCUTS: [(&str, &str, Target); 13] = [
         "the leader in the table of nodes, then to the next node",
         Target::NextNode,
     ),
-    ("K", "all keys", Target::Tools(".keys input")),
+    ("K", "all keys", Target::Panel(".keys input")),
     ("L", "the logs", Target::Lab("#log-cursor")),
     (
         "D",
@@ -38,12 +38,20 @@ pub const SHORTCUTS: [(&str, &str, Target); 13] = [
     (
         "G",
         "the load generator",
-        Target::Tools(".generator select"),
+        Target::Panel(".generator select"),
     ),
-    ("E", "the events", Target::Tools(".events .scroll")),
-    ("O", "etcd", Target::Tools(".moving input")),
-    ("S", "the settings", Target::Tools(".settings input")),
-    ("A", "save and share", Target::Tools("#tool-files button")),
+    ("E", "the events", Target::Panel(".events .scroll")),
+    ("O", "etcd", Target::Panel(".moving input")),
+    (
+        "S",
+        "the settings",
+        Target::Panel(".settings .setting input"),
+    ),
+    (
+        "A",
+        "saving and sharing",
+        Target::Panel("#files .content button"),
+    ),
 ];
 
 /// The Latin letter of a pressed key, in upper case, from the `key` and `code` of its event. If the

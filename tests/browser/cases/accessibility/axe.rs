@@ -100,19 +100,23 @@ async fn panels(tab: &Tab) -> Result<usize> {
     tab.press("link-1-2").await?;
     looks += look(tab, "a link on the map").await?;
     tab.press("map-menu-close").await?;
-    tab.press("rules").await?;
-    looks += look(tab, "rules").await?;
-    tab.press("map-menu-close").await?;
+    for name in ["clusters", "help-open", "open-about", "open-glossary"] {
+        tab.press(name).await?;
+        looks += look(tab, name).await?;
+    }
 
     tab.press("more-1").await?;
+    tab.press("break-list-1").await?;
+    looks += look(tab, "a node's menu").await?;
     tab.press("remove-1").await?;
     looks += look(tab, "question").await?;
     tab.press("keep-remove-1").await?;
     tab.press("more-1").await?;
 
-    tab.fill("settings-snapshot-entries", "0").await?;
-    tab.press("settings-apply").await?;
-    tab.fails("settings-told", "BAD_ARGUMENT").await?;
+    tab.press("settings-more").await?;
+    tab.set("settings-snapshot-entries", "0").await?;
+    tab.fails("settings-snapshot-entries-notes", "BAD_ARGUMENT")
+        .await?;
     looks += look(tab, "settings").await?;
     tab.press_put().await?;
     tab.press("steps-open").await?;
@@ -129,12 +133,13 @@ async fn panels(tab: &Tab) -> Result<usize> {
     tab.press("load-start").await?;
     tab.shows("load-reached", "a rate", |it| it != "–" && it != "0")
         .await?;
-    tab.press("reset").await?;
+    tab.press("open-reset").await?;
     tab.says("reset-list", &tab.status().await?.cluster).await?;
+    looks += look(tab, "reset asked").await?;
+    tab.press("reset-keep").await?;
     tab.press("share").await?;
     tab.says("share-told", "http").await?;
-    looks += look(tab, "load, reset asked, link").await?;
-    tab.press("reset-keep").await?;
+    looks += look(tab, "link").await?;
     tab.press("load-stop").await?;
     tab.shows_numbers("load-told", &[200]).await?;
     let open = "await tabraft.openRun(await tabraft.exportRun())";

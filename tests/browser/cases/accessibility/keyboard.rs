@@ -103,21 +103,24 @@ async fn main_path(hands: &Hands<'_>) -> Result<()> {
         "{label}"
     );
     hands.picture("keyboard-card").await?;
-    hands.press(Key::Tab).await?;
-    let crash = format!("crash-{leader}");
-    hands.at(&crash).await?;
+    let menu = format!("more-{leader}");
+    hands.tab_to(&menu).await?;
+    hands.press(Key::Enter).await?;
+    hands.at("map-menu-close").await?;
+    hands.tab_to(&format!("crash-{leader}")).await?;
     hands.press(Key::Enter).await?;
     let (next, _) = tab.leader_other_than(&[leader]).await?;
     tab.shows_leader(next).await?;
     tab.shows_absent(&[leader], Absence::Crashed).await?;
-    hands.at(&crash).await?;
+    hands.at(&menu).await?;
 
     // Start it again.
+    hands.press(Key::Enter).await?;
+    hands.at("map-menu-close").await?;
     hands.tab_to(&format!("start-{leader}")).await?;
     hands.press(Key::Enter).await?;
     tab.healthy(3).await?;
-    // It is the same button.
-    hands.at(&format!("stop-{leader}")).await?;
+    hands.at(&menu).await?;
 
     // Cut a link and heal it.
     hands.type_("m").await?;
@@ -158,14 +161,21 @@ async fn main_path(hands: &Hands<'_>) -> Result<()> {
             hands.press(Key::Tab).await?;
         }
     }
+    hands.fill("600").await?;
+    hands.press(Key::Tab).await?;
+    tab.until("(await tabraft.settings()).tickMs === 60")
+        .await?;
     hands.press(Key::Escape).await?;
-    hands.at("tools").await?;
+    hands.at("open-settings").await?;
 
     // When a card disappears with its node, the focus moves to the part of the page around it.
     tab.call("stop", json!([3])).await?;
     tab.call("removeNode", json!([3])).await?;
-    tab.until("the('wipe-3')").await?;
-    tab.focus("wipe-3").await?;
+    tab.until("!the('map-open-3')").await?;
+    tab.focus("more-3").await?;
+    hands.press(Key::Enter).await?;
+    hands.at("map-menu-close").await?;
+    hands.tab_to("wipe-3").await?;
     hands.press(Key::Enter).await?;
     hands.at("keep-wipe-3").await?;
     hands.type_holding(Key::Shift, Key::Tab).await?;
@@ -223,11 +233,10 @@ async fn list_of_keys(hands: &Hands<'_>) -> Result<()> {
     tab.healthy(3).await?;
     // Until the cluster is healthy, there is an additional button before the others.
     tab.shows_badge("healthy").await?;
-    // A button among the tools still opens the list.
+    // A button under Help still opens the list.
     hands.enter().await?;
-    hands.tab_back_to("tools").await?;
+    hands.tab_back_to("help-open").await?;
     hands.press(Key::Enter).await?;
-    hands.at("tools-close").await?;
     hands.tab_to("list-keys").await?;
     hands.type_("e").await?;
     hands.at("list-keys").await?;
@@ -238,7 +247,7 @@ async fn list_of_keys(hands: &Hands<'_>) -> Result<()> {
     tab.until("localStorage['tabraft.single-keys'] === 'on'")
         .await?;
     hands.press(Key::Escape).await?;
-    hands.at("list-keys").await
+    hands.at("help-open").await
 }
 
 /// A user at the keyboard. Every key press also checks that the focus is visible.

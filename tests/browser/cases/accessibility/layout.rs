@@ -15,7 +15,7 @@ const UNFIT_FOR_FINGERS: &str = "
     return [
         ...all(`${fields}, .events li, button:not(.link-buttons *, .events li *, .defined)`).filter((it) => height(it) < 40),
         ...all(fields).filter((it) => parseFloat(getComputedStyle(it).fontSize) < 16),
-        ...all('.tool').filter((it) => it.scrollWidth > it.clientWidth + 1),
+        ...all('.panel > .content').filter((it) => it.scrollWidth > it.clientWidth + 1),
     ].map((it) => it.outerHTML.slice(0, 100))";
 
 /// Everything on a phone fits a finger and the screen. The time bar keeps its width, and a swipe across it only scrolls.
@@ -34,10 +34,14 @@ pub async fn fit_for_fingers(case: &Case) -> Result<()> {
             .await?;
         for pane in [
             "show-diagram",
-            "tools",
-            "open-tool-timeline",
-            "open-tool-events",
-            "open-tool-load",
+            "open-inspect",
+            "open-inspect-events",
+            "open-measure",
+            "open-settings",
+            "settings-more",
+            "open-files",
+            "menu-open",
+            "clusters",
         ] {
             tab.force_click(pane).await?;
             let unfit: Vec<String> = tab.query(UNFIT_FOR_FINGERS).await?;

@@ -164,7 +164,8 @@ async fn on_the_page(tab: &Tab, trio: &Trio) -> Result<()> {
     tab.shows_badge("healthy").await?;
     all_answer(tab, 3).await?;
     for absent in [
-        "crash-1",
+        "more-1",
+        "open-settings",
         "heal",
         "experiment-leader-crash",
         "add-node",

@@ -121,8 +121,8 @@ pub async fn undisturbed_loading(case: &Case) -> Result<()> {
 pub async fn views_before_the_rest(case: &Case) -> Result<()> {
     serve(&case.server, true);
     let tab = case.open("main", "").await?;
-    ensure!(tab.has("events").await? != is_split()?, "the tools");
-    tab.press("tools").await?;
+    ensure!(tab.has("events").await? != is_split()?, "the panels");
+    tab.press("open-inspect").await?;
     tab.until("the('node-1')?.offsetWidth").await?;
     let tab = case.open("main", "").await?;
     tab.type_keys("?").await?;

@@ -12,13 +12,13 @@ const LOOK: &str = "
         const { x, y, width, height } = it.getBoundingClientRect();
         const top = document.elementFromPoint(x + width / 2, y + height / 2);
         // Within a panel, transparent buttons may lie over what they belong to.
-        const panel = it.closest('section, header, .tools, .guide');
+        const panel = it.closest('section, header, .guide');
         if (!panel.contains(top)) problems.push(`${name(it)} is covered by ${top?.outerHTML.slice(0, 80)}`);
     }
     const [buttons, words] = ['.acts', '.page'].map((part) => document.querySelector(`.lesson > ${part}`).getBoundingClientRect());
     if (Math.abs(words.top - buttons.bottom) > 24) problems.push('the words are far from the buttons');
-    // The messages and the tools take their room from the map.
-    const isDivided = !!document.querySelector('.lab:is(.messages, .tools-open)');
+    // The messages and some panels take their room from the map.
+    const isDivided = !!document.querySelector('.lab:is(.messages, .panel-below)');
     const places = ((window.places ??= {})[isDivided] ??= new WeakMap());
     const nodes = document.querySelectorAll('.ring .node, .ring .wall').length + [...document.querySelectorAll('.link-buttons button')].map(name).join();
     for (const it of document.querySelectorAll('button, input, select')) {

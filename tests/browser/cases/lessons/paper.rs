@@ -33,7 +33,7 @@ pub async fn rules_in_tabs(case: &Case) -> Result<()> {
     let tab = case
         .open("main", "&host=none&rules=paper&tick_ms=50")
         .await?;
-    host.claims("rules", "Paper").await?;
+    host.claims("open-settings", "paper").await?;
     let old = tab.healthy(3).await?;
     tab.put("k", "1").await?;
     tab.refuses(
@@ -62,12 +62,11 @@ pub async fn rules_in_tabs(case: &Case) -> Result<()> {
     .await?;
     tab.claims("diagram-note", "fold=true").await?;
 
-    host.press("rules").await?;
-    host.press("rules-production").await?;
+    host.press("behave-tabs").await?;
     host.says(&format!("map-role-{old}"), "pre-vote").await?;
-    tab.claims("rules", "Production").await?;
+    tab.claims("open-settings", "tabs").await?;
     tab.reload().await?;
-    tab.claims("rules", "Production").await?;
+    tab.claims("open-settings", "tabs").await?;
     tab.call("heal", json!([])).await?;
     tab.ensure_value("k", "1").await
 }
@@ -150,7 +149,7 @@ pub async fn logs_and_questions(case: &Case) -> Result<()> {
     let partner = case.open_at(&link).await?;
     partner.says_exactly("question", question).await?;
     partner.shows_leader_in(1, 4).await?;
-    partner.claims("rules", "Paper").await?;
+    partner.claims("open-settings", "paper").await?;
     partner.press("set-question").await?;
     partner.until("the('answer-text')?.value === 'No.'").await?;
     partner.fill("answer-text", "Yes.").await?;

@@ -165,7 +165,7 @@ pub async fn room_experiments(case: &Case) -> Result<()> {
             let wrong = teacher.begin(run, json!(id)).await?.outcome(2 * SOON).await;
             ensure!(wrong.as_ref().is_ok_and(|it| *it == json!([])), "{id}: {wrong:?}");
         }
-        teacher.press("room-open").await?;
+        teacher.reveal("room-url").await?;
         teacher.bring_axe().await?;
         let violations = teacher.violations().await?;
         ensure!(violations.is_empty(), "{violations:?}");

@@ -25,7 +25,7 @@ const OPEN: &str = r#"
 "#;
 
 async fn cluster_shown(tab: &Tab) -> Result<String> {
-    let look = "return document.querySelector('h1 .cluster').textContent";
+    let look = "return document.querySelector('[data-testid=clusters] > span').textContent";
     tab.query(look).await
 }
 
@@ -86,7 +86,7 @@ pub async fn saved_run(case: &Case) -> Result<()> {
     let path = case.folder().join("a.tbrf");
     std::fs::write(&path, decoded(&tab, &file).await?)?;
     tab.choose_file("run-file", &path).await?;
-    tab.until("document.querySelector('.tools').hidden").await?;
+    tab.until("document.querySelector('#files').hidden").await?;
     tab.says("run-about", &then.cluster).await?;
     ensure!(cluster_shown(&tab).await? == then.cluster);
     tab.shows_leader_in(next, later).await?;
@@ -108,7 +108,7 @@ pub async fn saved_run(case: &Case) -> Result<()> {
 
     tab.shows_write().await?;
     tab.claims("result", "Live").await?;
-    tab.shows("tool-load-live", "a warning", |it| !it.is_empty())
+    tab.shows("measure-live", "a warning", |it| !it.is_empty())
         .await?;
 
     // Go to the new leader, to the crash, to a moment before it, and to the end.
@@ -185,20 +185,16 @@ async fn nothing_can_be_changed(tab: &Tab, node: u64) -> Result<()> {
     let before = tab.status().await?.node(1)?.applied;
     let acts = [
         ("put", "result"),
-        ("add-node", "nodes-told"),
-        ("settings-apply", "settings-told"),
         ("load-start", "load-told"),
         ("measure", "speed-told"),
         ("save-run", "run-told"),
     ];
-    tab.fill("settings-snapshot-entries", "77").await?;
     for (act, told) in acts {
         ensure!(!tab.is_enabled(act).await?, "{act} is enabled");
         tab.force_click(act).await?;
         tab.fails(told, "SAVED_RUN").await?;
     }
-    tab.force_click(&format!("crash-{node}")).await?;
-    tab.fails("rows-told", "SAVED_RUN").await?;
+    tab.until(&format!("!the('add-node') && the('more-{node}').hidden && the('settings-tick-ms').matches(':disabled')")).await?;
     let after = tab.status().await?;
     ensure!(
         after.node(1)?.applied == before && after.nodes.len() == 1,

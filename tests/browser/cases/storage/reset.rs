@@ -59,10 +59,10 @@ pub async fn reset_everything(case: &Case) -> Result<()> {
     // Nothing is deleted without confirmation.
     client.ensure_value("k", "v").await?;
 
-    client.press("reset").await?;
+    client.press("open-reset").await?;
     let asked = client.shows_numbers("reset-list", &[1, 2, 3, 4]).await?;
     // The question is no higher than what it contains.
-    client.until("[...document.querySelectorAll('.reset .question')].some((it) => \
+    client.until("[...document.querySelectorAll('#reset .question')].some((it) => \
         it.offsetHeight < [...it.children].reduce((sum, part) => sum + part.offsetHeight + 12, 24))").await?;
     ensure!(
         asked
@@ -72,7 +72,7 @@ pub async fn reset_everything(case: &Case) -> Result<()> {
     );
     client.press("reset-keep").await?;
     ensure!(!client.has("reset-list").await?);
-    client.press("reset").await?;
+    client.press("open-reset").await?;
     client.press("reset-confirm").await?;
     for tab in [&client, &one, &two, &three, &other] {
         tab.claims("reset-said", "Over left=0").await?;

@@ -17,30 +17,26 @@ pub async fn from_the_page(case: &Case) -> Result<()> {
         tab.fill("value", "ripe").await?;
         tab.press_put().await?;
     }
-    for id in 1..=3 {
-        tab.press(&format!("more-{id}")).await?;
-    }
 
     tab.press(&format!("snapshot-{leader}")).await?;
-    tab.succeeds(&format!("node-{leader}")).await?;
+    tab.succeeds("map-told").await?;
     tab.sees("a snapshot", |it| Ok(it.node(leader)?.snapshot_index > 1))
         .await?;
 
     tab.press("add-learner").await?;
-    tab.succeeds("nodes-told").await?;
+    tab.succeeds("map-told").await?;
     tab.shows("node-4/role", "a learner", |it| {
         let role = it.to_lowercase();
         role.contains("learner") || role.contains("listener")
     })
     .await?;
-    tab.press("more-4").await?;
     tab.press("promote-4").await?;
-    tab.succeeds("node-4").await?;
+    tab.succeeds("map-told").await?;
     tab.sees("a new voter", |it| Ok(it.voters()?.contains(&4)))
         .await?;
     tab.press("transfer-4").await?;
     tab.shows_leader(4).await?;
-    tab.succeeds("node-4").await?;
+    tab.succeeds("map-told").await?;
 
     // The page asks first. Answering no changes nothing.
     tab.press("remove-1").await?;
@@ -51,6 +47,7 @@ pub async fn from_the_page(case: &Case) -> Result<()> {
     );
     tab.press("remove-1").await?;
     tab.press("confirm-remove-1").await?;
+    tab.reveal("node-1").await?;
     tab.until("the('problem-1').matches('.removed') && the('problem-1').checkVisibility()")
         .await?;
     tab.press("wipe-1").await?;
@@ -59,11 +56,11 @@ pub async fn from_the_page(case: &Case) -> Result<()> {
 
     // Damage a node's log, then replace the node.
     tab.press("stop-2").await?;
-    tab.succeeds("rows-told").await?;
+    tab.succeeds("map-told").await?;
     tab.press("damage-wal-2").await?;
     tab.press("confirm-damage-wal-2").await?;
     tab.has_event("corrupted", Some(2)).await?;
-    tab.succeeds("node-2").await?;
+    tab.succeeds("map-told").await?;
     tab.press("start-2").await?;
     tab.claims("problem-2", "DAMAGED").await?;
     tab.press("replace-2").await?;
@@ -119,4 +116,75 @@ async fn save(case: &Case, tab: &Tab) -> Result<PathBuf> {
         Ok(entry.path())
     })
     .await
+}
+
+/// A disk's fault shows in every tab and in a saved run. The header repairs it, which releases the waiting write.
+pub async fn disk_faults_show(case: &Case) -> Result<()> {
+    let simulation = case.open("sim", "&engine=sim").await?;
+    simulation.healthy(3).await?;
+    hang_and_repair(&simulation).await?;
+    simulation.close().await?;
+
+    let tab = case.open_healthy(3, "").await?;
+    tab.press("map-open-2").await?;
+    tab.set("disk-delay-2", "soon").await?;
+    tab.fails("menu-told", "BAD_ARGUMENT").await?;
+    tab.set("disk-delay-2", "0.25 s").await?;
+    tab.shows_numbers("map-fault-2", &[250]).await?;
+    let late = case.open("main", "&host=none").await?;
+    late.shows_numbers("map-fault-2", &[250]).await?;
+    late.shows_badge("degraded").await?;
+    late.execute("await tabraft.openRun(await tabraft.exportRun())")
+        .await?;
+    late.until("the('run-about') && the('map-fault-2')").await?;
+    late.close().await?;
+    hang_and_repair(&tab).await
+}
+
+async fn hang_and_repair(tab: &Tab) -> Result<()> {
+    tab.put("k", "1").await?;
+    for id in 1..=3 {
+        tab.press(&format!("hang-disk-{id}")).await?;
+        tab.says(&format!("map-fault-{id}"), "hangs").await?;
+    }
+    tab.refuses("put", json!(["k", "2", { "timeoutMs": 500 }]), "TIMEOUT")
+        .await?;
+    tab.claims("help", "RepairDisks(3)").await?;
+    tab.press("help").await?;
+    tab.put("k", "3").await?;
+    tab.shows_badge("healthy").await?;
+    tab.until("!document.querySelector('.fault')").await
+}
+
+pub async fn settings_as_typed(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "").await?;
+    tab.put("k", "1").await?;
+    tab.press("snapshot-1").await?;
+    tab.press("told-next").await?;
+    tab.until_focused("settings-catchup-entries").await?;
+
+    tab.set("settings-tick-ms", "1,000 ms").await?;
+    tab.shows_numbers("settings-tick-ms-notes", &[100]).await?;
+    tab.set("settings-tick-ms", "50").await?;
+    tab.fails("settings-tick-ms-notes", "BAD_ARGUMENT").await?;
+    tab.set("settings-loss", "20 %").await?;
+    tab.claims("help", "Heal").await?;
+    tab.press("behave-servers").await?;
+    tab.claims("open-settings", "servers").await?;
+    let chosen = tab.settings().await?;
+    ensure!(
+        chosen["tickMs"] == 100 && chosen["succession"] == false && chosen["revive"] == "manual",
+        "{chosen}"
+    );
+
+    tab.execute("window.isOld = true").await?;
+    tab.press("restart-cluster").await?;
+    tab.press("confirm-cluster").await?;
+    tab.until("!window.isOld && the('settings-revive')").await?;
+    ensure!(tab.settings().await? == chosen);
+    tab.choose("settings-revive", "all").await?;
+    tab.claims("open-settings", "custom").await?;
+    tab.press("settings-defaults").await?;
+    tab.until("the('behave-tabs').checked && the('settings-tick-ms').value === '500'")
+        .await
 }

@@ -70,10 +70,9 @@ pub async fn first_visit(case: &Case) -> Result<()> {
 /// that match the URL aren't stored, and another cluster with the same name doesn't get them.
 pub async fn settings_kept(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "&catchup_entries=77").await?;
-    tab.fill("settings-snapshot-entries", "20").await?;
+    tab.set("settings-snapshot-entries", "20").await?;
     tab.choose("settings-salvage", "off").await?;
-    tab.press("settings-apply").await?;
-    tab.succeeds("settings-told").await?;
+    tab.until("!(await tabraft.settings()).salvage").await?;
     let stored = kept(&tab).await?;
     ensure!(stored.contains("\"snapshotEntries\":20"), "{stored}");
     tab.reload().await?;

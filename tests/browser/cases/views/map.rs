@@ -301,8 +301,7 @@ async fn saved_picture(tab: &Tab) -> Result<Vec<String>> {
     tab.query(read).await
 }
 
-/// With seven nodes, a menu covers neither its node nor its own buttons, a whole card changes its side, and a node's buttons
-/// are never in view without its name.
+/// With seven nodes, a menu covers neither its node nor its own buttons, and a whole card changes its side.
 pub async fn nothing_is_covered(case: &Case) -> Result<()> {
     let tab = case.open("main", "&engine=sim&nodes=7&seed=7").await?;
     tab.healthy(7).await?;
@@ -328,20 +327,5 @@ pub async fn nothing_is_covered(case: &Case) -> Result<()> {
             .await?;
         tab.press("heal").await?;
     }
-    for id in [1, 2] {
-        tab.press(&format!("more-{id}")).await?;
-    }
-    tab.until("the('wipe-2')").await?;
-    let nameless = "const rows = document.querySelector('.nodes > .rows');
-        for (let top = 0; top < rows.scrollHeight; top += 20) {
-            rows.scrollTop = top;
-            for (const button of rows.querySelectorAll('.group button')) {
-                const name = button.closest('.group').querySelector('b');
-                if (harness.isSeen(button) && !harness.isSeen(name)) return `${button.dataset.testid} at ${top}`;
-            }
-        }
-        return ''";
-    let nameless: String = tab.query(nameless).await?;
-    ensure!(nameless.is_empty(), "{nameless} has no name in view");
     Ok(())
 }

@@ -75,8 +75,8 @@
   /** Chooses a control, with numbers from 0 to 1. @param {{ area: number, control: number, part: number }} dice */
   const choose = (dice) => {
     // Without a preference, few presses would get as far as a node's menu and its question.
-    const opened = [DIALOGS, ".tools"].find((selector) => all(selector).some(isShown));
-    const areas = [".map", ".map", ".guide .acts", byIds("tools", "details", "map-add-node"), byIds("key", "value", "put", "keep-writing"), "body", "body"];
+    const opened = [DIALOGS, ".panel"].find((selector) => all(selector).some(isShown));
+    const areas = [".map", ".map", ".guide .acts", byIds("open-inspect", "open-settings", "menu-open", "clusters", "details"), byIds("key", "value", "put", "keep-writing"), "body", "body"];
     if (opened) areas.push(...areas.map(() => opened));
     const area = areas[Math.floor(dice.area * areas.length)];
     const usable = all(CONTROLS).filter((control) => isUsable(control) && !isOffLimits(control));
@@ -103,14 +103,14 @@
   const hiddenButtons = () => {
     const modal = all("dialog:modal");
     const buttons = (modal.length ? modal : all(DIALOGS)).flatMap((dialog) => all("button", dialog)).filter(isShown);
-    // Learn and the tools scroll, and so do the questions in the tools. A menu may cover them until it is closed.
+    // Learn, panels and long menus scroll. A menu may cover them until it is closed.
     const hasMenu = all(byIds("map-menu-close")).some(isShown);
-    return buttons.filter((button) => !(button.closest(".tools, .learn") ? hasMenu || reach(button) : hit(button))).map(nameOf);
+    return buttons.filter((button) => !(button.closest(".panel, .learn, .clusters, .menu:has(.node-actions)") ? hasMenu || reach(button) : hit(button))).map(nameOf);
   };
 
   /** Closes what covers the views, and makes them show the present. */
   const showPresent = () => {
-    for (const button of all(byIds("keys-close", "learn-close", "inside-close", "tools-close", "map-menu-close", "replay-skip", "live", "entry-close", "diagram-newest"))) {
+    for (const button of all(byIds("keys-close", "learn-close", "inside-close", "map-menu-close", "replay-skip", "live", "entry-close", "diagram-newest") + ", .panel .close")) {
       if (isUsable(button)) button.click();
     }
   };

@@ -92,17 +92,17 @@ pub async fn every_view(case: &Case) -> Result<()> {
     whole(&nine, "views-of-nine").await
 }
 
-/// Opens each tab and each tool.
+/// Opens each panel, and each table of *Inspect*.
 async fn every_tab(tab: &Tab) -> Result<()> {
     let list = "return [...document.querySelectorAll(args)].map((it) => it.dataset.testid)";
-    let tabs = ".tools nav [aria-controls]";
+    let tabs = "[data-testid^=open-][aria-controls]";
     let names: Vec<String> = tab.eval(list, json!(tabs)).await?;
     ensure!(names.len() >= 12, "there are only {names:?}");
     for name in names {
         tab.press(&name).await?;
         whole(tab, &format!("views-{name}")).await?;
     }
-    tab.press("tools-close").await
+    tab.press("close-inspect").await
 }
 
 /// The page must fit on each screen without scrolling.

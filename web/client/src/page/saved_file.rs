@@ -131,7 +131,7 @@ pub fn bad_file(kind: Kind, error: &FrameError, size: f64) -> ApiError {
 
 fn where_to_open(kind: u8) -> &'static str {
     if kind == Kind::Backup as u8 {
-        " Use Restore, in the tool Save and share."
+        " Use Restore, under “Save, open and share” in the cluster's menu."
     } else if kind == Kind::Run as u8 {
         " Drop it on the page to see it."
     } else {

@@ -58,7 +58,7 @@ impl Time {
                 Code::TooLarge,
                 format!(
                     "This run needs a link of {length} characters, and the limit is {LINK_MAX}. \
-                     Save it as a file instead: Tools, Save and share."
+                     Save it as a file instead, from the cluster's menu."
                 ),
             )),
         }

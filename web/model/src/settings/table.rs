@@ -79,17 +79,15 @@ pub static ALL: [Setting; 17] = [
     },
     Setting {
         name: "tick_ms",
-        label: "Tick",
-        description: "Milliseconds per tick. The leader sends a heartbeat every tick, and fewer while idle. After 10 to 20 ticks without \
-             one, a node starts an election.",
+        label: "Election timeout",
+        description: "A follower that hears no leader for a random time in this range starts an election.",
         is_live: true,
         values: Values::Number(10..=1_000, (|s| &s.tick_ms, |s| &mut s.tick_ms)),
     },
     Setting {
         name: "snapshot_entries",
-        label: "Snapshot entries",
-        description: "A node takes a snapshot once it has applied more entries than this since the last one. With \
-             the default and many keys, it waits up to five times as long.",
+        label: "Take a snapshot every",
+        description: "With the default and many keys, a node waits up to five times as long.",
         is_live: true,
         values: Values::Number(
             1..=100_000_000,
@@ -101,8 +99,8 @@ pub static ALL: [Setting; 17] = [
     },
     Setting {
         name: "snapshot_bytes",
-        label: "Snapshot bytes",
-        description: "Or once those entries use more bytes of memory than this. 67108864 is 64 MiB.",
+        label: "Also take a snapshot after",
+        description: "The memory of the entries since the last one.",
         is_live: true,
         values: Values::Number(
             1 << 10..=1 << 30,
@@ -114,8 +112,8 @@ pub static ALL: [Setting; 17] = [
     },
     Setting {
         name: "catchup_entries",
-        label: "Catch-up entries",
-        description: "How many entries before a snapshot stay in the log, for slow followers.",
+        label: "Keep for slow followers",
+        description: "A follower that needs older entries gets the snapshot.",
         is_live: true,
         values: Values::Number(
             0..=100_000_000,
@@ -150,9 +148,8 @@ pub static ALL: [Setting; 17] = [
     },
     Setting {
         name: "sit_out_ticks",
-        label: "Sit-out ticks",
-        description: "A follower that slept for this many ticks starts no election on waking. Only with \
-         production rules.",
+        label: "Sit out after sleeping",
+        description: "A follower then starts no election on waking. Only with production rules.",
         is_live: true,
         values: Values::Number(
             PAUSE_TICKS,
@@ -161,8 +158,8 @@ pub static ALL: [Setting; 17] = [
     },
     Setting {
         name: "step_down_ticks",
-        label: "Step-down ticks",
-        description: "A leader that slept for this many ticks steps down. Only with production rules.",
+        label: "Step down after sleeping",
+        description: "A leader then gives up the lead. Only with production rules.",
         is_live: true,
         values: Values::Number(
             PAUSE_TICKS,
@@ -174,15 +171,15 @@ pub static ALL: [Setting; 17] = [
     },
     Setting {
         name: "reopen_ticks",
-        label: "Reopen ticks",
-        description: "A node that slept for this many ticks restarts from its disk.",
+        label: "Restart after sleeping",
+        description: "A node then starts again from its disk.",
         is_live: true,
         values: Values::Number(PAUSE_TICKS, (|s| &s.reopen_ticks, |s| &mut s.reopen_ticks)),
     },
     Setting {
         name: "rules",
         label: "Rules",
-        description: "production: Raft as etcd and TiKV run it, plus salvage, succession and revival. paper: Raft as in the paper.",
+        description: "production: Raft as etcd and TiKV run it. paper: only the paper's rules, and a write is sent once.",
         is_live: true,
         values: Values::Rules((|s| &s.is_paper, |s| &mut s.is_paper)),
     },

@@ -1,5 +1,6 @@
 //! The bar at the top: the state of the cluster in words, with a button that helps.
 
+pub mod entries;
 pub mod notices;
 pub mod shortcuts;
 pub mod summary;
@@ -23,22 +24,17 @@ use view_model::summary::{Badge, Claim, Help, Summary};
 /// would be announced as five changes.
 const SETTLED: Duration = Duration::from_millis(700);
 
-/// The id of the panel with the tools.
-pub const TOOLS: &str = "tools";
-
 #[component]
 pub fn Bar(
     shown: Shown,
     controls: Controls,
     summary: Memo<Summary>,
     tab_name: Memo<String>,
-    /// Whether the tools are open.
-    tools: RwSignal<bool>,
     /// Whether an experiment runs. It says itself what to do.
     is_guided: RwSignal<bool>,
-    /// The menu of clusters, if this kind has one.
-    clusters: Option<AnyView>,
-    /// Buttons before that of the tools.
+    /// The cluster's menu.
+    clusters: AnyView,
+    /// The entries at its end.
     children: Children,
 ) -> impl IntoView {
     let badge = Memo::new(move |_| summary.with(|s| s.badge));
@@ -76,15 +72,11 @@ pub fn Bar(
                     .any(|node| !node.tab.is_empty() && !node.here && node.tab != *tab_name.read())
             })
     });
-    let has_menu = clusters.is_some();
-    let names_cluster = move || !has_menu || shown.viewing.get();
-
     view! {
-        <header class="bar" class:has-menu=move || !names_cluster()>
+        <header class="bar">
             <h1>
                 "tabraft "
-                <span class="place" hidden=move || !names_cluster() && !has_others.get() && shown.capabilities.disks>
-                    <span class="cluster" translate="no" hidden=move || !names_cluster()>{move || shown.status(|s| s.cluster.clone())}</span>
+                <span class="place" hidden=move || !has_others.get() && shown.capabilities.disks>
                     <span class="tab" data-testid="tab-name">{tab}</span>
                 </span>
             </h1>
@@ -106,7 +98,7 @@ pub fn Bar(
                 <Remedy controls help action words />
                 <ActionMessage action />
             </div>
-            <nav aria-label="Page">{children()}<ToolsButton tools /></nav>
+            <nav aria-label="Page">{children()}</nav>
             <Announcement shown summary />
         </header>
     }
@@ -143,18 +135,6 @@ fn Remedy(
     view! {
         <button type="button" data-testid="help" data-claims=claims node_ref=button on:click=once_per_click(act)>
             {label}
-        </button>
-    }
-}
-
-/// The button that opens the tools.
-#[component]
-fn ToolsButton(tools: RwSignal<bool>) -> impl IntoView {
-    view! {
-        <button class="quiet" type="button" id="tools-open" data-testid="tools"
-            aria-expanded=move || tools.get().to_string() aria-controls=TOOLS
-            on:click=move |_| tools.update(|open| *open = !*open)>
-            "Tools"
         </button>
     }
 }

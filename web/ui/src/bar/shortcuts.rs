@@ -6,15 +6,17 @@ use leptos::web_sys::{Element, HtmlDialogElement, HtmlElement, KeyboardEvent};
 use leptos::{ev, html};
 use wasm_bindgen::JsCast;
 
+use crate::panel::OpenPanel;
 use crate::parts::action::{ActionMessage, ActionStatus};
-use crate::parts::focus::{focus_first, focus_still, is_lost};
+use crate::parts::focus::{focus_shown, focus_still, is_lost};
 use crate::parts::reveal::go_to;
 use crate::preference::SINGLE_KEYS;
 use crate::shown::Shown;
 use view_model::shortcuts::{SHORTCUTS, Target, letter};
 
 /// Elements where a key types text or chooses an option.
-const TYPING: &str = "input:not([type=checkbox], [type=file]), select, textarea, [contenteditable]";
+const TYPING: &str =
+    "input:not([type=checkbox], [type=radio], [type=file]), select, textarea, [contenteditable]";
 
 /// Fields for text. Esc leaves them, so that the next key is a shortcut.
 const TEXT: &str = "input:not([type=range], [type=radio], [type=checkbox], [type=file]), textarea";
@@ -23,12 +25,12 @@ const TEXT: &str = "input:not([type=range], [type=radio], [type=checkbox], [type
 const ASKS: [&str; 3] = ["?", "؟", "？"];
 
 /// Moves the focus to a part of the page.
-fn focus_target(shown: Shown, tools: RwSignal<bool>, target: Target) {
+fn focus_target(shown: Shown, panel: OpenPanel, target: Target) {
     if matches!(target, Target::Lab(_)) {
-        tools.set(false);
+        panel.set(None);
     }
     let selector = match target {
-        Target::Lab(selector) | Target::Tools(selector) => selector,
+        Target::Lab(selector) | Target::Panel(selector) => selector,
         Target::NextNode => &next_card(shown),
     };
     if !go_to(selector) {
@@ -125,19 +127,18 @@ const OTHERS: [(&str, &[Row]); 5] = [
 pub struct Shortcuts {
     dialog: NodeRef<html::Dialog>,
     on: RwSignal<bool>,
-    /// Whether the tools are open.
-    tools: RwSignal<bool>,
+    panel: OpenPanel,
     /// Whether hidden views are drawn, too.
     draws_all: RwSignal<bool>,
 }
 
 impl Shortcuts {
     /// Listens for keys for the lifetime of the page.
-    pub fn new(shown: Shown, tools: RwSignal<bool>, draws_all: RwSignal<bool>) -> Self {
+    pub fn new(shown: Shown, panel: OpenPanel, draws_all: RwSignal<bool>) -> Self {
         let shortcuts = Self {
             dialog: NodeRef::new(),
             on: RwSignal::new(true),
-            tools,
+            panel,
             draws_all,
         };
         window_event_listener(ev::keydown, move |event| shortcuts.on_key(shown, &event));
@@ -187,7 +188,7 @@ impl Shortcuts {
         }
         event.prevent_default();
         let go = move || match part {
-            Some((.., target)) => focus_target(shown, self.tools, target),
+            Some((.., target)) => focus_target(shown, self.panel, target),
             None => self.show(),
         };
         if self.draws_all.get_untracked() {
@@ -227,13 +228,15 @@ fn is_typing(event: &KeyboardEvent) -> bool {
     target.is_some_and(|it| !asks(&it) && !matches!(it.closest(TYPING), Ok(None)))
 }
 
-/// The button among the tools.
 #[component]
 pub fn ShortcutsButton(shortcuts: Shortcuts) -> impl IntoView {
     view! {
-        <button class="list-keys" type="button" id="list-keys" data-testid="list-keys"
+        <button class="quiet" type="button" id="list-keys" data-testid="list-keys"
             title="Lists the keyboard shortcuts" aria-haspopup="dialog"
-            on:click=move |_| shortcuts.show()>
+            on:click=move |_| {
+                shortcuts.draws_all.set(true);
+                request_animation_frame(move || shortcuts.show());
+            }>
             "Keyboard"
         </button>
     }
@@ -252,7 +255,7 @@ pub fn ShortcutsDialog(shortcuts: Shortcuts) -> impl IntoView {
     // none.
     let closed = move |_| {
         if is_lost() {
-            _ = focus_first("#tools-open");
+            _ = focus_shown("#help-open, #menu-open");
         }
     };
     let switch = move |ev| shortcuts.switch(event_target_checked(&ev), action);

@@ -14,6 +14,13 @@ pub fn follow(
     Memo::new(move |_| {
         let is_offline = room.is_some_and(|room| !room.read().is_connected);
         let mut summary = describe(shown, is_offline, is_informed.get() && !shown.is_past());
+        // A simulation can't give old data to new nodes, but it can begin anew.
+        if shown.capabilities.time && matches!(summary.help, Some(Help::Continue(_))) {
+            summary = summary.without_tabs();
+            summary.claims.push(Claim::MajorityLost { newest: None });
+            summary.help = Some(Help::Continue(None));
+            return summary;
+        }
         if !shown.capabilities.disks {
             summary.help.take_if(|help| {
                 matches!(help, Help::Replace(_)) && room.is_some_and(|room| !room.read().is_teacher)

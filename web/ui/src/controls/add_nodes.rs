@@ -3,50 +3,29 @@
 use leptos::prelude::*;
 
 use super::Controls;
-use crate::parts::action::{ActionMessage, ActionStatus};
+use super::selected::Actions;
+use crate::parts::input::once_per_click;
+use model::membership::Goal;
 
-fn add(controls: Controls, action: ActionStatus, learner: bool) {
-    let cluster = controls.client.cluster();
-    action.run(async move {
-        let id = cluster
-            .control()?
-            .members
-            .change(model::membership::Goal::Add { id: None, learner })
-            .await?;
-        Ok(format!(
-            "Node {id} has joined as a {}.",
-            if learner { "learner" } else { "voter" }
-        ))
-    });
-}
-
-/// The button on the map.
 #[component]
-pub fn AddNode(controls: Controls, action: ActionStatus) -> impl IntoView {
+pub fn AddNodes(controls: Controls, actions: Actions) -> impl IntoView {
+    let add = move |learner: bool| {
+        actions.run(async move {
+            let id = controls
+                .client
+                .cluster()
+                .control()?
+                .members
+                .change(Goal::Add { id: None, learner })
+                .await?;
+            Ok(format!(
+                "Node {id} has joined as a {}.",
+                if learner { "learner" } else { "voter" }
+            ))
+        });
+    };
     view! {
-        <button class="quiet" type="button" data-testid="map-add-node" hidden=move || action.is_refused()
-            on:click=move |_| add(controls, action, false)>"+ Add a node"</button>
-    }
-}
-
-/// The buttons below the table. Beside them are their results and those of the rows' buttons.
-#[component]
-pub fn Adding(controls: Controls, of_rows: ActionStatus) -> impl IntoView {
-    let action = ActionStatus::keeping();
-    view! {
-        <div class="acts adding" role="group" aria-label="Add nodes">
-            <button type="button" data-testid="add-node" aria-disabled=move || action.disabled()
-                on:click=move |_| add(controls, action, false)
-                title="Starts a new node. It copies the data as a learner, then becomes a voter">
-                "Add node"
-            </button>
-            <button type="button" data-testid="add-learner" aria-disabled=move || action.disabled()
-                on:click=move |_| add(controls, action, true)
-                title="Starts a node that gets the log but has no vote">
-                "Add learner"
-            </button>
-            <ActionMessage action hook="nodes-told" />
-            <ActionMessage action=of_rows hook="rows-told" />
-        </div>
+        <button type="button" data-testid="add-node" title="It copies the data as a learner, then becomes a voter" on:click=once_per_click(move || add(false))>"Add a node"</button>
+        <button type="button" data-testid="add-learner" on:click=once_per_click(move || add(true))>"Add a learner"<small>"it has no vote"</small></button>
     }
 }

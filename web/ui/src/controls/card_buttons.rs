@@ -1,11 +1,11 @@
 //! The two buttons on a node's card: what makes it fail, or what brings it back.
 
+use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 
+use super::Controls;
 use super::sides::SideChange;
-use super::{Controls, REVIVED};
 use crate::parts::action::ActionStatus;
-use crate::parts::input::once_per_click;
 use model::State;
 use model::settings::Hosting;
 use view_model::map::sides::sides;
@@ -74,42 +74,49 @@ pub fn CardButtons(
     });
     let press = move |button| {
         action.run(async move {
+            let change_side = async |change| controls.change_side(id, change).await.map(drop);
             match button {
-                Button::Verb(verb) => controls.run(verb, id, action).await?,
-                Button::Reopen => controls.run(Verb::OpenTab, id, action).await?,
-                Button::RestartHere => controls.run(Verb::Start, id, action).await?,
-                Button::CutOff => {
-                    controls
-                        .change_side(id, SideChange::CutOffWith(Vec::new()))
-                        .await?
-                }
+                Button::Verb(verb) => _ = controls.run(verb, id, action).await?,
+                Button::Reopen => _ = controls.run(Verb::OpenTab, id, action).await?,
+                Button::RestartHere => _ = controls.run(Verb::Start, id, action).await?,
+                Button::CutOff => change_side(SideChange::CutOffWith(Vec::new())).await?,
                 Button::Reconnect => {
-                    let largest = untrack(all_sides)
+                    let others = untrack(all_sides)
                         .into_iter()
-                        .filter(|side| !side.contains(&id))
-                        .max_by_key(Vec::len);
-                    controls
-                        .change_side(id, SideChange::Join(largest.unwrap_or_default()))
-                        .await?
+                        .filter(|side| !side.contains(&id));
+                    change_side(SideChange::Join(
+                        others.max_by_key(Vec::len).unwrap_or_default(),
+                    ))
+                    .await?;
                 }
-            };
-            // The card shows the result, unless that is over before anybody can see it.
-            let is_undone = button == Button::Verb(Verb::Crash) && controls.revives();
-            Ok(if is_undone {
-                format!("Node {id} was crashed. {REVIVED}")
-            } else {
-                String::new()
-            })
+            }
+            // The card shows the result.
+            Ok(String::new())
         })
     };
     // Each stays the same element, so that it keeps the focus.
     let button = move |place: usize| {
-        let words = move || buttons.get()[place].map(Button::words);
+        // A new tab interrupts a double click, so the browser doesn't count it as one. Such a button stays until the pointer leaves.
+        let held = RwSignal::new(None::<Button>);
+        let is_spent = move || {
+            held.get()
+                .is_some_and(|held| Some(held) != buttons.get()[place])
+        };
+        let words = move || held.get().or(buttons.get()[place]).map(Button::words);
+        let click = move |event: MouseEvent| {
+            if let Some(button) =
+                buttons.get_untracked()[place].filter(|_| event.detail() < 2 && !untrack(is_spent))
+            {
+                let opens_tab = matches!(button, Button::Reopen | Button::Verb(Verb::OpenTab));
+                held.set((opens_tab && event.detail() == 1).then_some(button));
+                press(button);
+            }
+        };
         view! {
             <button type="button" hidden=move || words().is_none() data-testid=move || words().map(|(_, hook)| format!("card-{hook}-{id}"))
                 class:primary=move || matches!(buttons.get()[place], Some(Button::Reopen | Button::Verb(Verb::Start | Verb::Resume)))
                 aria-label=move || words().map(|(label, _)| format!("{label}: node {id}"))
-                on:click=once_per_click(move || _ = buttons.get_untracked()[place].map(press))>
+                aria-disabled=move || is_spent().then_some("true") on:click=click on:pointerleave=move |_| held.set(None)>
                 {move || words().map(|(label, _)| label)}
             </button>
         }

@@ -3,13 +3,13 @@
 //! They always act on the present, so they need to know it: a button says *Restart* if its node is
 //! stopped now. Only this folder can read that from [`Controls`]. Views just pass it on.
 //!
-//! - [`verb`] runs the actions on a node. [`card_buttons`], [`verb_button`] and [`more`] have their buttons, and
+//! - [`verb`] runs the actions on a node. [`card_buttons`], [`verb_button`] and [`node_menu`] have their buttons, and
 //!   [`question`] asks before destructive ones. [`add_nodes`] adds nodes, and [`close_tab`] ends
 //!   a tab.
 //! - [`link_buttons`] and [`link_list`] change single links; [`sides`] separates
 //!   nodes. [`selected`] knows which of their menus is open.
 //! - [`archive`] lists, breaks and wipes the archive.
-//! - [`rules`] chooses the rules. [`stop_time`] leads to a simulated copy, and [`exercise`] has the forms for
+//! - [`configure`] changes settings. [`stop_time`] leads to a simulated copy, and [`exercise`] has the forms for
 //!   logs and questions.
 //! - [`read_target`] chooses the node to ask, and [`simulation`] changes the single events of a
 //!   simulated cluster.
@@ -18,13 +18,13 @@ pub mod add_nodes;
 pub mod archive;
 pub mod card_buttons;
 pub mod close_tab;
+pub mod configure;
 pub mod exercise;
 pub mod link_buttons;
 pub mod link_list;
-pub mod more;
-mod question;
+pub mod node_menu;
+pub mod question;
 pub mod read_target;
-pub mod rules;
 pub mod selected;
 pub mod sides;
 pub mod simulation;
@@ -35,27 +35,24 @@ pub mod verb_button;
 use leptos::prelude::*;
 
 use crate::live::{Client, Live};
-use crate::parts::action::ActionStatus;
-use client::page::address::for_host;
+use crate::parts::action::{ActionStatus, Said};
+use client::page::address::{self, for_host};
 use model::archive::RestoreStep;
 use model::point::Ending;
 use model::settings::Settings;
 use model::{ApiError, FaultyLink, LinkFault};
 use view_model::history::moment::PRESENT;
 use view_model::map::ways::Ways;
-use view_model::nodes::allowed_verbs::AllowedVerbs;
+use view_model::nodes::allowed_verbs::{Access, AllowedVerbs};
 use view_model::nodes::verb::Verb;
 use view_model::summary::Help;
-
-const REVIVED: &str =
-    "This cluster restarts crashed nodes at once. To keep one down, click it and press Stop.";
 
 /// Acts on the cluster. Cheap to copy.
 #[derive(Clone, Copy)]
 pub struct Controls {
     client: Client,
     live: Live,
-    settings: RwSignal<Settings>,
+    pub settings: RwSignal<Settings>,
     /// Is set to the node that the write in the form should go to now.
     pub put_at: RwSignal<Option<u64>>,
 }
@@ -79,7 +76,21 @@ impl Controls {
     }
 
     pub fn node(self, id: u64) -> NodeControls {
-        let allowed = Memo::new(move |_| AllowedVerbs::new(&self.live.status.read(), id));
+        let (cluster, capabilities) = (self.client.cluster(), self.client.capabilities());
+        let access = Access {
+            has_tabs: capabilities.disks,
+            has_disk: cluster
+                .control()
+                .is_ok_and(|control| control.disks.is_local(id)),
+            can_wipe: !capabilities.time,
+            can_change_members: self.can_change_members(),
+        };
+        let allowed = Memo::new(move |_| {
+            self.live.recorded.track();
+            let mut status = self.live.status.get();
+            status.mark_wiped(|id| self.live.history.read_value().is_wiped(id, PRESENT));
+            AllowedVerbs::new(&status, id, access)
+        });
         NodeControls {
             controls: self,
             id,
@@ -110,16 +121,24 @@ impl Controls {
                     .restore_from_archive(RestoreStep::Start)
                     .await
                     .map(|_| ""),
+                Help::Continue(_) if cluster.page.capabilities.time => {
+                    let mut settings = cluster.page.settings();
+                    settings.nodes = self.live.members.read_untracked().len() as u64;
+                    address::open(&address::with(
+                        &[vec![("engine", "sim".to_owned())], settings.unusual()].concat(),
+                    )?);
+                    Ok("")
+                }
                 Help::Continue(_) => control
                     .continue_with_rest()
                     .await
                     .map(|_| "New nodes continue."),
             };
-            done.map(str::to_owned)
+            done.map(|said| said.to_owned().into())
         });
     }
 
-    async fn run(self, verb: Verb, id: u64, action: ActionStatus) -> Result<String, ApiError> {
+    async fn run(self, verb: Verb, id: u64, action: ActionStatus) -> Result<Said, ApiError> {
         let cluster = self.client.cluster();
         if verb == Verb::OpenTab
             && let Ok(url) = for_host(&cluster.page.name, id)
@@ -134,15 +153,38 @@ impl Controls {
         self.client.cluster().load.stop();
     }
 
-    fn revives(self) -> bool {
-        let voters = self
-            .live
-            .status
-            .read_untracked()
-            .newest_quorum()
-            .voters()
-            .len();
-        self.client.capabilities().disks && self.settings.read_untracked().revives(voters)
+    pub fn can_change_members(self) -> bool {
+        self.client.capabilities().control
+            && self
+                .client
+                .cluster()
+                .room()
+                .is_none_or(|room| room.is_teacher)
+    }
+
+    /// Whether pages restart crashed nodes by themselves.
+    pub fn revives(self) -> bool {
+        let voters = self.live.status.read().newest_quorum().voters().len();
+        self.client.capabilities().disks && self.settings.read().revives(voters)
+    }
+
+    /// From now on, says at `action` why a crashed node is back. That is over before anybody can see it.
+    pub fn report_revivals(self, action: ActionStatus) {
+        let last = Memo::new(move |_| {
+            let events = self.live.events.read();
+            events
+                .iter()
+                .find(|event| event.code == "revived")
+                .map(|event| (event.seq, event.node))
+        });
+        Effect::new(move |_| {
+            if let Some((_, id)) = last
+                .get()
+                .filter(|_| !action.is_past() && self.live.endurance.read_untracked().is_none())
+            {
+                action.say(format!("Node {id} crashed, and the page restarted it from its disk. To keep a node down, click it and press Stop."));
+            }
+        });
     }
 
     /// To Raft, the end of a tab is a crash.
@@ -177,26 +219,11 @@ impl Controls {
 }
 
 impl NodeControls {
-    async fn run(self, verb: Verb, action: ActionStatus) -> Result<String, ApiError> {
+    async fn run(self, verb: Verb, action: ActionStatus) -> Result<Said, ApiError> {
         self.controls.run(verb, self.id, action).await
     }
 
-    /// Adds why a crashed node is back at once.
-    fn explain(self, verb: Verb, said: String) -> String {
-        if verb == Verb::Crash && self.controls.revives() {
-            format!("{said} {REVIVED}")
-        } else {
-            said
-        }
-    }
-
-    /// Runs a verb, and shows the result at `action`.
-    fn order(self, action: ActionStatus, verb: Verb) {
-        action.run(async move {
-            Ok(self.explain(
-                verb,
-                action.about_node(self.id, self.run(verb, action).await?),
-            ))
-        });
+    fn allows(self, verb: Verb) -> bool {
+        self.allowed.read().contains(verb)
     }
 }

@@ -9,13 +9,15 @@ use leptos::prelude::*;
 use leptos::web_sys::Element;
 use wasm_bindgen::JsCast;
 
-use crate::parts::action::ActionStatus;
-use crate::parts::focus::{focus_first, is_lost};
+use crate::parts::action::{ActionStatus, Said};
+use crate::parts::focus::{focus_shown, is_lost};
 use model::ApiError;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Selection {
     Node(u64),
+    /// The same menu, opened from the node's row in the table.
+    Row(u64),
     Link(u64, u64),
     /// A coming event of a simulated cluster, by its number.
     Event(u64),
@@ -23,7 +25,8 @@ pub enum Selection {
     Message(f64),
     Archive,
     Clusters,
-    Rules,
+    /// On narrow screens, it also has the other entries of the bar.
+    Help,
     Logs,
     Question,
 }
@@ -33,12 +36,13 @@ impl Selection {
     pub fn button(self) -> String {
         match self {
             Self::Node(id) => format!("[data-testid=map-open-{id}]"),
+            Self::Row(id) => format!("[data-testid=more-{id}]"),
             Self::Link(a, b) => format!("[data-testid=link-{a}-{b}]"),
             Self::Event(id) => format!("[data-testid=coming-{id}]"),
             Self::Message(_) => "#diagram-cursor".to_owned(),
             Self::Archive => "[data-testid=archive-inside]".to_owned(),
             Self::Clusters => "[data-testid=clusters]".to_owned(),
-            Self::Rules => "[data-testid=rules]".to_owned(),
+            Self::Help => "#help-open, #menu-open".to_owned(),
             Self::Logs => "[data-testid=edit-logs]".to_owned(),
             Self::Question => "[data-testid=set-question]".to_owned(),
         }
@@ -51,7 +55,7 @@ impl Selection {
                 ".menu, .node-buttons, .link-buttons, .in-flight, .coming"
             }
             Self::Message(_) => ".menu, .paper, .flights",
-            Self::Archive | Self::Clusters | Self::Rules => ".menu, .opens-form",
+            Self::Row(_) | Self::Archive | Self::Clusters | Self::Help => ".menu, .opens-form",
             // People look at the cluster while they type.
             Self::Logs | Self::Question => "body",
         }
@@ -127,7 +131,7 @@ impl Selected {
         let inside = focused.and_then(|at| at.closest(".menu, .over-map").ok().flatten());
         self.leave();
         if inside.is_some() || is_lost() {
-            focus_first(&it.button());
+            focus_shown(&it.button());
         }
     }
 }
@@ -143,11 +147,11 @@ pub struct Actions {
 }
 
 impl Actions {
-    pub fn run(self, action: impl Future<Output = Result<String, ApiError>> + 'static) {
+    pub fn run<S: Into<Said>>(self, action: impl Future<Output = Result<S, ApiError>> + 'static) {
         let selected = self.selected.menu;
         let began = selected.get_untracked();
         self.inside.run(async move {
-            let done = action.await;
+            let done: Result<Said, _> = action.await.map(S::into);
             let is_open = began.is_some() && selected.get_untracked() == began;
             match &done {
                 Ok(said) => {

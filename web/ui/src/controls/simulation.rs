@@ -71,9 +71,6 @@ pub fn ExpireTimer(controls: Controls, id: u64, then: impl Fn() + 'static) -> im
         then();
     };
     view! {
-        <div hidden=move || !has_timer()>
-            <button type="button" data-testid=format!("expire-{id}") on:click=expire>"Time out"</button>
-            <span>"Its election timer expires now"</span>
-        </div>
+        <button type="button" hidden=move || !has_timer() data-testid=format!("expire-{id}") title="Its election timer expires now" on:click=expire>"Time out"</button>
     }
 }

@@ -1,20 +1,21 @@
 //! Runs the actions on one node.
 
+use crate::parts::action::Said;
 use crate::parts::save;
 use client::Cluster;
 use client::control::Control;
 use client::control::snapshots::TIMEOUT_MS;
 use model::membership::Goal;
-use model::{ApiError, Place, Stored};
+use model::{ApiError, NodeStatus, Place, Stored};
 use view_model::nodes::verb::Verb;
+use view_model::text::figures::count;
 
 /// Runs a verb. The sentence says what it did.
-pub async fn run(verb: Verb, cluster: Cluster, id: u64) -> Result<String, ApiError> {
+pub async fn run(verb: Verb, cluster: Cluster, id: u64) -> Result<Said, ApiError> {
     let Control {
         nodes,
         members,
         disks,
-        snapshots,
         ..
     } = cluster.control()?;
     match verb {
@@ -29,20 +30,70 @@ pub async fn run(verb: Verb, cluster: Cluster, id: u64) -> Result<String, ApiErr
         Verb::Remove => _ = members.change(Goal::Remove(id)).await?,
         Verb::Replace => {
             let new = members.change(Goal::Replace(id)).await?;
-            return Ok(format!("Node {new} has taken its place."));
+            return Ok(format!("Node {new} has taken the place of node {id}.").into());
         }
-        Verb::Snapshot => {
-            let index = snapshots.take(id, TIMEOUT_MS).await?;
-            return Ok(format!("Snapshot taken at index {index}."));
-        }
-        Verb::Save => return save::save(cluster, Some(id)).await,
-        Verb::SlowDisk | Verb::FullDisk | Verb::FailNextWrite | Verb::MendDisk => {
+        Verb::Snapshot => return take_snapshot(cluster, id).await,
+        Verb::Save => return save::save(cluster, Some(id)).await.map(Said::from),
+        Verb::SlowDisk { .. }
+        | Verb::HangDisk
+        | Verb::FullDisk
+        | Verb::FailNextWrite
+        | Verb::RepairDisk => {
             disks.set_fault(id, verb.fault()).await?;
         }
         Verb::DamageWalLast => disks.corrupt(id, Stored::Wal, Place::Last).await?,
         Verb::DamageWalMiddle => disks.corrupt(id, Stored::Wal, Place::Middle).await?,
         Verb::DamageSnapshot => disks.corrupt(id, Stored::Snapshot, Place::Last).await?,
-        Verb::Wipe => members.wipe(id).await?,
+        Verb::Wipe
+            if !cluster
+                .kind
+                .status()
+                .node(id)
+                .is_some_and(NodeStatus::is_hosted) =>
+        {
+            members.wipe(id).await?
+        }
+        Verb::Wipe if cluster.page.capabilities.disks => members.crash_and_wipe(id).await?,
+        Verb::Wipe => {
+            nodes.stop(id).await?;
+            members.wipe(id).await?;
+        }
     }
-    Ok(verb.done().to_owned())
+    Ok(verb.done(id).into())
+}
+
+/// Also says what has become of the log, because people expect a snapshot to shorten it.
+async fn take_snapshot(cluster: Cluster, id: u64) -> Result<Said, ApiError> {
+    let status = || {
+        cluster
+            .kind
+            .status()
+            .node(id)
+            .cloned()
+            .unwrap_or_else(|| NodeStatus::unknown(id))
+    };
+    let before = status();
+    let index = cluster.control()?.snapshots.take(id, TIMEOUT_MS).await?;
+    if index == before.snapshot_index {
+        return Ok(format!(
+            "Node {id} already has a snapshot at index {index}. Write a key first."
+        )
+        .into());
+    }
+    cluster.kind.refresh().await?;
+    let first = status().first_index;
+    if first > before.first_index {
+        return Ok(
+            format!("Snapshot at index {index}. Node {id}'s log now begins at {first}.").into(),
+        );
+    }
+    let kept = count(
+        cluster.page.settings().limits.catchup_entries,
+        "entry",
+        "entries",
+    );
+    Ok(Said {
+        next: Some(("Keep fewer", "[data-testid=settings-catchup-entries]")),
+        ..format!("Snapshot at index {index}. Nothing was compacted: logs keep {kept}.").into()
+    })
 }

@@ -39,9 +39,8 @@ pub fn Moving(client: Client, work: RwSignal<Option<Work>>) -> impl IntoView {
         "Open it as a page"
     };
     view! {
-        <section class="moving" aria-labelledby="moving-title">
+        <section class="moving">
             <div class="head">
-                <h2 id="moving-title">"etcd"</h2>
                 <p class="hint">
                     {match signs_in {
                         true => "This page is a client of an etcd cluster.",

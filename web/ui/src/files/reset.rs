@@ -6,47 +6,32 @@ use leptos::web_sys::HtmlDialogElement;
 use leptos::{ev, html};
 
 use crate::live::Client;
+use crate::panel::{OpenPanel, Panel};
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus::focus;
-use crate::parts::input::on_escape;
 use model::reset::{Kept, Stage};
 use view_model::reset::{head, lines, more};
 
 #[component]
-pub fn Reset(client: Client) -> impl IntoView {
+pub fn Reset(client: Client, open: OpenPanel) -> impl IntoView {
     let action = ActionStatus::keeping();
     let asked = RwSignal::new(None::<Kept>);
-    let button = NodeRef::<html::Button>::new();
-    let ask = move |_| {
-        if asked.with_untracked(Option::is_some) {
-            return asked.set(None);
-        }
-        let cluster = client.cluster();
-        action.run_anyway(async move {
-            let kept = cluster.reset.kept().await?;
-            asked.try_set(Some(kept));
-            Ok(String::new())
-        });
-    };
-    let close = move || {
+    Effect::new(move |_| {
         asked.set(None);
-        focus(button.get_untracked().as_ref());
-    };
+        if open.get() == Some(Panel::Reset) {
+            action.run_anyway(async move {
+                asked.set(Some(client.cluster().reset.kept().await?));
+                Ok(String::new())
+            });
+        }
+    });
+    let close = move || Panel::Reset.close(open);
     view! {
-        <section class="reset" aria-labelledby="reset-title">
-            <h2 id="reset-title">"Reset"</h2>
-            <p class="hint">
-                "Deletes everything that tabraft keeps in this browser, for all clusters. It asks first."
-            </p>
-            <div class="acts">
-                <button type="button" data-testid="reset" node_ref=button on:click=ask
-                    aria-expanded=move || asked.with(Option::is_some).to_string()>
-                    "Reset everything"
-                </button>
-            </div>
+        <div class="part">
+            <p>"This deletes everything that tabraft keeps in this browser, for all clusters."</p>
             {move || asked.get().map(|kept| view! { <Question client kept action close /> })}
             <ActionMessage action hook="reset-told" />
-        </section>
+        </div>
     }
 }
 
@@ -60,15 +45,13 @@ fn Question(
     let keep = NodeRef::<html::Button>::new();
     Effect::new(move |_| focus(keep.get().as_ref()));
     let confirm = move |_| {
-        close();
         let cluster = client.cluster();
         // Each tab shows the result on its own reset screen.
         action.run_anyway(async move { cluster.reset.delete_all().await.map(|_| String::new()) });
     };
-    let escape = on_escape(close);
     let lines = lines(&kept);
     view! {
-        <div class="question" role="group" aria-labelledby="reset-asks" on:keydown=escape>
+        <div class="question" role="group" aria-labelledby="reset-asks">
             <p id="reset-asks">"Delete all of this? This cannot be undone."</p>
             <ul class="lost" data-testid="reset-list">
                 {lines.into_iter().map(|line| view! { <li>{line}</li> }).collect_view()}

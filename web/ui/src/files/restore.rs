@@ -61,6 +61,7 @@ pub fn Restore(client: Client) -> impl IntoView {
                 sentence: format!("Restored: {keys} as of index {}.", restored.index),
                 link: Some((format!("Open cluster {}", restored.cluster), restored.url)),
                 entry: None,
+                next: None,
                 is_unchanged: false,
             })
         });

@@ -95,10 +95,7 @@ pub async fn find(shown: Shown, id: &str, patience_ms: u32) -> Option<Obstacle> 
     // Until a wiped node tries to start, only the record knows that it can't.
     if found.help == Help::Start && untrack(|| shown.is_wiped(found.node)) {
         return Some(Obstacle {
-            words: format!(
-                "Node {}'s disk is wiped. Click it, then press More and Replace.",
-                found.node
-            ),
+            words: format!("Node {}'s disk is wiped.", found.node),
             ..Obstacle::default()
         });
     }

@@ -6,7 +6,8 @@ use leptos::prelude::*;
 use leptos::web_sys::Element;
 
 use crate::controls::selected::Selected;
-use crate::parts::focus::bring_into_view;
+use crate::panel::{OpenPanel, Panel};
+use crate::parts::focus::{bring_into_view, is_shown};
 use crate::parts::highlight::all;
 use crate::parts::reveal::reveal;
 use model::Status;
@@ -18,18 +19,24 @@ const RENEW_EVERY: Duration = Duration::from_millis(500);
 pub fn follow(
     pointed: RwSignal<String>,
     status: RwSignal<Status>,
-    tools: RwSignal<bool>,
+    panel: OpenPanel,
     selected: Selected,
 ) {
     Effect::new(move |before: Option<String>| {
         let at = pointed.get();
         if !at.is_empty() {
             status.track();
-            tools.track();
+            panel.track();
             selected.get();
         }
         // Only once, so that a person can look at something else.
         let is_new = before.as_ref() != Some(&at);
+        // The step is done, and the form would cover the next one.
+        if before.is_some_and(|before| before.contains("open-settings"))
+            && !at.contains("open-settings")
+        {
+            panel.write().take_if(|open| *open == Panel::Settings);
+        }
         let names = at.clone();
         // A menu or a frame may be about to be drawn.
         request_animation_frame(move || point(&names, is_new));
@@ -62,13 +69,12 @@ fn point(at: &str, is_new: bool) {
             wanted.extend(node);
             continue;
         };
-        if found.closest(".tools[hidden]").ok().flatten().is_some() {
-            wanted.extend(node.or_else(|| find("#tools-open")));
-            continue;
-        }
-        // A press that was meant for the open tool would land on another one.
-        if node.is_some() && found.closest(".tool[hidden]").ok().flatten().is_some() {
-            wanted.extend(node);
+        if !is_shown(&found) && matches!(found.closest(".panel, .menu, .bar"), Ok(Some(_))) {
+            wanted.extend(
+                opener(&found)
+                    .filter(|_| node.is_none() || find(".map .menu").is_some())
+                    .or(node),
+            );
             continue;
         }
         if is_new {
@@ -92,6 +98,18 @@ fn point(at: &str, is_new: bool) {
         if !new.has_attribute(POINTED) {
             new.set_attribute(POINTED, "").ok();
         }
+    }
+}
+
+/// The visible button that leads to a hidden element, through any menus and panels.
+fn opener(hidden: &Element) -> Option<Element> {
+    let around = std::iter::successors(Some(hidden.clone()), |element| element.parent_element());
+    let outermost = around.take_while(|element| !is_shown(element)).last()?;
+    let button = find(&format!("[aria-controls~=\"{}\"]", outermost.id()))?;
+    if is_shown(&button) {
+        Some(button)
+    } else {
+        opener(&button)
     }
 }
 

@@ -100,7 +100,7 @@ pub fn Welcome(
             <Show when=move || (is_exercise() || shown.capabilities.time) && !shown.viewing.get()>
                 <div class="exercise">{form(Selection::Logs, "edit-logs", "Edit logs")}{form(Selection::Question, "set-question", "Set a question")}
                     {(has_question && shown.capabilities.time).then(|| view! {
-                        <button type="button" data-testid="start-over" on:click=|_| _ = window().location().reload()>"Start over"</button>
+                        <button type="button" data-testid="start-over" title="Opens the link again, with its own logs and settings" on:click=|_| _ = window().location().reload()>"Start over"</button>
                     })}
                 </div>
             </Show>
@@ -161,7 +161,11 @@ fn Remarks(shown: Shown, marked: Marked) -> impl IntoView {
         }
     };
     (
-        list("Beyond basic Raft: see Rules", "differences", differences),
+        list(
+            "Beyond basic Raft: see Settings",
+            "differences",
+            differences,
+        ),
         list("Why requests were refused", "refusals", refusals),
     )
 }

@@ -57,7 +57,7 @@ pub fn Keys(shown: Shown, controls: Controls, source: KeySource) -> impl IntoVie
     view! {
         <section class="keys" aria-labelledby="keys-title" node_ref=panel>
             <div class="head">
-                <h2 id="keys-title">"All keys"</h2>
+                <h2 class="unseen" id="keys-title">"All keys"</h2>
                 <span class="count">{count}</span>
                 <AsOf shown />
             </div>

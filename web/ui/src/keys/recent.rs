@@ -1,8 +1,8 @@
-//! The keys that changed last, below the form. All keys are among the tools.
+//! The keys that changed last, below the form. All keys are under *Inspect*.
 
 use leptos::prelude::*;
 
-use crate::parts::reveal::open_tool;
+use crate::parts::reveal::go_to_later;
 use crate::parts::visible_text;
 use crate::shown::Shown;
 use crate::shown::keys::KeySource;
@@ -29,7 +29,7 @@ pub fn RecentKeys(shown: Shown, source: KeySource) -> impl IntoView {
                 <h2 id="recent-title">"Keys"</h2>
                 <span class="count">{move || source.listing().caption(count.get())}</span>
                 <button class="quiet" type="button" data-testid="all-keys"
-                    on:click=move |_| open_tool("[data-testid=prefix]".to_owned())>"All keys"</button>
+                    on:click=move |_| go_to_later("[data-testid=prefix]")>"All keys"</button>
             </div>
             <ul data-testid="recent-keys" tabindex="0" aria-labelledby="recent-title">
                 {move || newest.get().into_iter().take(LISTED).map(|row| view! {

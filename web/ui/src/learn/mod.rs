@@ -16,7 +16,6 @@ use self::topics::Topics;
 use crate::guide::GuideState;
 use crate::guide::leave::follow_lesson;
 use crate::live::Client;
-use crate::nodes::glossary::Words;
 use crate::parts::focus::focus_first;
 use crate::parts::program::Later;
 use crate::shown::Shown;
@@ -118,13 +117,12 @@ fn Dialog(guide: GuideState, client: Client, shown: Shown) -> impl IntoView {
             on:close=closed on:click=click on:keydown=|event| event.stop_propagation()>
             <div class="head">
                 <h2 id="learn-title">"Learn Raft"</h2>
-                {[("course", "Course"), ("all", "All lessons"), ("words", "Glossary")].map(switch)}
+                {[("course", "Course"), ("all", "All lessons")].map(switch)}
                 <button class="quiet" type="button" data-testid="learn-close" on:click=move |_| is_open.set(false)>"Close"</button>
             </div>
             <p class="bad" role="alert">{catalog.error}</p>
             <div class="topics" id="learn-course" hidden=move || view.get() != "course"><Topics catalog lessons follow is_open /></div>
             <div class="sections" id="learn-all" hidden=move || view.get() != "all"><Sections guide lessons follow /></div>
-            <div id="learn-words" tabindex="0" role="group" aria-label="Glossary" hidden=move || view.get() != "words">{move || (view.get() == "words").then(Words)}</div>
         </dialog>
     }
 }

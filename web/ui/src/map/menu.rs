@@ -8,19 +8,16 @@ use crate::controls::Controls;
 use crate::controls::archive::ArchiveMenu;
 use crate::controls::exercise::{LogsForm, QuestionForm};
 use crate::controls::link_buttons::LinkMenu;
-use crate::controls::rules::RulesForm;
-use crate::controls::sides::SideButtons;
 use crate::shown::marked::Marked;
 use view_model::history::moment::PRESENT;
 use view_model::paper::figure2;
 
+use crate::controls::node_menu::NodeActions;
 use crate::controls::selected::{Actions, Selected, Selection};
-use crate::controls::simulation::{EventActions, ExpireTimer};
-use crate::controls::verb_button::MenuVerbs;
-use crate::parts::action::{ActionMessage, ActionStatus};
+use crate::controls::simulation::EventActions;
+use crate::parts::action::ActionStatus;
 use crate::parts::focus::{focus, focus_first};
-use crate::parts::input::on_escape;
-use crate::parts::reveal::open_tool;
+use crate::parts::input::{guard_double_clicks, on_escape};
 use crate::parts::size::{rem, scale};
 use crate::shown::Shown;
 use model::simulated::Coming;
@@ -47,6 +44,7 @@ pub fn Menu(
             .filter(|it| !shown.viewing.get() || matches!(it, Selection::Message(_)))?;
         let is_there = match it {
             Selection::Node(id) => is_member(id),
+            Selection::Row(id) => shown.ids.read().contains(&id),
             Selection::Link(a, b) => is_member(a) && is_member(b),
             _ => true,
         };
@@ -59,7 +57,7 @@ pub fn Menu(
             below,
         };
         let (title, inside) = match it {
-            Selection::Node(id) => {
+            Selection::Node(id) | Selection::Row(id) => {
                 let inside = view! { <NodeMenu shown controls id actions /> }.into_any();
                 (format!("Node {}", name(id)), inside)
             }
@@ -91,16 +89,12 @@ pub fn Menu(
                     view! { <MessageFields shown message refused is_coming=false /> }.into_any(),
                 )
             }
-            // It opens in the bar.
-            Selection::Clusters => return None,
+            // These open in the bar.
+            Selection::Clusters | Selection::Help => return None,
             Selection::Archive if shown.is_past() => return None,
             Selection::Archive => (
                 "Inside the archive".to_owned(),
                 view! { <ArchiveMenu controls action=actions.inside /> }.into_any(),
-            ),
-            Selection::Rules => (
-                "Rules".to_owned(),
-                view! { <RulesForm controls /> }.into_any(),
             ),
             Selection::Logs => (
                 "Edit logs".to_owned(),
@@ -134,7 +128,7 @@ fn measure(it: Selection) -> Option<(Area, Area)> {
         })
     };
     let pressed = match it {
-        Selection::Node(_) => area(&it.button())?,
+        Selection::Node(_) | Selection::Row(_) => area(&it.button())?,
         Selection::Link(..) => Area::around(area(&it.button())?.middle(), LINK_MIDDLE, LINK_MIDDLE),
         _ => return None,
     };
@@ -174,19 +168,27 @@ fn Popover(
     // A link's form begins with a choice, which changes nothing by itself. A node's menu begins with actions.
     Effect::new(move |_| {
         let close = close.get();
-        if !focus_first(".menu form select, .menu textarea") {
+        if !focus_first(".map .menu form select, .map .menu textarea") {
             focus(close.as_ref());
         }
     });
+    let look_inside = match it {
+        Selection::Node(id) | Selection::Row(id) => Some(view! {
+            <button class="link" type="button" data-testid="look-inside" title="Its memory and its disk" hidden=move || selected.inside.get() == Some(id)
+                on:click=move |_| selected.look_inside(id)>"Look inside"</button>
+        }),
+        _ => None,
+    };
     let escape = on_escape(move || selected.close());
     view! {
         <div class="menu over-map" class:beside=move || place.read().is_none() class:anchored=move || place.read().is_some()
-            role="dialog" aria-label=label data-testid="map-menu" on:keydown=escape
+            role="dialog" aria-label=label data-testid="map-menu" on:keydown=escape on:click:capture=guard_double_clicks()
             style=("--x", length(|(pressed, _)| pressed.left)) style=("--y", length(|(pressed, _)| pressed.top))
             style=("--left", length(|(_, room)| room.left)) style=("--top", length(|(_, room)| room.top))
             style=("--right", length(|(_, room)| room.right)) style=("--bottom", length(|(_, room)| room.bottom))>
             <div class="head">
                 <h2>{title}</h2>
+                {look_inside}
                 <button type="button" aria-label="Close" data-testid="map-menu-close" node_ref=close
                     on:click=move |_| selected.close()>"×"</button>
             </div>
@@ -238,29 +240,8 @@ fn EventMenu(
 #[component]
 fn NodeMenu(shown: Shown, controls: Controls, id: u64, actions: Actions) -> impl IntoView {
     let node = shown.node(id, Memo::new(|_| true));
-    let put = move |_| {
-        actions.selected.close();
-        controls.put_at.set(Some(id));
-    };
-    let show_row = move |_| {
-        actions.selected.leave();
-        open_tool(format!("[data-testid=more-{id}]"));
-    };
     view! {
-        <div class="verbs">
-            <MenuVerbs node=controls.node(id) actions has_tabs=shown.capabilities.disks />
-            {shown.capabilities.time.then(|| view! { <ExpireTimer controls id then=move || actions.selected.close() /> })}
-        </div>
+        <NodeActions node=controls.node(id) actions />
         <NodeFields fields=Memo::new(move |_| node.with(figure2::node_fields)) />
-        <div class="acts">
-            <SideButtons controls id actions />
-            <button type="button" data-testid="look-inside" title="Its memory and its disk" hidden=move || actions.selected.inside.get() == Some(id)
-                on:click=move |_| actions.selected.look_inside(id)>"Look inside"</button>
-            <button type="button" data-testid="put-here" title="Sends the key and value under Data to this node" on:click=put>"Write here"</button>
-            <button type="button" data-testid=format!("details-{id}") title="State, disk and membership" on:click=show_row>
-                "More"
-            </button>
-        </div>
-        <ActionMessage action=actions.inside />
     }
 }

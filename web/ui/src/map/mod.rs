@@ -38,7 +38,6 @@ use self::moves::Moves;
 use self::node::MapNode;
 use self::walls::Walls;
 use crate::controls::Controls;
-use crate::controls::add_nodes::AddNode;
 use crate::controls::link_buttons::{Heal, LinkButtons};
 use crate::controls::selected::Selected;
 use crate::details::MAP_DETAILS;
@@ -69,8 +68,10 @@ pub fn Map(
     details: RwSignal<bool>,
     marked: Marked,
     request: Memo<Option<Request>>,
+    /// The line below the map.
+    action: ActionStatus,
 ) -> impl IntoView {
-    let action = ActionStatus::passing().until_any_action();
+    controls.report_revivals(action);
     let sides = Memo::new(move |_| shown.faults(|faults| sides(&shown.members.get(), faults)));
     let dropped = drag::Dropped::default();
     let stage = NodeRef::<html::Div>::new();
@@ -78,7 +79,11 @@ pub fn Map(
     let size = size_of(stage);
     let note = Memo::new(move |_| {
         (shown.capabilities.disks && !shown.is_past() && sides.read().len() < 2)
-            .then(|| shown.faults(|links| shown.status(|status| own_tab(status, links))))
+            .then(|| {
+                shown.faults(|links| {
+                    shown.status(|status| own_tab(status, links, controls.revives()))
+                })
+            })
             .flatten()
             .or_else(|| match sides.read().len() {
                 _ if shown.is_past() => None,
@@ -175,7 +180,7 @@ pub fn Map(
                 <div class="corner">
                     <Heal controls action />
                     <div id=MAP_DETAILS hidden=move || !details.get()>
-                        <Later or=details><AddNode controls action /><SavePicture shown replay action /></Later>
+                        <Later or=details><SavePicture shown replay action /></Later>
                     </div>
                 </div>
                 <div class="caption">

@@ -2,7 +2,6 @@
 
 pub mod facts;
 pub mod followers;
-pub mod glossary;
 pub mod machine;
 mod problems;
 pub mod role;
@@ -13,15 +12,13 @@ use leptos::prelude::*;
 use self::machine::Machine;
 use self::problems::Problems;
 use self::row::{HEADS, Row};
-use crate::controls::Controls;
-use crate::controls::add_nodes::Adding;
-use crate::parts::action::ActionStatus;
+use crate::controls::selected::Selected;
 use crate::shown::Shown;
 
 #[component]
-pub fn Nodes(shown: Shown, controls: Controls) -> impl IntoView {
+pub fn Nodes(shown: Shown, selected: Selected) -> impl IntoView {
     let inside = match shown.capabilities.control {
-        true => view! { <Table shown controls /> }.into_any(),
+        true => view! { <Table shown selected /> }.into_any(),
         false => view! {
             <p class="hint">{shown.capabilities.words.nodes}</p>
             <div class="cards">
@@ -41,24 +38,22 @@ pub fn Nodes(shown: Shown, controls: Controls) -> impl IntoView {
 }
 
 #[component]
-fn Table(shown: Shown, controls: Controls) -> impl IntoView {
-    let action = ActionStatus::of_nodes();
+fn Table(shown: Shown, selected: Selected) -> impl IntoView {
     let heads = HEADS.map(|(name, class, meaning)| {
         let meaning = (!meaning.is_empty()).then_some(meaning);
         view! { <th scope="col" class=class title=meaning>{name}</th> }
     });
     view! {
-        <div class="rows">
+        <div class="rows" tabindex="-1">
             <table>
                 <caption class="unseen">"The nodes of the cluster"</caption>
                 <thead><tr>{heads.into_iter().collect_view()}</tr></thead>
                 <For each=move || shown.ids.get() key=|id| *id let:id>
-                    <Row shown controls id action />
+                    <Row shown selected id />
                 </For>
             </table>
         </div>
         <p class="hint">"Each row is a node's last report."</p>
-        <Problems shown controls />
-        <Adding controls of_rows=action />
+        <Problems shown />
     }
 }

@@ -1,5 +1,4 @@
-//! One node in the table: its main figures and the usual actions, and below them its details. The actions'
-//! results are below the table.
+//! One node in the table: its main figures, the button for its menu, and on request all figures.
 
 use leptos::html;
 use leptos::prelude::*;
@@ -7,10 +6,7 @@ use leptos::prelude::*;
 use super::facts::Facts;
 use super::followers::Followers;
 use super::role::{NodeRole, word};
-use crate::controls::Controls;
-use crate::controls::more::More;
-use crate::controls::verb_button::RowVerbs;
-use crate::parts::action::ActionStatus;
+use crate::controls::selected::{Selected, Selection};
 use crate::parts::visibility::in_sight;
 use crate::shown::Shown;
 use model::NodeStatus;
@@ -25,7 +21,7 @@ use view_model::text::node_names::name;
 pub const HEADS: [(&str, &str, &str); 10] = [
     ("node", "id", ""),
     ("role", "role", ""),
-    ("in", "where", "The tab that hosts it, or hosted it last"),
+    ("tab", "where", "The tab that hosts it, or hosted it last"),
     ("term", "term", "A term has at most one leader"),
     ("vote", "vote", "The node that it voted for in this term"),
     (
@@ -48,15 +44,14 @@ pub const HEADS: [(&str, &str, &str); 10] = [
         "match",
         "The last entry that the leader knows to be the same in both logs",
     ),
-    ("actions", "actions", ""),
+    ("menu", "actions", ""),
 ];
 
 #[component]
-pub fn Row(shown: Shown, controls: Controls, id: u64, action: ActionStatus) -> impl IntoView {
+pub fn Row(shown: Shown, selected: Selected, id: u64) -> impl IntoView {
     let row = NodeRef::<html::Tbody>::new();
     let node = shown.node(id, shown.follows(in_sight(row)));
     let look = Memo::new(move |_| shown.look(&node.read()));
-    let controls = controls.node(id);
     let open = RwSignal::new(false);
     view! {
         <tbody class=move || format!("card {}", look.get().class()) node_ref=row
@@ -65,31 +60,24 @@ pub fn Row(shown: Shown, controls: Controls, id: u64, action: ActionStatus) -> i
             aria-describedby=format!("problem-{id}")
             data-node=id data-testid=format!("node-{id}")>
             <tr>
-                <th scope="row" class="id" title=name(id)><span class="unseen">"Node "</span>{figures::short_id(id)}</th>
+                <th scope="row" class="id" title=name(id)>
+                    <button class="quiet disclose" type="button" data-testid=format!("figures-{id}") title="All figures" aria-controls=format!("figures-{id}")
+                        aria-expanded=move || open.get().to_string() on:click=move |_| open.update(|open| *open = !*open)>
+                        <span class="unseen">"Node "</span>{figures::short_id(id)}
+                    </button>
+                </th>
                 <td class="role"><NodeRole shown id look /></td>
                 <td class="where" data-testid="where">{move || whereabouts::words(node.read().state, &shown.home(id), shown.viewing.get())}</td>
                 <Figures shown node id />
                 <td class="actions">
-                    <div class="acts" role="group" aria-label=format!("Actions on node {id}")>
-                        <RowVerbs node=controls action />
-                        <button class="disclose" type="button" data-testid=format!("more-{id}")
-                            aria-expanded=move || open.get().to_string() aria-controls=format!("more-panel-{id}")
-                            on:click=move |_| open.update(|open| *open = !*open)>
-                            "More"
-                        </button>
-                    </div>
+                    <button class="quiet opens-form" type="button" data-testid=format!("more-{id}") aria-label=format!("Menu of node {id}") aria-haspopup="dialog" hidden=shown.viewing
+                        aria-expanded=move || selected.is(Selection::Row(id)).to_string() on:click=move |_| selected.toggle(Selection::Row(id))>"⋯"</button>
                 </td>
             </tr>
-            <tr id=format!("more-panel-{id}") hidden=move || !open.get()>
+            <tr id=format!("figures-{id}") hidden=move || !open.get()>
                 <td colspan=HEADS.len().to_string()>
                     <Show when=move || open.get()>
-                        <div class="details">
-                            <div>
-                                <Facts node />
-                                <Followers node />
-                            </div>
-                            <More node=controls />
-                        </div>
+                        <div class="details"><div><Facts node /></div><Followers node /></div>
                     </Show>
                 </td>
             </tr>

@@ -7,6 +7,7 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 
 use super::linked_text::linked;
+use super::reveal::go_to_later;
 use super::visible_text;
 use model::{ApiError, Code};
 
@@ -16,6 +17,8 @@ pub struct Said {
     pub sentence: String,
     /// The link's text and address.
     pub link: Option<(String, String)>,
+    /// A button that leads to a control: its label, and that control's selector.
+    pub next: Option<(&'static str, &'static str)>,
     /// The index of the log entry that the action has written.
     pub entry: Option<u64>,
     /// Whether that entry changed nothing, as a refused compare-and-swap.
@@ -27,6 +30,7 @@ impl From<String> for Said {
         Self {
             sentence,
             link: None,
+            next: None,
             entry: None,
             is_unchanged: false,
         }
@@ -75,8 +79,6 @@ pub struct ActionStatus {
     since_ms: StoredValue<f64>,
     /// Whether a success disappears after a while, because it also shows elsewhere.
     passing: bool,
-    /// Whether results name the node, because they aren't next to it.
-    names_nodes: bool,
     viewing: Option<Viewing>,
 }
 
@@ -89,7 +91,7 @@ impl ActionStatus {
             last_live: StoredValue::new(None),
             since_ms: StoredValue::new(0.0),
             passing: false,
-            names_nodes: false,
+
             viewing: use_context(),
         }
     }
@@ -99,14 +101,6 @@ impl ActionStatus {
         Self {
             passing: true,
             ..Self::keeping()
-        }
-    }
-
-    /// Like [`Self::passing`], for the buttons of several nodes.
-    pub fn of_nodes() -> Self {
-        Self {
-            names_nodes: true,
-            ..Self::passing()
         }
     }
 
@@ -174,15 +168,6 @@ impl ActionStatus {
         self.is_refused().then_some("true")
     }
 
-    /// The result of an action on a node, as this place shows it.
-    pub fn about_node(self, id: u64, done: String) -> String {
-        if self.names_nodes {
-            format!("Node {id}: {done}")
-        } else {
-            done
-        }
-    }
-
     /// Runs an action that doesn't change the cluster, even while a saved run is shown.
     pub fn run_anyway<S: Into<Said>>(
         self,
@@ -214,7 +199,7 @@ impl ActionStatus {
     }
 
     /// Shows a sentence without calling the cluster.
-    pub fn say(self, sentence: String) {
+    pub fn say(self, sentence: impl Into<Said>) {
         self.tell(self.next(), Outcome::Done(sentence.into()));
     }
 
@@ -269,7 +254,7 @@ impl ActionStatus {
         if !latest() {
             return;
         }
-        if self.passing && matches!(outcome, Outcome::Done(_)) {
+        if self.passing && matches!(outcome, Outcome::Done(Said { next: None, .. })) {
             let fade = move || {
                 if latest() {
                     self.outcome.set(Outcome::Nothing);
@@ -341,12 +326,15 @@ pub fn ActionMessage(action: ActionStatus, #[prop(optional)] hook: &'static str)
             {move || match outcome.get() {
                 Outcome::Nothing => ().into_any(),
                 Outcome::Waiting(advice) => linked(format!("Waiting… {advice}").trim_end()),
-                Outcome::Done(Said { sentence, link, .. }) => {
+                Outcome::Done(Said { sentence, link, next, .. }) => {
                     // Opens a new tab, because leaving this one would end the nodes that it hosts.
                     let link = link.map(|(words, to)| {
                         view! { " " <a href=to target="_blank" rel="noopener">{words}</a> }
                     });
-                    view! { {visible_text::sentence(&sentence)} {link} }.into_any()
+                    let next = next.map(|(label, selector)| {
+                        view! { " " <button class="link" type="button" data-testid="told-next" on:click=move |_| go_to_later(selector)>{label}</button> }
+                    });
+                    view! { {visible_text::sentence(&sentence)} {link} {next} }.into_any()
                 }
                 Outcome::Failed(error) => {
                     // All other errors describe the cluster as it was then.

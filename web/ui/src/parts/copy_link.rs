@@ -39,6 +39,7 @@ pub async fn copy(link: String) -> Said {
         sentence: format!("{}{sentence}", warning.unwrap_or_default()),
         link: Some((link.clone(), link)),
         entry: None,
+        next: None,
         is_unchanged: false,
     }
 }

@@ -37,6 +37,15 @@ pub fn focus_first(selector: &str) -> bool {
     focus_element(found)
 }
 
+/// The same for the first one that isn't hidden.
+pub fn focus_shown(selector: &str) -> bool {
+    focus_element(super::highlight::all(selector).into_iter().find(is_shown))
+}
+
+pub fn is_shown(element: &Element) -> bool {
+    element.get_bounding_client_rect().width() > 0.0
+}
+
 /// Focuses an element that normally can't have the focus, such as a heading. The Tab key continues
 /// from there.
 pub fn focus_still(element: Option<Element>) -> bool {

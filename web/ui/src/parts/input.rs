@@ -72,12 +72,12 @@ pub fn once_per_click(act: impl Fn()) -> impl Fn(MouseEvent) {
     }
 }
 
-/// From now on, drops the rest of a double click whose first click has closed a dialog. It would press what lay behind.
+/// From now on, drops the rest of a double click whose first click has closed a dialog, a menu or a panel. It would press what lay behind.
 pub fn guard_behind_dialogs() {
     let began_inside = Cell::new(false);
     let guard = Closure::<dyn Fn(MouseEvent)>::new(move |event: MouseEvent| {
         let is_inside = matches!(
-            event_target::<Element>(&event).closest("dialog"),
+            event_target::<Element>(&event).closest("dialog, .menu, .panel"),
             Ok(Some(_))
         );
         if event.detail() < 2 {

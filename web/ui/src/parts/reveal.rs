@@ -46,29 +46,10 @@ pub fn go_to(selector: &str) -> bool {
     true
 }
 
-/// Opens the tools at a button, and presses it unless what it controls is open.
-pub fn open_tool(selector: String) {
-    let press = |selector: &str| {
-        let closed = document()
-            .query_selector(&format!("{selector}[aria-expanded=false]"))
-            .ok()
-            .flatten();
-        if let Some(button) = closed.and_then(|it| it.dyn_into::<HtmlElement>().ok()) {
-            button.click();
-        }
-    };
-    press("#tools-open");
-    // They may be drawn only now.
-    request_animation_frame(move || {
-        press(&selector);
-        go_to(&selector);
-        // What a row's button opens is below it, and is drawn with the next frame.
-        request_animation_frame(move || {
-            if let Ok(Some(button)) = document().query_selector(&format!("td {selector}")) {
-                button.scroll_into_view();
-            }
-        });
-    });
+/// The same for an element that is only drawn with the [whole](super::program::whole) program.
+pub fn go_to_later(selector: &'static str) {
+    super::program::whole().set(true);
+    request_animation_frame(move || _ = go_to(selector));
 }
 
 fn has_focus(element: &Element) -> bool {

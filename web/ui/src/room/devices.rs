@@ -10,7 +10,6 @@ use crate::shown::Shown;
 use client::kinds::room::server::{Device, Room};
 use client::kinds::room::teacher::Skipped;
 use model::{ApiError, Status};
-use view_model::nodes::allowed_verbs::AllowedVerbs;
 
 /// With a longer round trip, a voter may cause elections. These begin after ten ticks.
 const SLOW_TICKS: f64 = 3.0;
@@ -42,7 +41,9 @@ pub fn seats(ids: &[u64], status: &Status) -> Vec<Seat> {
         .filter(|it| it.member && ids.contains(&it.id));
     let seat = |id| Seat {
         id,
-        is_learner: AllowedVerbs::new(status, id).learner,
+        is_learner: status
+            .newest()
+            .is_some_and(|node| node.learners.contains(&id)),
         leads: status.leader == id,
     };
     members.map(|it| seat(it.id)).collect()

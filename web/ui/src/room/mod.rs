@@ -6,8 +6,8 @@ use leptos::prelude::*;
 
 use self::devices::{Devices, seats};
 use crate::live::Client;
+use crate::panel::{OpenPanel, Panel, PanelButton};
 use crate::parts::action::{ActionMessage, ActionStatus};
-use crate::parts::reveal::go_to;
 use crate::shown::Shown;
 use client::kinds::room::server::Room;
 
@@ -26,9 +26,12 @@ fn present(room: &Room) -> usize {
 }
 
 #[component]
-pub fn RoomBar(shown: Shown, room: Memo<Room>, tools: RwSignal<bool>) -> impl IntoView {
+pub fn RoomBar(shown: Shown, room: Memo<Room>, panel: OpenPanel) -> impl IntoView {
     // A lesson begins with the invitation.
-    tools.set(room.with_untracked(|it| it.is_teacher && present(it) == 1));
+    panel.set(
+        room.with_untracked(|it| it.is_teacher && present(it) == 1)
+            .then_some(Panel::Room),
+    );
     let me = Memo::new(move |_| {
         let seats = room.with(|room| shown.status(|it| seats(room.own_nodes(), it)));
         let seats: Vec<String> = seats.iter().map(ToString::to_string).collect();
@@ -47,9 +50,7 @@ pub fn RoomBar(shown: Shown, room: Memo<Room>, tools: RwSignal<bool>) -> impl In
                 <strong data-testid="room-me">{me}</strong>
                 <span class="hint">" Everyone in the room can read and write."</span>
             </p>
-            <button type="button" data-testid="room-open" on:click=move |_| _ = go_to("#room-title")>
-                "Room ("{move || room.with(present)}")"
-            </button>
+            <PanelButton panel=Panel::Room open=panel>" ("{move || room.with(present)}")"</PanelButton>
         </div>
     }
 }

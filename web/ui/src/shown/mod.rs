@@ -215,6 +215,11 @@ impl Shown {
     pub fn look(self, node: &NodeStatus) -> Look {
         match Look::from_node(node) {
             Look::Stopped if self.starting().contains(&node.id) => Look::Starting,
+            Look::Unknown
+                if self.has_data() && (node.here || self.starting().contains(&node.id)) =>
+            {
+                Look::Starting
+            }
             look => look,
         }
     }

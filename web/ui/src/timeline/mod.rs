@@ -1,4 +1,4 @@
-//! Time: the bar at the foot of the page, and the timeline of writes among the tools. A person can
+//! Time: the bar at the foot of the page, and the timeline of writes under *Measure*. A person can
 //! choose a moment, and the other views then show it.
 //!
 //! - [`bar`] is that bar, with the buttons of [`transport`] and the [`runs`] of a simulated cluster.

@@ -28,6 +28,7 @@ pub fn written(client: Client, what: &str, w: Written) -> Said {
     Said {
         sentence: format!("{what} at {position} {} in term {}", w.index, w.term),
         link: None,
+        next: None,
         entry: Some(w.index),
         is_unchanged: !w.effect,
     }

@@ -29,7 +29,7 @@ impl Listing {
             (true, true) => format!("more than {count}"),
             (false, true) if self.is_old && count == 0 => return "not read yet".to_owned(),
             (false, true) => format!("{count} in total"),
-            (_, false) => "only those with the prefix in Tools".to_owned(),
+            (_, false) => "only those with the prefix in Inspect".to_owned(),
         };
         if let Some(id) = self.source.node {
             words += &format!(" on node {id}");

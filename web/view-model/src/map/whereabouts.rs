@@ -6,8 +6,8 @@ use model::State;
 use model::simulated::PLACE;
 use model::{FaultyLink, Status};
 
-/// What this tab is and what closing it will do, if it hosts some of the nodes, but not all.
-pub fn own_tab(status: &Status, links: &[FaultyLink]) -> Option<String> {
+/// What this tab is and what closing it will do, if it hosts some of the nodes, but not all. With `revives`, pages restart crashed nodes.
+pub fn own_tab(status: &Status, links: &[FaultyLink], revives: bool) -> Option<String> {
     let running = || {
         status
             .nodes
@@ -26,6 +26,7 @@ pub fn own_tab(status: &Status, links: &[FaultyLink]) -> Option<String> {
     let left = status.ids(|node| node.state == State::Running && !node.here);
     let then = match (quorum.is_majority(&left), own.contains(&status.leader)) {
         _ if !quorum.is_majority(&all) => "there is still no majority",
+        _ if revives => "another tab restarts its nodes",
         (false, _) => "no majority is left until more nodes run",
         _ if links.iter().any(|link| link.fault.is_cut()) => {
             "the others go on only if a majority is connected"
@@ -104,11 +105,15 @@ mod tests {
         }
         status.nodes[2].state = State::Stopped;
         assert!(
-            own_tab(&status, &[])
+            own_tab(&status, &[], false)
                 .unwrap()
                 .contains("no majority is left")
         );
         status.nodes[0].state = State::Paused;
-        assert!(own_tab(&status, &[]).unwrap().contains("still no majority"));
+        assert!(
+            own_tab(&status, &[], false)
+                .unwrap()
+                .contains("still no majority")
+        );
     }
 }

@@ -2,9 +2,6 @@
 
 use model::DiskFault;
 
-/// How long a slow disk delays each write, in milliseconds.
-const SLOW_MS: f64 = 200.0;
-
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verb {
     Crash,
@@ -19,10 +16,11 @@ pub enum Verb {
     Replace,
     Snapshot,
     Save,
-    SlowDisk,
+    SlowDisk { delay_ms: u64 },
+    HangDisk,
     FullDisk,
     FailNextWrite,
-    MendDisk,
+    RepairDisk,
     DamageWalLast,
     DamageWalMiddle,
     DamageSnapshot,
@@ -34,8 +32,9 @@ struct Words {
     label: &'static str,
     /// The button's `data-testid`, without the node's id.
     hook: &'static str,
-    /// What the button does, for its tooltip.
+    /// What the button does.
     meaning: &'static str,
+    /// Follows "Node 2".
     done: &'static str,
 }
 
@@ -62,8 +61,8 @@ impl Verb {
     }
 
     /// Says that it has succeeded. This stays on the page, so it must not describe the present.
-    pub fn done(self) -> &'static str {
-        self.words().done
+    pub fn done(self, id: u64) -> String {
+        format!("Node {id}{}.", self.words().done)
     }
 
     fn words(self) -> Words {
@@ -72,111 +71,122 @@ impl Verb {
                 "Crash",
                 "crash",
                 "Ends it at once. Its disk is kept",
-                "Crashed.",
+                " was crashed",
             ),
             Self::Stop => (
                 "Stop",
                 "stop",
                 "Ends it after its current disk write",
-                "Stopped.",
+                " was stopped",
             ),
-            Self::Start => ("Restart", "start", "Starts it from its disk", "Restarted."),
+            Self::Start => (
+                "Restart",
+                "start",
+                "Starts it from its disk",
+                " was restarted",
+            ),
             Self::Pause => (
                 "Pause",
                 "pause",
-                "Freezes it until you resume it. It keeps its memory",
-                "Paused.",
+                "Freezes it. It keeps its memory",
+                " was paused",
             ),
-            Self::Resume => ("Resume", "resume", "Lets the node continue", "Resumed."),
+            Self::Resume => ("Resume", "resume", "Lets the node continue", " was resumed"),
             Self::OpenTab => (
                 "Open tab",
                 "open-tab",
                 "Moves it to a new tab. A leader gives up the lead",
-                "Moved to a new tab.",
+                " has moved to a new tab",
             ),
             Self::TransferLeader => (
-                "Transfer leadership here",
+                "Make leader",
                 "transfer",
-                "The leader brings this node up to date and tells it to start an election",
-                "It became leader.",
+                "The leader tells it to start an election",
+                " became leader",
             ),
             Self::Promote => (
                 "Promote",
                 "promote",
                 "Gives a vote to a learner that has caught up",
-                "Promoted.",
+                " was promoted",
             ),
             Self::Remove => (
                 "Remove",
                 "remove",
                 "Removes the node from the cluster",
-                "Removed.",
+                " was removed",
             ),
             Self::Replace => (
                 "Replace",
                 "replace",
                 "Removes the node and adds a new one",
-                "Replaced.",
+                " was replaced",
             ),
             Self::Snapshot => (
                 "Take snapshot",
                 "snapshot",
-                "Writes a snapshot of the node's data",
-                "Snapshot taken.",
+                "Writes the node's data to its disk",
+                " took a snapshot",
             ),
             Self::Save => (
-                "Save snapshot",
+                "Save as file",
                 "save",
-                "Saves what this node has applied as a file. Needs no majority",
-                "Saved.",
+                "Downloads its data. Needs no majority",
+                "'s data was saved",
             ),
-            Self::SlowDisk => (
-                "Slow disk",
+            Self::SlowDisk { .. } => (
+                "Slow",
                 "slow-disk",
-                "Delays every write by 200 ms, until the node restarts",
-                "Disk slowed by 200 ms, until the node restarts.",
+                "Delays every write",
+                "'s disk was slowed",
+            ),
+            Self::HangDisk => (
+                "Hang",
+                "hang-disk",
+                "Every write takes a minute",
+                "'s disk was made to hang",
             ),
             Self::FullDisk => (
-                "Full disk",
+                "Fill",
                 "full-disk",
-                "Makes the node fail at its next write",
-                "Disk filled. The node fails at its next write.",
+                "The node fails at its next write",
+                "'s disk was filled",
             ),
             Self::FailNextWrite => (
-                "Fail next write",
+                "Fail once",
                 "fail-next",
-                "The next disk write fails, and the node repeats it",
-                "The next disk write fails once.",
+                "The node repeats that write",
+                "'s disk was told to fail once",
             ),
-            Self::MendDisk => (
-                "Disk works again",
-                "mend-disk",
-                "Removes all faults from this node's disk",
-                "Faults removed.",
+            Self::RepairDisk => (
+                "Repair",
+                "repair-disk",
+                "Removes the fault from this node's disk",
+                "'s disk was repaired",
             ),
             Self::DamageWalLast => (
-                "Damage log, last",
+                "Last record",
                 "damage-wal",
-                "Flips one bit of the newest record of the write-ahead log",
-                "One bit of the last record is flipped.",
+                "Flips a bit at the end of the write-ahead log",
+                "'s last record was damaged",
             ),
             Self::DamageWalMiddle => (
-                "Damage log, middle",
+                "Middle record",
                 "damage-wal-middle",
-                "Flips one bit of a record in the middle of the write-ahead log",
-                "One bit of a record in the middle is flipped.",
+                "Flips a bit in the middle of the write-ahead log",
+                "'s log was damaged in the middle",
             ),
             Self::DamageSnapshot => (
-                "Damage snapshot",
+                "Snapshot",
                 "damage-snapshot",
-                "Flips one bit of the newest snapshot",
-                "One bit of the newest snapshot is flipped.",
+                "Flips a bit of the newest snapshot",
+                "'s newest snapshot was damaged",
             ),
             Self::Wipe => (
                 "Wipe",
                 "wipe",
-                "Deletes everything that the node has stored",
-                "Wiped.",
+                "The disk is lost for good",
+                "'s disk was wiped",
             ),
         };
         Words {
@@ -191,7 +201,8 @@ impl Verb {
     pub fn fault(self) -> DiskFault {
         let mut fault = DiskFault::default();
         match self {
-            Self::SlowDisk => fault.delay_ms = SLOW_MS,
+            Self::SlowDisk { delay_ms } => fault.delay_ms = delay_ms as f64,
+            Self::HangDisk => fault.delay_ms = DiskFault::HANG_MS,
             Self::FullDisk => fault.full = true,
             Self::FailNextWrite => fault.fail_next = 1,
             _ => {}

@@ -26,12 +26,12 @@ pub fn warning(verb: Verb, of: &AllowedVerbs) -> Option<String> {
             };
             format!(
                 "Damage {which} of node {id}'s write-ahead log for good? If the node needs that \
-                 record to start, you must replace it."
+                 record to start, it can never run again."
             )
         }
         Verb::DamageSnapshot => format!(
             "Damage node {id}'s newest snapshot for good? Without an older snapshot and the log \
-             after it, you must replace the node."
+             after it, the node can never start again."
         ),
         // Each of these can be undone.
         Verb::Crash
@@ -44,10 +44,11 @@ pub fn warning(verb: Verb, of: &AllowedVerbs) -> Option<String> {
         | Verb::Promote
         | Verb::Snapshot
         | Verb::Save
-        | Verb::SlowDisk
+        | Verb::SlowDisk { .. }
+        | Verb::HangDisk
         | Verb::FullDisk
         | Verb::FailNextWrite
-        | Verb::MendDisk => return None,
+        | Verb::RepairDisk => return None,
     };
     Some(text)
 }

@@ -292,9 +292,11 @@ impl Hint {
             }
 
             Self::Wipe(id) => {
-                format!("Take node {id} off the list with Wipe (in Tools, under Nodes).")
+                format!(
+                    "Open node {id}'s menu under Inspect, and press Wipe to take it off the list."
+                )
             }
-            Self::Promote(id) => format!("Promote node {id} (click it, then More) to let it vote."),
+            Self::Promote(id) => format!("Click node {id} and press Promote to let it vote."),
         }
     }
 }

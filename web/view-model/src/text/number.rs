@@ -9,7 +9,7 @@ use std::ops::RangeInclusive;
 pub type Units = &'static [(&'static str, f64)];
 
 pub const COUNT: Units = &[];
-pub const ENTRIES: Units = &[("entries", 1.0), ("entry", 1.0)];
+pub const ENTRIES: Units = &[("entries", 1.0), ("entry", 1.0), ("k", 1e3)];
 pub const PERCENT: Units = &[("%", 1.0), ("percent", 1.0)];
 pub const MS: Units = &[
     ("ms", 1.0),
@@ -17,6 +17,11 @@ pub const MS: Units = &[
     ("us", 1e-3),
     ("s", 1e3),
     ("sec", 1e3),
+    ("secs", 1e3),
+    ("second", 1e3),
+    ("seconds", 1e3),
+    ("msec", 1.0),
+    ("milliseconds", 1.0),
     ("min", 6e4),
 ];
 pub const BYTES: Units = &[
@@ -70,10 +75,18 @@ fn choose(
     scale: f64,
     fits: impl Fn(f64) -> bool,
 ) -> Result<f64, Option<String>> {
-    let fitting: Vec<f64> = meanings.into_iter().filter(|n| fits(n * scale)).collect();
+    // In binary, 2.01 × 1000 isn't whole.
+    let scaled = |n: f64| {
+        if scale > 1.0 {
+            (n * scale * 1e6).round() / 1e6
+        } else {
+            n * scale
+        }
+    };
+    let fitting: Vec<f64> = meanings.into_iter().filter(|n| fits(scaled(*n))).collect();
     match fitting[..] {
         [] => Err(None),
-        [one] => Ok(one * scale),
+        [one] => Ok(scaled(one)),
         [thousands, fraction, ..] => Err(Some(format!(
             "“{}” can mean {} or {thousands}. Type one of these.",
             typed.trim(),

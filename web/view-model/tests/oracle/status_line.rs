@@ -203,7 +203,7 @@ impl Moment<'_> {
             Claim::PreCandidates { ids } => ids.iter().all(|id| self.runs(*id, |node| node.role == Role::PreCandidate)),
             Claim::Absent { ids, why: Absence::TabClosed } => ids.iter().all(|id| ended(id, Ending::TabClosed)),
             Claim::Absent { ids, why: Absence::Crashed } => ids.iter().all(|id| ended(id, Ending::Crashed)),
-            Claim::Absent { ids, why: Absence::Down } => ids.iter().all(is_down),
+            Claim::Absent { ids, why: Absence::Down | Absence::Starting } => ids.iter().all(is_down),
             Claim::Absent { ids, why: Absence::TabAsleep } => ids.iter().all(|id| is_paused(id) && has(id, Code::TabAsleep)),
             Claim::Absent { ids, why: Absence::Paused } => ids.iter().all(is_paused),
             Claim::Absent { ids, why: Absence::Failed(code) } => ids.iter().all(|id| is_down(id) && has(id, *code)),

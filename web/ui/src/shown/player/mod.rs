@@ -12,6 +12,7 @@ use tabraft::frame::FrameError;
 
 use super::{Past, Shown};
 use crate::live::Client;
+use crate::panel::OpenPanel;
 use crate::parts::time::write_times_as;
 use crate::signal::set_if_changed;
 use browser::clock;
@@ -30,8 +31,8 @@ const NOW_MS: f64 = 300.0;
 #[derive(Clone, Copy)]
 pub struct Player {
     client: Client,
-    /// Whether the tools are open. They would cover a run.
-    tools: RwSignal<bool>,
+    /// It would cover a run.
+    panel: OpenPanel,
     pub shown: Shown,
     /// What is said while a run is being read.
     pub reading: RwSignal<Option<String>>,
@@ -39,11 +40,11 @@ pub struct Player {
 
 impl Player {
     /// Lets the console save and show runs, too.
-    pub fn new(client: Client, shown: Shown, tools: RwSignal<bool>) -> Self {
+    pub fn new(client: Client, shown: Shown, panel: OpenPanel) -> Self {
         let reading = RwSignal::new(None);
         let player = Self {
             client,
-            tools,
+            panel,
             shown,
             reading,
         };
@@ -197,7 +198,7 @@ impl Player {
             .map_or(end_ms, |found| found.at_ms);
         write_times_as(verdict.map_or(Times::OfDay, |verdict| verdict.times));
         self.shown.run.set(Some(Arc::new(run)));
-        self.tools.set(false);
+        self.panel.set(None);
         self.forget_past();
         self.look_at(begin_ms);
     }

@@ -1,7 +1,7 @@
 //! Tests which verbs apply to which nodes.
 
 use super::*;
-use model::Code;
+use Verb::*;
 
 /// Voters 1 and 2 and learner 3, all running. Node 2 leads.
 fn cluster() -> Status {
@@ -16,64 +16,58 @@ fn cluster() -> Status {
     status
 }
 
-fn of(change: impl Fn(&mut NodeStatus), id: u64) -> AllowedVerbs {
+fn offered(id: u64, change: impl Fn(&mut NodeStatus)) -> Vec<Verb> {
     let mut status = cluster();
     change(&mut status.nodes[id as usize - 1]);
-    AllowedVerbs::new(&status, id)
+    let access = Access {
+        has_tabs: true,
+        has_disk: true,
+        can_wipe: true,
+        can_change_members: true,
+    };
+    let allowed = AllowedVerbs::new(&status, id, access);
+    let all = [
+        Stop,
+        Start,
+        TransferLeader,
+        Promote,
+        Replace,
+        RepairDisk,
+        Wipe,
+    ];
+    all.into_iter()
+        .filter(|verb| allowed.contains(*verb))
+        .collect()
+}
+
+fn fails(code: Code) -> impl Fn(&mut NodeStatus) {
+    move |node| (node.state, node.problem_code) = (State::Failed, Some(code))
 }
 
 #[test]
 fn membership_decides_who_leads_and_votes() {
-    let [follower, leader, learner] = [1, 2, 3].map(|id| of(|_| (), id));
-    let why = [&follower, &leader, &learner].map(|s| s.obstacle(Verb::TransferLeader));
+    assert_eq!(offered(1, |_| ()), [Stop, TransferLeader, Replace, Wipe]);
+    assert_eq!(offered(2, |_| ()), [Stop, Replace, Wipe]);
+    assert_eq!(offered(3, |_| ()), [Stop, Promote, Replace, Wipe]);
     assert_eq!(
-        why,
-        [
-            None,
-            Some("already leads"),
-            Some("is a learner: promote it first")
-        ]
+        offered(1, |node| (node.state, node.member) =
+            (State::Stopped, false)),
+        [Wipe]
     );
-    assert_eq!(follower.obstacle(Verb::Promote), Some("is already a voter"));
-    assert_eq!(learner.obstacle(Verb::Promote), None);
-    assert_eq!(follower.obstacle(Verb::Remove), None);
 }
 
 #[test]
-fn a_running_disk_is_not_wiped() {
-    let running = of(|_| (), 1);
-    assert!(running.obstacle(Verb::Wipe).is_some());
-    let stopped = of(|n| n.state = State::Stopped, 1);
-    assert_eq!(stopped.obstacle(Verb::Wipe), None);
-    assert!(stopped.obstacle(Verb::SlowDisk).is_some());
+fn only_a_faulty_disk_is_repaired() {
+    assert_eq!(
+        offered(2, |node| node.disk_fault.full = true),
+        [Stop, Replace, RepairDisk, Wipe]
+    );
 }
 
 #[test]
-fn a_problem_has_its_remedy() {
-    let failed = |code: Code| {
-        let change = move |n: &mut NodeStatus| {
-            (n.state, n.problem_code) = (State::Failed, Some(code));
-        };
-        of(change, 1)
-    };
-    for code in [Code::Damaged, Code::Forgotten] {
-        let lost = failed(code);
-        assert_eq!(lost.remedy(), Some(Verb::Replace), "{code}");
-        assert!(lost.obstacle(Verb::Stop).is_some(), "{code}");
-    }
-    for code in [
-        Code::StorageFull,
-        Code::StorageClosed,
-        Code::Panic,
-        Code::Failed,
-    ] {
-        let sound = failed(code);
-        assert_eq!(sound.remedy(), None, "{code}");
-        assert_eq!(sound.obstacle(Verb::Start), None, "{code}");
-        assert_eq!(sound.obstacle(Verb::Stop), None, "{code}");
-    }
-    let removed = of(|n| (n.state, n.member) = (State::Stopped, false), 1);
-    assert_eq!(removed.remedy(), Some(Verb::Wipe));
-    assert_eq!(removed.obstacle(Verb::Wipe), None);
-    assert!(removed.obstacle(Verb::Start).is_some());
+fn only_a_majority_replaces_a_lost_disk() {
+    assert_eq!(offered(3, fails(Code::Damaged)), [Replace, Wipe]);
+    assert_eq!(offered(3, fails(Code::Forgotten)), [Replace]);
+    assert_eq!(offered(1, fails(Code::Forgotten)), []);
+    assert_eq!(offered(1, fails(Code::StorageFull)), [Stop, Start, Wipe]);
 }

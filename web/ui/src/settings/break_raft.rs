@@ -7,7 +7,7 @@ use crate::replay::Replay;
 
 use model::simulated::{Mistake, ToSimulation};
 
-/// `close` closes the tools, so that people see what happens.
+/// `close` closes the settings, so that people see what happens.
 #[component]
 pub fn BreakRaft(
     client: Client,
@@ -43,8 +43,8 @@ pub fn BreakRaft(
         replay.toggle();
     };
     view! {
-        <section aria-labelledby="simulation-title">
-            <h2 id="simulation-title">"Break Raft"</h2>
+        <section class="part" aria-labelledby="simulation-title">
+            <h3 id="simulation-title">"Break Raft"</h3>
             <label>
                 <span>"Plant a bug. This opens a run with random faults, a few steps before a check fails."</span>
                 <select data-testid="break" on:change=plant>

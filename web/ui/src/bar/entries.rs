@@ -1,0 +1,54 @@
+//! The entries at the end of the bar. On narrow screens, they fold into one menu with those of *Help*.
+
+use leptos::prelude::*;
+
+use super::shortcuts::{Shortcuts, ShortcutsButton};
+use crate::controls::selected::{Selected, Selection};
+use crate::help::HelpEntries;
+use crate::panel::{OpenPanel, Panel, PanelButton};
+use crate::shown::Shown;
+use model::settings::{Behaviour, Settings};
+
+#[component]
+pub fn Entries(
+    shown: Shown,
+    open: OpenPanel,
+    selected: Selected,
+    shortcuts: Shortcuts,
+    settings: RwSignal<Settings>,
+) -> impl IntoView {
+    let is_open = move || selected.is(Selection::Help);
+    let opener = move |id: &'static str, label: &'static str, controls: &'static str| {
+        view! {
+            <button class="quiet opens-form" type="button" id=id data-testid=id aria-controls=controls aria-expanded=move || is_open().to_string()
+                on:click=move |event| {
+                    event.stop_propagation();
+                    selected.toggle(Selection::Help);
+                }>{label}</button>
+        }
+    };
+    let behaviour = Memo::new(move |_| {
+        settings
+            .read()
+            .behaviour()
+            .map_or("custom", Behaviour::name)
+    });
+    // The past may have had other settings. A cluster's own are read with its members.
+    let is_unusual = move || {
+        behaviour.get() != Behaviour::Tabs.name()
+            && !shown.is_past()
+            && !shown.members.read().is_empty()
+    };
+    view! {
+        {opener("menu-open", "Menu", "bar-entries")}
+        <div id="bar-entries" class:menu=is_open on:click=move |_| selected.close()>
+            <PanelButton panel=Panel::Measure open />
+            {shown.capabilities.control.then(|| view! {
+                <PanelButton panel=Panel::Settings open><small hidden=move || !is_unusual() data-claims=behaviour>" "{behaviour}</small></PanelButton>
+            })}
+            <PanelButton panel=Panel::Inspect open />
+            {opener("help-open", "Help", "help-entries")}
+            <div id="help-entries"><HelpEntries open><ShortcutsButton shortcuts /></HelpEntries></div>
+        </div>
+    }
+}

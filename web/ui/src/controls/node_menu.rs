@@ -1,0 +1,155 @@
+//! Everything that can be done to a node now: to its process, its network, its disk and its membership.
+
+use leptos::ev::SubmitEvent;
+use leptos::prelude::*;
+use leptos::web_sys::{Element, Event};
+
+use super::NodeControls;
+use super::question::Question;
+use super::selected::Actions;
+use super::sides::SideButtons;
+use super::simulation::ExpireTimer;
+use super::verb_button::VerbButton;
+use crate::parts::action::ActionMessage;
+use crate::parts::focus::focus_first;
+use view_model::nodes::verb::Verb;
+use view_model::nodes::warning::warning;
+use view_model::settings::disk_delay_ms;
+
+const PROCESS: &[Verb] = &[
+    Verb::Crash,
+    Verb::Start,
+    Verb::Stop,
+    Verb::Pause,
+    Verb::Resume,
+    Verb::OpenTab,
+];
+const FAULTS: &[Verb] = &[
+    Verb::HangDisk,
+    Verb::FullDisk,
+    Verb::FailNextWrite,
+    Verb::Wipe,
+];
+const DAMAGE: &[Verb] = &[
+    Verb::DamageWalLast,
+    Verb::DamageWalMiddle,
+    Verb::DamageSnapshot,
+];
+const SNAPSHOT: &[Verb] = &[Verb::Snapshot, Verb::Save];
+const MEMBER: &[Verb] = &[
+    Verb::TransferLeader,
+    Verb::Promote,
+    Verb::Replace,
+    Verb::Remove,
+];
+
+#[component]
+pub fn NodeActions(node: NodeControls, actions: Actions) -> impl IntoView {
+    let NodeControls {
+        controls,
+        id,
+        allowed,
+    } = node;
+    let run = move |verb| actions.run(node.run(verb, actions.inside));
+    let asked = RwSignal::new(None::<Verb>);
+    let press = Callback::new(move |verb| match warning(verb, &allowed.read_untracked()) {
+        Some(_) => asked.set(Some(verb)),
+        None => run(verb),
+    });
+    let question = move |verb: Verb| {
+        let hook = move || format!("{}-{id}", verb.hook());
+        let answer = Callback::new(move |is_confirmed| {
+            asked.set(None);
+            request_animation_frame(move || {
+                _ = focus_first(&format!(".menu [data-testid={}]", hook()))
+            });
+            if is_confirmed {
+                run(verb);
+            }
+        });
+        let text = Signal::derive(move || warning(verb, &allowed.read()).unwrap_or_default());
+        view! { <Question text verb=verb.confirmation() hook=hook() answer /> }
+    };
+    let buttons = move |verbs: &[Verb]| {
+        Vec::from_iter(
+            verbs
+                .iter()
+                .map(|&verb| view! { <VerbButton node verb press /> }),
+        )
+    };
+    let explained = move |verbs: &[Verb]| {
+        Vec::from_iter(verbs.iter().map(|&verb| view! { <div><VerbButton node verb press /><span>{verb.meaning()}</span></div> }))
+    };
+    let is_member = Memo::new(move |_| allowed.read().member);
+    // The list that is open below *Disk*. A removed node can only be wiped.
+    let list = RwSignal::new(if is_member.get_untracked() {
+        ""
+    } else {
+        "break"
+    });
+    let opener = move |name: &'static str, label: &'static str, verbs: &'static [Verb]| {
+        view! {
+            <Show when=move || verbs.iter().any(|verb| node.allows(*verb))>
+                <button class="drops" type="button" data-testid=format!("{name}-list-{id}") aria-controls=format!("{name}-list")
+                    aria-expanded=move || (list.get() == name).to_string()
+                    on:click=move |_| list.update(|open| *open = if *open == name { "" } else { name })>{label}</button>
+            </Show>
+        }
+    };
+    let put = move |_| {
+        actions.selected.close();
+        controls.put_at.set(Some(id));
+    };
+    let meaning = RwSignal::new(None);
+    let explain =
+        move |event: &Event| meaning.set(event_target::<Element>(event).get_attribute("title"));
+    view! {
+        <div class="node-actions" hidden=move || asked.get().is_some() on:pointerover=move |event| explain(&event) on:focusin=move |event| explain(&event)>
+            <Group name="Process">
+                {buttons(PROCESS)}
+                {controls.client.capabilities().time.then(|| view! { <ExpireTimer controls id then=move || actions.selected.close() /> })}
+            </Group>
+            <Group name="Network">
+                <Show when=move || is_member.get()><SideButtons controls id actions /></Show>
+                <Show when=move || node.allows(Verb::Crash)>
+                    <button type="button" data-testid="put-here" title="Sends the key and value under Data to this node" on:click=put>"Write here"</button>
+                </Show>
+            </Group>
+            <Group name="Disk">{buttons(&[Verb::RepairDisk])}{opener("break", "Break", FAULTS)}{opener("snapshot", "Snapshot", SNAPSHOT)}</Group>
+            <div class="verbs" id="break-list" hidden=move || list.get() != "break">
+                <Show when=move || node.allows(Verb::HangDisk)><SlowDisk id actions press /></Show>
+                {explained(FAULTS)}
+                <Group name="Damage">{buttons(DAMAGE)}</Group>
+            </div>
+            <div class="verbs" id="snapshot-list" hidden=move || list.get() != "snapshot">{explained(SNAPSHOT)}</div>
+            <Group name="Member">{buttons(MEMBER)}</Group>
+            <p class="meaning" aria-hidden="true" hidden=move || !list.get().is_empty()>{meaning}</p>
+        </div>
+        {move || asked.get().map(question)}
+        <ActionMessage action=actions.inside hook="menu-told" />
+    }
+}
+
+/// The stylesheet hides a group without buttons.
+#[component]
+fn Group(name: &'static str, children: Children) -> impl IntoView {
+    view! { <div role="group" aria-label=name><span aria-hidden="true">{name}</span><div class="acts">{children()}</div></div> }
+}
+
+#[component]
+fn SlowDisk(id: u64, actions: Actions, press: Callback<Verb>) -> impl IntoView {
+    let typed = RwSignal::new("200".to_owned());
+    let submit = move |event: SubmitEvent| {
+        event.prevent_default();
+        match disk_delay_ms(&typed.get_untracked()) {
+            Ok(delay_ms) => press.run(Verb::SlowDisk { delay_ms }),
+            Err(wanted) => actions.inside.refuse(wanted),
+        }
+    };
+    view! {
+        <form on:submit=submit>
+            <button type="submit" data-testid=format!("slow-disk-{id}")>"Slow"</button>
+            <span>"by "<input data-testid=format!("disk-delay-{id}") aria-label="Delay of each write, in ms" inputmode="numeric" autocomplete="off" bind:value=typed />" ms per write"</span>
+        </form>
+    }
+}
