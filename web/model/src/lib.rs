@@ -13,6 +13,7 @@
 //! - [`revival`]: starts nodes that have died or failed
 //! - [`archive`]: keeps the committed log outside the nodes, and makes new nodes from it
 //! - [`ledger`]: what a cluster has acknowledged, kept outside of it
+//! - [`measure`]: repeats a fault under writes, and says what it costs
 //! - [`load`]: the operations of a load generator, and its results
 //! - [`difference`]: what a copy to or from etcd must write
 //! - [`host`]: what a worker keeps beside its node
@@ -57,6 +58,7 @@ pub mod inside;
 pub mod ledger;
 pub mod load;
 pub mod logs;
+pub mod measure;
 pub mod membership;
 pub mod merged;
 pub mod message;

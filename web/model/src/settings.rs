@@ -22,6 +22,7 @@ pub use self::current::CurrentSettings;
 pub use self::rules::RULE_NAMES;
 pub use self::table::{ALL, Setting, Values};
 use crate::logs::Logs;
+use crate::measure::plan::SetUp;
 use crate::puzzle::Position;
 use crate::simulated::SLOW;
 use crate::story::StoryLink;
@@ -160,6 +161,8 @@ pub struct Settings {
     pub answer: String,
     /// The experiment that the page shows first.
     pub experiment: Option<String>,
+    /// What *Measure* opens with.
+    pub measure: Option<SetUp>,
     /// Files on the page's own server, with the run that the page shows first.
     pub open: Vec<String>,
     /// Whether the page has views. If not, it is only a client and a host.
@@ -189,6 +192,7 @@ impl Default for Settings {
             question: String::new(),
             answer: String::new(),
             experiment: None,
+            measure: None,
             open: Vec::new(),
             views: true,
         }
@@ -369,6 +373,12 @@ impl Settings {
             "host" => self.host = hosting(value)?,
             // A dot at the end belongs to the sentence around the link, not to the name.
             "experiment" => self.experiment = Some(cluster_name(value.trim_end_matches('.'))?),
+            "measure" => {
+                self.measure = Some(
+                    SetUp::parse(value)
+                        .ok_or("a set-up such as leader,crash,10,200,0,0".to_owned())?,
+                )
+            }
             "open" => self.open = own_files(value)?,
             "view" => self.views = choice(value, &[("all", true), ("none", false)])?,
             _ => {
@@ -395,7 +405,7 @@ impl Engine {
 }
 
 /// The parameters that aren't settings of a cluster.
-const OF_THE_TAB: [&str; 29] = [
+const OF_THE_TAB: [&str; 30] = [
     "engine",
     "endpoints",
     "seed",
@@ -423,6 +433,7 @@ const OF_THE_TAB: [&str; 29] = [
     "try",
     "host",
     "experiment",
+    "measure",
     "open",
     "view",
 ];

@@ -1,6 +1,6 @@
-//! The writes of the endurance run. Write number n has a key of its own, and the value n.
+//! The writes of the endurance run, or of a [trial](crate::measure::trial). Write number n has a key of its own, and the value n.
 //!
-//! An acknowledgement is stored before the next write begins. So after any crash, only the last write is repeated.
+//! The endurance run stores an acknowledgement before the next write begins. So after any crash, only the last write is repeated.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -17,8 +17,11 @@ const SCAN_KEYS: u64 = 100;
 pub struct Writes {
     /// How all keys begin. Each run has its own.
     pub prefix: String,
-    /// Also the number of the next write.
+    /// All writes below this number were acknowledged, except those that have `failed`.
     pub acknowledged: u64,
+    /// Only a trial has any, because it repeats no write.
+    #[serde(skip)]
+    pub failed: BTreeSet<u64>,
     /// All writes below this number have been read back.
     pub checked: u64,
     pub missing: BTreeSet<u64>,
@@ -47,7 +50,7 @@ impl Writes {
     /// Takes the result of a linearizable scan that began after these writes were acknowledged.
     pub fn on_scan(&mut self, numbers: Range<u64>, pairs: &[(impl AsRef<[u8]>, impl AsRef<[u8]>)]) {
         self.checked = self.checked.max(numbers.end);
-        for number in numbers {
+        for number in numbers.filter(|number| !self.failed.contains(number)) {
             let (key, value) = (self.key(number), number.to_string());
             if !pairs.iter().any(|pair| {
                 (pair.0.as_ref(), pair.1.as_ref()) == (key.as_bytes(), value.as_bytes())
@@ -68,6 +71,15 @@ pub struct Waits {
 }
 
 impl Waits {
+    /// Begins to measure at once.
+    pub fn since(now_ms: f64) -> Self {
+        Self {
+            sent_ms: None,
+            awake_ms: now_ms,
+            longest_ms: Some(0.0),
+        }
+    }
+
     /// Call this once a second, so that a frozen tab is noticed.
     pub fn tick(&mut self, now_ms: f64) {
         if now_ms - std::mem::replace(&mut self.awake_ms, now_ms) >= GAP_MAX_MS {

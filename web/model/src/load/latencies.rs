@@ -8,7 +8,7 @@ const STEP: f64 = 1.02;
 const PLACES: usize = 1_100;
 
 /// A histogram of durations. Its results are accurate to one percent.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Latencies {
     /// The number of calls in each bucket, up to the last bucket that has any.
     counts: Vec<u32>,

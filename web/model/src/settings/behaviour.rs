@@ -76,6 +76,12 @@ impl Settings {
             .then(self.shortcuts(behaviour))
     }
 
+    /// The same without the election timeout that goes with it.
+    pub fn change_only_behaviour(&self, behaviour: Behaviour) -> Change {
+        self.change_to_behaviour(behaviour)
+            .only(|name| name != "tick_ms")
+    }
+
     /// The change back to a new cluster of this kind. A room keeps its tick, which its program has chosen.
     pub fn change_to_defaults(&self) -> Change {
         let behaviour = if self.engine == Engine::Simulated {

@@ -66,6 +66,7 @@ fn good_parameters_are_taken() {
         succession: true,
         revive: Revive::All,
         reopen_ticks: 43_200,
+        measure: None,
         experiment: Some("leader-crash".into()),
         open: vec!["runs/a.txt".into(), "b.txt".into()],
         views: false,

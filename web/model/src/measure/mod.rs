@@ -1,0 +1,12 @@
+//! What does a failure cost? A [`trial`] causes one [`fault`] under writes. A [`row`] has the trials of one fault under the same
+//! [`conditions`], and a [`plan`] says which rows to measure. `docs/measure.md` describes the method.
+
+pub mod conditions;
+pub mod fault;
+pub mod plan;
+pub mod row;
+pub mod trace;
+pub mod trial;
+
+#[cfg(test)]
+mod tests;

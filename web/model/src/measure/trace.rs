@@ -1,0 +1,49 @@
+//! The last seconds of a measurement, for its chart.
+
+use std::collections::VecDeque;
+
+use super::fault::Fault;
+
+pub const TRACE_MS: f64 = 15_000.0;
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Answer {
+    pub sent_ms: f64,
+    pub latency_ms: f64,
+    pub is_acknowledged: bool,
+}
+
+/// The time for which a node had a fault. It has no end while it lasts.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Period {
+    pub node: u64,
+    pub fault: Fault,
+    pub from_ms: f64,
+    pub to_ms: Option<f64>,
+    pub wait_ms: Option<u64>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Trace {
+    pub now_ms: f64,
+    pub answers: VecDeque<Answer>,
+    pub periods: Vec<Period>,
+}
+
+impl Trace {
+    /// Takes the period of the current trial, and forgets what is too old.
+    pub fn advance(&mut self, now_ms: f64, current: Option<Period>) {
+        self.now_ms = now_ms;
+        let is_recent = |at_ms| at_ms > now_ms - TRACE_MS;
+        while self
+            .answers
+            .pop_front_if(|answer| !is_recent(answer.sent_ms))
+            .is_some()
+        {}
+        self.periods.retain(|period| {
+            period.to_ms.is_some_and(is_recent)
+                && current.is_none_or(|current| current.to_ms != period.to_ms)
+        });
+        self.periods.extend(current);
+    }
+}
