@@ -108,6 +108,8 @@ declare namespace Tabraft {
     stopLoad(): Promise<void>;
     /** Measures this cluster and, for comparison, the browser's channels and IndexedDB alone. */
     bench(options?: Ops & { op?: "put" | "get"; floor?: boolean }): Promise<Speed & { floor?: Floor; plain?: Rate }>;
+    /** ° Repeats a fault under writes, as docs/measure.md describes. */
+    measure(options?: Partial<Failure> & { trials?: number; signal?: AbortSignal }): Promise<Measurement>;
     /** ° Copies the pairs under a prefix to etcd, as docs/etcd.md describes. */
     exportTo(options: Copy): Promise<Copied & { index: number }>;
     /** ° Copies them from etcd. */
@@ -144,6 +146,18 @@ declare namespace Tabraft {
   type Read = Call & { consistency?: "linearizable" | "stale"; bytes?: boolean };
   type Written = { index: number; term: number };
   type LinkFault = { delayMs: number; jitterMs: number; lossPct: number; duplicatePct: number };
+  type Failure = { who: "leader" | "follower"; fault: "none" | "crash" | "stop" | "pause" | "cut" | "deaf" | "slow-disk" | "hung-disk"; delayMs: number };
+  type Trial = {
+    atMs: number; node: number; waitMs: number | null; untilRepaired: boolean; revived: boolean; acknowledged: number; failed: number;
+    discarded: "late-timer" | "disturbed" | "not-injected" | null;
+    election: { untilCampaignMs: number; electionMs: number; restMs: number; winner: number; term: number } | null;
+  };
+  type Measurement = {
+    startedMs: number; place: number; cluster: string; tabs: number; failure: Failure; byHand: boolean; trials: Trial[];
+    conditions: { nodes: number; behaviour: "paper" | "servers" | "tabs" | null; timeoutMs: number; linkDelayMs: number; lossPct: number; other: string[] };
+    medianWaitMs: number | null; longestWaitMs: number | null; p50Ms: number | null; p99Ms: number | null;
+    acknowledged: number; failed: number; checked: number; missing: string[];
+  };
   type DiskFault = { delayMs: number; full: boolean; failNext: number };
   /** The last `limit` records (32, at most 256) below the number `before`, with their last 16 entries up to `toIndex`. */
   type DiskQuery = { before?: number; limit?: number; toIndex?: number; skipPairs?: number };

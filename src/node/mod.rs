@@ -500,7 +500,7 @@ impl Node {
         for (chunk, number) in bytes.as_chunks_mut::<8>().0.iter_mut().zip(state) {
             *chunk = number.to_le_bytes();
         }
-        let patience = self.patience_for_disks();
+        let patience = self.extra_timeout_ticks();
         let spread = (xxh3_64(&bytes) % ELECTION_TICKS as u64) as usize;
         let timeout = self
             .kept_timeout()

@@ -181,7 +181,7 @@ impl Node {
         let runs_on = raft.state == StateRole::Follower
             && (raft.term, raft.vote, raft.leader_id) == (timer.term, 0, 0);
         // Slow disks need longer timeouts.
-        (runs_on && self.patience_for_disks() == 0).then_some(timer.timeout)
+        (runs_on && self.extra_timeout_ticks() == 0).then_some(timer.timeout)
     }
 
     /// A new leader's first append is empty, as in figure 2. Until a follower accepts one, the next ones have

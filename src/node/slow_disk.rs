@@ -48,9 +48,9 @@ impl Disk {
 }
 
 impl Node {
-    /// Ticks to add to the election timeout. An election takes two disk writes, the candidate's and
+    /// Ticks that recent slow writes add to the election timeout. An election takes two disk writes, the candidate's and
     /// the voters'.
-    pub(super) fn patience_for_disks(&self) -> usize {
+    pub fn extra_timeout_ticks(&self) -> usize {
         let slowest = self.disk.pace.slowest;
         if slowest < 2 {
             return 0;

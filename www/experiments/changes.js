@@ -19,7 +19,7 @@
  * @property {[number, number[]][]} leaders
  */
 /** @typedef {{ title: string, settings?: Partial<Tabraft.LiveSettings>, progress?: Progress }} Content */
-/** @typedef {Content & { turn: number, atMs: number, isHidden?: boolean }} Note */
+/** @typedef {Content & { turn: number, atMs: number, isHidden?: boolean, measure?: object }} Note */
 /**
  * @typedef {object} Turn One tab's part of a run.
  * @property {Note} [taken] The note that it continues from.
@@ -143,6 +143,8 @@ const undo = async (restore) => {
   undoing = left.title;
   announce();
   try {
+    // web/client/src/measure/undo.rs has written this note.
+    if (left.measure) return await Reflect.get(globalThis, "tabraftEndurance").undoMeasurement();
     if (left.settings) await tabraft.configure(left.settings);
     await restore();
     write();
@@ -174,7 +176,7 @@ export const alone = async (run, { takes, stop, restore }) => {
     isHeld = true;
     holders += 1;
     const taken = steal ? portable() : undefined;
-    if (!taken && read()?.progress) await undo(restore);
+    if (!taken && (read()?.progress || read()?.measure)) await undo(restore);
     const turn = Math.max(Date.now(), (read()?.turn ?? 0) + 1);
     // A tab that was frozen may read the note before it hears that its lock is gone.
     const hasMoved = () => isOver || (read()?.turn ?? 0) > turn;
@@ -206,6 +208,7 @@ export const alone = async (run, { takes, stop, restore }) => {
     }
     if (error !== wait.reason) throw error;
     if (holders > 0) throw new Error("The last run is still ending. Try again.", { cause: error });
+    if (read()?.measure) throw new Error("A measurement is running. Stop it first.", { cause: error });
     const title = read()?.title;
     throw new Error(`Another tab runs ${title ? `“${title}”` : "an experiment"}. Leave it there first.`, { cause: error });
   } finally {

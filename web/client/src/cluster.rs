@@ -10,6 +10,7 @@ use crate::kinds::room::teacher::Teacher;
 use crate::kinds::{self, ClusterKind};
 use crate::leak;
 use crate::load::LoadGenerator;
+use crate::measure::Measure;
 use crate::moving::Moving;
 use crate::page::{address, lost_cluster, window};
 use crate::reset::Reset;
@@ -28,6 +29,7 @@ pub struct Cluster {
     pub data: &'static Data,
     pub time: &'static Time,
     pub load: &'static LoadGenerator,
+    pub measure: &'static Measure,
     pub runs: &'static Runs,
     pub reset: &'static Reset,
 }
@@ -66,6 +68,7 @@ impl Cluster {
             data,
             time,
             load,
+            measure: leak(Measure::new(page, data, load, kind.control())),
             runs,
             reset,
         }

@@ -10,7 +10,7 @@
 //! - [`console`]: `window.tabraft`; [`experiments`]: the library of experiments
 //! - [`cluster`]: opens the cluster that the URL names
 //! - [`reset`] deletes everything; [`runs`] saves and opens runs; [`moving`] copies to and from
-//!   etcd
+//!   etcd; [`measure`] repeats a fault under writes
 //! - [`kinds`]: what differs between tabs, rooms, simulated clusters and etcd
 //! - [`control`]: nodes, members, links, disks, snapshots and settings
 //! - [`load`]: generated load and benchmarks; [`time`]: the time of a simulated cluster
@@ -27,6 +27,7 @@ pub mod error;
 pub mod experiments;
 pub mod kinds;
 pub mod load;
+pub mod measure;
 pub mod moving;
 pub mod page;
 mod requests;

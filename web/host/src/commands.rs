@@ -73,6 +73,9 @@ impl Replica {
                 self.publish_now();
                 CommandResult::Nothing
             }
+            NodeCommand::ExtraTimeout => {
+                CommandResult::Ticks(self.0.node.borrow().extra_timeout_ticks())
+            }
             NodeCommand::NewestKeys => {
                 CommandResult::Keys(effect::newest_keys(&self.0.node.borrow()))
             }

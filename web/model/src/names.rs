@@ -146,6 +146,8 @@ pub const RESET_CHANNEL: &str = "tabraft:reset";
 
 /// The prefix of clusters' databases and of keys in `localStorage`.
 pub const OURS: &str = "tabraft:";
+/// How the keys of measured rows begin in `localStorage`.
+pub const MEASUREMENTS: &str = "tabraft.measurement/";
 
 /// The prefix of the service worker's caches; see `www/sw.js`.
 pub const OUR_CACHES: &str = "tabraft ";

@@ -25,7 +25,7 @@ use crate::turn::AsOf;
 
 /// The version of the messages between page and worker: raise it when one of them changes. Both
 /// must come from the same build, but a cached worker can be older than its page.
-pub const BUILD: &str = concat!(env!("CARGO_PKG_VERSION"), "+14");
+pub const BUILD: &str = concat!(env!("CARGO_PKG_VERSION"), "+15");
 
 /// Everything that a worker needs to host a node.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -72,6 +72,8 @@ pub enum NodeCommand {
     Commands(u64, u64),
     /// Return what it has in memory, with the last entries up to an index or to the end of its log.
     Memory(Option<u64>),
+    /// Return by how many ticks slow writes still lengthen its election timeout.
+    ExtraTimeout,
 }
 
 /// The result of a [`NodeCommand`].
@@ -84,6 +86,7 @@ pub enum CommandResult {
     Commands(Vec<CommandAt>),
     Memory(Box<Memory>),
     Disk(Box<DiskPage>),
+    Ticks(usize),
 }
 
 /// The result of a call, from a worker or from another tab.

@@ -49,6 +49,8 @@ pub enum Update {
     Archive,
     /// The board of the endurance run has changed.
     Endurance,
+    /// A measurement has begun or ended, or its rows have changed.
+    Rows,
     /// A benchmark has results.
     Measured(Load, Figures),
 }

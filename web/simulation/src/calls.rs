@@ -212,7 +212,8 @@ impl Stage {
     fn command(&mut self, id: NodeId, command: NodeCommand) -> Reply {
         match command {
             NodeCommand::Configure(live) => self.configure(live),
-            NodeCommand::Snapshot => {}
+            // A simulation has no trials, so nobody asks for the second.
+            NodeCommand::Snapshot | NodeCommand::ExtraTimeout => {}
             NodeCommand::Transfer(to) => self.world.input(id, Input::TransferLeader(Some(to))),
             NodeCommand::Disk(fault) => self.set_disk(id, fault),
             NodeCommand::Memory(to_index) => {

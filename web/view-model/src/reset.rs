@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::text::figures;
-use model::names::{OURS, ROTATION_DATABASE};
+use model::names::{MEASUREMENTS, OURS, ROTATION_DATABASE};
 use model::reset::{Deleted, Kept, Stage};
 
 /// How the keys of `localStorage` begin that lessons write.
@@ -18,12 +18,19 @@ const PROGRESS: [&str; 4] = [
 pub fn lines(kept: &Kept) -> Vec<String> {
     let mut lines = clusters(&kept.databases);
     let is_progress = |key: &String| PROGRESS.iter().any(|prefix| key.starts_with(prefix));
+    let is_row = |key: &String| key.starts_with(MEASUREMENTS);
     for (is_there, line) in [
         (
             kept.stored.iter().any(is_progress),
             "Your progress in the course.",
         ),
-        (!kept.stored.iter().all(is_progress), "Your settings."),
+        (kept.stored.iter().any(is_row), "Your measurements."),
+        (
+            kept.stored
+                .iter()
+                .any(|key| !is_progress(key) && !is_row(key)),
+            "Your settings.",
+        ),
         (!kept.caches.is_empty(), "The offline copy of the page."),
     ] {
         lines.extend(is_there.then(|| line.to_owned()));

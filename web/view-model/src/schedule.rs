@@ -61,6 +61,8 @@ pub struct Effort {
     /// When a node last died, and how many deaths the series has had.
     deaths: (f64, u32),
     pub busy: bool,
+    /// Whether a measurement runs. Views then rest as in a busy cluster, also while its writes wait.
+    pub is_measured: bool,
 }
 
 impl Effort {
@@ -128,7 +130,10 @@ pub struct Due {
 
 impl Due {
     fn tempo(&self) -> &'static Tempo {
-        match (self.effort.busy, self.effort.is_steady) {
+        match (
+            self.effort.busy,
+            self.effort.is_steady || self.effort.is_measured,
+        ) {
             (true, _) => &BUSY,
             (_, true) => &STEADY,
             _ => &CALM,
@@ -170,6 +175,7 @@ impl Due {
             | Update::Kept
             | Update::Ledger
             | Update::Archive
+            | Update::Rows
             | Update::Endurance
             | Update::Heartbeat(_)
             | Update::Moment

@@ -19,6 +19,7 @@ async function useTabs(endpoints) {
   await tabraft.load({ rate: 200, mix: { put: 50, get: 50 }, seconds: 0.1 });
   await tabraft.loadFigures();
   await tabraft.bench({ ops: 10 });
+  await tabraft.measure({ fault: "pause", trials: 1 });
   await tabraft.removeNode(await tabraft.replace(await tabraft.addNode({ learner: true })));
   await tabraft.link(1, 2, { delayMs: 1 });
   await tabraft.links();

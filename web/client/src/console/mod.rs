@@ -9,6 +9,7 @@ mod data;
 mod endurance;
 mod history;
 mod load;
+mod measure;
 mod members;
 mod moving;
 mod page;
@@ -124,6 +125,7 @@ pub fn open() -> Cluster {
     history::install(&api);
     moving::install(&api);
     load::install(&api);
+    measure::install(&api);
     page::install(&api);
     time::install(&api);
     set(&js_sys::global(), "tabraft", &api.object);

@@ -16,7 +16,7 @@ use crate::data::store::Store;
 use crate::error::browser_error;
 
 use browser::clock::wall_ms;
-use model::ledger::{Ledger, Outcome, Step};
+use model::ledger::{Ledger, Outcome, Step, TICK_MS};
 use model::notice::Cause;
 use model::protocol::TabMessage;
 use model::{ApiError, CallOptions, Update};
@@ -106,7 +106,7 @@ impl Counter {
         if !ledger.is_on {
             self.timer.take();
         } else if self.timer.borrow().is_none() {
-            let timer = Timer::start(|| spawn_local(self.tick()))
+            let timer = Timer::start(TICK_MS, || spawn_local(self.tick()))
                 .map_err(browser_error("Its timer did not start"));
             self.report(timer.map(|timer| *self.timer.borrow_mut() = Some(timer)));
         }

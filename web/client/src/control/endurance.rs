@@ -7,6 +7,7 @@ use std::rc::Rc;
 
 use browser::clock::wall_ms;
 use futures_util::lock::Mutex;
+use model::ledger::TICK_MS;
 use model::ledger::deaths::{Deaths, Ends, Figures};
 use model::ledger::writes::{Waits, Writes};
 use model::{ApiError, CallOptions, Code, Status, Update};
@@ -103,7 +104,7 @@ impl Endurance {
             ));
         }
         self.waits.take();
-        let timer = Timer::start(|| self.waits.borrow_mut().tick(wall_ms()));
+        let timer = Timer::start(TICK_MS, || self.waits.borrow_mut().tick(wall_ms()));
         self.timer.replace(Some(
             timer.map_err(browser_error("The run's timer did not start"))?,
         ));

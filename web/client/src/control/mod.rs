@@ -30,7 +30,7 @@ pub mod settings;
 pub mod snapshots;
 mod store;
 mod tab_ends;
-mod timer;
+pub(crate) mod timer;
 
 use std::rc::Rc;
 

@@ -4,13 +4,10 @@
 //! deletion of the cluster. Every tab stores all changes that it knows of. So if several tabs change settings at the
 //! same time, the last one to write has all of them.
 
-use serde::Serialize;
-use wasm_bindgen::JsValue;
-
 use super::nodes::Nodes;
 use super::peers::Peers;
 use crate::error::warn_if_failed;
-use crate::page::address;
+use crate::page::{address, json};
 use browser::clock::wall_ms;
 use browser::web_storage;
 use model::event::Occurrence;
@@ -129,10 +126,7 @@ impl LiveSettings {
         else {
             return;
         };
-        let change = js_sys::JSON::parse(text)
-            .ok()
-            .and_then(|json| serde_wasm_bindgen::from_value(json).ok());
-        match change.map(|change| page.settings.borrow_mut().restore(change)) {
+        match json::from_str(text).map(|change| page.settings.borrow_mut().restore(change)) {
             Some(Ok(())) => {}
             Some(Err(wanted)) => page.notices.add(
                 Cause::SettingsIgnored,
@@ -166,7 +160,7 @@ impl LiveSettings {
         let stored = if change.is_empty() {
             storage.remove_item(&self.key())
         } else {
-            json(&change)
+            json::to_string(&change)
                 .and_then(|json| storage.set_item(&self.key(), &format!("{identity:016x} {json}")))
         };
         warn_if_failed("store the settings", stored);
@@ -175,9 +169,4 @@ impl LiveSettings {
     fn key(self) -> String {
         format!("tabraft:{}:settings", self.peers.page.name)
     }
-}
-
-fn json(change: &Change) -> Result<String, JsValue> {
-    let value = change.serialize(&serde_wasm_bindgen::Serializer::json_compatible())?;
-    Ok(js_sys::JSON::stringify(&value)?.into())
 }

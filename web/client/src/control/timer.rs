@@ -1,6 +1,5 @@
 //! A timer that keeps its pace in a hidden tab.
 
-use model::ledger::TICK_MS;
 use wasm_bindgen::prelude::*;
 use web_sys::Worker;
 
@@ -13,14 +12,14 @@ pub struct Timer {
 }
 
 impl Timer {
-    pub fn start(tick: impl Fn() + 'static) -> Result<Self, JsValue> {
+    pub fn start(every_ms: f64, tick: impl Fn() + 'static) -> Result<Self, JsValue> {
         let (worker, listener) = (
             Worker::new(&files::address("timer.js"))?,
             Closure::<dyn Fn()>::new(tick),
         );
         files::explain_errors(&worker, &["timer.js"]);
         worker.set_onmessage(Some(listener.as_ref().unchecked_ref()));
-        worker.post_message(&TICK_MS.into())?;
+        worker.post_message(&every_ms.into())?;
         Ok(Self {
             worker,
             _listener: listener,

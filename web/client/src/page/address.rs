@@ -120,7 +120,7 @@ pub fn for_cluster(cluster: &str) -> Result<String, ApiError> {
 
 fn for_tab(cluster: &str, host: &str) -> Address {
     let mut address = current().without_anchor();
-    address.remove(&["experiment", RUN]);
+    address.remove(&["experiment", "measure", RUN]);
     address.set("cluster", cluster);
     address.set("host", host);
     address

@@ -11,6 +11,7 @@ pub mod clusters;
 pub mod download;
 pub mod files;
 pub mod home;
+pub(crate) mod json;
 pub mod linked_file;
 pub(crate) mod lost_cluster;
 pub mod reload;

@@ -149,7 +149,7 @@ async fn bytes() -> Option<f64> {
 }
 
 /// tabraft's keys in this storage.
-pub(super) fn names(storage: &Storage) -> Vec<String> {
+pub(crate) fn names(storage: &Storage) -> Vec<String> {
     let count = storage.length().unwrap_or(0);
     let keys = (0..count).filter_map(|n| storage.key(n).ok().flatten());
     let mut ours: Vec<_> = keys.filter(|it| is_ours(it)).collect();
