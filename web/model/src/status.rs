@@ -7,7 +7,7 @@ use tabraft::wire::Quorum;
 
 use crate::preview::Preview;
 use crate::turn::AsOf;
-use crate::{Code, DiskFault};
+use crate::{Code, DiskFault, DiskFaultKind};
 
 /// The state of a node's host, independent of its Raft role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -231,6 +231,14 @@ impl Status {
     pub fn newest_quorum(&self) -> Quorum {
         let members = || Quorum::new(&self.ids(|node| node.member && node.role != Role::Learner));
         self.newest().map_or_else(members, NodeStatus::quorum)
+    }
+
+    /// Whether a majority runs with disks that don't hang.
+    pub fn has_working_majority(&self) -> bool {
+        let works = |node: &NodeStatus| {
+            node.state == State::Running && node.disk_fault.kind() != Some(DiskFaultKind::Hung)
+        };
+        self.newest_quorum().is_majority(&self.ids(works))
     }
 
     /// If so many voters have lost their data that the others can never form a majority: those others, the newest first.

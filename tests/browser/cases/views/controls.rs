@@ -128,7 +128,7 @@ pub async fn disk_faults_show(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "").await?;
     tab.press("map-open-2").await?;
     tab.set("disk-delay-2", "soon").await?;
-    tab.fails("menu-told", "BAD_ARGUMENT").await?;
+    tab.fails("disk-delay-told", "BAD_ARGUMENT").await?;
     tab.set("disk-delay-2", "0.25 s").await?;
     tab.shows_numbers("map-fault-2", &[250]).await?;
     let late = case.open("main", "&host=none").await?;
@@ -181,7 +181,9 @@ pub async fn settings_as_typed(case: &Case) -> Result<()> {
     tab.press("restart-cluster").await?;
     tab.press("confirm-cluster").await?;
     tab.until("!window.isOld && the('settings-revive')").await?;
-    ensure!(tab.settings().await? == chosen);
+    tab.ready().await?;
+    let kept = tab.settings().await?;
+    ensure!(kept == chosen, "{kept}");
     tab.choose("settings-revive", "all").await?;
     tab.claims("open-settings", "custom").await?;
     tab.press("settings-defaults").await?;

@@ -87,7 +87,7 @@ pub static ALL: [Setting; 17] = [
     Setting {
         name: "snapshot_entries",
         label: "Take a snapshot every",
-        description: "With the default and many keys, a node waits up to five times as long.",
+        description: "At 10,000, a node with many keys stretches this up to 50,000.",
         is_live: true,
         values: Values::Number(
             1..=100_000_000,

@@ -44,7 +44,7 @@ pub fn Entries(
         <div id="bar-entries" class:menu=is_open on:click=move |_| selected.close()>
             <PanelButton panel=Panel::Measure open />
             {shown.capabilities.control.then(|| view! {
-                <PanelButton panel=Panel::Settings open><small hidden=move || !is_unusual() data-claims=behaviour>" "{behaviour}</small></PanelButton>
+                <PanelButton panel=Panel::Settings open><small hidden=move || !is_unusual() data-claims=behaviour>{move || if behaviour.get() == "custom" { " " } else { " like " }}{behaviour}</small></PanelButton>
             })}
             <PanelButton panel=Panel::Inspect open />
             {opener("help-open", "Help", "help-entries")}

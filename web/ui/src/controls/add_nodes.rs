@@ -6,10 +6,17 @@ use super::Controls;
 use super::selected::Actions;
 use crate::parts::input::once_per_click;
 use model::membership::Goal;
+use model::{ApiError, Code};
 
 #[component]
 pub fn AddNodes(controls: Controls, actions: Actions) -> impl IntoView {
     let add = move |learner: bool| {
+        if !controls.live.status.read_untracked().has_working_majority() {
+            return actions.inside.fail(ApiError::new(
+                Code::NoQuorum,
+                "A majority must commit the new member. Repair the cluster first.",
+            ));
+        }
         actions.run(async move {
             let id = controls
                 .client

@@ -110,7 +110,7 @@ impl Controls {
                     control.nodes.crash(id).await?;
                     control.nodes.restart_each(&[id]).await.map(|()| "")
                 }
-                Help::Replace(id) => return verb::run(Verb::Replace, cluster, id).await,
+                Help::Replace(id) => return self.run(Verb::Replace, id, action).await,
                 Help::Resume(id) => control.nodes.resume(id).await.map(|()| ""),
                 // A node may turn out to have lost its disk. The status says which ones run.
                 Help::StartAll => control.nodes.start_all().await.map(|_| ""),
@@ -146,7 +146,13 @@ impl Controls {
             // Browsers don't tell whether they have blocked it.
             action.advise(format!("If no tab opens, allow pop-ups or open {url}"));
         }
-        verb::run(verb, cluster, id).await
+        let was_wiped = self.live.history.read_value().is_wiped(id, PRESENT);
+        let said = verb::run(verb, cluster, id).await?;
+        // Nothing of it is left to look at, so it leaves the list.
+        if was_wiped && matches!(verb, Verb::Replace | Verb::Remove) {
+            cluster.control()?.members.wipe(id).await?;
+        }
+        Ok(said)
     }
 
     pub fn stop_load(self) {

@@ -10,8 +10,9 @@ use super::selected::Actions;
 use super::sides::SideButtons;
 use super::simulation::ExpireTimer;
 use super::verb_button::VerbButton;
-use crate::parts::action::ActionMessage;
+use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus::focus_first;
+use model::measure::fault::Failure;
 use view_model::nodes::verb::Verb;
 use view_model::nodes::warning::warning;
 use view_model::settings::disk_delay_ms;
@@ -117,7 +118,7 @@ pub fn NodeActions(node: NodeControls, actions: Actions) -> impl IntoView {
             </Group>
             <Group name="Disk">{buttons(&[Verb::RepairDisk])}{opener("break", "Break", FAULTS)}{opener("snapshot", "Snapshot", SNAPSHOT)}</Group>
             <div class="verbs" id="break-list" hidden=move || list.get() != "break">
-                <Show when=move || node.allows(Verb::HangDisk)><SlowDisk id actions press /></Show>
+                <Show when=move || node.allows(Verb::HangDisk)><SlowDisk id press /></Show>
                 {explained(FAULTS)}
                 <Group name="Damage">{buttons(DAMAGE)}</Group>
             </div>
@@ -137,19 +138,23 @@ fn Group(name: &'static str, children: Children) -> impl IntoView {
 }
 
 #[component]
-fn SlowDisk(id: u64, actions: Actions, press: Callback<Verb>) -> impl IntoView {
-    let typed = RwSignal::new("200".to_owned());
+fn SlowDisk(id: u64, press: Callback<Verb>) -> impl IntoView {
+    let (typed, action) = (
+        RwSignal::new(Failure::DEFAULT_DELAY_MS.to_string()),
+        ActionStatus::keeping(),
+    );
     let submit = move |event: SubmitEvent| {
         event.prevent_default();
         match disk_delay_ms(&typed.get_untracked()) {
             Ok(delay_ms) => press.run(Verb::SlowDisk { delay_ms }),
-            Err(wanted) => actions.inside.refuse(wanted),
+            Err(wanted) => action.refuse(wanted),
         }
     };
     view! {
         <form on:submit=submit>
             <button type="submit" data-testid=format!("slow-disk-{id}")>"Slow"</button>
             <span>"by "<input data-testid=format!("disk-delay-{id}") aria-label="Delay of each write, in ms" inputmode="numeric" autocomplete="off" bind:value=typed />" ms per write"</span>
+            <ActionMessage action hook="disk-delay-told" />
         </form>
     }
 }

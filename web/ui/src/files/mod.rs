@@ -16,6 +16,7 @@ use self::restore::Restore;
 use crate::live::Client;
 use crate::parts::action::{ActionMessage, ActionStatus, Said};
 use crate::parts::copy_link::{CopyLink, about_link};
+use crate::parts::input::once_per_click;
 use crate::parts::progress::Working;
 use crate::parts::save;
 use crate::parts::time::time_of_day;
@@ -33,7 +34,7 @@ pub fn ClusterFiles(client: Client, work: RwSignal<Option<Work>>) -> impl IntoVi
             <p class="hint">"Saves all keys and values as a file."</p>
             <div class="acts">
                 <button type="button" data-testid="export" aria-disabled=move || action.disabled()
-                    on:click=move |_| action.run(save::save(client.cluster(), None))>
+                    on:click=once_per_click(move || action.run(save::save(client.cluster(), None)))>
                     "Save snapshot"
                 </button>
             </div>
@@ -52,7 +53,8 @@ pub fn ClusterFiles(client: Client, work: RwSignal<Option<Work>>) -> impl IntoVi
 pub fn Runs(client: Client, history: StoredValue<History>) -> impl IntoView {
     let action = ActionStatus::keeping();
     let file = NodeRef::<html::Input>::new();
-    let save = move |_| action.run(async move { save::save_run(&client.cluster()).await });
+    let save =
+        once_per_click(move || action.run(async move { save::save_run(&client.cluster()).await }));
     let choose = move |_| {
         if let Some(input) = file.get_untracked() {
             // So that the same file can be chosen again.

@@ -56,6 +56,7 @@ pub fn NumberField<F: Future<Output = Result<String, ApiError>> + 'static>(
             <label>
                 <span>{label}</span>
                 <input data-testid=hook inputmode="decimal" enterkeyhint="done" autocomplete="off" aria-describedby=notes.clone()
+                    style:min-width=move || format!("{}ch", value.read().len() + 2)
                     prop:value=move || typed.get().unwrap_or_else(|| value.get())
                     on:input=move |event| typed.set(Some(event_target_value(&event))) on:change=change on:keydown=escape />
                 <span class="unit">{unit}</span>

@@ -38,7 +38,6 @@ impl AllowedVerbs {
     pub fn new(status: &Status, id: u64, access: Access) -> Self {
         let unknown = NodeStatus::unknown(id);
         let (node, newest) = (status.node(id).unwrap_or(&unknown), status.newest());
-        let running = status.ids(|node| node.state == State::Running);
         Self {
             id,
             member: node.member,
@@ -51,7 +50,7 @@ impl AllowedVerbs {
             has_disk_fault: node.disk_fault.kind().is_some(),
             is_lost: node.has_lost_its_disk(),
             is_wiped: node.problem_code == Some(Code::Forgotten),
-            can_commit: status.leader != 0 && status.newest_quorum().is_majority(&running),
+            can_commit: status.leader != 0 && status.has_working_majority(),
         }
     }
 

@@ -120,6 +120,7 @@ pub enum Observation {
     },
     /// A restore also replaces the nodes that have their disks.
     ReplacesAll,
+    TooFewDisks,
     DiskFault {
         ids: Vec<u64>,
         kind: DiskFaultKind,
@@ -254,6 +255,7 @@ impl Observation {
             Self::UnreadDamage { ids } => {
                 disks(ids, "was", "were") + " damaged. A node checks its disk when it starts."
             }
+            Self::TooFewDisks => "Writes wait for a majority of disks.".to_owned(),
             Self::NoReports => "No node has reported yet.".to_owned(),
             Self::Unheard { ids } => format!("This tab has not heard from {} yet.", nodes(ids)),
             Self::StartingNodes => "The nodes are starting.".to_owned(),

@@ -38,6 +38,9 @@ impl Summary {
         if self.badge == Badge::Healthy {
             self.badge = Badge::Degraded;
         }
+        if self.badge == Badge::Degraded && !all.is_empty() && !status.has_working_majority() {
+            self.claims.push(Claim::Page(Observation::TooFewDisks));
+        }
         // A replacement needs disks that work.
         let comes_first =
             !all.is_empty() && matches!(self.help, Some(Help::CrashAndStart(_) | Help::Replace(_)));
