@@ -22,6 +22,8 @@ pub const TICK_MS: f64 = 1_000.0;
 const LEASE_MS: f64 = 1_500.0;
 /// A longer time between two ticks means that no tab was open, or that the browser was too busy. That is no fault of the cluster.
 const GAP_MAX_MS: f64 = 3_000.0;
+/// A write that takes this long has waited, even if it is saved before the next tick.
+const WAIT_MIN_MS: f64 = 250.0;
 pub const PERIODS_MAX: usize = 30;
 /// So many of the next keys are watched, too, because a write can take effect long after it has failed.
 const KEYS_AHEAD: u64 = 10;
@@ -41,6 +43,12 @@ pub struct Ledger {
     pub node: u64,
     /// What happened, oldest first, each with its length in seconds.
     pub periods: VecDeque<(Outcome, u64)>,
+    /// How long the last saved write took.
+    pub latency_ms: f64,
+    /// The last waits that have ended, oldest first.
+    pub waits: VecDeque<Wait>,
+    /// When the pending write began, and why it would have waited then.
+    began: Option<(f64, Outcome)>,
     /// How many keys come before the present one.
     skipped_keys: u64,
     /// The highest number of a key that the user has tried to write.
@@ -51,6 +59,14 @@ pub struct Ledger {
     is_pending: bool,
     writer: TabId,
     tick_ms: f64,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Wait {
+    pub ended_ms: f64,
+    pub ms: f64,
+    pub reason: Outcome,
 }
 
 /// What became of a second's write. All but the first three are reasons to wait.
@@ -150,6 +166,7 @@ impl Ledger {
     pub fn switch(&mut self, is_on: bool) {
         if is_on && !self.is_on {
             self.periods.clear();
+            self.waits.clear();
         }
         (self.is_on, self.is_pending, self.tick_ms) = (is_on, false, 0.0);
     }
@@ -169,12 +186,63 @@ impl Ledger {
             return;
         }
         let passed_ms = now_ms - self.tick_ms;
-        if self.is_stalled(now_ms) {
+        // The time until another tab takes over is no wait of the cluster.
+        let was_abandoned = self.writer != tab && self.tick_ms > 0.0 && !self.is_waiting();
+        let is_gap = self.is_stalled(now_ms) || was_abandoned;
+        if is_gap || !self.is_pending {
+            self.began = Some((now_ms, reason));
+        }
+        if is_gap {
             self.record(Outcome::Skipped, 1);
         } else if self.is_pending && (TICK_MS / 2.0..GAP_MAX_MS).contains(&passed_ms) {
             self.record(reason, (passed_ms / TICK_MS).round() as u64);
         }
         (self.writer, self.tick_ms, self.is_pending) = (tab.to_owned(), now_ms, true);
+    }
+
+    pub fn is_waiting(&self) -> bool {
+        self.is_on
+            && self
+                .periods
+                .back()
+                .is_some_and(|(outcome, _)| outcome.is_wait())
+    }
+
+    /// Notes how long the pending write has taken. Call this before [`Self::on_value`]. `sent_ms` is when its last attempt began.
+    pub fn on_answer(&mut self, step: &Step, sent_ms: f64, now_ms: f64) {
+        let is_due = step.swap.is_some() && *step == self.step() && !self.is_stalled(now_ms);
+        let Some((began_ms, reason)) = self.began.take_if(|_| is_due) else {
+            return;
+        };
+        // Before its first attempt, a write only waits for this ledger.
+        self.latency_ms = now_ms
+            - if self.is_waiting() {
+                began_ms
+            } else {
+                sent_ms.max(began_ms)
+            };
+        if self.latency_ms < WAIT_MIN_MS {
+            return;
+        }
+        if !self.is_waiting() {
+            self.record(reason, 1);
+        }
+        let waited = self
+            .periods
+            .iter()
+            .rev()
+            .take_while(|(outcome, _)| outcome.is_wait());
+        let reason = waited
+            .max_by_key(|(_, seconds)| seconds)
+            .map_or(reason, |(reason, _)| *reason);
+        self.waits.push_back(Wait {
+            ended_ms: now_ms,
+            ms: self.latency_ms,
+            reason,
+        });
+        if self.waits.len() > PERIODS_MAX {
+            self.waits.pop_front();
+        }
     }
 
     /// What this tab has to do until the next tick.
@@ -342,7 +410,8 @@ mod tests {
             run.ledger.periods,
             [
                 (Outcome::Saved, 1),
-                (Outcome::Skipped, 1),
+                // One for the takeover, and one for the closed browser.
+                (Outcome::Skipped, 2),
                 (Outcome::Saved, 1)
             ]
         );

@@ -33,7 +33,9 @@ pub fn install(api: &Api) {
             .map_err(|_| ApiError::bad_argument("signal must be an AbortSignal."))?;
         let rows = me
             .measure
-            .run(&plan, &|| signal.as_ref().is_some_and(AbortSignal::aborted))
+            .run(&plan, false, &|| {
+                signal.as_ref().is_some_and(AbortSignal::aborted)
+            })
             .await?;
         plain(&rows.first())
     });

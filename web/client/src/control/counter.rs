@@ -1,6 +1,7 @@
 //! *Keep writing*: takes the steps of the [`Ledger`] once a second, and tells all tabs of its changes.
 
 use std::cell::{Cell, RefCell};
+use std::rc::Rc;
 
 use bytes::Bytes;
 use tabraft::check::journal::hash;
@@ -52,6 +53,13 @@ impl Counter {
             Some(Box::pin(async move {
                 self.change(&|ledger| ledger.leave_key(&key)).await
             }))
+        }));
+        // A failover can be shorter than the second between two writes, so one begins with each fault.
+        self.peers.page.updates.subscribe(Rc::new(|update| {
+            let is_fault = matches!(update, Update::Event(event) if ["crashed", "tab-closed", "paused", "links", "disk"].contains(&event.code));
+            if is_fault && self.ledger.borrow().is_on && !self.is_writing.get() {
+                spawn_local(self.tick());
+            }
         }));
         match storage::ledger::read(&self.peers.page.name).await {
             Ok(ledger) => self.on_ledger(ledger),
@@ -106,13 +114,20 @@ impl Counter {
         if !ledger.is_on {
             self.timer.take();
         } else if self.timer.borrow().is_none() {
-            let timer = Timer::start(TICK_MS, || spawn_local(self.tick()))
+            let timer = Timer::start(TICK_MS, |_| spawn_local(self.tick()))
                 .map_err(browser_error("Its timer did not start"));
             self.report(timer.map(|timer| *self.timer.borrow_mut() = Some(timer)));
         }
         // No tab's history has the counter's writes. The ledger checks them.
         if let Some(checker) = self.data.get().and_then(Data::checker) {
             checker.others_write([hash(&ledger.key())]);
+        }
+        let known = self.ledger();
+        if known.revision > 0 && ledger.saved == known.saved + 1 {
+            self.peers.page.updates.publish(Update::Done {
+                write: true,
+                latency_ms: ledger.latency_ms,
+            });
         }
         self.ledger.replace(ledger);
         self.peers.page.updates.publish(Update::Ledger);
@@ -144,10 +159,12 @@ impl Counter {
         }
         // After an error, the next tick tries again.
         while let Some(step) = self.ledger().step_for(tab)
+            && let sent_ms = wall_ms()
             && let Ok(value) = self.perform(&step).await
         {
-            let node = requests.asked_node();
+            let (node, now_ms) = (requests.asked_node(), wall_ms());
             let record = |ledger: &mut Ledger| {
+                ledger.on_answer(&step, sent_ms, now_ms);
                 ledger.on_value(&step, value.as_deref());
                 ledger.node = node;
             };

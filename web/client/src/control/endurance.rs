@@ -104,7 +104,7 @@ impl Endurance {
             ));
         }
         self.waits.take();
-        let timer = Timer::start(TICK_MS, || self.waits.borrow_mut().tick(wall_ms()));
+        let timer = Timer::start(TICK_MS, |_| self.waits.borrow_mut().tick(wall_ms()));
         self.timer.replace(Some(
             timer.map_err(browser_error("The run's timer did not start"))?,
         ));

@@ -18,6 +18,7 @@ use crate::state::PageState;
 use model::measure::plan::Planned;
 use model::measure::row::Row;
 use model::measure::trace::Trace;
+use model::membership::Goal;
 use model::{ApiError, Code, Update};
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -55,13 +56,14 @@ impl Measure {
     }
 
     /// Measures these rows in turns. Without any, it only writes, and each failure becomes a trial. It ends early after
-    /// [`Self::stop`], once `is_aborted` says so, and after a lost write.
+    /// [`Self::stop`], once `is_aborted` says so, and after a lost write. With `repairs`, it first repairs the faults that the cluster has.
     ///
     /// # Errors
     /// `UNSUPPORTED`, `BAD_ARGUMENT`, `BUSY`; `CONFLICT` if the cluster has another fault or is changed; `TIMEOUT` if it doesn't work.
     pub async fn run(
         &'static self,
         plan: &[Planned],
+        repairs: bool,
         is_aborted: &dyn Fn() -> bool,
     ) -> Result<Vec<Row>, ApiError> {
         let control = self.control()?;
@@ -87,11 +89,37 @@ impl Measure {
         let rows = async {
             self.page.ready().await?;
             let _alone = Undo::lock(control, self.data).await?;
+            if repairs {
+                undo::repair_all(control).await?;
+            }
             Run::new(self, control, is_aborted)?.measure(plan).await
         };
         let rows = rows.await;
         self.set_progress(None);
         rows
+    }
+
+    /// Lets a voter in another tab lead. If there is none, opens a tab for one.
+    pub async fn move_leader(&self) -> Result<(), ApiError> {
+        let (control, status) = (self.control()?, self.control()?.status());
+        let voters = status
+            .nodes
+            .iter()
+            .filter(|node| status.newest_quorum().contains(node.id) && !node.has_lost_its_disk());
+        // Best is one that runs elsewhere, then one that is down anyway.
+        let Some(node) =
+            voters.min_by_key(|node| (node.here, !node.is_hosted(), node.id == status.leader))
+        else {
+            return Ok(());
+        };
+        if node.here || !node.is_hosted() {
+            control.nodes.open_tab(node.id).await?;
+        }
+        control
+            .members
+            .change(Goal::TransferLeader(node.id))
+            .await
+            .map(drop)
     }
 
     pub fn stop(&self) {

@@ -45,7 +45,7 @@ pub struct Run<'a> {
     undo: RefCell<Undo>,
     rows: RefCell<Vec<Row>>,
     /// Who waits for the next tick.
-    sleepers: Rc<RefCell<Vec<oneshot::Sender<()>>>>,
+    sleepers: Rc<RefCell<Vec<oneshot::Sender<f64>>>>,
     _timer: Timer,
 }
 
@@ -64,9 +64,9 @@ impl<'a> Run<'a> {
         control: &'static Control,
         is_aborted: &'a dyn Fn() -> bool,
     ) -> Result<Self, ApiError> {
-        let sleepers = Rc::<RefCell<Vec<_>>>::default();
+        let sleepers = Rc::<RefCell<Vec<oneshot::Sender<f64>>>>::default();
         let woken = sleepers.clone();
-        let timer = Timer::start(WRITE_EVERY_MS, move || {
+        let timer = Timer::start(WRITE_EVERY_MS, move |queued_ms| {
             // In a hidden page, the client's own timer stalls.
             if let Some(connection) = control
                 .peers
@@ -75,7 +75,9 @@ impl<'a> Run<'a> {
             {
                 connection.requests.handle(Input::Tick);
             }
-            woken.take();
+            for sleeper in woken.take() {
+                _ = sleeper.send(queued_ms);
+            }
         });
         let prefix = format!("measure/{:08x}/", random_number() as u32);
         Ok(Self {
@@ -141,14 +143,8 @@ impl<'a> Run<'a> {
     /// A fault that a person has caused is theirs to repair.
     fn check_no_fault(&self) -> Result<(), ApiError> {
         let (cluster, starting) = (observe(self.control), self.control.starting());
-        let has_cut = self
-            .control
-            .peers
-            .state()
-            .links
-            .faults()
-            .iter()
-            .any(|link| link.fault.is_cut());
+        let links = all_links(&cluster.status, &self.control.peers.state().links.faults());
+        let has_cut = links.iter().any(|link| link.fault.is_cut());
         let sentence = match cluster.faults.iter().find(|(id, _)| !starting.contains(id)) {
             _ if has_cut => "A link is cut".to_owned(),
             Some((id, Fault::Crash)) => format!("Node {id} is down"),
@@ -445,10 +441,14 @@ impl<'a> Run<'a> {
                 .is_none_or(|progress| progress.is_stopping)
     }
 
-    pub async fn tick(&self) {
+    /// Returns how long the tick has waited for the page.
+    pub async fn tick(&self) -> f64 {
         let (sleeper, woken) = oneshot::channel();
         self.sleepers.borrow_mut().push(sleeper);
-        within(woken, TICK_WAIT_MS).await;
+        within(woken, TICK_WAIT_MS)
+            .await
+            .and_then(Result::ok)
+            .unwrap_or(TICK_WAIT_MS.into())
     }
 
     async fn sleep(&self) {

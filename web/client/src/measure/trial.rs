@@ -47,9 +47,9 @@ impl Run<'_> {
         let links = all_links(&control.status(), &control.peers.state().links.faults());
         let mut injection = None;
         while !trial.borrow().is_over() && !self.is_stopped() {
-            self.tick().await;
+            let queued_ms = self.tick().await;
             let now_ms = unix_ms();
-            let outputs = trial.borrow_mut().tick(now_ms);
+            let outputs = trial.borrow_mut().tick(now_ms, queued_ms);
             for output in outputs {
                 let trial = trial.clone();
                 match (output, failure) {

@@ -13,7 +13,8 @@ use crate::error::browser_error;
 use crate::page::json;
 use browser::clock::within;
 use browser::lock::{self, Held, Mode};
-use model::{ApiError, CallOptions, Change, Code, DiskFault, FaultyLink};
+use model::measure::conditions::all_links;
+use model::{ApiError, CallOptions, Change, Code, DiskFault, FaultyLink, State};
 use storage::registry::RegistryError;
 
 /// Other tabs take the lock for a moment after each experiment.
@@ -113,6 +114,27 @@ impl Undo {
         json::remove(&key(control));
         result
     }
+}
+
+/// Makes all members work, and connects them. Links keep the delay and the loss that the others have.
+pub async fn repair_all(control: &Control) -> Result<(), ApiError> {
+    let (status, faulty) = (control.status(), control.peers.state().links.faults());
+    let (mut cut, others): (Vec<_>, Vec<_>) = all_links(&status, &faulty)
+        .into_iter()
+        .partition(|link| link.fault.is_cut());
+    let common = others
+        .first()
+        .map(|link| link.fault)
+        .filter(|fault| others.iter().all(|link| link.fault == *fault));
+    cut.iter_mut()
+        .for_each(|link| link.fault = common.unwrap_or_default());
+    control.links.set(cut).await?;
+    for id in status.ids(|node| {
+        node.member && (node.state != State::Running || node.disk_fault.kind().is_some())
+    }) {
+        repair(control, id).await?;
+    }
+    Ok(())
 }
 
 /// Makes a node and its disk work. A new page doesn't know yet what is wrong with it.

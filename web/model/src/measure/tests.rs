@@ -28,6 +28,7 @@ struct World {
     outage_ms: u64,
     /// The timer doesn't tick while this is set.
     is_frozen: bool,
+    queued_ms: f64,
     fault_ms: Option<u64>,
     repair_ms: Option<u64>,
     /// The writes that wait, each with the time of its sending.
@@ -66,6 +67,7 @@ impl World {
             status,
             outage_ms,
             is_frozen: false,
+            queued_ms: 0.0,
             fault_ms: None,
             repair_ms: None,
             queue: Vec::new(),
@@ -89,7 +91,9 @@ impl World {
 
     fn repair(&mut self, now: u64) {
         self.repair_ms = Some(now);
-        self.change(now, 1, |node| node.state = State::Running);
+        self.change(now, 1, |node| {
+            (node.state, node.epoch) = (State::Running, 1)
+        });
     }
 
     /// `meddle` gets each millisecond, and the time since the fault.
@@ -112,7 +116,7 @@ impl World {
                 }
             }
             for output in if now % 20 == 0 && !self.is_frozen {
-                self.trial.tick(now as f64)
+                self.trial.tick(now as f64, self.queued_ms)
             } else {
                 Vec::new()
             } {
@@ -286,6 +290,19 @@ fn a_disturbed_trial_does_not_count() {
 }
 
 #[test]
+fn a_late_status_of_a_dead_host_is_no_repair() {
+    let world = World::crash(300).run(|world, now, since| match since {
+        Some(5) => world.change(now, 1, |node| node.state = State::Running),
+        Some(9) => world.end(now, 1),
+        _ => {}
+    });
+    assert_eq!(
+        (world.outcome().wait_ms, world.outcome().discarded),
+        (Some(300), None)
+    );
+}
+
+#[test]
 fn a_failure_by_hand_becomes_a_trial() {
     assert!(
         World::new(None, 0)
@@ -324,6 +341,31 @@ fn a_leader_that_hands_over_before_its_stop_counts_as_the_leader() {
         (result.failure.who, result.outcome.wait_ms),
         (Who::Leader, Some(50))
     );
+}
+
+#[test]
+fn a_tab_whose_end_is_noticed_after_the_failover_was_the_leaders() {
+    for is_status_first in [false, true] {
+        let world = World::new(None, 80).run(|world, now, _| match now {
+            1_000 => world.fault_ms = Some(now),
+            1_040 => world.change(now, 2, |node| (node.role, node.term) = (Role::Leader, 3)),
+            1_500 if is_status_first => world.end(now, 1),
+            1_510 => world.trial.on_end(now as f64, 1, Fault::ClosedTab),
+            1_520 => world.end(now, 1),
+            _ => {}
+        });
+        let result = world.trial.result().unwrap();
+        assert_eq!(
+            (result.failure, result.outcome.wait_ms),
+            (Failure::of_leader(Fault::ClosedTab), Some(80))
+        );
+    }
+}
+
+#[test]
+fn a_trial_of_a_page_that_falls_behind_does_not_count() {
+    let world = World::crash(100).run(|world, now, _| world.queued_ms = now as f64 / 4.0);
+    assert_eq!(world.outcome().discarded, Some(Discarded::LateTimer));
 }
 
 #[test]

@@ -65,6 +65,7 @@ struct Injected {
     failure: Failure,
     node: u64,
     from_ms: f64,
+    noticed_ms: f64,
     /// Only the writes from this number on have met the fault. `None` until it has taken effect.
     first_write: Option<u64>,
     has_recovered: bool,
@@ -133,8 +134,9 @@ impl Trial {
         }
     }
 
-    pub fn tick(&mut self, now_ms: f64) -> Vec<Output> {
-        if now_ms - self.tick_ms > WRITE_EVERY_MS + LATE_MS && self.is_writing {
+    /// `queued_ms` is how long this tick has waited for the page. A page that falls behind gets its ticks late, but without a gap.
+    pub fn tick(&mut self, now_ms: f64, queued_ms: f64) -> Vec<Output> {
+        if queued_ms.max(now_ms - self.tick_ms - WRITE_EVERY_MS) > LATE_MS && self.is_writing {
             self.late_ms = now_ms;
         }
         self.tick_ms = now_ms;
@@ -197,6 +199,7 @@ impl Trial {
             failure,
             node,
             from_ms,
+            noticed_ms: self.tick_ms,
             first_write: None,
             has_recovered: false,
             to_ms: None,
@@ -288,14 +291,14 @@ impl Trial {
                 Fault::None => false,
                 Fault::Cut | Fault::Deaf => {
                     matches!(kind, Fault::Cut | Fault::Deaf)
-                        && (id == fault.node || now_ms - fault.from_ms < LATE_MS)
+                        && (id == fault.node || now_ms - fault.noticed_ms < LATE_MS)
                 }
                 own if own.ends_node() => {
                     kind.ends_node()
                         && (id == fault.node
                             || self.planned.is_none()
                                 && tab_of(id) == tab_of(fault.node)
-                                && now_ms - fault.from_ms < LATE_MS)
+                                && now_ms - fault.noticed_ms < LATE_MS)
                 }
                 _ => id == fault.node,
             };
@@ -305,9 +308,14 @@ impl Trial {
                     .before
                     .conditions
                     .matches(&next.conditions, has_other_links);
-            if self.cluster.faults.contains_key(&fault.node)
-                && !next.faults.contains_key(&fault.node)
-            {
+            // A status that was on its way can make a dead host seem to run.
+            let epoch = |cluster: &Observed| cluster.status.node(fault.node).map(|node| node.epoch);
+            let was_faulty = if fault.failure.fault.ends_node() {
+                epoch(&next) > epoch(&fault.before)
+            } else {
+                self.cluster.faults.contains_key(&fault.node)
+            };
+            if was_faulty && !next.faults.contains_key(&fault.node) {
                 fault.repaired.get_or_insert((now_ms, fault.has_recovered));
             }
             if is_disturbed {
@@ -340,19 +348,43 @@ impl Trial {
     fn spot(&mut self, now_ms: f64, new: &BTreeMap<u64, Fault>, status: &Status) {
         let Some((&node, &fault)) = new
             .iter()
-            .max_by_key(|(id, _)| self.role_at(**id, now_ms) == Who::Leader)
+            .max_by_key(|(id, _)| self.role_at(**id, self.failed_by(**id, now_ms)) == Who::Leader)
         else {
             return;
         };
         let delay_ms = status
             .node(node)
             .map_or(0.0, |node| node.disk_fault.delay_ms);
+        let from_ms = self.failed_by(node, now_ms);
         self.begin_fault(
-            now_ms,
-            Failure::new(self.role_at(node, now_ms), fault, delay_ms as u64),
+            from_ms,
+            Failure::new(self.role_at(node, from_ms), fault, delay_ms as u64),
             node,
         );
         self.on_injected(true);
+    }
+
+    /// The news of a closed tab can come after the failover. A leader that has never heard of its successor had failed by the first campaign.
+    fn failed_by(&self, node: u64, noticed_ms: f64) -> f64 {
+        let seems_to_lead = !self.cluster.faults.contains_key(&node)
+            && self
+                .cluster
+                .status
+                .node(node)
+                .is_some_and(|node| node.role == Role::Leader);
+        match self.leaders[..] {
+            [.., (since_ms, old, _), (won_ms, new, _)]
+                if seems_to_lead && old == node && new != node =>
+            {
+                let campaigns = self
+                    .campaigns_ms
+                    .iter()
+                    .copied()
+                    .filter(|at_ms| *at_ms > since_ms);
+                campaigns.fold(won_ms.min(noticed_ms), f64::min)
+            }
+            _ => noticed_ms,
+        }
     }
 
     fn role_at(&self, node: u64, at_ms: f64) -> Who {
@@ -379,6 +411,7 @@ impl Trial {
         if self.planned.is_some() || !self.is_writing || at_ms < self.began_ms || !was_running {
             return;
         }
+        let at_ms = self.failed_by(node, at_ms);
         if self.injected.is_none() {
             self.begin_fault(at_ms, Failure::of_leader(kind), node);
             self.on_injected(true);
@@ -459,7 +492,7 @@ impl Trial {
                 fault.node
             },
             wait_ms: longest.map(|(_, wait_ms, _)| *wait_ms),
-            until_repaired: longest.is_none(),
+            until_repaired: longest.is_none() && fault.discarded.is_none(),
             revived: fault.revived,
             discarded: fault
                 .discarded
