@@ -3,13 +3,13 @@
 //! - [`shown`]: the moment that is shown, and nothing else. Its `player` chooses that moment.
 //! - [`controls`]: buttons that act on nodes and links. They tell views nothing.
 //! - [`live`]: the cluster as it is now, and its client.
-//! - [`replay`]: slow motion, told by the [`narrator`]. The [`guide`] shares a small state with [`learn`].
+//! - [`replay`]: slow motion, told by the [`narrator`] and summed up by [`failover`]. The [`guide`] shares a small state with [`learn`].
 //!
 //! Each panel has a module. [`bar`] describes the cluster in a sentence, beside the menu of [`clusters`]. [`map`], [`logs`] and
 //! [`diagram`] draw it, with more [`details`] on request, and [`inside`] one node's memory and disk.
 //! [`openers`] has the buttons for the last two. Beside them are the guide,
 //! [`write`](mod@write) and [`keys`], and below them the bar of [`timeline`]. The bar opens one [`panel`] at a time:
-//! [`settings`], [`inspect`] with the [`nodes`], [`load`], [`files`], [`help`] or the [`room`]. [`parts`] has what
+//! [`settings`], [`inspect`] with the [`nodes`], [`measure`] with the [`load`], [`files`], [`help`] or the [`room`]. [`parts`] has what
 //! several panels use.
 //! A [`story`] has a page of its own, and the [`endurance`] run a board.
 //! What needs no browser is in [`view_model`].
@@ -25,6 +25,7 @@ mod details;
 mod diagram;
 mod endurance;
 mod escape;
+mod failover;
 mod files;
 mod guide;
 mod help;
@@ -36,6 +37,7 @@ mod live;
 mod load;
 mod logs;
 mod map;
+mod measure;
 mod narrator;
 mod nodes;
 mod openers;
@@ -65,6 +67,7 @@ use self::controls::selected::Selected;
 use self::controls::stop_time::StopTime;
 use self::details::DetailsButton;
 use self::diagram::Diagram;
+use self::failover::FailoverResult;
 use self::files::moving::Moving;
 use self::files::open::open_dropped;
 use self::files::reset::{Reset, ResetScreen};
@@ -80,6 +83,7 @@ use self::live::{Client, Live, Reports, updates};
 use self::logs::Logs;
 use self::logs::entry::Entry;
 use self::map::Map;
+use self::measure::{Measure, Measuring};
 use self::narrator::Narrator;
 use self::openers::{DiagramSwitch, Openers};
 use self::panel::{OpenPanel, Panel, PanelFrame};
@@ -199,6 +203,12 @@ fn App(client: Client) -> impl IntoView {
     let selection = EntrySelection::new(client, shown);
     let time = View::new(player, live);
     let replay = Replay::new(client, live, player, guide, open, selected);
+    let measuring = Measuring::new(client, controls, open, live.measuring);
+    let is_measuring = Memo::new(move |_| {
+        live.measuring
+            .get()
+            .is_some_and(|progress| progress.total.is_some())
+    });
     escape::listen(selected, open, replay);
     // Whether the visitor has begun to use the cluster.
     let has_begun = Memo::new(move |had| {
@@ -230,7 +240,7 @@ fn App(client: Client) -> impl IntoView {
     let all = move || draws_all.get() && !shown.is_puzzle;
     view! {
         <Show when=move || !shown.is_puzzle fallback=PuzzleBar>
-            <Bar shown controls summary tab_name is_guided=guide.runs
+            <Bar shown controls summary tab_name is_guided=guide.runs is_measuring
                 clusters=view! { <Clusters client shown controls guide selected open below=below_map /> }.into_any()>
                 {capabilities.control.then(|| view! { <LearnButton guide /> })}
                 <Entries shown open selected shortcuts settings />
@@ -241,7 +251,7 @@ fn App(client: Client) -> impl IntoView {
         <RunBar player />
         <Later>{untrack(|| shown::heartbeats::sample(client, shown))}{parts::input::guard_behind_dialogs()}</Later>
         <main class="lab" class:machines=!capabilities.control class:foreign=shown.foreign class:saved=shown.viewing class:puzzle=shown.is_puzzle class:paper-rules=shown.is_paper class:projector=is_for_projector class:messages=diagram.is_open class:panel-below=move || open.get().is_some_and(Panel::is_below_map)
-            class:inside-open=move || selected.inside.get().is_some()
+            class:measure-open=move || open.get() == Some(Panel::Measure) class:inside-open=move || selected.inside.get().is_some()
             on:pointerover=move |event| {
                 if program::is_whole() {
                     mark_node(&event);
@@ -264,7 +274,7 @@ fn App(client: Client) -> impl IntoView {
                 <Show when=move || virtual_time.with(|moment| moment.game.is_some())><PuzzlePanel client virtual_time marked named=guide.entry /></Show>
                 {(capabilities.control && !shown.is_puzzle).then(|| view! {
                     <Guide guide client controls player virtual_time summary selected marked>
-                        <Later or=move || replay.is_on()><Narrator shown replay /></Later>
+                        <Later or=move || replay.is_on()><Narrator shown replay /><FailoverResult shown replay measure=Callback::new(move |fault| measuring.repeat(fault)) /></Later>
                     </Guide>
                 })}
                 <div class="data-panel">
@@ -280,7 +290,7 @@ fn App(client: Client) -> impl IntoView {
             </TimeBar>
             <Show when=all>
                 <Inspect open client player controls selected keys />
-                <PanelFrame panel=Panel::Measure open viewing><timeline::Timeline player time /><load::Load client /><load::speed::Speed client measured=reports.measured /></PanelFrame>
+                <Measure measuring player time replay speed=reports.measured />
                 {capabilities.control.then(|| view! {
                     <PanelFrame panel=Panel::Settings open viewing>
                         <SettingsForm controls viewing>

@@ -85,7 +85,7 @@ pub fn PanelFrame(
     open: OpenPanel,
     /// Whether a saved run is shown.
     viewing: Memo<bool>,
-    /// Buttons in place of its title.
+    /// Buttons or other words in place of its title.
     #[prop(optional)]
     tabs: Option<AnyView>,
     children: Children,

@@ -17,8 +17,8 @@ use crate::preference::REPLAYS;
 use crate::shown::player::Player;
 use client::experiments;
 use gloo_timers::future::TimeoutFuture;
-use model::{ApiError, Code, NodeStatus, State};
-use view_model::replay::Claim;
+use model::{ApiError, Code, NodeStatus, Role, State};
+use view_model::replay::failover::Failover;
 use view_model::replay::{Scene, election, write};
 use view_model::text::figures::duration;
 
@@ -52,6 +52,8 @@ pub struct Replay {
     panel: OpenPanel,
     selected: Selected,
     latest: RwSignal<Option<Tape>>,
+    /// The last one outside experiments and measurements, until a person closes it.
+    pub failover: RwSignal<Option<Failover>>,
     /// The one that is shown, and the place of the scene.
     shown: RwSignal<Option<(Tape, usize)>>,
     /// Whether the next scene comes by itself.
@@ -73,9 +75,8 @@ pub struct Replay {
 }
 
 impl Replay {
-    /// Opens the replay of the first election from now on, in a room of all elections, and in an
-    /// experiment also of the first write. That doesn't happen while the page is busy, shows the
-    /// past or waits for an action, or simulated time is slow.
+    /// In an experiment, the replays of all elections and of the first write open unasked. That doesn't happen while the page is
+    /// busy, shows the past or waits for an action, or simulated time is slow.
     pub fn new(
         client: Client,
         live: Live,
@@ -92,6 +93,7 @@ impl Replay {
             panel,
             selected,
             latest: RwSignal::new(None),
+            failover: RwSignal::new(None),
             shown: RwSignal::new(None),
             runs: RwSignal::new(false),
             is_chosen: StoredValue::new(false),
@@ -106,23 +108,24 @@ impl Replay {
         Effect::new(move |_| {
             live.jumped.track();
             replay.latest.set(None);
+            replay.failover.set(None);
         });
         Effect::new(move |_| {
             if let Some(is_watched) = live.elected.get() {
                 replay.elections.update_value(|count| *count += 1);
-                if guide.skips_replays.get_untracked() {
+                replay.failover.set(None);
+                if guide.skips_replays.get_untracked() || live.measuring.get_untracked().is_some() {
                     return replay.latest.set(None);
                 }
                 replay.soon(What::Election, move || {
                     // The first election formed the cluster. A write may be kept before it, but happened later.
                     if is_watched || replay.latest.with_untracked(Option::is_none) {
                         let scenes = election::scenes(&live.history.read_value());
-                        // Who keeps writing, or brings nodes back, watches the present.
-                        let mut claims = scenes.iter().flat_map(|scene| &scene.claims);
-                        let is_repair = !guide.runs.get_untracked()
-                            && claims.any(|claim| matches!(claim, Claim::Returns(_)));
-                        let opens = is_watched && !is_repair && !live.ledger.read_untracked().is_on;
-                        replay.keep(Tape::new(What::Election, scenes), opens);
+                        replay.failover.set(
+                            Failover::new(&scenes)
+                                .filter(|_| is_watched && !guide.runs.get_untracked()),
+                        );
+                        replay.keep(Tape::new(What::Election, scenes), is_watched);
                     }
                 });
             }
@@ -205,6 +208,9 @@ impl Replay {
     /// replay has begun.
     fn update_cause(self) {
         let scenes = election::scenes(&self.live.history.read_value());
+        if self.failover.read().is_some() {
+            self.failover.set(Failover::new(&scenes));
+        }
         let new = Tape::new(What::Election, scenes);
         let victory = |tape: &Tape| tape.scenes.last().map(|scene| scene.claims.clone());
         let update = |tape: &mut Tape| {
@@ -319,11 +325,9 @@ impl Replay {
                     .with(|moment| !moment.plays || moment.speed < 1.0)
         });
         let is_first = self.seen.with_value(|seen| !seen.contains(&what));
-        let is_for_all = what == What::Election && self.client.cluster().room().is_some();
-        let is_taught = self.guide.experiment.with_untracked(Option::is_some);
         let is_expected = REPLAYS.is_on().unwrap_or(true)
             && match what {
-                What::Election => is_first || is_for_all || is_taught,
+                What::Election => self.guide.experiment.with_untracked(Option::is_some),
                 // Elsewhere, people want to see their value arrive. The form offers the replay.
                 What::Write => is_first && self.guide.runs.get_untracked(),
             };
@@ -343,7 +347,7 @@ impl Replay {
             self.seen.write_value().extend(is_first.then_some(what));
             self.is_chosen.set_value(false);
             // Nobody may be there to press a button.
-            self.begin(is_for_all || self.guide.by_itself.get_untracked());
+            self.begin(self.guide.by_itself.get_untracked());
         }
     }
 
@@ -351,6 +355,31 @@ impl Replay {
     pub fn open(self) {
         self.is_chosen.set_value(true);
         self.begin(false);
+    }
+
+    /// When a term was won, if that is still recorded and came soon after `from_ms`. Another cluster has the same terms.
+    pub fn victory_ms(self, term: u64, from_ms: f64, within_ms: f64) -> Option<f64> {
+        let history = self.live.history.read_value();
+        let mut points = history
+            .points
+            .after(from_ms - 1.0)
+            .take_while(|point| point.at_ms <= from_ms + within_ms);
+        let won_ms = points
+            .find(|point| {
+                point
+                    .became(Role::Leader)
+                    .is_some_and(|state| state.term == term)
+            })?
+            .at_ms;
+        (!election::scenes_until(&history, won_ms).is_empty()).then_some(won_ms)
+    }
+
+    /// Opens the election that was won at this moment.
+    pub fn open_election(self, won_ms: f64) {
+        let scenes = election::scenes_until(&self.live.history.read_value(), won_ms);
+        self.keep(Tape::new(What::Election, scenes), false);
+        self.panel.set(None);
+        self.open();
     }
 
     /// Shows the latest one from its beginning. With `runs`, it plays once.

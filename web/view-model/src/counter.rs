@@ -3,7 +3,7 @@
 use std::iter::repeat_n;
 
 use crate::text::figures::grouped;
-use model::ledger::{Ledger, Outcome, PERIODS_MAX};
+use model::ledger::{Ledger, Outcome, PERIODS_MAX, TICK_MS};
 
 /// One for each of the last seconds, oldest first.
 pub fn bars(ledger: &Ledger) -> Vec<Outcome> {
@@ -15,14 +15,6 @@ pub fn bars(ledger: &Ledger) -> Vec<Outcome> {
     let mut bars = Vec::from_iter(seconds.take(PERIODS_MAX));
     bars.reverse();
     bars
-}
-
-pub fn is_waiting(ledger: &Ledger) -> bool {
-    ledger.is_on
-        && ledger
-            .periods
-            .back()
-            .is_some_and(|(outcome, _)| outcome.is_wait())
 }
 
 /// What the page knows about the saved writes.
@@ -70,7 +62,7 @@ pub fn total(ledger: &Ledger, verdict: Verdict) -> String {
             format!(", {} or more lost", grouped(lost))
         }
         Verdict::Lost(lost) => format!(", {} lost", grouped(lost)),
-        _ if is_waiting(ledger) => ", 1 waiting".to_owned(),
+        _ if ledger.is_waiting() => ", 1 waiting".to_owned(),
         Verdict::Unchecked(count) => format!(", {} unchecked", grouped(count)),
         Verdict::NoneLost => ", none lost".to_owned(),
         Verdict::Unknown if ledger.saved == 0 => return String::new(),
@@ -86,24 +78,43 @@ pub fn remark(ledger: &Ledger, now_ms: f64) -> Option<String> {
         return Some("Paused until a tab gets to write".to_owned());
     }
     let (first, key) = (Ledger::default().key(), ledger.key());
-    last_wait(ledger)
+    main_wait(ledger, now_ms)
         .or_else(|| (key != first).then(|| format!("“{first}” is taken, so it writes “{key}”")))
 }
 
-/// The last wait among the bars, with its present reason or, once it is over, its main one.
-fn last_wait(ledger: &Ledger) -> Option<String> {
-    bars(ledger).iter().find(|outcome| outcome.is_wait())?;
-    let periods = ledger
-        .periods
-        .iter()
-        .rev()
-        .skip_while(|(outcome, _)| !outcome.is_wait());
-    let mut wait = periods.take_while(|(outcome, _)| outcome.is_wait());
-    let seconds: u64 = wait.clone().map(|(_, seconds)| seconds).sum();
-    let (verb, (reason, _)) = if is_waiting(ledger) {
-        ("Waiting", wait.next()?)
+/// The present wait, or else the longest one among the bars.
+fn main_wait(ledger: &Ledger, now_ms: f64) -> Option<String> {
+    let (words, reason) = if ledger.is_waiting() {
+        let periods = ledger
+            .periods
+            .iter()
+            .rev()
+            .take_while(|(outcome, _)| outcome.is_wait());
+        (
+            format!(
+                "Waiting {} s",
+                periods.map(|(_, seconds)| seconds).sum::<u64>()
+            ),
+            ledger.periods.back()?.0,
+        )
     } else {
-        ("Waited", wait.max_by_key(|(_, seconds)| seconds)?)
+        let recent = ledger
+            .waits
+            .iter()
+            .filter(|wait| now_ms - wait.ended_ms < PERIODS_MAX as f64 * TICK_MS);
+        let wait = recent.max_by(|a, b| a.ms.total_cmp(&b.ms))?;
+        // While the counter is off, nothing would update the age.
+        let age = ledger
+            .is_on
+            .then(|| format!(", {:.0} s ago", (now_ms - wait.ended_ms) / 1_000.0));
+        (
+            format!(
+                "Waited {:.1} s{}",
+                wait.ms / 1_000.0,
+                age.unwrap_or_default()
+            ),
+            wait.reason,
+        )
     };
     let reason = match reason {
         Outcome::NoMajority => "no majority",
@@ -112,7 +123,7 @@ fn last_wait(ledger: &Ledger) -> Option<String> {
         Outcome::ArchiveFailed => "the archive fails",
         _ => "no answer",
     };
-    Some(format!("{verb} {seconds} s: {reason}"))
+    Some(format!("{words}: {reason}"))
 }
 
 #[test]
@@ -127,7 +138,7 @@ fn none_is_called_lost_or_safe_while_writes_wait() {
     let words = |ledger: &Ledger| {
         [
             total(ledger, Doubt(Some(0)).verdict(ledger, 0.0)),
-            last_wait(ledger).unwrap_or_default(),
+            main_wait(ledger, 0.0).unwrap_or_default(),
         ]
     };
     assert_eq!(
@@ -135,11 +146,44 @@ fn none_is_called_lost_or_safe_while_writes_wait() {
         ["42 saved, 1 waiting", "Waiting 7 s: no leader"]
     );
     ledger.periods.push_back((Outcome::Saved, 1));
-    assert_eq!(
-        words(&ledger),
-        ["42 saved, none lost", "Waited 7 s: no majority"]
-    );
+    assert_eq!(words(&ledger), ["42 saved, none lost", ""]);
     ledger.periods.push_back((Outcome::Saved, 29));
     ledger.lost = 2;
     assert_eq!(words(&ledger), ["42 saved, 2 lost", ""]);
+}
+
+#[test]
+fn a_short_wait_shows_but_does_not_replace_a_long_one() {
+    let mut ledger = Ledger::default();
+    ledger.switch(true);
+    let mut write = |second: u32, ms: u32, reason| {
+        for tick in second..=second + ms / 1_000 {
+            ledger.tick("A", f64::from(tick) * TICK_MS, reason);
+        }
+        let [sent_ms, now_ms] = [second * 1_000, second * 1_000 + ms].map(f64::from);
+        while let Some(step) = ledger.step_for("A") {
+            ledger.on_answer(&step, sent_ms, now_ms);
+            ledger.on_value(
+                &step,
+                step.swap
+                    .map(|(_, next)| next.to_string())
+                    .as_deref()
+                    .map(str::as_bytes),
+            );
+        }
+        (
+            bars(&ledger).iter().filter(|bar| bar.is_wait()).count(),
+            remark(&ledger, now_ms).unwrap_or_default(),
+        )
+    };
+    assert_eq!(write(1, 10, Outcome::NoAnswer), (0, String::new()));
+    assert_eq!(
+        write(2, 700, Outcome::LinksCut),
+        (1, "Waited 0.7 s, 0 s ago: links cut".to_owned())
+    );
+    write(3, 6_300, Outcome::NoMajority);
+    assert_eq!(
+        write(11, 300, Outcome::NoAnswer),
+        (8, "Waited 6.3 s, 2 s ago: no majority".to_owned())
+    );
 }

@@ -20,6 +20,7 @@ pub mod linearizability;
 pub mod load;
 pub mod logs;
 pub mod map;
+pub mod measure;
 pub mod nodes;
 pub mod paper;
 pub mod prediction;

@@ -6,10 +6,13 @@ use std::collections::BTreeMap;
 use crate::history::events::EVENTS_MAX;
 use crate::history::pace::Meter;
 use model::activity::Timer;
-use model::{Event, Status, Update};
+use model::{Event, NodeStatus, Status, Update};
 
 /// How long nothing is drawn after a node's death.
 const DEATH_REST_MS: f64 = 120.0;
+/// During a measurement, statuses in which only the logs have grown are shown this rarely. A frame delays the answers to its writes.
+const MEASURED_MS: f64 = 10_000.0;
+
 /// Minimum time between two updates of each kind, in milliseconds.
 struct Tempo {
     status_ms: f64,
@@ -124,6 +127,7 @@ pub struct Due {
     status_at: f64,
     points_at: f64,
     events_at: f64,
+    measured_at: f64,
     /// No frame is drawn before this time. Set after a slow frame and after a death.
     pub rests_until: f64,
 }
@@ -234,6 +238,33 @@ impl Due {
             new = std::mem::take(&mut self.events);
         }
         (status, new)
+    }
+
+    /// A measurement begins, ends, or is between two trials. So this is a good time to draw.
+    pub fn set_measured(&mut self, is_measured: bool) {
+        (self.effort.is_measured, self.measured_at, self.status_at) =
+            (is_measured, f64::MIN, f64::MIN);
+    }
+
+    /// Whether to replace the status that is shown.
+    pub fn is_worth_drawing(&mut self, now: f64, shown: &Status, next: &Status) -> bool {
+        let look = |node: &NodeStatus| {
+            (
+                node.id,
+                node.state,
+                node.role,
+                node.term,
+                node.epoch,
+                node.disk_fault,
+            )
+        };
+        let is_worth = !self.effort.is_measured
+            || now - self.measured_at >= MEASURED_MS
+            || !shown.nodes.iter().map(look).eq(next.nodes.iter().map(look));
+        if is_worth {
+            self.measured_at = now;
+        }
+        is_worth
     }
 
     /// Whether to show new points together with these statuses. Otherwise they wait for later ones.

@@ -64,12 +64,12 @@ pub async fn simulated_cluster(case: &Case) -> Result<()> {
     tab.ensure_value("k", "2").await?;
 
     tab.reveal("logs").await?;
-    tab.allow_replays().await?;
     tab.press(&format!("map-open-{old}")).await?;
     tab.press(&format!("crash-{old}")).await?;
     tab.leader_other_than(&[old]).await?;
     tab.ensure_value("k", "2").await?;
-    // The page replays the election by itself. A step after that is taken in the present.
+    // A step after a replay is taken in the present.
+    tab.press("failover-replay").await?;
     tab.shows("replay", "the election", |it| !it.is_empty())
         .await?;
     tab.press("replay-skip").await?;

@@ -81,9 +81,9 @@ pub async fn replay_of_an_election(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "&revive=manual").await?;
     let first = tab.healthy(3).await?;
     tab.shows_leader(first).await?;
-    tab.allow_replays().await?;
     tab.call("crash", json!([first])).await?;
     let (second, _) = tab.leader_other_than(&[first]).await?;
+    tab.press("failover-replay").await?;
     tab.shows("replay", "the election", |it| !it.is_empty())
         .await?;
     // This scene stays. Another campaign may come before it.

@@ -51,6 +51,7 @@ pub async fn panels_agree(case: &Case) -> Result<()> {
     agree(&tab, "after the write").await?;
     tab.press(&format!("map-open-{leader}")).await?;
     tab.press(&format!("map-menu/crash-{leader}")).await?;
+    tab.press("failover-replay").await?;
     let scenes = self::scenes(&tab).await?;
     let last = scenes.last().map_or("", |it| it);
     ensure!(
@@ -151,11 +152,10 @@ pub async fn replay_only_if_wanted(case: &Case) -> Result<()> {
     tab.choose("speed", "4").await?;
     tab.press("replay-run").await?;
     tab.shows_past(false).await?;
-    // One that nobody has touched gives way to a script's write.
+    // A failover only gets its result.
     let leader = tab.healthy(3).await?;
     tab.call("crash", json!([leader])).await?;
-    replay_waits(&tab).await?;
-    tab.put("k", "v").await?;
+    tab.claims("failover", "Crashed").await?;
     tab.shows_past(false).await?;
     tab.call("start", json!([leader])).await?;
     tab.healthy(3).await?;

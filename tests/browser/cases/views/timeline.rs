@@ -65,9 +65,8 @@ pub async fn look_back(case: &Case) -> Result<()> {
     tab.shows_leader_in(old, term).await?;
 
     tab.reveal("logs").await?;
-    tab.allow_replays().await?;
     tab.call("crash", json!([old])).await?;
-    // The page shows the election in slow motion.
+    tab.press("failover-replay").await?;
     tab.shows("replay", "the election", |it| !it.is_empty())
         .await?;
     tab.press("live").await?;

@@ -32,6 +32,8 @@ pub fn Bar(
     tab_name: Memo<String>,
     /// Whether an experiment runs. It says itself what to do.
     is_guided: RwSignal<bool>,
+    /// Whether a measurement causes the faults, and repairs them.
+    is_measuring: Memo<bool>,
     /// The cluster's menu.
     clusters: AnyView,
     /// The entries at its end.
@@ -40,10 +42,12 @@ pub fn Bar(
     let badge = Memo::new(move |_| summary.with(|s| s.badge));
     let text = Memo::new(move |_| summary.with(|s| s.text()));
     // The button acts on the present, so it is hidden while the past is shown.
-    let help = Memo::new(move |_| match shown.is_past() || is_guided.get() {
-        true => None,
-        false => summary.with(|s| s.help),
-    });
+    let help = Memo::new(
+        move |_| match shown.is_past() || is_guided.get() || is_measuring.get() {
+            true => None,
+            false => summary.with(|s| s.help),
+        },
+    );
     let action = ActionStatus::passing().until_any_action();
     // Another tab may have solved the problem.
     Effect::new(move |_| {
@@ -87,7 +91,7 @@ pub fn Bar(
                     <svg viewBox="-8 -8 16 16" aria-hidden="true">
                         <path d=move || mark(badge.get())></path>
                     </svg>
-                    <span>{move || badge.get().word()}</span>
+                    <span>{move || if is_measuring.get() && !shown.is_past() { "Measuring" } else { badge.get().word() }}</span>
                 </span>
                 <p class="sentence" data-testid="sentence" data-claims=move || json(&summary.read().claims) tabindex="-1" node_ref=words>
                     // Sighted users see the badge; for screen readers its word begins the sentence.
@@ -99,7 +103,7 @@ pub fn Bar(
                 <ActionMessage action />
             </div>
             <nav aria-label="Page">{children()}</nav>
-            <Announcement shown summary />
+            <Show when=move || !is_measuring.get()><Announcement shown summary /></Show>
         </header>
     }
 }
@@ -156,7 +160,7 @@ fn Announcement(shown: Shown, summary: Memo<Summary>) -> impl IntoView {
         }
         // People who read through the page would find the old sentence beside the new one.
         settled.set(String::new());
-        match set_timeout_with_handle(move || settled.set(line), SETTLED) {
+        match set_timeout_with_handle(move || _ = settled.try_set(line), SETTLED) {
             Ok(handle) => timer.set_value(Some(handle)),
             Err(error) => leptos::logging::warn!("no timer for announcements: {error:?}"),
         }

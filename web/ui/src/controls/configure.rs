@@ -52,8 +52,9 @@ impl Controls {
     fn uncut_links(self) -> Vec<FaultyLink> {
         // The signal is a frame behind, so a quick second change would undo the first.
         self.live.faults.track();
+        self.live.members.with(|_| ());
         let faults = self.client.cluster().kind.faults();
-        let directions = pairs(&self.live.members.get())
+        let directions = pairs(&self.client.cluster().kind.status().ids(|node| node.member))
             .into_iter()
             .flat_map(|(a, b)| [(a, b), (b, a)]);
         let links = directions.map(|(from, to)| FaultyLink {

@@ -81,7 +81,7 @@ pub fn Guide(
     summary: Memo<Summary>,
     selected: Selected,
     marked: Marked,
-    /// The narrator.
+    /// The narrator, and the result of a failover.
     children: Children,
 ) -> impl IntoView {
     let library = guide.library;

@@ -18,6 +18,7 @@ use browser::clock;
 use client::Cluster;
 use client::control::endurance::Board;
 use client::kinds::facts::NodeFacts;
+use client::measure::Progress;
 use client::state::capabilities::Capabilities;
 use model::activity::Timer;
 use model::archive::ArchiveStatus;
@@ -103,6 +104,8 @@ pub struct Live {
     pub archive: RwSignal<Option<ArchiveStatus>>,
     pub archive_rows: RwSignal<Option<DiskPage>>,
     pub endurance: RwSignal<Option<Board>>,
+    /// This tab's measurement. It also notifies when that has changed a row.
+    pub measuring: RwSignal<Option<Progress>>,
     /// Whether the cluster is busy, so that views are updated less often.
     pub busy: RwSignal<bool>,
     /// Whether there are more calls than anybody can follow. That begins long before `busy`.
@@ -140,6 +143,7 @@ impl Live {
             archive: RwSignal::default(),
             archive_rows: RwSignal::default(),
             endurance: RwSignal::default(),
+            measuring: RwSignal::default(),
             busy: RwSignal::default(),
             has_load: RwSignal::default(),
             history: StoredValue::default(),

@@ -92,6 +92,11 @@ pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl F
                     .control()
                     .and_then(|control| control.endurance.board()),
             ),
+            model::Update::Rows => {
+                let progress = cluster.measure.progress();
+                updates.due.borrow_mut().set_measured(progress.is_some());
+                live.measuring.set(progress);
+            }
             model::Update::Moment => updates.set_moment(),
             model::Update::Measured(load, figures) => reports.measured.set(Some((*load, *figures))),
             model::Update::Jumped { keeps_ms, past } => {
@@ -284,10 +289,19 @@ impl Updates {
 
         set_if_changed(live.timers, timers);
 
+        let next = status.then(|| cluster.kind.status());
         if status {
-            let next = cluster.kind.status();
+            set_if_changed(reports.settings, cluster.page.settings());
+        }
+        let next = next.filter(|next| {
+            self.due
+                .borrow_mut()
+                .is_worth_drawing(now, &live.status.read_untracked(), next)
+        });
+        let status = next.is_some();
+        if let Some(next) = next {
             self.due.borrow_mut().effort.look(now, &next);
-            let busy = self.due.borrow().effort.busy;
+            let busy = self.due.borrow().effort.busy || self.due.borrow().effort.is_measured;
             self.has_seen_leader.update(|has| has || next.leader != 0);
             set_if_changed(live.busy, busy);
             set_if_changed(live.status, next);
@@ -296,7 +310,6 @@ impl Updates {
                 set_if_changed(live.starting, control.starting());
             }
             set_if_changed(live.facts, cluster.kind.facts());
-            set_if_changed(reports.settings, cluster.page.settings());
         }
         if faults {
             live.faults.set(cluster.kind.faults());

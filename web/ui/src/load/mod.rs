@@ -109,7 +109,7 @@ pub fn Load(client: Client) -> impl IntoView {
     };
     view! {
         <section class="load" aria-labelledby="load-title">
-            <h2 class="unseen" id="load-title">"Load"</h2>
+            <h3 id="load-title">"Load"</h3>
             <form class="generator" on:submit=start autocomplete="off" aria-labelledby="load-title">
                 <Fields draft />
                 <div class="acts">

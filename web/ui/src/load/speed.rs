@@ -56,14 +56,14 @@ pub fn Speed(client: Client, measured: RwSignal<Option<(Load, Figures)>>) -> imp
     view! {
         <div class="speed" role="group" aria-labelledby="speed-title">
             <div class="head">
-                <h3 id="speed-title">"Speed"</h3>
+                <h3 id="speed-title">"Speed test"</h3>
                 <div class="choosers">
                     {chooser("What", "speed-kind", kinds, kind)}
                     {chooser("In flight", "speed-in-flight", numbers(&OPS.map(|(many, _)| many)), in_flight)}
                     {chooser("Values", "speed-size", sizes(&SIZES), size)}
                     <button type="button" data-testid="measure"
                         aria-disabled=move || busy.get().then_some("true").or_else(|| action.disabled()) on:click=measure>
-                        "Measure"
+                        "Run"
                     </button>
                 </div>
             </div>

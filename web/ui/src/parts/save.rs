@@ -106,12 +106,14 @@ impl Picture {
     /// # Errors
     /// Why the browser doesn't save the file.
     pub fn save(&self) -> Result<String, ApiError> {
-        const NAME: &str = "tabraft.svg";
-        let svg = svg_file(&self.frames).map_err(not_saved)?;
-        let blob = Blob::new_with_str_sequence(&Array::of1(&svg)).map_err(not_saved)?;
-        download(&blob, NAME)?;
-        Ok(format!("Saved as {NAME}."))
+        save_text("tabraft.svg", svg_file(&self.frames).map_err(not_saved)?)
     }
+}
+
+pub fn save_text(file_name: &str, text: impl Into<JsValue>) -> Result<String, ApiError> {
+    let blob = Blob::new_with_str_sequence(&Array::of1(&text.into())).map_err(not_saved)?;
+    download(&blob, file_name)?;
+    Ok(format!("Saved as {file_name}."))
 }
 
 fn download(blob: &Blob, file_name: &str) -> Result<(), ApiError> {

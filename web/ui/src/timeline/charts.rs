@@ -5,6 +5,8 @@ use leptos::prelude::*;
 use crate::parts::time::time_of_day;
 use view_model::text::figures::{duration_in_short, grouped};
 use view_model::timeline::charts::view_box;
+use view_model::timeline::dots::{self, Dots};
+use view_model::timeline::faults::Band;
 use view_model::timeline::picture::Picture;
 
 /// Beyond this position, in percent of the width, a time on the axis wouldn't fit.
@@ -61,4 +63,36 @@ pub fn Times(picture: RwSignal<Picture>) -> impl IntoView {
         })
     };
     view! { <div class="times" aria-hidden="true">{times}</div> }
+}
+
+#[component]
+pub fn Bands(bands: Memo<Vec<Band>>) -> impl IntoView {
+    let band = |band: Band| {
+        view! {
+            <p class:none=!band.is_fault style:left=percent(band.left) style:width=percent(band.width) style=("--level", band.level.to_string())>
+                <span>{band.label}<b>{band.wait}</b></span>
+            </p>
+        }
+    };
+    view! { <div class="fault-bands" data-testid="fault-bands" aria-hidden="true">{move || bands.get().into_iter().map(band).collect_view()}</div> }
+}
+
+#[component]
+pub fn WriteDots(dots: RwSignal<Option<Dots>>) -> impl IntoView {
+    let path = move |of: fn(&Dots) -> &String| move || dots.read().as_ref().map(of).cloned();
+    let bands = Memo::new(move |_| {
+        dots.read()
+            .as_ref()
+            .map(|dots| dots.bands.clone())
+            .unwrap_or_default()
+    });
+    view! {
+        <div class="write-dots" data-testid="write-dots" role="img" aria-label="A dot for each write. The table below has the figures.">
+            {dots::TICKS.map(|(ms, label)| view! { <span style:top=percent(dots::y(ms))>{label}</span> })}
+            <Bands bands />
+            <svg viewBox=dots::VIEW_BOX preserveAspectRatio="none">
+                <path d=path(|dots| &dots.acknowledged)></path><path class="bad" d=path(|dots| &dots.failed)></path>
+            </svg>
+        </div>
+    }
 }

@@ -20,7 +20,7 @@ use std::time::Duration;
 use leptos::html;
 use leptos::prelude::*;
 
-use self::charts::{Charts, Times};
+use self::charts::{Bands, Charts, Times, WriteDots};
 use self::scrub::Pointer;
 use crate::live::Live;
 use crate::parts::program;
@@ -30,6 +30,8 @@ use crate::shown::player::Player;
 use crate::signal::set_if_changed;
 use browser::clock;
 use view_model::timeline::axis::Zoom;
+use view_model::timeline::dots::Dots;
+use view_model::timeline::faults;
 use view_model::timeline::picture::Picture;
 
 /// Minimum time between two redraws, unless a person does something.
@@ -131,38 +133,44 @@ impl View {
     }
 }
 
+/// While there are `dots` of trials, it shows those.
 #[component]
-pub fn Timeline(player: Player, time: View) -> impl IntoView {
+pub fn Timeline(player: Player, time: View, dots: RwSignal<Option<Dots>>) -> impl IntoView {
     let zoom = time.zoom;
     // Drawn only while it is in view.
     let panel = NodeRef::<html::Section>::new();
     let seen = in_sight(panel);
     let picture = RwSignal::new(Picture::default());
+    let has_dots = Memo::new(move |_| dots.read().is_some());
     Effect::new(move |_| {
-        if seen.get() {
+        if seen.get() && !has_dots.get() {
             picture.set(time.picture.get());
         }
     });
-    let since = move || {
-        let first = picture.with(|p| p.first_ms);
-        first.map(|at| format!("since {}", time_of_day(at)))
-    };
-
+    let bands = Memo::new(move |_| {
+        let span = picture.read().span;
+        faults::bands(
+            &player.history(|history| faults::recorded(history, span)),
+            span,
+        )
+    });
     view! {
         <section class="timeline" aria-labelledby="timeline-title" node_ref=panel>
             <div class="head">
-                <h2 class="unseen" id="timeline-title">"Timeline"</h2>
-                <span class="count" title="Writes from other tabs or from before a reload aren't counted">{since}</span>
+                <h3 id="timeline-title">{move || if has_dots.get() { "Each write's latency" } else { "This page's writes" }}</h3>
+                <span class="count" hidden=move || !has_dots.get()>"last 15 s of trials"</span>
                 <div class="zooms" role="group" aria-label="Visible time span">
                     {Zoom::ALL.map(|it| view! {
-                        <button type="button" data-testid=it.hook() on:click=move |_| zoom.set(it)
-                            aria-pressed=move || (zoom.get() == it).to_string()>
+                        <button type="button" data-testid=it.hook() on:click=move |_| { dots.set(None); zoom.set(it); }
+                            aria-pressed=move || (zoom.get() == it && !has_dots.get()).to_string()>
                             {it.label()}
                         </button>
                     }).collect_view()}
                 </div>
             </div>
-            <div class="plot">
+            <Show when=move || has_dots.get()><WriteDots dots /></Show>
+            <div class="plot" hidden=has_dots>
+                <Bands bands />
                 <Charts picture />
                 <Times picture />
                 <Pointer player picture />

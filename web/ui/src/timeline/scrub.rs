@@ -178,7 +178,7 @@ pub fn Pointer(player: Player, picture: RwSignal<Picture>) -> impl IntoView {
                     let words = player.history(|h| picture::words(h, at));
                     format!("{}: {words}.", time_of_day(at))
                 }
-                None => "Only this page's writes. Click or drag to look back.".to_owned(),
+                None => "Click or drag to look back.".to_owned(),
             }}
         </p>
     }

@@ -6,7 +6,7 @@ use crate::live::Client;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::shown::Shown;
 use model::ledger::{Ledger, Outcome};
-use view_model::counter::{Doubt, Verdict, bars, is_waiting, remark, total};
+use view_model::counter::{Doubt, Verdict, bars, remark, total};
 use view_model::summary::{Help, Summary};
 
 /// `is_guided` says whether an experiment runs. It needs the log for itself.
@@ -45,7 +45,7 @@ pub fn Counter(
     });
     let tone = move || match verdict.get() {
         Verdict::Lost(_) => "bad",
-        _ if is_waiting(&ledger.read()) => "warn",
+        _ if ledger.read().is_waiting() => "warn",
         Verdict::NoneLost => "good",
         _ => "",
     };

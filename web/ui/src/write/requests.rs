@@ -11,7 +11,6 @@ use model::ApiError;
 use model::command::key_end;
 use model::ledger::Ledger;
 use model::message::shortened;
-use view_model::counter::is_waiting;
 use view_model::text::bidi::isolated;
 use view_model::text::invisible::plain;
 
@@ -133,7 +132,7 @@ fn asked_node(client: Client) -> u64 {
 }
 
 fn of_counter(ledger: &Ledger) -> Option<Request> {
-    let (count, outcome) = if is_waiting(ledger) {
+    let (count, outcome) = if ledger.is_waiting() {
         (ledger.count + 1, Outcome::Waiting)
     } else {
         (ledger.stored_count()?, Outcome::Saved)

@@ -7,6 +7,7 @@ use super::{
     Claim, Delivery, Loss, Scene, after_sending, majority, messages, quorum_at, without_cut_links,
 };
 use crate::history::History;
+use crate::history::moment::PRESENT;
 use model::message::{Message, MessageKind};
 use model::point::{NodeEvent, Point, What};
 use model::{Role, State};
@@ -48,14 +49,19 @@ struct Election<'a> {
 /// The last election that a node won, as scenes. It begins with the loss of the old leader, if that is
 /// recorded. Empty if there was none, or if the winner's campaign wasn't recorded.
 pub fn scenes(history: &History) -> Vec<Scene> {
-    let scenes = Election::last(history).and_then(|election| election.scenes());
+    scenes_until(history, PRESENT)
+}
+
+/// The same for the last election that was won by this moment.
+pub fn scenes_until(history: &History, at_ms: f64) -> Vec<Scene> {
+    let scenes = Election::last(history, at_ms).and_then(|election| election.scenes());
     without_cut_links(history, scenes.unwrap_or_default())
 }
 
 impl<'a> Election<'a> {
-    fn last(history: &'a History) -> Option<Self> {
+    fn last(history: &'a History, at_ms: f64) -> Option<Self> {
         let is_no_victory = |point: &&Point| point.became(Role::Leader).is_none();
-        let mut earlier = history.points.iter().rev().skip_while(is_no_victory);
+        let mut earlier = history.points.until(at_ms).skip_while(is_no_victory);
         let won = earlier.next()?;
         let mut points = Vec::from_iter(earlier.take(SEARCHED).take_while(is_no_victory));
         points.retain(|point| point.what != What::Changed);

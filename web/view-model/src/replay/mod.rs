@@ -5,6 +5,7 @@
 
 mod claim;
 pub mod election;
+pub mod failover;
 pub mod write;
 
 use std::collections::BTreeMap;

@@ -43,6 +43,12 @@ pub fn duration(ms: f64) -> String {
     }
 }
 
+/// For waits that people compare: "0.08 s", "1.34 s".
+pub fn seconds(ms: f64) -> String {
+    let digits = if ms < 5.0 { 3 } else { 2 };
+    format!("{:.digits$} s", ms / 1_000.0)
+}
+
 /// "512 B", "3.1 kB", "12.0 MB".
 pub fn bytes(n: u64) -> String {
     let n_f = n as f64;

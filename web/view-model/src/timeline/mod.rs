@@ -4,4 +4,6 @@
 pub mod axis;
 pub mod bands;
 pub mod charts;
+pub mod dots;
+pub mod faults;
 pub mod picture;

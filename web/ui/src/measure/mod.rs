@@ -1,0 +1,176 @@
+//! *Measure*: the [`form`] that starts trials, the chart, the table of [`results`], and one [`trial`] in detail.
+
+mod form;
+mod results;
+mod trial;
+
+use std::time::Duration;
+
+use leptos::prelude::*;
+
+use self::form::Form;
+use self::results::Results;
+use crate::controls::Controls;
+use crate::live::Client;
+use crate::load::Load;
+use crate::load::speed::Speed;
+use crate::panel::{OpenPanel, Panel, PanelFrame};
+use crate::parts::action::ActionStatus;
+use crate::replay::Replay;
+use crate::settings::fields::{DELAY, LOSS};
+use crate::shown::player::Player;
+use crate::timeline::{Timeline, View};
+use client::measure::Progress;
+use model::measure::fault::Fault;
+use model::measure::plan::{Planned, Question, SetUp};
+use model::speed;
+use view_model::measure::words;
+use view_model::timeline::dots::Dots;
+
+/// Drawing takes time from the writes that are measured.
+const DRAW_EVERY: Duration = Duration::from_millis(500);
+
+/// Starts measurements. Cheap to copy.
+#[derive(Clone, Copy)]
+pub struct Measuring {
+    client: Client,
+    controls: Controls,
+    open: OpenPanel,
+    progress: RwSignal<Option<Progress>>,
+    set_up: RwSignal<SetUp>,
+    /// The question that is being answered.
+    question: RwSignal<Option<Question>>,
+    action: ActionStatus,
+}
+
+impl Measuring {
+    /// Opens the panel if the page's address has a set-up.
+    pub fn new(
+        client: Client,
+        controls: Controls,
+        open: OpenPanel,
+        progress: RwSignal<Option<Progress>>,
+    ) -> Self {
+        let linked = client
+            .cluster()
+            .page
+            .settings()
+            .measure
+            .filter(|_| client.capabilities().disks);
+        let action = ActionStatus::keeping();
+        if let Some(set_up) = linked {
+            open.set(Some(Panel::Measure));
+            action.run_anyway(async move {
+                client.cluster().page.ready().await?;
+                controls.set_all_links(DELAY, set_up.link_delay_ms).await?;
+                controls.set_all_links(LOSS, set_up.loss_pct).await
+            });
+        }
+        Self {
+            client,
+            controls,
+            open,
+            progress,
+            set_up: RwSignal::new(linked.unwrap_or_default()),
+            question: RwSignal::new(None),
+            action,
+        }
+    }
+
+    /// Repeats a failover that a person has just seen. If its fault isn't known, this only opens the panel.
+    pub fn repeat(self, fault: Option<Fault>) {
+        self.open.set(Some(Panel::Measure));
+        if let Some(fault) = fault {
+            self.set_up.set(SetUp {
+                fault,
+                ..SetUp::default()
+            });
+            self.ask(Question::Servers(fault));
+        }
+    }
+
+    fn ask(self, question: Question) {
+        self.start(
+            question.rows(&self.client.cluster().page.settings()),
+            Some(question),
+        );
+    }
+
+    /// Without a plan, a person causes the failures.
+    fn start(self, plan: Vec<Planned>, question: Option<Question>) {
+        let measure = self.client.cluster().measure;
+        if measure.progress().is_some() {
+            return;
+        }
+        self.question.set(question);
+        self.action.run(async move {
+            let repairs = !plan.is_empty();
+            let rows = measure.run(&plan, repairs, &|| false).await;
+            self.question.set(None);
+            Ok(words::summary(&rows?))
+        });
+    }
+
+    fn runs(self) -> bool {
+        self.progress.read().is_some()
+    }
+}
+
+#[component]
+pub fn Measure(
+    measuring: Measuring,
+    player: Player,
+    time: View,
+    replay: Replay,
+    speed: RwSignal<Option<(speed::Load, speed::Figures)>>,
+) -> impl IntoView {
+    let (Measuring { client, open, .. }, shown) = (measuring, player.shown);
+    let has_trials = shown.capabilities.disks;
+    let is_open = Memo::new(move |_| open.get() == Some(Panel::Measure));
+    let (dots, has_load) = (RwSignal::new(None), RwSignal::new(!has_trials));
+    let draws = Memo::new(move |_| is_open.get() && shown.is_visible.get() && measuring.runs());
+    Effect::new(move |drew: Option<bool>| {
+        let draw = move || {
+            dots.set(
+                Some(client.cluster().measure.trace())
+                    .filter(|trace| trace.now_ms > 0.0)
+                    .as_ref()
+                    .map(Dots::new),
+            )
+        };
+        if draws.get() {
+            if let Ok(timer) = set_interval_with_handle(draw, DRAW_EVERY) {
+                on_cleanup(move || timer.clear());
+            }
+        } else if !is_open.get() || has_load.get() {
+            dots.set(None);
+        } else if drew == Some(true) {
+            draw();
+        }
+        draws.get()
+    });
+    let toggle_load = move |event: leptos::ev::MouseEvent| {
+        has_load.update(|has| *has = !*has);
+        let button = event_target::<web_sys::Element>(&event);
+        request_animation_frame(move || button.scroll_into_view());
+    };
+    let title = view! { <p class="title">{if has_trials { "What does a failure cost?" } else { "Measure" }}</p> };
+    view! {
+        <PanelFrame panel=Panel::Measure open viewing=shown.viewing tabs=title.into_any()>
+            <div class="set-up" class:running=move || measuring.runs()>
+                {has_trials.then(|| view! {
+                    <Form measuring shown />
+                    <div class="part">
+                        <button class="quiet disclose" type="button" data-testid="load-open" aria-controls="load" aria-expanded=move || has_load.get().to_string()
+                            on:click=toggle_load>"Load and speed test"</button>
+                    </div>
+                })}
+                <div id="load" hidden=move || !has_load.get()><Load client /><Speed client measured=speed /></div>
+            </div>
+            <div class="results">
+                <Timeline player time dots />
+                <Show when=move || has_trials && is_open.get()><Results measuring replay /></Show>
+            </div>
+        </PanelFrame>
+    }
+}

@@ -1,0 +1,90 @@
+//! The selected trial: where its time went, and what doesn't carry over to real servers.
+
+use leptos::prelude::*;
+
+use super::results::Chosen;
+use crate::replay::Replay;
+use model::measure::row::{Election, Outcome, Row};
+use model::measure::trial::GIVE_UP_TIMEOUTS;
+use view_model::measure::words;
+use view_model::text::figures::grouped;
+
+#[component]
+pub fn TrialDetails(
+    selected: Memo<Option<(Row, usize)>>,
+    chosen: Chosen,
+    replay: Replay,
+    runs: Memo<bool>,
+) -> impl IntoView {
+    let election = Memo::new(move |_| {
+        selected
+            .get()
+            .map(|(row, place)| row.trials[place])
+            .filter(|trial| trial.discarded.is_none())?
+            .election
+    });
+    let victory_ms = move || {
+        let (row, place) = selected.get().filter(|_| !runs.get())?;
+        replay.victory_ms(
+            election.get()?.term,
+            row.trials[place].at_ms,
+            GIVE_UP_TIMEOUTS * row.conditions.timeout_ms as f64,
+        )
+    };
+    let choose = move |event| {
+        chosen.set(
+            selected
+                .get_untracked()
+                .map(|(row, _)| row.id())
+                .zip(event_target_value(&event).parse().ok()),
+        )
+    };
+    let options = move || {
+        let (row, current) = selected.get()?;
+        Some(row.trials.iter().enumerate().map(|(place, trial)| view! { <option value=place prop:selected=place == current>{words::trial(place, trial)}</option> }).collect_view())
+    };
+    let notes = move || {
+        let (row, place) = selected.get()?;
+        let own = match row.trials[place] {
+            Outcome {
+                discarded: Some(why),
+                ..
+            } => Some(format!(
+                "It doesn't count, because {}.",
+                words::discarded(why)
+            )),
+            trial if trial.until_repaired => Some("Writes did not flow again while the fault lasted.".to_owned()),
+            trial => trial.election.is_none().then(|| "This is its longest wait for a write. The page saw no election during that wait.".to_owned()),
+        };
+        Some(
+            own.into_iter()
+                .chain(words::caveats(&row).map(str::to_owned))
+                .map(|note| view! { <p class="hint">{note}</p> })
+                .collect_view(),
+        )
+    };
+    view! {
+        <div class="trial" data-testid="trial" hidden=move || selected.read().is_none()>
+            <div class="head">
+                <h3>{move || if election.get().is_some() { "Where the time went" } else { "The selected trial" }}</h3>
+                <select aria-label="Trial of the selected row" data-testid="trial-choice" on:change=choose>{options}</select>
+                <button class="link" type="button" data-testid="trial-replay" hidden=move || victory_ms().is_none()
+                    on:click=move |_| _ = untrack(victory_ms).map(|won_ms| replay.open_election(won_ms))>"Replay it"</button>
+            </div>
+            {move || election.get().map(parts)}
+            {notes}
+        </div>
+    }
+}
+
+fn parts(election: Election) -> impl IntoView {
+    let all = [
+        (election.until_campaign_ms, "until a node campaigned"),
+        (election.election_ms, "election"),
+        (election.rest_ms, "until a write was saved"),
+    ];
+    view! {
+        <p class="shares" aria-hidden="true">{all.map(|(ms, _)| view! { <i style:flex-grow=ms.to_string()></i> })}</p>
+        <p class="parts">{all.map(|(ms, what)| view! { <span><b>{grouped(ms)}" ms"</b>" "{what}" "</span> })}</p>
+    }
+}

@@ -1,0 +1,142 @@
+//! The result of a failover in three lines. It says only what the claims of its replay say.
+
+use tabraft::node::facts::CampaignCause;
+
+use super::{Claim, Loss, Scene};
+use crate::text::figures::seconds;
+use crate::text::node_names::nodes;
+use model::measure::fault::Fault;
+use model::point::Ending;
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Failover {
+    pub winner: u64,
+    pub term: u64,
+    pub won_ms: f64,
+    /// The old leader, how it was lost, and how many milliseconds before the victory.
+    lost: Option<(u64, Loss, f64)>,
+    cause: Option<CampaignCause>,
+}
+
+impl Failover {
+    pub fn new(scenes: &[Scene]) -> Option<Self> {
+        let claims = || {
+            scenes
+                .iter()
+                .flat_map(|scene| scene.claims.iter().map(|claim| (scene.at_ms, claim)))
+        };
+        let (won_ms, winner, term) = claims().find_map(|(at_ms, claim)| match *claim {
+            Claim::Wins { node, term } => Some((at_ms, node, term)),
+            _ => None,
+        })?;
+        let mut failover = Self {
+            winner,
+            term,
+            won_ms,
+            lost: None,
+            cause: None,
+        };
+        for (at_ms, claim) in claims() {
+            match claim {
+                Claim::LeaderLost { node, how } => {
+                    failover.lost = Some((*node, how.clone(), won_ms - at_ms))
+                }
+                Claim::Cause {
+                    node,
+                    term: of,
+                    cause,
+                } if (*node, *of) == (winner, term) => failover.cause = Some(*cause),
+                _ => {}
+            }
+        }
+        Some(failover)
+    }
+
+    pub fn cause(&self) -> Option<String> {
+        Some(match (&self.lost, self.cause) {
+            (Some((id, how, _)), _) => match how {
+                Loss::Ended(Ending::Crashed) => format!("Node {id} crashed."),
+                Loss::Ended(Ending::TabClosed) => format!("Node {id} crashed with its tab."),
+                Loss::Ended(Ending::Stopped) => format!("Node {id} was stopped."),
+                Loss::Ended(Ending::Unknown) => format!("Node {id} went down."),
+                Loss::Paused => format!("Node {id} was paused."),
+                Loss::CutFrom(others) => format!("Node {id} was cut off from {}.", nodes(others)),
+            },
+            (_, Some(CampaignCause::Transfer(id))) => format!("Node {id} handed over."),
+            (_, Some(CampaignCause::Succession(id))) => format!("Node {id} went down."),
+            (_, Some(CampaignCause::Timeout)) => {
+                format!("Node {} heard from no leader.", self.winner)
+            }
+            _ => return None,
+        })
+    }
+
+    pub fn headline(&self) -> String {
+        let Self { winner, term, .. } = self;
+        match &self.lost {
+            Some((id, _, ms)) if id == winner => {
+                format!("Node {winner} led again after {}.", seconds(*ms))
+            }
+            Some((.., ms)) => format!("Node {winner} took over after {}.", seconds(*ms)),
+            None => format!("Node {winner} won term {term}."),
+        }
+    }
+
+    pub fn explanation(&self) -> Option<&'static str> {
+        Some(match self.cause? {
+            CampaignCause::Succession(_) => {
+                "Tabs are told of a crash. Ordinary servers wait for a timeout."
+            }
+            CampaignCause::Host => {
+                "The page told it to campaign. Ordinary servers wait for a timeout."
+            }
+            CampaignCause::Timeout => "It waited for its election timeout.",
+            CampaignCause::Transfer(_) => "So nobody waited for a timeout.",
+        })
+    }
+
+    /// The fault of the leader that repeats it.
+    pub fn fault(&self) -> Option<Fault> {
+        Some(match self.lost.as_ref()?.1 {
+            Loss::Ended(Ending::Stopped) => Fault::Stop,
+            Loss::Ended(_) => Fault::Crash,
+            Loss::Paused => Fault::Pause,
+            Loss::CutFrom(_) => Fault::Cut,
+        })
+    }
+}
+
+#[test]
+fn a_time_needs_the_recorded_loss_of_a_leader() {
+    let scenes = [
+        Scene::new(
+            1_000.0,
+            vec![Claim::LeaderLost {
+                node: 1,
+                how: Loss::Paused,
+            }],
+        ),
+        Scene::new(
+            1_600.0,
+            vec![Claim::Cause {
+                node: 3,
+                term: 4,
+                cause: CampaignCause::Timeout,
+            }],
+        ),
+        Scene::new(1_640.0, vec![Claim::Wins { node: 3, term: 4 }]),
+    ];
+    let words = |scenes| {
+        Failover::new(scenes)
+            .map(|failover| format!("{} {}", failover.cause().unwrap(), failover.headline()))
+    };
+    assert_eq!(
+        words(&scenes).unwrap(),
+        "Node 1 was paused. Node 3 took over after 0.64 s."
+    );
+    assert_eq!(
+        words(&scenes[1..]).unwrap(),
+        "Node 3 heard from no leader. Node 3 won term 4."
+    );
+    assert_eq!(words(&scenes[..2]), None);
+}
