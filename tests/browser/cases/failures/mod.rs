@@ -3,6 +3,7 @@
 pub mod crashes;
 pub mod endurance;
 pub mod fencing;
+pub mod measure;
 pub mod members;
 pub mod nemesis;
 pub mod partitions;
@@ -16,6 +17,14 @@ use tabraft_browser_tests::entry;
 use tabraft_browser_tests::runner::{ALL, BOTH, CHROMIUM, Entry, NONE};
 
 pub const CASES: &[Entry] = &[
+    entry!(CHROMIUM of ALL, measure::from_a_failover_to_its_rows).quick(),
+    entry!(CHROMIUM of ALL, measure::a_lost_write_is_reported).quick(),
+    entry!(CHROMIUM of ALL, measure::each_fault_is_measured),
+    entry!(CHROMIUM of ALL, measure::pairs_and_tabs_are_measured).alone(),
+    entry!(CHROMIUM of ALL, measure::no_fault_stays_behind),
+    entry!(CHROMIUM of ALL, measure::a_closed_tab_is_a_trial),
+    entry!(CHROMIUM, measure::trials_pile_nothing_up),
+    entry!(NONE of CHROMIUM, measure::pictures_of_a_measurement).alone(),
     entry!(CHROMIUM of BOTH, two_nodes::two_one_dies).quick(),
     entry!(CHROMIUM of ALL, members::members_change).quick(),
     entry!(CHROMIUM of ALL, tabs::hand_over).quick(),

@@ -1,0 +1,237 @@
+//! *Measure* and `tabraft.measure`. A busy machine spoils trials, so these cases check what happens, and the benchmark how long it takes.
+
+use std::time::Duration;
+
+use crate::header::Header;
+use tabraft_browser_tests::case::workspace;
+use tabraft_browser_tests::prelude::*;
+use tabraft_browser_tests::runner::number_from;
+
+const SHORT: &str = "&tick_ms=30";
+const IS_CLEAN: &str = "!Object.keys(localStorage).some((key) => key.startsWith('tabraft.experiment/')) && !(await tabraft.scan('measure/')).length";
+
+/// A row with one trial that counts, all of whose writes were read back.
+async fn measure(tab: &Tab, who: &str, fault: &str) -> Result<Value> {
+    for _ in 0..5 {
+        let row = tab
+            .call(
+                "measure",
+                json!([{ "who": who, "fault": fault, "trials": 1 }]),
+            )
+            .await?;
+        ensure!(
+            row["missing"] == json!([])
+                && row["acknowledged"].as_u64() > Some(0)
+                && row["checked"] == row["acknowledged"],
+            "{row}"
+        );
+        if row["trials"][0]["discarded"] != "late-timer" {
+            ensure!(row["trials"][0]["discarded"].is_null(), "{row}");
+            return Ok(row["trials"][0].clone());
+        }
+    }
+    anyhow::bail!("the machine is too busy to measure")
+}
+
+pub async fn each_fault_is_measured(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "").await?;
+    tab.put("measure", "mine").await?;
+    tab.call("link", json!([1, 2, { "delayMs": 1 }])).await?;
+    let links = tab.call("links", json!([])).await?;
+    // No machine can be faster than the timeouts and the delay.
+    for (fault, least_ms) in [
+        ("none", 0),
+        ("crash", 0),
+        ("stop", 0),
+        ("pause", 300),
+        ("cut", 300),
+        ("deaf", 600),
+        ("slow-disk", 150),
+        ("hung-disk", 1_500),
+    ] {
+        let trial = measure(&tab, "leader", fault).await?;
+        ensure!(
+            trial["waitMs"].as_u64() >= Some(least_ms),
+            "{fault}: {trial}"
+        );
+    }
+    ensure!(measure(&tab, "follower", "hung-disk").await?["untilRepaired"] == false);
+    ensure!(tab.call("links", json!([])).await? == links);
+    tab.ensure_value("measure", "mine").await?;
+    tab.until(IS_CLEAN).await
+}
+
+pub async fn pairs_and_tabs_are_measured(case: &Case) -> Result<()> {
+    let pair = case.open_healthy(2, SHORT).await?;
+    ensure!(measure(&pair, "leader", "crash").await?["revived"] == true);
+    let cut = measure(&pair, "leader", "cut").await?;
+    ensure!(
+        cut["untilRepaired"] == true && cut["waitMs"].is_null(),
+        "{cut}"
+    );
+    pair.close().await?;
+    let recovers = async |tab: &Tab, nodes| {
+        tab.healthy(nodes).await?;
+        for fault in ["crash", "cut"] {
+            let trial = measure(tab, "leader", fault).await?;
+            ensure!(trial["waitMs"].is_u64(), "{trial}");
+        }
+        tab.agreement(nodes).await.map(drop)
+    };
+    let five = case.open("five", "&nodes=5").await?;
+    recovers(&five, 5).await?;
+    five.close().await?;
+    let [_, _, third] = case.open_three("tabs", "").await?;
+    recovers(&third, 3).await
+}
+
+pub async fn no_fault_stays_behind(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "&tick_ms=100").await?;
+    for bad in [
+        json!({ "fault": "fire" }),
+        json!({ "trials": 0 }),
+        json!({ "signal": true }),
+        json!({ "trails": 3 }),
+    ] {
+        tab.refuses("measure", json!([bad]), "BAD_ARGUMENT").await?;
+    }
+    let start = "harness.stop = new AbortController(); harness.row = tabraft.measure({ fault: args, signal: harness.stop.signal })";
+    let has =
+        |state| format!("(await tabraft.status()).nodes.some((node) => node.state === '{state}')");
+    let is_repaired = async || {
+        tab.until(IS_CLEAN).await?;
+        tab.shows_badge("healthy").await
+    };
+    tab.run(start, json!("pause")).await?;
+    tab.refuses("measure", json!([]), "BUSY").await?;
+    tab.until(&has("paused")).await?;
+    tab.execute("harness.stop.abort(); await harness.row")
+        .await?;
+    is_repaired().await?;
+
+    tab.run(start, json!("stop")).await?;
+    tab.until(&has("stopped")).await?;
+    tab.reload().await?;
+    is_repaired().await?;
+
+    for (fault, sign) in [
+        ("cut", "(await tabraft.links()).length"),
+        ("hung-disk", "document.querySelector('.fault')"),
+    ] {
+        let other = case.open("main", "&host=none&tick_ms=100").await?;
+        other.healthy(3).await?;
+        other.run(start, json!(fault)).await?;
+        other.until(sign).await?;
+        other.close().await?;
+        is_repaired().await?;
+    }
+    Ok(())
+}
+
+/// Deleting a key behind its back plants a loss.
+pub async fn a_lost_write_is_reported(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "").await?;
+    let plant = "const row = tabraft.measure({ fault: 'none' });
+        let pairs = [];
+        while (!pairs.length) pairs = await tabraft.scan('measure/');
+        const key = pairs[0][0];
+        await tabraft.delete(key);
+        return [[key], (await row).missing, (await tabraft.scan('measure/')).length > 0]";
+    let (planted, missing, are_keys_kept): (Value, Value, bool) = tab.query(plant).await?;
+    ensure!(planted == missing && are_keys_kept, "{planted}, {missing}");
+    tab.press("open-measure").await?;
+    tab.until("the('rows')?.querySelector('.bad')?.textContent === '1'")
+        .await
+}
+
+pub async fn from_a_failover_to_its_rows(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "").await?;
+    let (leader, settings) = (tab.healthy(3).await?, tab.settings().await?);
+    tab.shows_leader(leader).await?;
+    tab.allow_replays().await?;
+    tab.press(&format!("crash-{leader}")).await?;
+    tab.claims("failover", "Crashed").await?;
+    tab.shows_past(false).await?;
+    tab.press("failover-measure").await?;
+    for rows in 1..=3 {
+        tab.until(&format!("the('rows')?.tBodies[0].rows.length >= {rows}"))
+            .await?;
+    }
+    tab.says("rows", "ordinary servers").await?;
+    tab.press("measure-start").await?;
+    tab.succeeds("measure-told").await?;
+    ensure!(tab.settings().await? == settings);
+    tab.bring_axe().await?;
+    let violations = tab.violations().await?;
+    ensure!(violations.is_empty(), "{violations:?}");
+
+    tab.choose("measure-fault", "pause").await?;
+    tab.set("measure-loss", "5 %").await?;
+    tab.until("(await tabraft.links()).length").await?;
+    tab.press("measure-link").await?;
+    tab.until("the('measure-told').querySelector('a')").await?;
+    let link: String = tab
+        .query("return document.querySelector('[data-testid=measure-told] a').href")
+        .await?;
+    tab.go_to(&link).await?;
+    tab.until("the('measure-fault')?.value === 'pause' && the('measure-loss').value === '5' && the('rows').tBodies[0].rows.length === 3").await
+}
+
+pub async fn a_closed_tab_is_a_trial(case: &Case) -> Result<()> {
+    let tab = case
+        .open_healthy(3, "&measure=hand,crash,1,200,0,0")
+        .await?;
+    let before = case.browser.windows().await?;
+    tab.press("measure-move").await?;
+    let other = case.opened_tab(&before).await?;
+    tab.until(
+        "(await tabraft.status()).nodes.some((node) => node.role === 'leader' && !node.here)",
+    )
+    .await?;
+    tab.press("measure-start").await?;
+    tab.until("(await tabraft.scan('measure/')).length").await?;
+    other.close().await?;
+    tab.says("rows", "Leader's tab is closed").await?;
+    tab.press("measure-start").await?;
+    tab.succeeds("measure-told").await?;
+    tab.until(IS_CLEAN).await
+}
+
+/// `MEASURE_TRIALS=200` makes it a long run.
+pub async fn trials_pile_nothing_up(case: &Case) -> Result<()> {
+    let (tab, trials) = (
+        case.open_healthy(3, SHORT).await?,
+        number_from("MEASURE_TRIALS", 8)?,
+    );
+    let run = "const workers = new Set();
+        window.Worker = class extends Worker {
+          constructor(...all) { super(...all); workers.add(this); }
+          terminate() { workers.delete(this); super.terminate(); }
+        };
+        return [(await tabraft.measure({ trials: args })).trials.length, workers.size]";
+    let seen = tab
+        .begin(run, json!(trials))
+        .await?
+        .outcome(Duration::from_secs(10 * trials))
+        .await?;
+    // One for each node, and a spare.
+    ensure!(seen[0] == trials && seen[1].as_u64() <= Some(4), "{seen}");
+    tab.until(IS_CLEAN).await
+}
+
+pub async fn pictures_of_a_measurement(case: &Case) -> Result<()> {
+    let tab = case.open_at(&case.server.page("")).await?;
+    tab.on_screen(Screen::new(1280, 800, false)).await?;
+    tab.healthy(3).await?;
+    tab.press("question-2").await?;
+    for trials in 1..=25 {
+        tab.until(&format!(
+            "[...document.querySelectorAll('td.trials .unseen')].reduce((sum, count) => sum + Number(count.textContent), 0) >= {trials}"
+        ))
+        .await?;
+    }
+    tab.succeeds("measure-told").await?;
+    tab.shows_badge("healthy").await?;
+    tab.screenshot(&workspace().join("docs/pictures/measure.png"))
+        .await
+}
