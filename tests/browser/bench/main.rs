@@ -3,7 +3,7 @@
 //!
 //! - [`tabraft`], [`limit`], [`etcd`], [`databases`]: the same load for each of them
 //! - [`turns`]: runs the first three in turns; [`builds`]: does that with several builds of tabraft
-//! - [`failover`], [`pair`], [`archive`], [`idle`], [`restart`], [`long`], [`hidden`], [`front`], [`frames`], [`work`], [`download`]: everything else
+//! - [`failover`], [`faults`], [`pair`], [`archive`], [`idle`], [`restart`], [`long`], [`hidden`], [`front`], [`frames`], [`work`], [`download`]: everything else
 //! - [`cell`], [`results`], [`summary`]: the figures; [`report`]: prints them
 //! - [`stage`]: opens browsers and tabs, and checks the benchmark against the cluster
 
@@ -14,6 +14,7 @@ mod databases;
 mod download;
 mod etcd;
 mod failover;
+mod faults;
 mod frames;
 mod front;
 mod hidden;
@@ -39,7 +40,6 @@ use anyhow::{Context, Result, bail, ensure};
 use tabraft_browser_tests::case::workspace;
 
 use crate::cell::{Cell, Durability, Who};
-use crate::failover::Downtimes;
 use crate::machine::Machine;
 use crate::options::{Options, PARTS};
 use crate::report::Progress;
@@ -101,6 +101,7 @@ impl Bench {
             "plain" => self.database(Who::Plain).await,
             "dexie" => self.database(Who::Dexie).await,
             "failover" => self.failover().await,
+            "faults" => self.faults().await,
             "pair" => self.pair().await,
             "archive" => self.archive().await,
             "idle" => self.idle().await,
@@ -143,11 +144,16 @@ impl Bench {
         progress.say(&format!("renderer: {}", downtimes.in_short()));
         self.all.failover_renderer = Some(downtimes);
         self.all.checks.push(check);
-        if self.all.machine.etcd.is_some() {
-            let downtimes = Downtimes::of(etcd::failover(options).await?)?;
-            progress.say(&format!("etcd: {}", downtimes.in_short()));
-            self.all.failover_etcd = Some(downtimes);
-        }
+        Ok(())
+    }
+
+    async fn faults(&mut self) -> Result<()> {
+        self.all.faults = faults::measure(
+            &self.options,
+            self.all.machine.etcd.is_some(),
+            &self.progress,
+        )
+        .await?;
         Ok(())
     }
 
@@ -336,6 +342,6 @@ impl Bench {
             broken.is_empty(),
             "the benchmark's counts don't match the cluster's: {broken:#?}"
         );
-        Ok(())
+        self.all.faults.check()
     }
 }

@@ -30,7 +30,7 @@ pub struct Options {
 }
 
 /// The names of the parts, with descriptions.
-pub const PARTS: [(&str, &str); 19] = [
+pub const PARTS: [(&str, &str); 20] = [
     (
         "limit",
         "the limit of this browser, tabraft and etcd, in turns",
@@ -46,7 +46,11 @@ pub const PARTS: [(&str, &str); 19] = [
     ("nodes", "tabraft, five nodes and nine, a tab each"),
     (
         "failover",
-        "failover: the leader's worker, its renderer, etcd's leader killed",
+        "failover: the leader's worker or its renderer killed",
+    ),
+    (
+        "faults",
+        "the leader's crash and pause, in Measure and on etcd",
     ),
     (
         "pair",

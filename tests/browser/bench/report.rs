@@ -9,7 +9,7 @@ use anyhow::{Context, Result};
 
 use crate::cell::{Cell, Durability, IN_FLIGHT, Op, SIZES, Shape, Who};
 use crate::results::Results;
-use crate::summary::{Row, archive_rows, figure, headlines, rows, waits};
+use crate::summary::{Row, archive_rows, fault_rows, figure, headlines, rows, waits};
 
 /// Prints what is being measured.
 pub struct Progress {
@@ -105,13 +105,21 @@ pub fn publish(path: &Path) -> Result<()> {
     if let Some(table) = headlines(&all) {
         put(&project.join("README.md"), "figures", &table)?;
     }
+    // The first table has the date and the machine. Another one only has them if it is from another run.
+    let has_main_table = !rows(&all).is_empty();
     for (mark, rows) in [
         ("figures", rows(&all)),
+        ("faults", fault_rows(&all)),
         ("waits", waits(&all)),
         ("archive", archive_rows(&all)),
     ] {
         if !rows.is_empty() {
-            put(&project.join("docs/speed.md"), mark, &summary(&all, &rows))?;
+            let text = if has_main_table && mark != "figures" {
+                rows_table(&rows)
+            } else {
+                summary(&all, &rows)
+            };
+            put(&project.join("docs/speed.md"), mark, &text)?;
         }
     }
     println!(
@@ -172,18 +180,21 @@ fn summary(all: &Results, rows: &[Row]) -> String {
         all.seconds / 60.0,
     ));
     say("");
-    say("| | |");
-    say("|---|---|");
-    for row in rows {
-        say(&format!("| {} | {} |", row.what, row.got));
-    }
-    text
+    text + rows_table(rows).as_str()
+}
+
+fn rows_table(rows: &[Row]) -> String {
+    let lines = rows
+        .iter()
+        .map(|row| format!("| {} | {} |\n", row.what, row.got));
+    format!("| | |\n|---|---|\n{}", String::from_iter(lines))
 }
 
 /// All tables as Markdown.
 pub fn markdown(all: &Results) -> String {
     let rows: Vec<Row> = rows(all)
         .into_iter()
+        .chain(fault_rows(all))
         .chain(waits(all))
         .chain(archive_rows(all))
         .collect();

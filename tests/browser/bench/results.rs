@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::cell::{BUSY, BUSY_READS, Cell, Durability, Shape, Who};
 use crate::download::Download;
 use crate::failover::Downtimes;
+use crate::faults::Faults;
 use crate::frames::Frames;
 use crate::front::Front;
 use crate::hidden::Hidden;
@@ -30,7 +31,8 @@ pub struct Results {
     pub cells: Vec<Cell>,
     pub failover_worker: Option<Downtimes>,
     pub failover_renderer: Option<Downtimes>,
-    pub failover_etcd: Option<Downtimes>,
+    #[serde(default)]
+    pub faults: Faults,
     #[serde(default)]
     pub pair: Vec<pair::Round>,
     #[serde(default)]
@@ -62,7 +64,7 @@ impl Results {
             cells: vec![],
             failover_worker: None,
             failover_renderer: None,
-            failover_etcd: None,
+            faults: Faults::default(),
             pair: vec![],
             archive: vec![],
             idle: vec![],

@@ -2,6 +2,7 @@
 
 use crate::cell::{Who, median, sorted};
 use crate::failover::Downtimes;
+use crate::faults::{Faults, Waits};
 use crate::results::Results;
 use crate::turns::Turn;
 use crate::{archive, pair};
@@ -79,6 +80,44 @@ pub fn waits(all: &Results) -> Vec<Row> {
         ),
     ];
     measured(&rows)
+}
+
+pub fn fault_rows(all: &Results) -> Vec<Row> {
+    let spread = |waits: &[f64]| {
+        let waits = sorted(waits.iter().copied());
+        Some(format!(
+            "{} ({:.0} to {:.0}, {} trials)",
+            ms(median(waits.iter().copied())?),
+            waits.first()?,
+            waits.last()?,
+            waits.len()
+        ))
+    };
+    let ours = |waits: &Waits| {
+        Some(format!(
+            "{}; second writer {}",
+            spread(&waits.page_ms)?,
+            ms(median(waits.second_writer_ms.iter().copied())?)
+        ))
+    };
+    let Faults {
+        crash,
+        pause,
+        crash_in_tabs,
+    } = &all.faults;
+    measured(&[
+        ("the leader crashes: *Ordinary servers*", ours(crash)),
+        (
+            "the leader crashes: etcd, `SIGKILL`",
+            spread(&crash.etcd_ms),
+        ),
+        ("the leader is paused: *Ordinary servers*", ours(pause)),
+        (
+            "the leader is paused: etcd, `SIGSTOP`",
+            spread(&pause.etcd_ms),
+        ),
+        ("the leader crashes: *Browser tabs*", ours(crash_in_tabs)),
+    ])
 }
 
 /// The rows of the part `archive`, which have a table of their own, too.
@@ -218,10 +257,6 @@ pub fn rows(all: &Results) -> Vec<Row> {
             all.failover_renderer.as_ref().map(|it| it.in_short()),
         ),
         (
-            "failover after etcd's leader is killed",
-            all.failover_etcd.as_ref().map(|it| it.in_short()),
-        ),
-        (
             "restart with a long log",
             all.restart
                 .as_ref()
@@ -328,6 +363,7 @@ fn measured(rows: &[Labelled]) -> Vec<Row> {
 
 /// The table of the README, if the run has all of its figures.
 pub fn headlines(all: &Results) -> Option<String> {
+    let wait = |all: &[f64]| median(all.iter().copied()).map(ms);
     let ours = |of: fn(&Turn) -> Option<f64>| {
         median(all.rounds.iter().filter_map(|round| of(&round.ours)))
     };
@@ -350,13 +386,18 @@ pub fn headlines(all: &Results) -> Option<String> {
             ms(etcd(|it| it.lone.p50_ms)?),
         ),
         (
-            "Wait after the leader's process is killed",
-            ms(all.failover_renderer.as_ref()?.p50_ms),
-            ms(all.failover_etcd.as_ref()?.p50_ms),
+            "Wait after the leader's crash, as *Ordinary servers*",
+            wait(&all.faults.crash.page_ms)?,
+            wait(&all.faults.crash.etcd_ms)?,
         ),
         (
-            "Wait after *Crash* on the leader",
-            ms(all.failover_worker.as_ref()?.p50_ms),
+            "Wait after the leader's pause, as *Ordinary servers*",
+            wait(&all.faults.pause.page_ms)?,
+            wait(&all.faults.pause.etcd_ms)?,
+        ),
+        (
+            "Wait after the leader's crash, as *Browser tabs*",
+            wait(&all.faults.crash_in_tabs.page_ms)?,
             "–".to_owned(),
         ),
     ];

@@ -119,6 +119,16 @@ impl Trio {
         self.members[at].client_port = port;
     }
 
+    /// Sends a member SIGSTOP, or SIGCONT.
+    pub fn freeze(&self, at: usize, is_frozen: bool) -> Result<()> {
+        let pid = self.members[at]
+            .process
+            .as_ref()
+            .and_then(|process| process.id());
+        crate::processes::freeze(&[pid.context("the member isn't running")?], is_frozen);
+        Ok(())
+    }
+
     /// Kills a member with SIGKILL.
     pub async fn kill(&mut self, at: usize) -> Result<()> {
         let process = self.members[at].process.take();

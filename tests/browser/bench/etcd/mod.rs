@@ -1,6 +1,6 @@
-//! Measures etcd for comparison: the same load over gRPC, and the same kind of failover.
+//! Measures etcd for comparison: the same load over gRPC, and the same faults.
 
-mod failover;
+mod faults;
 mod rpc;
 mod trio;
 
@@ -18,7 +18,7 @@ use crate::options::Options;
 use crate::report::Progress;
 use crate::stage::Check;
 
-pub use failover::failover;
+pub use faults::{Signal, waits};
 pub use tabraft_browser_tests::etcd::version;
 use trio::Trio;
 
@@ -50,7 +50,7 @@ pub async fn measure_shapes(
     runs: u64,
     options: &Options,
 ) -> Result<(Vec<Cell>, Check)> {
-    let trio = Trio::start().await?;
+    let trio = Trio::start(&[]).await?;
     let leader = trio.leader().await?;
     let channel = trio.connect(leader).await?;
     let from = revision(&channel).await?;

@@ -15,8 +15,8 @@ const MEMBERS: usize = 3;
 pub struct Trio(etcd::Trio);
 
 impl Trio {
-    pub async fn start() -> Result<Self> {
-        let trio = Self(etcd::Trio::of(MEMBERS, &[]).await?);
+    pub async fn start(flags: &[&str]) -> Result<Self> {
+        let trio = Self(etcd::Trio::of(MEMBERS, flags).await?);
         trio.leader().await?;
         Ok(trio)
     }
@@ -29,6 +29,10 @@ impl Trio {
     /// Kills a member with SIGKILL.
     pub async fn kill(&mut self, at: usize) -> Result<()> {
         self.0.kill(at).await
+    }
+
+    pub fn freeze(&self, at: usize, is_frozen: bool) -> Result<()> {
+        self.0.freeze(at, is_frozen)
     }
 
     pub async fn end(self) -> Result<()> {
