@@ -172,7 +172,13 @@ fn check(folder: &Path, link: &Link) -> Result<(), Broken> {
         return broken("the link has no text", None);
     }
     let lines = (1..).zip(source.lines());
-    let with_text = lines.filter(|(_, line)| line.contains(&link.text));
+    // `release` must not lead to `release_if_settled`.
+    let has_text = |line: &str| {
+        line.split(&link.text)
+            .skip(1)
+            .any(|rest| !rest.starts_with(|next: char| next.is_alphanumeric() || next == '_'))
+    };
+    let with_text = lines.filter(|(_, line)| has_text(line));
     let found: Vec<usize> = with_text.map(|(n, _)| n).collect();
     if found.contains(&number) {
         return Ok(());
