@@ -34,6 +34,8 @@ const TICK_WAIT_MS: u32 = 1_000;
 const RETRY_TICKS: usize = 5;
 /// Trials use so many sets of keys in turn, because the linearizability checker remembers each key.
 const PREFIXES: u64 = 4;
+/// By hand, keys are deleted during the next trial. More deletes at once would make its writes wait.
+const DELETES_BY_HAND: usize = 16;
 
 pub struct Run<'a> {
     pub measure: &'static Measure,
@@ -344,8 +346,19 @@ impl<'a> Run<'a> {
             (None, None) => {}
         }
         if writes.missing.is_empty() && writes.acknowledged > 0 {
-            self.retry(deadline, || delete_keys(data, &writes.prefix, options))
-                .await?;
+            let is_by_hand = self
+                .measure
+                .progress()
+                .is_some_and(|progress| progress.total.is_none() && !progress.is_stopping);
+            let at_once = if is_by_hand {
+                DELETES_BY_HAND
+            } else {
+                usize::MAX
+            };
+            self.retry(deadline, || {
+                delete_keys(data, &writes.prefix, at_once, options)
+            })
+            .await?;
         }
         Ok(())
     }

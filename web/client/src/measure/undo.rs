@@ -104,7 +104,7 @@ impl Undo {
                 ..Self::default()
             }
             .store(control)?;
-            if delete_keys(data, &prefix, CallOptions::default())
+            if delete_keys(data, &prefix, usize::MAX, CallOptions::default())
                 .await
                 .is_err()
             {
@@ -149,7 +149,12 @@ async fn repair(control: &Control, id: u64) -> Result<(), ApiError> {
     control.disks.set_fault(id, DiskFault::default()).await
 }
 
-pub async fn delete_keys(data: &Data, prefix: &str, options: CallOptions) -> Result<(), ApiError> {
+pub async fn delete_keys(
+    data: &Data,
+    prefix: &str,
+    at_once: usize,
+    options: CallOptions,
+) -> Result<(), ApiError> {
     // Writes that still wait after a stop come before this one, so the scan sees them.
     data.delete(prefix, options).await?;
     loop {
@@ -157,11 +162,13 @@ pub async fn delete_keys(data: &Data, prefix: &str, options: CallOptions) -> Res
         if pairs.is_empty() {
             return Ok(());
         }
-        try_join_all(
-            pairs
-                .iter()
-                .map(async |(key, _)| data.delete(&String::from_utf8_lossy(key), options).await),
-        )
-        .await?;
+        for pairs in pairs.chunks(at_once) {
+            try_join_all(
+                pairs.iter().map(async |(key, _)| {
+                    data.delete(&String::from_utf8_lossy(key), options).await
+                }),
+            )
+            .await?;
+        }
     }
 }

@@ -369,6 +369,18 @@ fn a_trial_of_a_page_that_falls_behind_does_not_count() {
 }
 
 #[test]
+fn writes_that_are_answered_after_the_repair_count_for_the_latency() {
+    let world = World::crash(FOREVER).run(|world, now, since| {
+        if since == Some(2_100) {
+            let (newest, _) = world.queue.pop().unwrap();
+            world.trial.on_answer(now as f64, newest, true);
+        }
+    });
+    assert_eq!(world.outcome().wait_ms, Some(2_100));
+    assert!(row(&[world]).p50_ms > Some(1_000.0));
+}
+
+#[test]
 fn questions_work_with_any_timeout() {
     for settings in [10, 50, 501, 1_000].map(|tick_ms| Settings {
         tick_ms,

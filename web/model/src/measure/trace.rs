@@ -20,6 +20,8 @@ pub struct Period {
     pub fault: Fault,
     pub from_ms: f64,
     pub to_ms: Option<f64>,
+    /// Of all links, during a trial.
+    pub loss_pct: f64,
     pub wait_ms: Option<u64>,
 }
 

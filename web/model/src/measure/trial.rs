@@ -454,6 +454,7 @@ impl Trial {
             fault: fault.failure.fault,
             from_ms: fault.from_ms,
             to_ms: fault.to_ms,
+            loss_pct: fault.before.conditions.loss_pct,
             wait_ms,
         })
     }
@@ -472,15 +473,18 @@ impl Trial {
                 f64::MAX
             }
         })?;
-        let during = self
+        let since_fault = self
             .acknowledged
             .iter()
-            .filter(|(at_ms, ..)| *at_ms > fault.from_ms && *at_ms <= end_ms);
+            .filter(|(at_ms, ..)| *at_ms > fault.from_ms);
+        // The writes that waited longest can be answered last, after the repair.
         let mut latencies = Latencies::default();
-        during
+        since_fault
             .clone()
+            .filter(|(at_ms, _, latency_ms)| at_ms - latency_ms <= end_ms)
             .for_each(|(.., latency_ms)| latencies.add(*latency_ms));
-        let longest = during
+        let longest = since_fault
+            .filter(|(at_ms, ..)| *at_ms <= end_ms)
             .max_by_key(|(_, wait_ms, _)| *wait_ms)
             .filter(|_| has_recovered);
         let failed = self.writes.failed.len() as u64;

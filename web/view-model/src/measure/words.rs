@@ -5,6 +5,7 @@ use model::measure::conditions::Conditions;
 use model::measure::fault::{Failure, Fault, Who};
 use model::measure::plan::Question;
 use model::measure::row::{Discarded, Outcome, Row};
+use model::measure::trace::Period;
 use model::settings::Behaviour;
 
 pub const UNTIL_REPAIRED: &str = "until repaired";
@@ -25,9 +26,17 @@ pub fn verb(fault: Fault) -> &'static str {
 }
 
 /// Labels the time for which a node has a fault.
-pub fn state(node: u64, fault: Fault) -> String {
+pub fn state(
+    &Period {
+        node,
+        fault,
+        loss_pct,
+        ..
+    }: &Period,
+) -> String {
     let state = match fault {
-        Fault::None => return "no node fails".to_owned(),
+        Fault::None if loss_pct > 0.0 => return format!("{loss_pct} % loss"),
+        Fault::None => return "no fault".to_owned(),
         Fault::Crash | Fault::Stop | Fault::ClosedTab => "down",
         Fault::Pause => "paused",
         Fault::Cut => "cut off",
@@ -133,7 +142,18 @@ pub fn trial(place: usize, trial: &Outcome) -> String {
 
 /// What doesn't carry over from a row to real servers.
 pub fn caveats(row: &Row) -> impl Iterator<Item = &'static str> + use<> {
+    let has_crashed = row.failure.who == Who::Leader
+        && matches!(row.failure.fault, Fault::Crash | Fault::ClosedTab);
     let all = [
+        (
+            has_crashed
+                && row.conditions.nodes > 2
+                && matches!(
+                    row.conditions.behaviour,
+                    Some(Behaviour::Tabs | Behaviour::Servers)
+                ),
+            "Browser tabs are told of a crash. “Ordinary servers” are the same nodes without that help, so they wait for a timeout.",
+        ),
         (
             row.trials.iter().any(|trial| trial.election.is_some()),
             "This client learns of a new leader at once. Real clients add their own timeouts.",

@@ -29,7 +29,7 @@ pub fn bands(periods: &[Period], span: Span) -> Vec<Band> {
         Band {
             left,
             width: right - left,
-            label: words::state(period.node, period.fault),
+            label: words::state(period),
             wait: period.wait_ms.map(|ms| seconds(ms as f64)),
             is_fault: period.fault != Fault::None,
             level: periods[..place].iter().filter(covers).count(),
@@ -57,6 +57,7 @@ pub fn recorded(history: &History, span: Span) -> Vec<Period> {
                     fault,
                     from_ms,
                     to_ms: Some(to_ms),
+                    loss_pct: 0.0,
                     wait_ms: None,
                 }),
             }
@@ -71,6 +72,7 @@ pub fn recorded(history: &History, span: Span) -> Vec<Period> {
         fault: Fault::Crash,
         from_ms: mark.at_ms,
         to_ms: Some(mark.at_ms),
+        loss_pct: 0.0,
         wait_ms: None,
     }));
     periods
