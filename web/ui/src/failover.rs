@@ -30,7 +30,7 @@ pub fn FailoverResult(
             None => is_gone.set(true),
         };
         view! {
-            <div class="failover" data-testid="failover" data-claims=format!("{failover:?}")>
+            <div class="failover" class:succession=failover.is_succession() data-testid="failover" data-claims=format!("{failover:?}")>
                 <p class="hint">{failover.cause()}</p>
                 <h2>{failover.headline()}</h2>
                 <small>{failover.explanation()}</small>

@@ -78,7 +78,7 @@ pub fn Form(measuring: Measuring, shown: Shown) -> impl IntoView {
         Some(match progress.total {
             _ if progress.is_stopping => "cleaning up…".to_owned(),
             Some(total) => format!("trial {} of {total}", total.min(progress.done + 1)),
-            None => format!("cause failure {}", progress.done + 1),
+            None => format!("waiting for failure {}", progress.done + 1),
         })
     });
     let copy_link = move |_| {
@@ -106,7 +106,7 @@ pub fn Form(measuring: Measuring, shown: Shown) -> impl IntoView {
     };
     view! {
         <fieldset class="part settings" class:asked=move || measuring.question.get().is_some() disabled=is_locked>
-            <p class="hint">{move || match is_by_hand.get() {
+            <p class="hint">{move || match is_by_hand.get() && measuring.question.get().is_none() {
                 true => "The page only writes. Each failure that you cause becomes a trial, also a closed tab.",
                 false => "The page keeps writing, causes the failure, and repairs it. Then it reads every write back.",
             }}</p>

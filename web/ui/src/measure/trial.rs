@@ -54,7 +54,7 @@ pub fn TrialDetails(
                 words::discarded(why)
             )),
             trial if trial.until_repaired => Some("Writes did not flow again while the fault lasted.".to_owned()),
-            trial => trial.election.is_none().then(|| "This is its longest wait for a write. The page saw no election during that wait.".to_owned()),
+            trial => trial.election.is_none().then(|| "This is the longest time in which writes waited and none was saved. The page saw no election then.".to_owned()),
         };
         Some(
             own.into_iter()

@@ -141,7 +141,15 @@ pub fn Timeline(player: Player, time: View, dots: RwSignal<Option<Dots>>) -> imp
     let panel = NodeRef::<html::Section>::new();
     let seen = in_sight(panel);
     let picture = RwSignal::new(Picture::default());
-    let has_dots = Memo::new(move |_| dots.read().is_some());
+    let (wants_dots, has_trials) = (
+        RwSignal::new(true),
+        Memo::new(move |_| dots.read().is_some()),
+    );
+    Effect::new(move |_| {
+        has_trials.track();
+        wants_dots.set(true);
+    });
+    let has_dots = Memo::new(move |_| has_trials.get() && wants_dots.get());
     Effect::new(move |_| {
         if seen.get() && !has_dots.get() {
             picture.set(time.picture.get());
@@ -160,8 +168,9 @@ pub fn Timeline(player: Player, time: View, dots: RwSignal<Option<Dots>>) -> imp
                 <h3 id="timeline-title">{move || if has_dots.get() { "Each write's latency" } else { "This page's writes" }}</h3>
                 <span class="count" hidden=move || !has_dots.get()>"last 15 s of trials"</span>
                 <div class="zooms" role="group" aria-label="Visible time span">
+                    <button type="button" hidden=move || !has_trials.get() aria-pressed=move || has_dots.get().to_string() on:click=move |_| wants_dots.set(true)>"Trials"</button>
                     {Zoom::ALL.map(|it| view! {
-                        <button type="button" data-testid=it.hook() on:click=move |_| { dots.set(None); zoom.set(it); }
+                        <button type="button" data-testid=it.hook() on:click=move |_| { wants_dots.set(false); zoom.set(it); }
                             aria-pressed=move || (zoom.get() == it && !has_dots.get()).to_string()>
                             {it.label()}
                         </button>

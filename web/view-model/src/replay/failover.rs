@@ -82,6 +82,10 @@ impl Failover {
         }
     }
 
+    pub fn is_succession(&self) -> bool {
+        matches!(self.cause, Some(CampaignCause::Succession(_)))
+    }
+
     pub fn explanation(&self) -> Option<&'static str> {
         Some(match self.cause? {
             CampaignCause::Succession(_) => {
