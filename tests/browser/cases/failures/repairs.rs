@@ -149,7 +149,8 @@ pub async fn clusters_and_repairs(case: &Case) -> Result<()> {
     tab.press("confirm-cluster").await?;
     tab.until(&format!("!{exists}")).await?;
     tab.press_key(Key::Escape).await?;
-    tab.until("!the('new-cluster-2')").await?;
+    tab.until("document.getElementById('cluster-menu').hidden")
+        .await?;
 
     tab.execute("window.close = () => {}; setTimeout(() => tabraft.closeTab(2), 100)")
         .await?;

@@ -10,7 +10,7 @@ use leptos::web_sys::Element;
 use wasm_bindgen::JsCast;
 
 use crate::parts::action::{ActionStatus, Said};
-use crate::parts::focus::{focus_shown, is_lost};
+use crate::parts::focus::{focus_shown, focus_still, is_lost};
 use model::ApiError;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -130,8 +130,12 @@ impl Selected {
         let focused = document().active_element();
         let inside = focused.and_then(|at| at.closest(".menu, .over-map").ok().flatten());
         self.leave();
-        if inside.is_some() || is_lost() {
-            focus_shown(&it.button());
+        // A wipe takes the row of a removed node away.
+        if (inside.is_some() || is_lost())
+            && !focus_shown(&it.button())
+            && matches!(it, Selection::Row(_))
+        {
+            focus_still(document().get_element_by_id("nodes-title"));
         }
     }
 }

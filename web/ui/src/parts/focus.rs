@@ -92,6 +92,7 @@ fn focus_replacement(old: &Element) -> bool {
 #[derive(Clone)]
 struct Held {
     element: HtmlElement,
+    /// Its card or menu.
     card: Option<Element>,
     section: Option<Element>,
     /// How far the page was scrolled when the element was last in view.
@@ -103,7 +104,7 @@ type LastHeld = StoredValue<Option<Held>, LocalStorage>;
 /// Keeps the focus on the page and in view, however the page changes with the cluster.
 ///
 /// If the focused element disappears together with its surroundings, the next thing around it gets
-/// the focus: the card, or the heading of that section. For example, a node's card disappears when
+/// the focus: the card or menu, or the heading of that section. For example, a node's card disappears when
 /// the node is wiped. If something above the focused element grows, such as a new leader's card,
 /// the page scrolls along.
 pub fn keep(status: RwSignal<Status>) {
@@ -114,7 +115,7 @@ pub fn keep(status: RwSignal<Status>) {
         held.set_value(element.map(|element| {
             let around = |selector| element.closest(selector).ok().flatten();
             Held {
-                card: around(".card"),
+                card: around(".menu, .card"),
                 section: around("section"),
                 seen_at: None,
                 element,
