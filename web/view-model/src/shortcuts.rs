@@ -45,7 +45,7 @@ pub const SHORTCUTS: [(&str, &str, Target); 13] = [
     (
         "S",
         "the settings",
-        Target::Panel(".settings .setting input"),
+        Target::Panel("#settings .setting input"),
     ),
     (
         "A",

@@ -166,7 +166,13 @@ async fn main_path(hands: &Hands<'_>) -> Result<()> {
     tab.until("(await tabraft.settings()).tickMs === 60")
         .await?;
     hands.press(Key::Escape).await?;
-    hands.at("open-settings").await?;
+    hands
+        .at(if hands.screen.width == 390 {
+            "menu-open"
+        } else {
+            "open-settings"
+        })
+        .await?;
 
     // When a card disappears with its node, the focus moves to the part of the page around it.
     tab.call("stop", json!([3])).await?;
@@ -235,7 +241,12 @@ async fn list_of_keys(hands: &Hands<'_>) -> Result<()> {
     tab.shows_badge("healthy").await?;
     // A button under Help still opens the list.
     hands.enter().await?;
-    hands.tab_back_to("help-open").await?;
+    let help = if hands.screen.width == 390 {
+        "menu-open"
+    } else {
+        "help-open"
+    };
+    hands.tab_back_to(help).await?;
     hands.press(Key::Enter).await?;
     hands.tab_to("list-keys").await?;
     hands.type_("e").await?;
@@ -247,7 +258,7 @@ async fn list_of_keys(hands: &Hands<'_>) -> Result<()> {
     tab.until("localStorage['tabraft.single-keys'] === 'on'")
         .await?;
     hands.press(Key::Escape).await?;
-    hands.at("help-open").await
+    hands.at(help).await
 }
 
 /// A user at the keyboard. Every key press also checks that the focus is visible.

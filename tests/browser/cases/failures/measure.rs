@@ -69,7 +69,6 @@ pub async fn pairs_and_tabs_are_measured(case: &Case) -> Result<()> {
         cut["untilRepaired"] == true && cut["waitMs"].is_null(),
         "{cut}"
     );
-    pair.close().await?;
     let recovers = async |tab: &Tab, nodes| {
         tab.healthy(nodes).await?;
         for fault in ["crash", "cut"] {
@@ -79,9 +78,10 @@ pub async fn pairs_and_tabs_are_measured(case: &Case) -> Result<()> {
         tab.agreement(nodes).await.map(drop)
     };
     let five = case.open("five", "&nodes=5").await?;
+    pair.close().await?;
     recovers(&five, 5).await?;
-    five.close().await?;
     let [_, _, third] = case.open_three("tabs", "").await?;
+    five.close().await?;
     recovers(&third, 3).await
 }
 
@@ -116,7 +116,10 @@ pub async fn no_fault_stays_behind(case: &Case) -> Result<()> {
 
     for (fault, sign) in [
         ("cut", "(await tabraft.links()).length"),
-        ("hung-disk", "document.querySelector('.fault')"),
+        (
+            "hung-disk",
+            "(await tabraft.events()).some((event) => event.text.includes('60000'))",
+        ),
     ] {
         let other = case.open("main", "&host=none&tick_ms=100").await?;
         other.healthy(3).await?;

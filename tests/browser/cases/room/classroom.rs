@@ -84,9 +84,13 @@ pub async fn room_lesson(case: &Case) -> Result<()> {
         phone.press("close-run").await?;
 
         let old = teacher.status().await?.cluster;
-        phone.press("room-reset-sure").await?;
-        phone.press("room-reset").await?;
-        phone.fails("room-reset-told", "DENIED").await?;
+        // Only the teacher is offered a reset, and the hidden button is refused.
+        ensure!(!phone.has("open-reset").await?);
+        phone.force_click("room-reset-sure").await?;
+        phone.force_click("room-reset").await?;
+        phone
+            .until("the('room-reset-told').textContent.includes('DENIED')")
+            .await?;
         teacher.press("room-reset-sure").await?;
         teacher.press("room-reset").await?;
         phone

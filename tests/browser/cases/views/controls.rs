@@ -123,9 +123,9 @@ pub async fn disk_faults_show(case: &Case) -> Result<()> {
     let simulation = case.open("sim", "&engine=sim").await?;
     simulation.healthy(3).await?;
     hang_and_repair(&simulation).await?;
-    simulation.close().await?;
 
     let tab = case.open_healthy(3, "").await?;
+    simulation.close().await?;
     tab.press("map-open-2").await?;
     tab.set("disk-delay-2", "soon").await?;
     tab.fails("disk-delay-told", "BAD_ARGUMENT").await?;

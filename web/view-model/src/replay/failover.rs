@@ -95,7 +95,7 @@ impl Failover {
                 "The page told it to campaign. Ordinary servers wait for a timeout."
             }
             CampaignCause::Timeout => "It waited for its election timeout.",
-            CampaignCause::Transfer(_) => "So nobody waited for a timeout.",
+            CampaignCause::Transfer(_) => "The old leader told it to campaign.",
         })
     }
 
