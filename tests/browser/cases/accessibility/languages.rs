@@ -37,6 +37,8 @@ pub async fn translated(case: &Case) -> Result<()> {
             .await?;
         same(&tab, &plain).await?;
         tab.press(&format!("start-{leader}")).await?;
+        // The menu stays open until the node runs, and the next press would close it.
+        tab.until("!the('map-menu')").await?;
         cut_off(&tab, leader).await?;
         tab.put("another", "key").await?;
         same(&tab, &plain).await?;
