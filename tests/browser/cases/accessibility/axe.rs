@@ -34,6 +34,7 @@ pub async fn axe_finds_nothing(case: &Case) -> Result<()> {
     tab.press(&format!("start-{next}")).await?;
     let leader = tab.healthy(3).await?;
 
+    tab.until("!the('map-menu')").await?;
     cut_off(&tab, leader).await?;
     tab.leader_other_than(&[leader]).await?;
     tab.shows_badge("degraded").await?;
