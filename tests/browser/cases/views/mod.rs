@@ -27,7 +27,8 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of ALL, replica_differences::replicas_differ),
     entry!(CHROMIUM of BOTH, logs::logs_scroll),
     entry!(CHROMIUM, controls::from_the_page),
-    entry!(CHROMIUM of ALL, controls::disk_faults_show).quick(),
+    // WebKit's driver doesn't show its second tab, which then draws no map.
+    entry!(CHROMIUM of BOTH, controls::disk_faults_show).quick(),
     entry!(CHROMIUM of ALL, controls::settings_as_typed).quick(),
     entry!(CHROMIUM, map::messages_on_the_map),
     entry!(CHROMIUM, same_moment::panels_agree_on_a_split_vote),

@@ -134,7 +134,15 @@ impl History {
                 last.until_ms = now_ms;
                 return;
             }
-            if now_ms - last.at_ms < EVERY_MS && !self.is_fine {
+            // No point records a disk's fault, so its sample can't wait.
+            let has_other_fault = |node: &NodeStatus| {
+                let known = last.nodes.iter().find(|known| known.id == node.id);
+                known.map(|known| known.disk_fault).unwrap_or_default() != node.disk_fault
+            };
+            if now_ms - last.at_ms < EVERY_MS
+                && !self.is_fine
+                && !status.nodes.iter().any(has_other_fault)
+            {
                 return;
             }
             if self.infers_points {

@@ -318,3 +318,12 @@ fn a_tab_has_not_ended_while_one_of_its_nodes_still_records() {
         [None, Some(4_000.0)]
     );
 }
+
+#[test]
+fn a_disk_fault_is_sampled_at_once() {
+    let (mut history, mut status) = (History::default(), led(1, 2));
+    history.record(1_000.0, &status, &[]);
+    status.nodes[1].disk_fault.delay_ms = 250.0;
+    history.record(1_001.0, &status, &[]);
+    assert_eq!(history.samples.len(), 2);
+}
