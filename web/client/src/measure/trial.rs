@@ -86,10 +86,11 @@ impl Run<'_> {
                     (_, None) => {}
                 }
             }
-            measure
-                .trace
-                .borrow_mut()
-                .advance(now_ms, trial.borrow().period());
+            measure.trace.borrow_mut().advance(
+                now_ms,
+                trial.borrow().period(),
+                trial.borrow().faults(),
+            );
         }
         // Otherwise the fault could come after its undoing.
         if let Some(is_done) = injection {

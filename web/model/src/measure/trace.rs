@@ -1,6 +1,6 @@
 //! The last seconds of a measurement, for its chart.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use super::fault::Fault;
 
@@ -30,11 +30,13 @@ pub struct Trace {
     pub now_ms: f64,
     pub answers: VecDeque<Answer>,
     pub periods: Vec<Period>,
+    /// The nodes that have had a fault ever since their last period began.
+    unrepaired: BTreeSet<u64>,
 }
 
 impl Trace {
-    /// Takes the period of the current trial, and forgets what is too old.
-    pub fn advance(&mut self, now_ms: f64, current: Option<Period>) {
+    /// Takes the period of the current trial and the faults that nodes have now, and forgets what is too old.
+    pub fn advance(&mut self, now_ms: f64, current: Option<Period>, faults: &BTreeMap<u64, Fault>) {
         self.now_ms = now_ms;
         let is_recent = |at_ms| at_ms > now_ms - TRACE_MS;
         while self
@@ -44,8 +46,23 @@ impl Trace {
         {}
         self.periods.retain(|period| {
             period.to_ms.is_some_and(is_recent)
-                && current.is_none_or(|current| current.to_ms != period.to_ms)
+                && current.is_none_or(|current| {
+                    (current.node, current.to_ms) != (period.node, period.to_ms)
+                })
         });
         self.periods.extend(current);
+        // A fault that a person has caused outlasts its trial.
+        let subject = current.map(|period| period.node);
+        self.unrepaired.extend(subject);
+        self.unrepaired.retain(|node| faults.contains_key(node));
+        for &node in self
+            .unrepaired
+            .iter()
+            .filter(|node| Some(**node) != subject)
+        {
+            if let Some(last) = self.periods.iter_mut().rfind(|period| period.node == node) {
+                last.to_ms = Some(now_ms);
+            }
+        }
     }
 }

@@ -441,6 +441,10 @@ impl Trial {
         !self.is_writing && self.pending.is_empty()
     }
 
+    pub fn faults(&self) -> &BTreeMap<u64, Fault> {
+        &self.cluster.faults
+    }
+
     pub fn period(&self) -> Option<Period> {
         let fault = self.injected.as_ref()?;
         let wait_ms = self.result().and_then(|result| {
@@ -453,7 +457,7 @@ impl Trial {
             node: fault.node,
             fault: fault.failure.fault,
             from_ms: fault.from_ms,
-            to_ms: fault.to_ms,
+            to_ms: fault.repaired.map(|(at_ms, _)| at_ms).or(fault.to_ms),
             loss_pct: fault.before.conditions.loss_pct,
             wait_ms,
         })
