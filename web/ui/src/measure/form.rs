@@ -36,6 +36,7 @@ pub fn Form(measuring: Measuring, shown: Shown) -> impl IntoView {
         ..
     } = measuring;
     let is_by_hand = Memo::new(move |_| set_up.read().who.is_none());
+    let only_writes = move || is_by_hand.get() && measuring.question.get().is_none();
     let is_locked = Memo::new(move |_| measuring.runs() || shown.viewing.get());
     let is_sound = move || {
         shown.is_past()
@@ -73,6 +74,12 @@ pub fn Form(measuring: Measuring, shown: Shown) -> impl IntoView {
         }
         measuring.start(plan, None);
     };
+    let start_by_hand = move |_| {
+        if !is_locked.get_untracked() {
+            set_up.write().who = None;
+            press();
+        }
+    };
     let stage = Memo::new(move |_| {
         let progress = progress.get()?;
         Some(match progress.total {
@@ -106,7 +113,7 @@ pub fn Form(measuring: Measuring, shown: Shown) -> impl IntoView {
     };
     view! {
         <fieldset class="part settings" class:asked=move || measuring.question.get().is_some() disabled=is_locked>
-            <p class="hint">{move || match is_by_hand.get() && measuring.question.get().is_none() {
+            <p class="hint">{move || match only_writes() {
                 true => "The page only writes. Each failure that you cause becomes a trial, also a closed tab.",
                 false => "The page keeps writing, causes the failure, and repairs it. Then it reads every write back.",
             }}</p>
@@ -126,11 +133,13 @@ pub fn Form(measuring: Measuring, shown: Shown) -> impl IntoView {
             <button type="button" data-testid="measure-link" title="It opens this set-up, ready to start" hidden=is_locked on:click=copy_link>"Copy link"</button>
             <ActionMessage action hook="measure-told" />
             <p class="hint" hidden=move || is_locked.get() || is_by_hand.get() || is_sound()>"It first repairs the faults that the cluster has now."</p>
-            <Show when=move || is_by_hand.get()><MoveLeader measuring shown /></Show>
+            <Show when=only_writes><MoveLeader measuring shown /></Show>
         </div>
         <div class="part questions">
             <h3>"Or start from a question"</h3>
             {Question::ALL.into_iter().enumerate().map(question).collect_view()}
+            <button class="link" type="button" data-testid="question-by-hand" aria-disabled=move || is_locked.get().then_some("true")
+                on:click=start_by_hand>"What if I close a tab myself?"</button>
         </div>
     }
 }
