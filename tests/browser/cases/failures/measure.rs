@@ -161,6 +161,7 @@ pub async fn from_a_failover_to_its_rows(case: &Case) -> Result<()> {
             .await?;
     }
     tab.says("rows", "ordinary servers").await?;
+    tab.until("!the('trial-choice') && the('rows').querySelector('th button').ariaLabel.includes('lost writes: 0')").await?;
     tab.press("measure-start").await?;
     tab.succeeds("measure-told").await?;
     ensure!(tab.settings().await? == settings);
@@ -191,7 +192,8 @@ pub async fn a_closed_tab_is_a_trial(case: &Case) -> Result<()> {
         "(await tabraft.status()).nodes.some((node) => node.role === 'leader' && !node.here)",
     )
     .await?;
-    tab.press("measure-start").await?;
+    tab.choose("measure-who", "leader").await?;
+    tab.press("question-by-hand").await?;
     tab.until("(await tabraft.scan('measure/')).length").await?;
     other.close().await?;
     tab.says("rows", "Leader's tab is closed").await?;

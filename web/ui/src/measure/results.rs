@@ -160,7 +160,7 @@ fn Line(
     let figure = move |column: usize| move || line.read().figures[column].clone();
     view! {
         <tr class:first=id.1 == 0 class:chosen=move || own.get().is_some() on:click=move |_| chosen.set(Some((id, usize::MAX)))>
-            <th scope="row"><button type="button" aria-pressed=move || own.get().is_some().to_string()><b>{move || line.read().title.clone()}</b>" "<small>{move || line.read().details.clone()}</small></button></th>
+            <th scope="row"><button type="button" aria-label=move || line.read().label() aria-pressed=move || own.get().is_some().to_string()><b>{move || line.read().title.clone()}</b>" "<small>{move || line.read().details.clone()}</small></button></th>
             <td class="trials">
                 <span class="unseen">{move || line.read().trials}</span>
                 <div aria-hidden="true">
@@ -171,7 +171,7 @@ fn Line(
             <td class="median">{figure(0)}</td>
             <td>{figure(1)}</td>
             <td><span class=move || line.read().is_intact.map(|is_intact| if is_intact { "good" } else { "bad" })>{figure(2)}</span></td>
-            <td><button class="quiet" type="button" class:idle=runs aria-label=move || format!("Delete the row {}", line.read().title) title="Delete this row" on:click=once_per_click(move || delete.run(id))>"×"</button></td>
+            <td><button class="quiet" type="button" class:idle=runs aria-label=move || format!("Delete the row {} {}", line.read().title, line.read().details) title="Delete this row" on:click=once_per_click(move || delete.run(id))>"×"</button></td>
         </tr>
     }
 }

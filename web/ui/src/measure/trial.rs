@@ -39,6 +39,11 @@ pub fn TrialDetails(
                 .zip(event_target_value(&event).parse().ok()),
         )
     };
+    let current = move || {
+        selected
+            .get()
+            .map(|(row, place)| words::trial(place, &row.trials[place]))
+    };
     let options = move || {
         let (row, current) = selected.get()?;
         Some(row.trials.iter().enumerate().map(|(place, trial)| view! { <option value=place prop:selected=place == current>{words::trial(place, trial)}</option> }).collect_view())
@@ -67,7 +72,10 @@ pub fn TrialDetails(
         <div class="trial" data-testid="trial" hidden=move || selected.read().is_none()>
             <div class="head">
                 <h3>{move || if election.get().is_some() { "Where the time went" } else { "The selected trial" }}</h3>
-                <select aria-label="Trial of the selected row" data-testid="trial-choice" on:change=choose>{options}</select>
+                // A screen reader would jump to this list whenever a new trial changes it.
+                <Show when=move || !runs.get() fallback=move || view! { <span>{current}</span> }>
+                    <select aria-label="Trial of the selected row" data-testid="trial-choice" on:change=choose>{options}</select>
+                </Show>
                 <button class="link" type="button" data-testid="trial-replay" hidden=move || victory_ms().is_none()
                     on:click=move |_| _ = untrack(victory_ms).map(|won_ms| replay.open_election(won_ms))>"Replay it"</button>
             </div>

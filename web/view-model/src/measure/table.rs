@@ -35,6 +35,22 @@ pub struct Line {
     pub is_intact: Option<bool>,
 }
 
+impl Line {
+    /// For screen readers, whose Tab key skips the cells with the figures.
+    pub fn label(&self) -> String {
+        let figures = HEADS
+            .iter()
+            .zip(&self.figures)
+            .map(|(head, figure)| format!("{head}: {figure}"));
+        let name = format!("{} {}", self.title, self.details);
+        format!(
+            "{}; {}",
+            name.trim_end(),
+            Vec::from_iter(figures).join("; ")
+        )
+    }
+}
+
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Table {
     pub caption: String,
