@@ -47,9 +47,11 @@ pub fn longest_wait(writes: &[Write], during: Range<f64>) -> f64 {
 
 /// The waits of one fault, in milliseconds.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
+#[serde(default, rename_all = "camelCase")]
 pub struct Waits {
     pub page_ms: Vec<f64>,
+    /// The part of each wait from the first campaign on.
+    pub after_campaign_ms: Vec<f64>,
     pub second_writer_ms: Vec<f64>,
     pub etcd_ms: Vec<f64>,
 }
@@ -137,6 +139,10 @@ async fn in_browser(case: &Case, fault: &str, query: &str, trials: u64) -> Resul
             .zip(trial["waitMs"].as_f64())
             .context("the cluster didn't recover")?;
         waits.page_ms.push(wait_ms);
+        let until_campaign_ms = trial["election"]["untilCampaignMs"].as_f64();
+        waits
+            .after_campaign_ms
+            .extend(until_campaign_ms.map(|ms| wait_ms - ms));
         waits
             .second_writer_ms
             .push(longest_wait(&writes, from_ms..from_ms + HOLD_MS));

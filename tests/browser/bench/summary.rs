@@ -108,10 +108,18 @@ pub fn fault_rows(all: &Results) -> Vec<Row> {
     measured(&[
         ("the leader crashes: *Ordinary servers*", ours(crash)),
         (
+            "… of that, from the first campaign on",
+            spread(&crash.after_campaign_ms),
+        ),
+        (
             "the leader crashes: etcd, `SIGKILL`",
             spread(&crash.etcd_ms),
         ),
         ("the leader is paused: *Ordinary servers*", ours(pause)),
+        (
+            "… of that, from the first campaign on",
+            spread(&pause.after_campaign_ms),
+        ),
         (
             "the leader is paused: etcd, `SIGSTOP`",
             spread(&pause.etcd_ms),
