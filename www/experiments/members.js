@@ -42,7 +42,10 @@ export const members = {
       before: async (lab) => {
         lab.voters = (await lab.leader()).voters;
       },
-      act: addVoter,
+      act: async (lab) => {
+        const { voters, learners } = await lab.leader();
+        if (learners.length || voters.every((id) => lab.voters.includes(id))) await addVoter(lab);
+      },
       seen: (lab, status) => {
         const leader = leaderOf(status);
         if (leader.learners.length) return;

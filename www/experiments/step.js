@@ -168,6 +168,8 @@ export class Attempt {
           if (!step.button) this.#say(BUSY);
           await act().finally(() => {
             acting = undefined;
+            // Otherwise a second press could repeat a step that is already taken.
+            canAct = !step.button;
             // Asking again while the page acts doesn't count.
             guidance.wantsHelp = false;
           });
