@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use model::archive::{Head, is_damaged, remains};
 use model::ledger::Ledger;
+use model::measure::row::Row;
 use serde_json::Value;
 use tabraft::check::edn::read;
 use tabraft::check::linear::{Verdict, check};
@@ -175,5 +176,34 @@ fn released_histories_are_judged() {
         let operations = history.operations.len();
         assert!(operations > 500, "{operations} operations");
         assert_eq!(verdict, Verdict::Linearizable { operations });
+    }
+}
+
+/// Whether `now` has all that `then` had.
+fn contains(now: &Value, then: &Value) -> bool {
+    match then {
+        Value::Object(fields) => fields
+            .iter()
+            .all(|(name, value)| now.get(name).is_some_and(|now| contains(now, value))),
+        Value::Array(items) => (0..)
+            .zip(items)
+            .all(|(place, item)| contains(&now[place], item)),
+        Value::Number(number) => now.as_f64() == number.as_f64(),
+        _ => now == then,
+    }
+}
+
+#[test]
+fn released_rows_keep_every_field() {
+    let files = Vec::from_iter(
+        all()
+            .into_iter()
+            .map(|released| released.folder.join("measured.json"))
+            .filter(|file| file.exists()),
+    );
+    assert!(!files.is_empty());
+    for then in files.iter().map(|file| json(file)) {
+        let rows: Vec<Row> = serde_json::from_value(then.clone()).unwrap();
+        assert!(contains(&serde_json::to_value(rows).unwrap(), &then));
     }
 }

@@ -97,6 +97,16 @@ pub async fn released_data(case: &Case) -> Result<()> {
         let show = format!("{FILE} await tabraft.openRun(file); await tabraft.closeRun()");
         pair.run(&show, json!(fs::read(folder.join("run.tbrf"))?))
             .await?;
+        if let Ok(Value::Array(rows)) = json_of(&folder.join("measured.json")) {
+            pair.press("open-measure").await?;
+            for row in rows {
+                let seconds = row["medianWaitMs"].as_f64().context("no median")? / 1_000.0;
+                pair.until(&format!(
+                    "document.querySelector('.results').textContent.includes('{seconds:.2} s')"
+                ))
+                .await?;
+            }
+        }
         pair.close().await?;
         if expected["archived"].is_object() {
             archive_and_ledger(case, &server, &expected["archived"]).await?;
