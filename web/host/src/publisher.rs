@@ -15,7 +15,6 @@ use wasm_bindgen::JsValue;
 use browser::channel::Channel;
 use browser::clock;
 use model::ApiError;
-use model::activity::{Activity, Heartbeat};
 use model::event::Occurrence;
 use model::names::{self, TabId};
 use model::point::Point;
@@ -23,6 +22,7 @@ use model::protocol::{
     Assignment, TAB_PROTOCOL, TabEnvelope, TabMessage, WANTS_HEARTBEATS, WANTS_SAMPLE,
 };
 use model::report::{occurrence_of, status_of};
+use model::telemetry::{Heartbeat, Telemetry};
 use model::turn::AsOf;
 use model::{NodeStatus, State};
 
@@ -73,7 +73,7 @@ pub struct Publisher {
     sent_ms: f64,
     sent_to_all_ms: f64,
     /// What was sent then.
-    sent: Option<(NodeStatus, Activity)>,
+    sent: Option<(NodeStatus, Telemetry)>,
     /// When the node last wasn't idle.
     busy_ms: f64,
 }
@@ -140,7 +140,7 @@ impl Publisher {
         report: &Report,
         state: State,
         problem: Option<ApiError>,
-        activity: Activity,
+        telemetry: Telemetry,
         as_of: AsOf,
     ) {
         self.sent_ms = clock::ticking_ms();
@@ -162,12 +162,12 @@ impl Publisher {
             status.as_of = as_of;
         }
         let as_of = status.as_of;
-        let news = Some((status.clone(), activity.clone()));
+        let news = Some((status.clone(), telemetry.clone()));
         if audience == Audience::All || news != self.sent {
             self.sent = news;
             self.send(
                 audience,
-                TabMessage::Status(Box::new(status), activity, as_of),
+                TabMessage::Status(Box::new(status), telemetry, as_of),
             );
         }
     }

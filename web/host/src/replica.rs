@@ -26,7 +26,6 @@ use browser::clock;
 use browser::lock::Held;
 use browser::next_turn;
 use model::State;
-use model::activity::Activity;
 use model::change::Live;
 use model::event::Occurrence;
 use model::host::backlog::Backlog;
@@ -37,6 +36,7 @@ use model::inside::{DiskPage, RecordRow};
 use model::names::tab_name;
 use model::point::{Ending, What};
 use model::protocol::{Assignment, FromWorker};
+use model::telemetry::Telemetry;
 use model::turn::{Cause, Turn};
 use model::{ApiError, Code};
 use storage::disk::{self, Disk};
@@ -511,9 +511,9 @@ impl Replica {
     }
 
     fn publish(&self, audience: Audience) {
-        let (report, activity) = {
+        let (report, telemetry) = {
             let node = self.0.node.borrow();
-            (node.report(), Activity::new(&node, self.0.disk.fault()))
+            (node.report(), Telemetry::new(&node, self.0.disk.fault()))
         };
         let as_of = self.0.recorder.borrow().as_of();
         let mut publisher = self.0.publisher.borrow_mut();
@@ -522,7 +522,7 @@ impl Replica {
             &report,
             self.state(),
             self.problem(),
-            activity,
+            telemetry,
             as_of,
         );
     }

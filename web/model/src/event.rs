@@ -1,8 +1,11 @@
 //! What happens in a cluster, as data. Tabs and workers send it to each other, and each page turns
 //! it into an [`Event`] with a sentence for users.
 
+mod codes;
+
 use serde::{Deserialize, Serialize};
 
+pub use self::codes::{EventCode, EventKind};
 use crate::archive::ArchiveState;
 use crate::faults::{DiskFault, FaultyLink, Stored};
 use crate::status::Role;
@@ -130,15 +133,13 @@ pub struct Event {
     pub at_ms: f64,
     /// The node that it is about, or 0 for the page itself.
     pub node: u64,
-    /// For filters: `role`, `host`, `recovered`, `disk`, `link`, `snapshot`, `conf`, `problem` or
-    /// `page`.
-    pub kind: String,
+    pub kind: EventKind,
     /// A sentence for users.
     pub text: String,
     pub term: u64,
-    /// What happened, for programs; empty in saved runs.
+    /// Missing in saved runs.
     #[serde(skip)]
-    pub code: &'static str,
+    pub code: Option<EventCode>,
     /// Only for `recovered`; missing in saved runs.
     #[serde(skip)]
     pub recovery: Option<Recovery>,
@@ -165,10 +166,10 @@ impl Event {
             seq: 0,
             at_ms,
             node,
-            kind: what.kind().to_owned(),
+            kind: what.kind(),
             text: what.sentence(node, term),
             term,
-            code: what.code(),
+            code: Some(what.code()),
             recovery: what.recovery(),
             problem_code: match what {
                 Occurrence::Problem(error) => Some(error.code),
@@ -191,62 +192,60 @@ impl Occurrence {
         Self::Links { cut, impaired }
     }
 
-    /// The event's kind in the console API.
-    fn kind(&self) -> &'static str {
+    fn kind(&self) -> EventKind {
         match self {
-            Self::Role { .. } | Self::SteppedDown { .. } => "role",
-            Self::SnapshotTaken { .. } | Self::SnapshotInstalled { .. } => "snapshot",
-            Self::Members { .. } | Self::Removed { .. } | Self::Restored { .. } => "conf",
-            Self::Recovered { .. } => "recovered",
+            Self::Role { .. } | Self::SteppedDown { .. } => EventKind::Role,
+            Self::SnapshotTaken { .. } | Self::SnapshotInstalled { .. } => EventKind::Snapshot,
+            Self::Members { .. } | Self::Removed { .. } | Self::Restored { .. } => EventKind::Conf,
+            Self::Recovered { .. } => EventKind::Recovered,
             Self::Disk(_) | Self::Wiped { .. } | Self::Corrupted { .. } | Self::Archive(_) => {
-                "disk"
+                EventKind::Disk
             }
-            Self::Links { .. } => "link",
-            Self::Configured(_) => "page",
+            Self::Links { .. } => EventKind::Link,
+            Self::Configured(_) => EventKind::Page,
             Self::Endpoint {
                 problem: Some(_), ..
             }
-            | Self::Problem(_) => "problem",
-            _ => "host",
+            | Self::Problem(_) => EventKind::Problem,
+            _ => EventKind::Host,
         }
     }
 
-    /// What happened, for programs. The console API promises these words.
-    fn code(&self) -> &'static str {
+    fn code(&self) -> EventCode {
         match self {
-            Self::Role { .. } => "role",
-            Self::SteppedDown { .. } => "stepped-down",
-            Self::SnapshotTaken { .. } => "snapshot-taken",
-            Self::SnapshotInstalled { .. } => "snapshot-installed",
-            Self::Members { .. } => "members",
-            Self::Removed { .. } => "removed",
-            Self::Recovered { .. } => "recovered",
-            Self::LeaderEnded { .. } => "leader-ended",
-            Self::Salvaged { .. } => "salvaged",
-            Self::NotSalvaged { .. } => "not-salvaged",
-            Self::Crashed => "crashed",
-            Self::Failed { .. } => "failed",
-            Self::Restarted => "restarted",
-            Self::Overslept { .. } => "overslept",
-            Self::Revived => "revived",
-            Self::NotRevived { .. } => "not-revived",
-            Self::NotStopped { .. } => "not-stopped",
-            Self::Disk(DiskFault { full: true, .. }) => "disk-full",
-            Self::Disk(_) => "disk",
-            Self::Wiped { .. } => "wiped",
-            Self::Corrupted { .. } => "corrupted",
-            Self::Links { .. } => "links",
-            Self::Configured(_) => "configured",
-            Self::Endpoint { .. } => "endpoint",
-            Self::Problem(_) => "problem",
-            Self::TabClosed(_) => "tab-closed",
-            Self::TabReloaded(_) => "tab-reloaded",
-            Self::Paused => "paused",
-            Self::Archive(_) => "archive",
-            Self::Restored { .. } => "restored",
-            Self::Resumed => "resumed",
-            Self::Stopped => "stopped",
-            Self::HandedOver => "handed-over",
+            Self::Role { .. } => EventCode::Role,
+            Self::SteppedDown { .. } => EventCode::SteppedDown,
+            Self::SnapshotTaken { .. } => EventCode::SnapshotTaken,
+            Self::SnapshotInstalled { .. } => EventCode::SnapshotInstalled,
+            Self::Members { .. } => EventCode::Members,
+            Self::Removed { .. } => EventCode::Removed,
+            Self::Recovered { .. } => EventCode::Recovered,
+            Self::LeaderEnded { .. } => EventCode::LeaderEnded,
+            Self::Salvaged { .. } => EventCode::Salvaged,
+            Self::NotSalvaged { .. } => EventCode::NotSalvaged,
+            Self::Crashed => EventCode::Crashed,
+            Self::Failed { .. } => EventCode::Failed,
+            Self::Restarted => EventCode::Restarted,
+            Self::Overslept { .. } => EventCode::Overslept,
+            Self::Revived => EventCode::Revived,
+            Self::NotRevived { .. } => EventCode::NotRevived,
+            Self::NotStopped { .. } => EventCode::NotStopped,
+            Self::Disk(DiskFault { full: true, .. }) => EventCode::DiskFull,
+            Self::Disk(_) => EventCode::Disk,
+            Self::Wiped { .. } => EventCode::Wiped,
+            Self::Corrupted { .. } => EventCode::Corrupted,
+            Self::Links { .. } => EventCode::Links,
+            Self::Configured(_) => EventCode::Configured,
+            Self::Endpoint { .. } => EventCode::Endpoint,
+            Self::Problem(_) => EventCode::Problem,
+            Self::TabClosed(_) => EventCode::TabClosed,
+            Self::TabReloaded(_) => EventCode::TabReloaded,
+            Self::Paused => EventCode::Paused,
+            Self::Archive(_) => EventCode::Archive,
+            Self::Restored { .. } => EventCode::Restored,
+            Self::Resumed => EventCode::Resumed,
+            Self::Stopped => EventCode::Stopped,
+            Self::HandedOver => EventCode::HandedOver,
         }
     }
 
@@ -480,7 +479,7 @@ mod tests {
         ];
         for (what, kind, sentence) in cases {
             let event = event(&what);
-            assert_eq!((&*event.kind, &*event.text), (kind, sentence));
+            assert_eq!((event.kind.name(), &*event.text), (kind, sentence));
             assert_eq!((event.node, event.term), (2, 5));
         }
     }

@@ -23,7 +23,7 @@
 //! - [`cluster`]: which nodes run, who leads, and why a call can't succeed
 //! - [`status`]: the cluster and its nodes; [`entry`]: one entry of their logs
 //! - [`inside`]: what a node has in memory and on disk
-//! - [`event`]: what has happened; [`activity`]: what a node does from moment to moment
+//! - [`event`]: what has happened; [`telemetry`]: what a node does from moment to moment
 //! - [`calls`]: reads and writes; [`error`] and [`code`]: why they and other calls fail
 //! - [`faults`]: faults of links and disks; [`speed`]: speed tests; [`files`]: restored backups
 //! - [`point`] and [`message`]: the record of what has happened; [`turn`]: what puts it in order
@@ -39,7 +39,6 @@
 //! - [`merged`]: combines changes that several tabs make at the same time
 //! - [`report`]: a node's report in the words of the console API
 
-pub mod activity;
 pub mod archive;
 pub mod calls;
 pub mod change;
@@ -78,6 +77,7 @@ pub mod simulated;
 pub mod speed;
 pub mod status;
 pub mod story;
+pub mod telemetry;
 pub mod turn;
 pub mod update;
 

@@ -7,7 +7,6 @@
 use serde::{Deserialize, Serialize};
 
 use crate::ApiError;
-use crate::activity::{Activity, Heartbeat};
 use crate::archive::RestoreStatus;
 use crate::change::{Conditions, Live};
 use crate::command::CommandAt;
@@ -21,6 +20,7 @@ use crate::names::TabId;
 use crate::point::Point;
 use crate::settings::Durability;
 use crate::status::NodeStatus;
+use crate::telemetry::{Heartbeat, Telemetry};
 use crate::turn::AsOf;
 
 /// The version of the messages between page and worker: raise it when one of them changes. Both
@@ -172,7 +172,7 @@ pub enum TabMessage {
     /// From a new tab. Workers answer with their status, and tabs with the faults they know.
     Hello,
     /// From a worker: the status of its node. `from` is the tab that hosts it.
-    Status(Box<NodeStatus>, Activity, AsOf),
+    Status(Box<NodeStatus>, Telemetry, AsOf),
     /// From a worker: what has happened since the last of these. From a page: why it ended a node.
     Points(#[serde(with = "crate::packed_points")] Vec<Point>),
     /// From a worker: the answer to [`WANTS_SAMPLE`].

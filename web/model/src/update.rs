@@ -1,10 +1,10 @@
 //! What views are told when something changes.
 
 use crate::Status;
-use crate::activity::{Heartbeat, Timer};
 use crate::event::Event;
 use crate::point::Point;
 use crate::speed::{Figures, Load};
+use crate::telemetry::{Heartbeat, Timer};
 
 /// Tells views what has changed.
 #[derive(Clone, Debug)]

@@ -8,13 +8,13 @@ use tabraft::wire::NodeId;
 
 use super::stage::Stage;
 use crate::port;
-use model::activity::Activity;
 use model::event::Occurrence;
 use model::inside::RecordRow;
 use model::names;
 use model::protocol::{TAB_PROTOCOL, TabEnvelope, TabMessage};
 use model::report::status_of;
 use model::simulated::{CHANNEL, FromSimulation, IDENTITY, Moment, PLACE, Reported};
+use model::telemetry::Telemetry;
 use model::turn::{AsOf, Stamp, Turn};
 use model::{ApiError, Code, DiskFault};
 use model::{NodeStatus, State};
@@ -26,7 +26,7 @@ const UNACKED_MAX: u32 = 4;
 
 #[derive(Default)]
 pub struct Reports {
-    statuses: BTreeMap<NodeId, (NodeStatus, Activity)>,
+    statuses: BTreeMap<NodeId, (NodeStatus, Telemetry)>,
 
     moment: Moment,
     running: BTreeSet<NodeId>,
@@ -176,7 +176,7 @@ impl Stage {
             else {
                 continue;
             };
-            let news = (status.clone(), Activity::new(node, disk_fault));
+            let news = (status.clone(), Telemetry::new(node, disk_fault));
             if self.reports.statuses.get(&host.id) != Some(&news) {
                 messages.push(TabMessage::Status(Box::new(status), news.1.clone(), as_of));
                 self.reports.statuses.insert(host.id, news);

@@ -17,6 +17,7 @@ use crate::preference::REPLAYS;
 use crate::shown::player::Player;
 use client::experiments;
 use gloo_timers::future::TimeoutFuture;
+use model::event::EventCode;
 use model::{ApiError, Code, NodeStatus, Role, State};
 use view_model::replay::failover::Failover;
 use view_model::replay::{Scene, election, write};
@@ -194,7 +195,12 @@ impl Replay {
         });
         let closed_tab = Memo::new(move |_| {
             let events = live.events.read();
-            Some(events.iter().find(|it| it.code == "tab-closed")?.seq)
+            Some(
+                events
+                    .iter()
+                    .find(|it| it.code == Some(EventCode::TabClosed))?
+                    .seq,
+            )
         });
         Effect::new(move |_| {
             if closed_tab.get().is_some() {

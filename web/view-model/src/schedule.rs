@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use crate::history::events::EVENTS_MAX;
 use crate::history::pace::Meter;
-use model::activity::Timer;
+use model::telemetry::Timer;
 use model::{Event, NodeStatus, Status, Update};
 
 /// How long nothing is drawn after a node's death.

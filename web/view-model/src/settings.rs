@@ -16,6 +16,8 @@ const LINK_DELAYS_MS: Bounds = 0..=60_000;
 pub enum Unit {
     Entries,
     Mebibytes,
+    /// The setting is a tick, and the form has the election timeout.
+    Timeout,
     /// The setting counts steps of this length.
     Milliseconds {
         step: u64,
@@ -25,9 +27,7 @@ pub enum Unit {
 impl Unit {
     pub fn of(setting: &Setting, settings: &Settings) -> Self {
         match setting.name {
-            "tick_ms" => Self::Milliseconds {
-                step: ELECTION_TICKS as u64,
-            },
+            "tick_ms" => Self::Timeout,
             "snapshot_bytes" => Self::Mebibytes,
             name if name.ends_with("_ticks") => Self::Milliseconds {
                 step: settings.tick_ms,
@@ -40,7 +40,7 @@ impl Unit {
         match self {
             Self::Entries => "entries",
             Self::Mebibytes => "MiB",
-            Self::Milliseconds { .. } => "ms",
+            Self::Timeout | Self::Milliseconds { .. } => "ms",
         }
     }
 }
@@ -50,6 +50,7 @@ pub fn format(setting: &Setting, settings: &Settings) -> String {
     let value: u64 = setting.get(settings).parse().unwrap_or_default();
     match Unit::of(setting, settings) {
         Unit::Entries => grouped(value),
+        Unit::Timeout => grouped(value * ELECTION_TICKS as u64),
         Unit::Mebibytes => ((value as f64 / MIB * 1e4).round() / 1e4).to_string(),
         Unit::Milliseconds { step } => grouped(value * step),
     }
@@ -85,20 +86,28 @@ pub fn parse(typed: &str, setting: &Setting, settings: &Settings) -> Result<Stri
                 .map_err(|unclear| unclear.unwrap_or_else(wanted))?
                 .round() as u64
         }
-        Unit::Milliseconds { step } => {
-            let ms = whole(typed, number::MS, &(least * step..=most * step))?;
-            let below = ms - ms % step;
-            if below != ms {
-                return Err(format!(
-                    "It changes in steps of {step} ms. Type {} or {}.",
-                    grouped(below),
-                    grouped(below + step)
-                ));
-            }
-            ms / step
-        }
+        Unit::Timeout => steps(typed, ELECTION_TICKS as u64, bounds)?,
+        Unit::Milliseconds { step } => steps(typed, step, bounds)?,
     };
     Ok(value.to_string())
+}
+
+/// How many steps of `step` milliseconds the typed time has.
+fn steps(typed: &str, step: u64, bounds: &Bounds) -> Result<u64, String> {
+    let ms = whole(
+        typed,
+        number::MS,
+        &(bounds.start() * step..=bounds.end() * step),
+    )?;
+    let below = ms - ms % step;
+    if below != ms {
+        return Err(format!(
+            "It changes in steps of {step} ms. Type {} or {}.",
+            grouped(below),
+            grouped(below + step)
+        ));
+    }
+    Ok(ms / step)
 }
 
 pub fn disk_delay_ms(typed: &str) -> Result<u64, String> {

@@ -56,7 +56,12 @@ impl Counter {
         }));
         // A failover can be shorter than the second between two writes, so one begins with each fault.
         self.peers.page.updates.subscribe(Rc::new(|update| {
-            let is_fault = matches!(update, Update::Event(event) if ["crashed", "tab-closed", "paused", "links", "disk"].contains(&event.code));
+            use model::event::EventCode::{Crashed, Disk, Links, Paused, TabClosed};
+            let Update::Event(event) = update else { return };
+            let is_fault = matches!(
+                event.code,
+                Some(Crashed | TabClosed | Paused | Links | Disk)
+            );
             if is_fault && self.ledger.borrow().is_on && !self.is_writing.get() {
                 spawn_local(self.tick());
             }

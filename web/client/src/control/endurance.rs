@@ -20,6 +20,7 @@ use super::timer::Timer;
 use crate::data::Data;
 use crate::error::browser_error;
 use crate::leak;
+use model::event::EventCode;
 
 /// A killed node may return in any tab. So after a node has moved, people get this many milliseconds to close its tab.
 const PAUSE_MS: f64 = 10_000.0;
@@ -71,8 +72,10 @@ impl Endurance {
             Update::Points(points) => points
                 .iter()
                 .for_each(|point| me.ends.borrow_mut().add(point)),
-            Update::Event(event) if event.code == "handed-over" => me.pause(),
-            Update::Event(event) if event.code == "tab-closed" => me.paused_until_ms.set(0.0),
+            Update::Event(event) if event.code == Some(EventCode::HandedOver) => me.pause(),
+            Update::Event(event) if event.code == Some(EventCode::TabClosed) => {
+                me.paused_until_ms.set(0.0)
+            }
             _ => {}
         }));
         me

@@ -7,11 +7,11 @@ use wasm_bindgen_futures::spawn_local;
 use super::Control;
 use crate::workers::WorkerEvent;
 use browser::clock::within;
-use model::activity::Timer;
 use model::event::Occurrence;
 use model::names::TabId;
 use model::point::Point;
 use model::protocol::{Action, TabMessage};
+use model::telemetry::Timer;
 use model::{ApiError, Code, Event, Update, revival};
 
 impl Control {
@@ -43,14 +43,14 @@ impl Control {
                 peers.watch_tab(&from);
                 peers.state.borrow_mut().on_hosted(node, from);
             }
-            TabMessage::Status(mut status, activity, as_of) => {
-                (status.as_of, status.disk_fault) = (as_of, activity.disk_fault);
-                status.set_preview(activity.preview);
+            TabMessage::Status(mut status, telemetry, as_of) => {
+                (status.as_of, status.disk_fault) = (as_of, telemetry.disk_fault);
+                status.set_preview(telemetry.preview);
                 let id = status.id;
                 let timer = Timer {
                     term: status.term,
                     role: status.role,
-                    election: activity.election,
+                    election: telemetry.election,
                 };
                 peers.watch_tab(&from);
                 peers.on_status(from, *status);
@@ -59,7 +59,7 @@ impl Control {
                 {
                     connection
                         .requests
-                        .handle(Input::DataBytes(activity.data_bytes));
+                        .handle(Input::DataBytes(telemetry.data_bytes));
                 }
                 peers.page.updates.publish(Update::Timer(id, timer));
             }

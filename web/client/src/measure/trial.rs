@@ -12,6 +12,7 @@ use crate::data::store::Store;
 use crate::state::updates::Subscriber;
 use browser::clock::{unix_ms, wall_ms};
 use browser::random::random_number;
+use model::event::EventCode;
 use model::measure::conditions::all_links;
 use model::measure::fault::{Failure, Fault};
 use model::measure::trial::{Output, Trial};
@@ -112,9 +113,11 @@ fn on_update(control: &Control, trial: &Shared, update: &Update) {
             trial.borrow_mut().on_cluster(now_ms, cluster);
         }
         Update::Event(event) => match event.code {
-            "revived" => trial.borrow_mut().on_revived(event.node),
-            "crashed" => on_end(event.at_ms, event.node, Fault::Crash),
-            "stopped" | "handed-over" => on_end(event.at_ms, event.node, Fault::Stop),
+            Some(EventCode::Revived) => trial.borrow_mut().on_revived(event.node),
+            Some(EventCode::Crashed) => on_end(event.at_ms, event.node, Fault::Crash),
+            Some(EventCode::Stopped | EventCode::HandedOver) => {
+                on_end(event.at_ms, event.node, Fault::Stop)
+            }
             _ => {}
         },
         Update::Points(points) => {

@@ -38,6 +38,7 @@ use crate::live::{Client, Live};
 use crate::parts::action::{ActionStatus, Said};
 use client::page::address::{self, for_host};
 use model::archive::RestoreStep;
+use model::event::EventCode;
 use model::point::Ending;
 use model::settings::Settings;
 use model::{ApiError, FaultyLink, LinkFault};
@@ -180,7 +181,7 @@ impl Controls {
             let events = self.live.events.read();
             events
                 .iter()
-                .find(|event| event.code == "revived")
+                .find(|event| event.code == Some(EventCode::Revived))
                 .map(|event| (event.seq, event.node))
         });
         Effect::new(move |_| {

@@ -44,6 +44,22 @@ const MEMBER: &[Verb] = &[
     Verb::Remove,
 ];
 
+/// A list of verbs that opens below *Disk*.
+#[derive(Clone, Copy, PartialEq)]
+enum DiskList {
+    Break,
+    Snapshot,
+}
+
+impl DiskList {
+    fn id(self) -> &'static str {
+        match self {
+            Self::Break => "break-list",
+            Self::Snapshot => "snapshot-list",
+        }
+    }
+}
+
 #[component]
 pub fn NodeActions(node: NodeControls, actions: Actions) -> impl IntoView {
     let NodeControls {
@@ -82,18 +98,14 @@ pub fn NodeActions(node: NodeControls, actions: Actions) -> impl IntoView {
         Vec::from_iter(verbs.iter().map(|&verb| view! { <div><VerbButton node verb press /><span>{verb.meaning()}</span></div> }))
     };
     let is_member = Memo::new(move |_| allowed.read().member);
-    // The list that is open below *Disk*. A removed node can only be wiped.
-    let list = RwSignal::new(if is_member.get_untracked() {
-        ""
-    } else {
-        "break"
-    });
-    let opener = move |name: &'static str, label: &'static str, verbs: &'static [Verb]| {
+    // A removed node can only be wiped.
+    let list = RwSignal::new((!is_member.get_untracked()).then_some(DiskList::Break));
+    let opener = move |own: DiskList, label: &'static str, verbs: &'static [Verb]| {
         view! {
             <Show when=move || verbs.iter().any(|verb| node.allows(*verb))>
-                <button class="drops" type="button" data-testid=format!("{name}-list-{id}") aria-controls=format!("{name}-list")
-                    aria-expanded=move || (list.get() == name).to_string()
-                    on:click=move |_| list.update(|open| *open = if *open == name { "" } else { name })>{label}</button>
+                <button class="drops" type="button" data-testid=format!("{}-{id}", own.id()) aria-controls=own.id()
+                    aria-expanded=move || (list.get() == Some(own)).to_string()
+                    on:click=move |_| list.update(|open| *open = (*open != Some(own)).then_some(own))>{label}</button>
             </Show>
         }
     };
@@ -116,15 +128,15 @@ pub fn NodeActions(node: NodeControls, actions: Actions) -> impl IntoView {
                     <button type="button" data-testid="put-here" title="Sends the key and value under Data to this node" on:click=put>"Write here"</button>
                 </Show>
             </Group>
-            <Group name="Disk">{buttons(&[Verb::RepairDisk])}{opener("break", "Break", FAULTS)}{opener("snapshot", "Snapshot", SNAPSHOT)}</Group>
-            <div class="verbs" id="break-list" hidden=move || list.get() != "break">
+            <Group name="Disk">{buttons(&[Verb::RepairDisk])}{opener(DiskList::Break, "Break", FAULTS)}{opener(DiskList::Snapshot, "Snapshot", SNAPSHOT)}</Group>
+            <div class="verbs" id=DiskList::Break.id() hidden=move || list.get() != Some(DiskList::Break)>
                 <Show when=move || node.allows(Verb::HangDisk)><SlowDisk id press /></Show>
                 {explained(FAULTS)}
                 <Group name="Damage">{buttons(DAMAGE)}</Group>
             </div>
-            <div class="verbs" id="snapshot-list" hidden=move || list.get() != "snapshot">{explained(SNAPSHOT)}</div>
+            <div class="verbs" id=DiskList::Snapshot.id() hidden=move || list.get() != Some(DiskList::Snapshot)>{explained(SNAPSHOT)}</div>
             <Group name="Member">{buttons(MEMBER)}</Group>
-            <p class="meaning" aria-hidden="true" hidden=move || !list.get().is_empty()>{meaning}</p>
+            <p class="meaning" aria-hidden="true" hidden=move || list.get().is_some()>{meaning}</p>
         </div>
         {move || asked.get().map(question)}
         <ActionMessage action=actions.inside hook="menu-told" />

@@ -20,12 +20,12 @@ use client::control::endurance::Board;
 use client::kinds::facts::NodeFacts;
 use client::measure::Progress;
 use client::state::capabilities::Capabilities;
-use model::activity::Timer;
 use model::archive::ArchiveStatus;
 use model::inside::DiskPage;
 use model::ledger::Ledger;
 use model::message::Message;
 use model::notice::Notice;
+use model::telemetry::Timer;
 
 use model::reset::Stage;
 use model::settings::Settings;

@@ -20,6 +20,7 @@ use super::{Live, Reports, sorted_ids};
 use crate::signal::set_if_changed;
 use browser::clock;
 use client::Cluster;
+use model::event::EventCode;
 use model::message::{Message, MessageKind};
 use model::point::{Point, What};
 use model::{Role, Status};
@@ -109,7 +110,7 @@ pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl F
                     updates.add_points(points);
                 }
                 // The first election of new nodes is no failover.
-                if matches!(update, model::Update::Event(event) if event.code == "restored") {
+                if matches!(update, model::Update::Event(event) if event.code == Some(EventCode::Restored)) {
                     updates.has_seen_leader.set(false);
                 }
                 let now = clock::ticking_ms();

@@ -7,7 +7,7 @@ use tabraft::node::Election;
 use crate::parts::size::rem;
 use crate::shown::Shown;
 use model::Role;
-use model::activity::Heartbeat;
+use model::telemetry::Heartbeat;
 use view_model::map::heartbeats::time_left;
 use view_model::map::ring::Ring;
 

@@ -11,7 +11,7 @@ use model::State;
 use view_model::map::frames::Frame;
 use view_model::map::ring::Ring;
 use view_model::map::strip::Strip;
-use view_model::nodes::look::{Look, OLD_LEADER, disk_fault, failure};
+use view_model::nodes::look::{Look, disk_fault, failure, is_deposed};
 use view_model::nodes::vote::is_undecided;
 use view_model::text::bidi::isolated;
 use view_model::text::figures::short_id;
@@ -92,10 +92,10 @@ pub fn NodeLabel(
             class: format!(
                 "{}{}{}",
                 look.get().class(),
-                match word {
-                    OLD_LEADER => " deposed",
-
-                    _ => "",
+                if shown.status(|status| is_deposed(status, id)) {
+                    " deposed"
+                } else {
+                    ""
                 },
                 if is_alone.get() { " alone" } else { "" }
             ),

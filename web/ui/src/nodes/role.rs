@@ -5,14 +5,14 @@ use leptos::prelude::*;
 use crate::parts::look::RoleMark;
 use crate::shown::Shown;
 use model::point::Ending;
-use view_model::nodes::look::{Look, OLD_LEADER, is_deposed};
+use view_model::nodes::look::{Look, is_deposed};
 
 /// The word that people read.
 pub fn word(shown: Shown, id: u64, look: Look) -> &'static str {
     match (look, (look == Look::Stopped).then(|| shown.ending(id))) {
         (_, Some(Ending::Crashed | Ending::TabClosed)) => "crashed",
         (_, Some(Ending::Unknown)) => "down",
-        (Look::Leader, _) if shown.status(|status| is_deposed(status, id)) => OLD_LEADER,
+        (Look::Leader, _) if shown.status(|status| is_deposed(status, id)) => "old leader",
         (look, _) => look.word(),
     }
 }
@@ -28,5 +28,6 @@ pub fn short_word(shown: Shown, id: u64, look: Look) -> &'static str {
 /// A node's shape and word.
 #[component]
 pub fn NodeRole(shown: Shown, id: u64, look: Memo<Look>) -> impl IntoView {
-    view! { <RoleMark look word=Signal::derive(move || word(shown, id, look.get())) /> }
+    let is_deposed = Signal::derive(move || shown.status(|status| is_deposed(status, id)));
+    view! { <RoleMark look is_deposed word=Signal::derive(move || word(shown, id, look.get())) /> }
 }

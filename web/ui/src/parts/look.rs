@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use view_model::nodes::look::{Look, OLD_LEADER};
+use view_model::nodes::look::Look;
 
 /// Only the shape, around the origin, in a circle of radius 12. Its word must be next to it. `mark`
 /// is an SVG transform for the mark inside, for places that need the middle for something else.
@@ -46,9 +46,13 @@ pub fn shape(look: Look, mark: &'static str) -> AnyView {
 
 /// A node's shape and a word for it, as in its row.
 #[component]
-pub fn RoleMark(look: Memo<Look>, #[prop(into)] word: Signal<&'static str>) -> impl IntoView {
+pub fn RoleMark(
+    look: Memo<Look>,
+    #[prop(into)] word: Signal<&'static str>,
+    #[prop(optional, into)] is_deposed: Signal<bool>,
+) -> impl IntoView {
     view! {
-        <span class=move || format!("role {}{}", look.get().class(), if word.get() == OLD_LEADER { " deposed" } else { "" })>
+        <span class=move || format!("role {}{}", look.get().class(), if is_deposed.get() { " deposed" } else { "" })>
             <svg class="shape" viewBox="-13 -13 26 26" aria-hidden="true">
                 {move || shape(look.get(), "")}
             </svg>

@@ -92,7 +92,7 @@ pub fn SettingField(controls: Controls, setting: &'static Setting, form: &'stati
     };
     let choices = setting.values.choices();
     if choices.is_empty() {
-        let is_timeout = setting.name == "tick_ms";
+        let is_timeout = Unit::of(setting, &all.read_untracked()) == Unit::Timeout;
         let unit = Signal::derive(move || match is_timeout {
             true => format!(
                 "to {} ms",

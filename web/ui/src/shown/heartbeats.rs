@@ -12,7 +12,7 @@ use super::Shown;
 use crate::live::Client;
 use crate::parts::input::prefers_reduced_motion;
 use model::Update;
-use model::activity::Heartbeat;
+use model::telemetry::Heartbeat;
 use view_model::map::heartbeats::fits;
 
 /// In each round, the nodes get time to answer, and then the stylesheet to animate.

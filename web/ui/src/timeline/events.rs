@@ -53,7 +53,7 @@ pub fn Events(player: Player, client: Client) -> impl IntoView {
     let rows = move || {
         let (node, kind) = (node.get(), kind.get());
         let wanted = |e: &Arc<Event>| {
-            node.is_none_or(|n| e.node == n) && kind.as_ref().is_none_or(|k| e.kind == *k)
+            node.is_none_or(|n| e.node == n) && kind.as_ref().is_none_or(|k| e.kind.name() == *k)
         };
         player.events(|list| {
             let wanted = list.filter(|e| wanted(e)).take(EVENTS_MAX);
@@ -123,13 +123,13 @@ fn Row(player: Player, client: Client, event: Arc<Event>, now: RwSignal<f64>) ->
         format!("node {}", name(event.node))
     };
     view! {
-        <li data-node=event.node data-kind=event.kind.clone()>
+        <li data-node=event.node data-kind=event.kind.name()>
             <button type="button" title=format!("{}: show this moment", exact(at))
                 on:click=move |_| player.look_at_event(&chosen)>
                 <time>{when}</time>
             </button>
             <span class="from">{who}</span>
-            <span class="kind">{event.kind.clone()}</span>
+            <span class="kind">{event.kind.name()}</span>
             <span class="text">{isolated(&event.text)}</span>
         </li>
     }

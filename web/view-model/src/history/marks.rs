@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::History;
 use crate::text::node_names::name;
+use model::event::{EventCode, EventKind};
 use model::point::{Ending, Point, What};
 use model::{Event, State};
 
@@ -178,14 +179,14 @@ impl Mark {
 
     /// The mark for an event, if it has one.
     fn from_event(event: &Event) -> Option<Self> {
-        let kind = match (event.code, event.kind.as_str()) {
-            ("tab-closed", _) => MarkKind::TabClosed,
-            ("tab-reloaded", _) => MarkKind::TabReloaded,
-            ("failed", _) => MarkKind::Failed,
-            ("corrupted", _) => MarkKind::Damaged,
-            (_, "snapshot") => MarkKind::Snapshot,
-            (_, "conf") => MarkKind::Conf,
-            (_, "link") => MarkKind::Links,
+        let kind = match (event.code, event.kind) {
+            (Some(EventCode::TabClosed), _) => MarkKind::TabClosed,
+            (Some(EventCode::TabReloaded), _) => MarkKind::TabReloaded,
+            (Some(EventCode::Failed), _) => MarkKind::Failed,
+            (Some(EventCode::Corrupted), _) => MarkKind::Damaged,
+            (_, EventKind::Snapshot) => MarkKind::Snapshot,
+            (_, EventKind::Conf) => MarkKind::Conf,
+            (_, EventKind::Link) => MarkKind::Links,
             _ => return None,
         };
         event.at_ms.is_finite().then(|| Self {
@@ -248,10 +249,10 @@ mod tests {
             seq: 0,
             at_ms,
             node,
-            kind: kind.to_owned(),
+            kind: kind.to_owned().into(),
             text: text.to_owned(),
             term: 0,
-            code: "",
+            code: None,
             recovery: None,
             problem_code: None,
             fault: None,
@@ -276,7 +277,7 @@ mod tests {
             Point::new(3_000.0, 1, 0, What::Ended(Ending::TabClosed)),
         ]);
         history.on_event(&Event {
-            code: "tab-closed",
+            code: Some(EventCode::TabClosed),
             ..event(30_000.0, 1, "host", "Tab A is closed.")
         });
         let closed = |at_ms| [1, 2, 3].map(|id| history.tab_end_ms(id, at_ms));
@@ -286,7 +287,7 @@ mod tests {
         assert_eq!((last.at_ms, last.kind), (3_000.0, MarkKind::TabClosed));
         for (node, is_same_tab) in [(3, false), (1, true)] {
             history.on_event(&Event {
-                code: "tab-reloaded",
+                code: Some(EventCode::TabReloaded),
                 ..event(31_000.0, node, "host", "")
             });
             assert_eq!(history.is_reload(3_000.0), is_same_tab);

@@ -196,7 +196,7 @@ impl History {
     /// Marks an event. If the nodes record no points, a change of the members gets one.
     pub fn on_event(&mut self, event: &Event) {
         self.marks.on_event(event);
-        if self.infers_points && event.kind == "conf" {
+        if self.infers_points && event.kind == model::event::EventKind::Conf {
             let what = What::Note(event.text.clone());
             self.points
                 .push(Point::new(event.at_ms, event.node, 0, what));

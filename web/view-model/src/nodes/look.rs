@@ -3,9 +3,6 @@
 use crate::text::figures::grouped;
 use model::{Code, DiskFaultKind, NodeStatus, Role, State, Status};
 
-/// The word for a leader that [is deposed](is_deposed).
-pub const OLD_LEADER: &str = "old leader";
-
 /// Whether a node still acts as leader, although a later term has or had one.
 pub fn is_deposed(status: &Status, id: u64) -> bool {
     let led_term = |node: &NodeStatus| match node.role {

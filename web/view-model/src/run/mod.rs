@@ -411,7 +411,7 @@ fn is_command((_, _, command): &CommandAt) -> bool {
 }
 
 fn is_event(event: &Event) -> bool {
-    is_moment(event.at_ms) && is_text(&event.kind) && is_text(&event.text)
+    is_moment(event.at_ms) && is_text(&event.text)
 }
 
 #[cfg(test)]

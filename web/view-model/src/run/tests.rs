@@ -30,10 +30,10 @@ fn event(at_ms: f64, text: &str) -> Event {
         seq: 1,
         at_ms,
         node: 2,
-        kind: "host".to_owned(),
+        kind: model::event::EventKind::Host,
         text: text.to_owned(),
         term: 3,
-        code: "",
+        code: None,
         recovery: None,
         problem_code: None,
         fault: None,
@@ -59,7 +59,7 @@ fn history() -> History {
     };
     history.rates.add(2_000.0, 500.0, tally);
     history.marks.on_event(&Event {
-        code: "failed",
+        code: Some(model::event::EventCode::Failed),
         ..event(2_500.0, "Node 1 was crashed.")
     });
     let readings = &mut history.readings;

@@ -13,7 +13,7 @@ use crate::{DiskFault, Role};
 const HEARD_TICKS: u32 = 5;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Activity {
+pub struct Telemetry {
     pub election: Election,
     /// The total length of its keys and values.
     pub data_bytes: u64,
@@ -30,7 +30,7 @@ pub struct Timer {
     pub election: Election,
 }
 
-impl Activity {
+impl Telemetry {
     /// While heartbeats arrive, a timer moves by a few ticks and starts again. Then it counts as
     /// full, so that a healthy node has nothing new to report. With the paper's rules, people watch it.
     pub fn new(node: &Node, disk_fault: DiskFault) -> Self {
