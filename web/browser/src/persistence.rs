@@ -23,8 +23,6 @@ extern "C" {
     fn persisted() -> Result<Promise, JsValue>;
 }
 
-/// The `localStorage` key for the time of the last request.
-const ASKED: &str = "tabraft.asked-to-keep";
 /// How long to wait before asking again, in milliseconds: one week.
 const ASK_EVERY_MS: f64 = 7.0 * 24.0 * 3_600_000.0;
 /// Prefixes of keys that experiments, loads and benchmarks write. These can be written again.
@@ -88,20 +86,22 @@ pub fn is_due(key: &str) -> bool {
 
 /// Asks the browser to keep the data, unless it already does or was asked recently. Returns whether it has
 /// agreed just now.
-pub async fn ask() -> bool {
+///
+/// `key` is where `localStorage` has the time of the last request.
+pub async fn ask(key: &str) -> bool {
     // In Firefox this waits for the user's answer.
-    !answers_yes(persisted()).await && is_time_to_ask() && answers_yes(persist()).await
+    !answers_yes(persisted()).await && is_time_to_ask(key) && answers_yes(persist()).await
 }
 
 /// Whether enough time has passed since the last request. If so, records a new one.
-fn is_time_to_ask() -> bool {
+fn is_time_to_ask(key: &str) -> bool {
     // If the time can't be stored, the page would ask on each visit.
     let Some(storage) = web_storage::local() else {
         return false;
     };
-    let asked = storage.get_item(ASKED).ok().flatten();
+    let asked = storage.get_item(key).ok().flatten();
     let asked = asked.map(|it| js_sys::parse_float(&it));
     let now = js_sys::Date::now();
     let is_recent = asked.is_some_and(|asked| (0.0..ASK_EVERY_MS).contains(&(now - asked)));
-    !is_recent && storage.set_item(ASKED, &now.to_string()).is_ok()
+    !is_recent && storage.set_item(key, &now.to_string()).is_ok()
 }

@@ -33,7 +33,7 @@
 //!
 //! # How pages and workers talk
 //!
-//! - [`names`]: the channels and locks by which tabs find each other
+//! - [`names`]: the channels and locks by which tabs find each other; [`storage_keys`]: the keys of web storage
 //! - [`protocol`]: the messages between pages and workers, and between tabs
 //! - [`simulated`]: the messages between a page and its simulated cluster
 //! - [`merged`]: combines changes that several tabs make at the same time
@@ -76,6 +76,7 @@ pub mod settings;
 pub mod simulated;
 pub mod speed;
 pub mod status;
+pub mod storage_keys;
 pub mod story;
 pub mod telemetry;
 pub mod turn;

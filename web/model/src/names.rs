@@ -144,10 +144,8 @@ pub const RESETTER_LOCK: &str = "tabraft:resetter";
 /// The channel on which resets are announced to all pages of the origin, for any cluster.
 pub const RESET_CHANNEL: &str = "tabraft:reset";
 
-/// The prefix of clusters' databases and of keys in `localStorage`.
+/// The prefix of clusters' databases.
 pub const OURS: &str = "tabraft:";
-/// How the keys of measured rows begin in `localStorage`.
-pub const MEASUREMENTS: &str = "tabraft.measurement/";
 
 /// The prefix of the service worker's caches; see `www/sw.js`.
 pub const OUR_CACHES: &str = "tabraft ";

@@ -33,11 +33,6 @@ impl Name {
     const fn new(id: &'static str, title: &'static str, rule: &'static str) -> Self {
         Self { id, title, rule }
     }
-
-    /// Where `localStorage` has the player's fewest moves, once the puzzle is solved.
-    pub fn storage_key(self) -> String {
-        format!("tabraft.puzzle.{}", self.id)
-    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

@@ -8,9 +8,7 @@ use browser::web_storage;
 use client::experiments;
 use client::page::{files, home, linked_file};
 use model::course::Course;
-
-/// Where `localStorage` has the lesson of the path that was opened last.
-const VISITED: &str = "tabraft.course.visited";
+use model::storage_keys::local::VISITED;
 
 /// # Errors
 /// A sentence that says why the file couldn't be read.

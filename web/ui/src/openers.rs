@@ -11,8 +11,7 @@ use crate::shown::Shown;
 use crate::signal::set_if_changed;
 use browser::web_storage;
 use model::settings::Settings;
-
-const STORAGE_KEY: &str = "tabraft.messages";
+use model::storage_keys::session;
 
 #[derive(Clone, Copy, PartialEq)]
 enum State {
@@ -33,7 +32,7 @@ pub struct DiagramSwitch {
 impl DiagramSwitch {
     pub fn new(shown: Shown) -> Self {
         let stored =
-            web_storage::session().and_then(|storage| storage.get_item(STORAGE_KEY).ok()?);
+            web_storage::session().and_then(|storage| storage.get_item(session::MESSAGES).ok()?);
         let state = match stored.as_deref() {
             // etcd has no logs to show instead.
             _ if !shown.capabilities.logs => State::Chosen,
@@ -104,7 +103,7 @@ impl DiagramSwitch {
             State::Chosen => "chosen",
         };
         if let Some(storage) = web_storage::session() {
-            storage.set_item(STORAGE_KEY, word).ok();
+            storage.set_item(session::MESSAGES, word).ok();
         }
     }
 

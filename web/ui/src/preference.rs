@@ -1,15 +1,16 @@
 //! What a person has switched off in this browser, for all clusters and later visits.
 
 use browser::web_storage;
+use model::storage_keys::local;
 
 /// Has its key in the browser's storage.
 #[derive(Clone, Copy)]
 pub struct Preference(&'static str);
 
 /// Shortcuts that are a single key.
-pub const SINGLE_KEYS: Preference = Preference("tabraft.single-keys");
+pub const SINGLE_KEYS: Preference = Preference(local::SINGLE_KEYS);
 /// Writes and elections are replayed without a request.
-pub const REPLAYS: Preference = Preference("tabraft.replays");
+pub const REPLAYS: Preference = Preference(local::REPLAYS);
 
 impl Preference {
     /// `None` if the browser doesn't let the page read its storage.

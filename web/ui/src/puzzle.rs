@@ -12,25 +12,24 @@ use browser::web_storage;
 use client::page::address;
 use model::puzzle::{GameView, Move, NAMES, Name, Position, parse, to_text};
 use model::simulated::ToSimulation;
+use model::storage_keys::local;
 
 /// How many earlier games *Undo* can return to.
 const LEFT_MAX: usize = 32;
 
 fn best(name: Name) -> Option<usize> {
     web_storage::local()?
-        .get_item(&name.storage_key())
+        .get_item(&local::puzzle_best(name.id))
         .ok()??
         .parse()
         .ok()
 }
 
-fn solution_key(name: Name) -> String {
-    format!("{}.solution", name.storage_key())
-}
-
 /// The player's shortest solution.
 fn own_solution(name: Name) -> Option<Position> {
-    let stored = web_storage::local()?.get_item(&solution_key(name)).ok()??;
+    let stored = web_storage::local()?
+        .get_item(&local::puzzle_solution(name.id))
+        .ok()??;
     let (id, moves) = stored.split_once(' ')?;
     Some(position(id, &parse(moves).ok()?))
 }
@@ -42,11 +41,11 @@ fn remember_win(name: Name, game: &GameView) {
     };
     let is_best = best(name).is_none_or(|best| game.moves.len() <= best);
     if is_best {
-        _ = storage.set_item(&name.storage_key(), &game.moves.len().to_string());
+        _ = storage.set_item(&local::puzzle_best(name.id), &game.moves.len().to_string());
     }
     if is_best || own_solution(name).is_none() {
         _ = storage.set_item(
-            &solution_key(name),
+            &local::puzzle_solution(name.id),
             &format!("{} {}", game.id, to_text(&game.moves)),
         );
     }

@@ -3,22 +3,15 @@
 use std::collections::BTreeMap;
 
 use crate::text::figures;
-use model::names::{MEASUREMENTS, OURS, ROTATION_DATABASE};
+use model::names::{OURS, ROTATION_DATABASE};
 use model::reset::{Deleted, Kept, Stage};
-
-/// How the keys of `localStorage` begin that lessons write.
-const PROGRESS: [&str; 4] = [
-    "tabraft.course.",
-    "tabraft.finished.",
-    "tabraft.puzzle.",
-    "tabraft.story.",
-];
+use model::storage_keys::local;
 
 /// What will be lost, line by line.
 pub fn lines(kept: &Kept) -> Vec<String> {
     let mut lines = clusters(&kept.databases);
-    let is_progress = |key: &String| PROGRESS.iter().any(|prefix| key.starts_with(prefix));
-    let is_row = |key: &String| key.starts_with(MEASUREMENTS);
+    let is_progress = |key: &String| local::is_progress(key);
+    let is_row = |key: &String| local::is_row(key);
     for (is_there, line) in [
         (
             kept.stored.iter().any(is_progress),

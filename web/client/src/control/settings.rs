@@ -167,6 +167,6 @@ impl LiveSettings {
     }
 
     fn key(self) -> String {
-        format!("tabraft:{}:settings", self.peers.page.name)
+        model::storage_keys::local::settings(&self.peers.page.name)
     }
 }

@@ -21,6 +21,7 @@ use self::checker::Checker;
 use self::store::{Pair, Store, Watch};
 use crate::state::PageState;
 use browser::persistence;
+use model::storage_keys::local;
 use model::{ApiError, CallOptions, Update, Written};
 
 /// How often to check new operations, in milliseconds.
@@ -156,7 +157,7 @@ impl Data {
         if self.page.capabilities.disks && persistence::is_due(key) {
             let updates = self.page.updates;
             spawn_local(async {
-                if persistence::ask().await {
+                if persistence::ask(local::ASKED_TO_KEEP).await {
                     updates.publish(Update::Kept);
                 }
             });

@@ -7,20 +7,16 @@ use crate::page::{json, stored_data};
 use browser::web_storage;
 use model::ApiError;
 use model::measure::row::{Row, RowId};
-use model::names::MEASUREMENTS;
+use model::storage_keys::local;
 
 const ROWS_MAX: usize = 100;
-
-fn key((started_ms, place): RowId) -> String {
-    format!("{MEASUREMENTS}{started_ms}.{place:03}")
-}
 
 /// Oldest first.
 fn keys() -> Vec<String> {
     let mut keys = web_storage::local()
         .map(|storage| stored_data::names(&storage))
         .unwrap_or_default();
-    keys.retain(|key| key.starts_with(MEASUREMENTS));
+    keys.retain(|key| local::is_row(key));
     keys
 }
 
@@ -32,11 +28,12 @@ pub fn list() -> Vec<Row> {
 }
 
 pub fn delete(id: RowId) {
-    json::remove(&key(id));
+    json::remove(&local::row(id));
 }
 
 pub(super) fn store(row: &Row) -> Result<(), ApiError> {
-    json::store(&key(row.id()), row).map_err(browser_error("The result could not be stored"))?;
+    json::store(&local::row(row.id()), row)
+        .map_err(browser_error("The result could not be stored"))?;
     keys()
         .iter()
         .rev()

@@ -40,7 +40,7 @@ pub struct Undo {
 }
 
 fn key(control: &Control) -> String {
-    format!("tabraft.experiment/{}", control.peers.page.name)
+    model::storage_keys::experiment(&control.peers.page.name)
 }
 
 impl Undo {

@@ -5,7 +5,7 @@ use super::stored_data;
 use crate::error::warn_if_failed;
 use browser::{lock, web_storage};
 use model::names::{self, OURS};
-use model::{ApiError, Code};
+use model::{ApiError, Code, storage_keys};
 use storage::registry::RegistryError;
 use storage::{idb, registry};
 
@@ -53,7 +53,7 @@ pub async fn delete(cluster: &str) -> Result<(), ApiError> {
     registry::delete(cluster).await?;
     forget_experiments(cluster);
     if let Some(storage) = web_storage::local() {
-        let prefix = format!("{OURS}{cluster}:");
+        let prefix = storage_keys::of_cluster(cluster);
         for key in stored_data::names(&storage)
             .iter()
             .filter(|key| key.starts_with(&prefix))
@@ -70,11 +70,11 @@ pub(crate) fn forget_experiments(cluster: &str) {
         .into_iter()
         .flatten()
     {
-        for name in ["experiment", "written"] {
-            warn_if_failed(
-                "forget an experiment",
-                storage.remove_item(&format!("tabraft.{name}/{cluster}")),
-            );
+        for key in [
+            storage_keys::experiment(cluster),
+            storage_keys::local::written(cluster),
+        ] {
+            warn_if_failed("forget an experiment", storage.remove_item(&key));
         }
     }
 }

@@ -3,17 +3,16 @@
 use super::{address, lost_cluster};
 use browser::web_storage;
 use model::settings::address::Address;
-
-const KEY: &str = "tabraft.home";
+use model::storage_keys::HOME;
 
 /// Without storage, lessons lead back to the default cluster.
 pub fn remember() {
     let mut home = address::current().without_anchor();
     home.remove(&["experiment", "open", "question", "answer"]);
-    _ = web_storage::session().map(|storage| storage.set_item(KEY, &home.write()));
+    _ = web_storage::session().map(|storage| storage.set_item(HOME, &home.write()));
     // For a lesson in a new tab, which must not take this tab's nodes.
     home.remove(&["host"]);
-    _ = web_storage::local().map(|storage| storage.set_item(KEY, &home.write()));
+    _ = web_storage::local().map(|storage| storage.set_item(HOME, &home.write()));
 }
 
 /// It has no fragment. A cluster that was deleted meanwhile isn't made again.
@@ -21,7 +20,7 @@ pub fn link() -> String {
     let storages = [web_storage::session(), web_storage::local()];
     let stored = storages
         .into_iter()
-        .find_map(|storage| storage?.get_item(KEY).ok()?);
+        .find_map(|storage| storage?.get_item(HOME).ok()?);
     let exists = |home: &String| {
         Address::read(home)
             .get("cluster")

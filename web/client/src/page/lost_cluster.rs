@@ -6,6 +6,7 @@ use js_sys::Reflect;
 use super::window;
 use crate::error::warn_if_failed;
 use browser::web_storage;
+use model::storage_keys::local;
 
 /// Remembers a cluster. Returns whether this browser had another one of this name.
 pub fn remember(cluster: &str, identity: u64) -> bool {
@@ -13,7 +14,7 @@ pub fn remember(cluster: &str, identity: u64) -> bool {
     if let Some(storage) = web_storage::local() {
         warn_if_failed(
             "record that this cluster exists",
-            storage.set_item(&key(cluster), &identity),
+            storage.set_item(&local::identity(cluster), &identity),
         );
     }
     before.is_some_and(|before| before != identity)
@@ -26,7 +27,7 @@ pub fn was_here(cluster: &str) -> bool {
 
 /// Calls back when another tab has made a new cluster of this name.
 pub fn on_replaced(cluster: &str, identity: u64, callback: impl Fn() + 'static) {
-    let (key, identity) = (key(cluster), format!("{identity:016x}"));
+    let (key, identity) = (local::identity(cluster), format!("{identity:016x}"));
     window::on_event("storage", move |event| {
         let get = |name: &str| Reflect::get(&event, &name.into()).ok()?.as_string();
         if get("key").as_ref() == Some(&key) && get("newValue").is_some_and(|new| new != identity) {
@@ -36,9 +37,7 @@ pub fn on_replaced(cluster: &str, identity: u64, callback: impl Fn() + 'static) 
 }
 
 fn stored(cluster: &str) -> Option<String> {
-    web_storage::local()?.get_item(&key(cluster)).ok()?
-}
-
-fn key(cluster: &str) -> String {
-    format!("tabraft:{cluster}:identity")
+    web_storage::local()?
+        .get_item(&local::identity(cluster))
+        .ok()?
 }

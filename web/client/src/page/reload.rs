@@ -5,6 +5,7 @@
 use crate::error::warn_if_failed;
 use browser::web_storage;
 use model::names::TabId;
+use model::storage_keys::session;
 use model::{ApiError, Code};
 
 /// What this tab hosted before it was reloaded, and its number at that time.
@@ -18,13 +19,17 @@ pub struct Before {
 pub fn remember(cluster: &str, tab: &str, hosted: &[u64]) {
     let ids: Vec<String> = hosted.iter().map(u64::to_string).collect();
     if let Some(storage) = web_storage::session() {
-        let stored = storage.set_item(&key(cluster), &format!("{tab};{}", ids.join(",")));
+        let stored = storage.set_item(
+            &session::hosted(cluster),
+            &format!("{tab};{}", ids.join(",")),
+        );
         warn_if_failed("remember this tab's nodes for a reload", stored);
     }
 }
 
 pub fn hosted_before(cluster: &str) -> Before {
-    let stored = web_storage::session().and_then(|it| it.get_item(&key(cluster)).ok()?);
+    let stored =
+        web_storage::session().and_then(|it| it.get_item(&session::hosted(cluster)).ok()?);
     parse(&stored.unwrap_or_default())
 }
 
@@ -46,13 +51,17 @@ fn navigation_type() -> Option<wasm_bindgen::JsValue> {
 
 pub fn remember_faulty_links(cluster: &str, are_faulty: bool) {
     if let Some(storage) = web_storage::session() {
-        let stored = storage.set_item(&links_key(cluster), if are_faulty { "faulty" } else { "" });
+        let stored = storage.set_item(
+            &session::links(cluster),
+            if are_faulty { "faulty" } else { "" },
+        );
         warn_if_failed("remember the links for a reload", stored);
     }
 }
 
 pub fn had_faulty_links(cluster: &str) -> bool {
-    let stored = web_storage::session().and_then(|it| it.get_item(&links_key(cluster)).ok()?);
+    let stored =
+        web_storage::session().and_then(|it| it.get_item(&session::links(cluster)).ok()?);
     stored.is_some_and(|text| !text.is_empty())
 }
 
@@ -60,7 +69,7 @@ pub fn had_faulty_links(cluster: &str) -> bool {
 pub fn remember_error(cluster: &str, error: &ApiError) {
     if let Some(storage) = web_storage::session() {
         let stored = storage.set_item(
-            &error_key(cluster),
+            &session::error(cluster),
             &format!("{} {}", error.code, error.message),
         );
         warn_if_failed("remember an error for a reload", stored);
@@ -69,18 +78,13 @@ pub fn remember_error(cluster: &str, error: &ApiError) {
 
 pub fn take_error(cluster: &str) -> Option<ApiError> {
     let storage = web_storage::session()?;
-    let stored = storage.get_item(&error_key(cluster)).ok()??;
-    warn_if_failed("forget an error", storage.remove_item(&error_key(cluster)));
+    let stored = storage.get_item(&session::error(cluster)).ok()??;
+    warn_if_failed(
+        "forget an error",
+        storage.remove_item(&session::error(cluster)),
+    );
     let (code, message) = stored.split_once(' ')?;
     Some(ApiError::new(Code::named(code), message))
-}
-
-fn error_key(cluster: &str) -> String {
-    format!("tabraft:{cluster}:error")
-}
-
-fn links_key(cluster: &str) -> String {
-    format!("tabraft:{cluster}:links")
 }
 
 fn parse(stored: &str) -> Before {
@@ -89,10 +93,6 @@ fn parse(stored: &str) -> Before {
         tab: tab.into(),
         hosted: ids.split(',').filter_map(|id| id.parse().ok()).collect(),
     }
-}
-
-fn key(cluster: &str) -> String {
-    format!("tabraft:{cluster}:hosted")
 }
 
 #[cfg(test)]

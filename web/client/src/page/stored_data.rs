@@ -12,6 +12,7 @@ use browser::web_storage;
 use model::ApiError;
 use model::names::{OUR_CACHES, OURS, ROTATION_DATABASE, caches_lock};
 pub use model::reset::{Deleted, Kept, Left};
+use model::storage_keys::is_ours;
 use storage::idb;
 
 /// How many times to look for databases. Some may have been in creation when the deletion started.
@@ -155,10 +156,6 @@ pub(crate) fn names(storage: &Storage) -> Vec<String> {
     let mut ours: Vec<_> = keys.filter(|it| is_ours(it)).collect();
     ours.sort_unstable();
     ours
-}
-
-fn is_ours(key: &str) -> bool {
-    key.starts_with(OURS) || key.starts_with("tabraft.")
 }
 
 /// Forgets what this tab had stored for its own reload.

@@ -5,6 +5,7 @@ use serde::Deserialize;
 use super::finished;
 use crate::course::load_json;
 use client::page::address;
+use model::storage_keys::local;
 
 /// All fields but id, title, topic and story are parameters of the page.
 #[derive(Clone, Deserialize)]
@@ -24,11 +25,11 @@ pub struct Exercise {
 
 impl Exercise {
     fn key(&self) -> String {
-        finished::exercise_key(self.id.as_ref().unwrap_or(&self.title))
+        local::finished_exercise(self.id.as_ref().unwrap_or(&self.title))
     }
 
     pub fn is_finished(&self) -> bool {
-        finished::has(&self.key()) || finished::has(&finished::exercise_key(&self.title))
+        finished::has(&self.key()) || finished::has(&local::finished_exercise(&self.title))
     }
 
     pub fn link(&self) -> String {
@@ -44,7 +45,7 @@ pub async fn load() -> Result<Vec<Exercise>, String> {
     let all: Vec<Exercise> = load_json("exercises.json").await?;
     // An exercise can have been finished before it had an id.
     for exercise in &all {
-        if finished::has(&finished::exercise_key(&exercise.title)) {
+        if finished::has(&local::finished_exercise(&exercise.title)) {
             finished::mark(&exercise.key());
         }
     }

@@ -2,14 +2,6 @@
 
 use browser::web_storage;
 
-pub fn experiment_key(id: &str) -> String {
-    format!("tabraft.finished.experiment.{id}")
-}
-
-pub fn exercise_key(id: &str) -> String {
-    format!("tabraft.finished.exercise.{id}")
-}
-
 pub fn mark(key: &str) {
     // Without storage, only the check mark is missing.
     _ = web_storage::local().map(|storage| storage.set_item(key, "yes"));

@@ -12,6 +12,7 @@ use crate::shown::Shown;
 use crate::signal::set_if_changed;
 use browser::clock;
 use client::experiments::{self, Experiment, Finding, News, Taker};
+use model::storage_keys::local;
 use model::{ApiError, Code};
 use view_model::guide::{Done, Now, Progress, verdict};
 
@@ -227,7 +228,9 @@ impl Trial {
         let is_stopped = matches!(&outcome, Err(error) if error.code == Code::Stopped);
         let findings = match outcome {
             Ok(findings) => {
-                finished::mark(&finished::experiment_key(&self.experiment.read_value().id));
+                finished::mark(&local::finished_experiment(
+                    &self.experiment.read_value().id,
+                ));
                 self.action
                     .say(verdict(findings.iter().map(|it| it.holds)).to_owned());
                 Some(findings)

@@ -10,6 +10,7 @@ use crate::story::book;
 use client::experiments::Experiment;
 use model::course::Course;
 use model::puzzle;
+use model::storage_keys::local;
 use model::story::Story;
 
 #[derive(Clone, Copy, PartialEq)]
@@ -137,7 +138,7 @@ fn puzzle(name: puzzle::Name) -> Lesson {
             rule => format!("Missing rule: {rule}"),
         },
         link: format!("?puzzle={}", name.id),
-        is_done: finished::has(&name.storage_key()),
+        is_done: finished::has(&local::puzzle_best(name.id)),
     }
 }
 
@@ -148,6 +149,6 @@ fn experiment(experiment: &Experiment) -> Lesson {
         title: experiment.title.clone(),
         note: String::new(),
         link: experiment.lesson.clone(),
-        is_done: finished::has(&finished::experiment_key(&experiment.id)),
+        is_done: finished::has(&local::finished_experiment(&experiment.id)),
     }
 }

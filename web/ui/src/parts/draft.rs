@@ -5,6 +5,7 @@ use std::cell::RefCell;
 use leptos::prelude::*;
 
 use browser::web_storage;
+use model::storage_keys::session;
 
 thread_local! {
     /// The latest key and text of each field. A frame may have no `sessionStorage`.
@@ -20,7 +21,7 @@ pub struct Draft {
 impl Draft {
     /// Resumes the draft of this field about this subject, or else begins with `original`.
     pub fn new(field: &str, subject: &str, original: String) -> Self {
-        let key = format!("tabraft.draft.{field}.{subject}");
+        let key = session::draft(field, subject);
         let draft = Self {
             text: RwSignal::new(load(&key).unwrap_or_else(|| original.clone())),
             original: StoredValue::new(original),

@@ -2,10 +2,8 @@
 
 use browser::web_storage;
 use client::page::{files, linked_file};
+use model::storage_keys::local;
 use model::story::{Story, decode};
-
-/// Before a story's id, in the key of its progress.
-const READ: &str = "tabraft.story.";
 
 pub async fn load() -> Result<Vec<Story>, String> {
     let (bytes, _) = linked_file::part(&files::address("story.txt"), 0)
@@ -16,7 +14,7 @@ pub async fn load() -> Result<Vec<Story>, String> {
 
 pub fn steps_read(id: &str) -> usize {
     let stored =
-        web_storage::local().and_then(|storage| storage.get_item(&format!("{READ}{id}")).ok()?);
+        web_storage::local().and_then(|storage| storage.get_item(&local::story(id)).ok()?);
     stored.and_then(|text| text.parse().ok()).unwrap_or(0)
 }
 
@@ -24,6 +22,6 @@ pub fn steps_read(id: &str) -> usize {
 pub fn mark_read(id: &str, count: usize) {
     if count > steps_read(id) {
         _ = web_storage::local()
-            .map(|storage| storage.set_item(&format!("{READ}{id}"), &count.to_string()));
+            .map(|storage| storage.set_item(&local::story(id), &count.to_string()));
     }
 }
