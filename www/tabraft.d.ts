@@ -191,6 +191,7 @@ declare namespace Tabraft {
     snapshotEntries: number; snapshotBytes: number; catchupEntries: number; succession: boolean; salvage: boolean;
     revive: "auto" | "all" | "manual"; sitOutTicks: number; stepDownTicks: number; reopenTicks: number; tickMs: number;
     rules: "production" | "paper"; preVote: "auto" | "on" | "off"; checkQuorum: "auto" | "on" | "off";
+    linkDelayMs: number; linkLossPct: number;
   };
   type Settings = LiveSettings & {
     engine: "tabs" | "etcd" | "sim"; host: string; cluster: string; nodes: number; archive: boolean; durability: "strict" | "relaxed";

@@ -1,6 +1,6 @@
 //! Sends a node's messages, and applies link faults to them.
 
-use std::cell::{Cell, RefCell};
+use std::cell::RefCell;
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 use std::rc::{Rc, Weak};
@@ -28,9 +28,8 @@ const DELAYED_MAX: usize = 10_000;
 pub struct Net {
     cluster: String,
     node: u64,
-    faults: RefCell<HashMap<u64, LinkFault>>,
-    /// Whether any link of the cluster has a fault.
-    has_faults: Cell<bool>,
+    /// Of the whole cluster, from [`FaultyLink::join`].
+    faults: RefCell<Vec<FaultyLink>>,
     /// Channels to clients, each with the time of its last use.
     clients: RefCell<HashMap<ClientId, (Channel, f64)>>,
     links: Weak<Links>,
@@ -45,7 +44,6 @@ impl Net {
             cluster: cluster.into(),
             node,
             faults: RefCell::default(),
-            has_faults: Cell::new(false),
             clients: RefCell::default(),
             links,
             group: RefCell::default(),
@@ -53,24 +51,23 @@ impl Net {
         }
     }
 
-    /// Keeps the faults of this node's outgoing links.
     pub fn set_faults(&self, faults: &[FaultyLink]) {
-        let mine = faults.iter().filter(|link| link.from == self.node);
-        *self.faults.borrow_mut() = mine.map(|link| (link.to, link.fault)).collect();
-        self.has_faults.set(!faults.is_empty());
+        self.faults.replace(faults.to_vec());
     }
 
     pub fn has_faults(&self) -> bool {
-        self.has_faults.get()
+        !self.faults.borrow().is_empty()
+    }
+
+    fn fault(&self, to: NodeId) -> Option<LinkFault> {
+        Some(FaultyLink::in_force(&self.faults.borrow(), self.node, to))
+            .filter(|fault| *fault != LinkFault::default())
     }
 
     /// Whether a link fault drops the next envelope for this address.
     pub fn loses(&self, to: Address) -> bool {
         let Address::Node(id) = to else { return false };
-        self.faults
-            .borrow()
-            .get(&id)
-            .is_some_and(|fault| happens(fault.loss_pct))
+        self.fault(id).is_some_and(|fault| happens(fault.loss_pct))
     }
 
     /// Sends an envelope. Call [`Net::flush`] after the last one of a turn.
@@ -79,9 +76,7 @@ impl Net {
             Address::Node(id) => id,
             Address::Client(id) => return warn(self.reply(id, &envelope.encode())),
         };
-        let fault = self.faults.borrow().get(&id).copied();
-
-        let Some(fault) = fault else {
+        let Some(fault) = self.fault(id) else {
             return self.gather(id, envelope, turn);
         };
 

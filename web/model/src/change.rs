@@ -8,7 +8,7 @@ use serde::ser::SerializeMap;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use tabraft::node::{Limits, Rules};
 
-use crate::settings::{Setting, Settings, Values};
+use crate::settings::{LINK_NAMES, Setting, Settings, Values};
 
 /// Settings that can change while a node is running.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
@@ -48,6 +48,11 @@ impl Change {
             change.set(setting, setting.get(settings));
         }
         change
+    }
+
+    /// Takes the delay and the loss from all links.
+    pub fn clear_links() -> Self {
+        Self::of(&LINK_NAMES.map(|name| (name, "0")))
     }
 
     pub fn is_empty(&self) -> bool {
@@ -143,6 +148,9 @@ impl Serialize for Change {
             let key = setting.key();
             match (&setting.values, value.parse::<u64>()) {
                 (Values::Number(..), Ok(number)) => map.serialize_entry(&key, &number)?,
+                (Values::Decimal(..), _) => {
+                    map.serialize_entry(&key, &tabraft::decimal::parse(value))?
+                }
                 (Values::Switch(_), _) => map.serialize_entry(&key, &(value == "on"))?,
                 _ => map.serialize_entry(&key, value)?,
             }
@@ -219,7 +227,7 @@ mod tests {
     /// All settings that can change.
     const ALL: &str = r#"{ "snapshotEntries": 20, "snapshotBytes": 4096, "catchupEntries": 7, "salvage": false,
         "succession": false, "revive": "all", "sitOutTicks": 11, "stepDownTicks": 12, "reopenTicks": 13,
-        "tickMs": 20, "rules": "paper", "preVote": "on", "checkQuorum": "off" }"#;
+        "tickMs": 20, "rules": "paper", "preVote": "on", "checkQuorum": "off", "linkDelayMs": 40.0, "linkLossPct": 0.5 }"#;
 
     #[test]
     fn a_change_is_split_by_names() {

@@ -24,6 +24,16 @@ impl LinkFault {
     pub fn is_cut(&self) -> bool {
         self.loss_pct >= 100.0
     }
+
+    /// This fault of one link, with the delay and the loss of `all` links where it has none.
+    fn over(self, all: Self) -> Self {
+        let or = |own: f64, common| if own > 0.0 { own } else { common };
+        Self {
+            delay_ms: or(self.delay_ms, all.delay_ms),
+            loss_pct: or(self.loss_pct, all.loss_pct),
+            ..self
+        }
+    }
 }
 
 /// The `LinkFault` of one direction.
@@ -32,6 +42,39 @@ pub struct FaultyLink {
     pub from: u64,
     pub to: u64,
     pub fault: LinkFault,
+}
+
+impl FaultyLink {
+    /// The list that nodes get, and that simulated runs save. What `all` links have is in it as a link from 0 to 0.
+    pub fn join(mut single: Vec<Self>, all: LinkFault) -> Vec<Self> {
+        single.extend((all != LinkFault::default()).then_some(Self {
+            from: 0,
+            to: 0,
+            fault: all,
+        }));
+        single
+    }
+
+    /// The reverse of [`Self::join`].
+    pub fn split(links: &[Self]) -> (Vec<Self>, LinkFault) {
+        let (all, single): (Vec<Self>, _) = links.iter().partition(|link| link.from == 0);
+        (
+            single,
+            all.first().map(|link| link.fault).unwrap_or_default(),
+        )
+    }
+
+    /// What such a list does to one direction.
+    pub fn in_force(links: &[Self], from: u64, to: u64) -> LinkFault {
+        let find = |direction| {
+            links
+                .iter()
+                .find(|link| (link.from, link.to) == direction)
+                .map(|link| link.fault)
+                .unwrap_or_default()
+        };
+        find((from, to)).over(find((0, 0)))
+    }
 }
 
 /// Injected faults of a node's disk.

@@ -19,8 +19,9 @@ use tabraft::sim::copies::VolatileState;
 
 pub use self::behaviour::Behaviour;
 pub use self::current::CurrentSettings;
-pub use self::rules::RULE_NAMES;
+pub use self::rules::{RULE_NAMES, SlowLinks};
 pub use self::table::{ALL, Setting, Values};
+use crate::LinkFault;
 use crate::logs::Logs;
 use crate::measure::plan::SetUp;
 use crate::puzzle::Position;
@@ -156,6 +157,8 @@ pub struct Settings {
     pub is_paper: bool,
     pub pre_vote: Option<bool>,
     pub check_quorum: Option<bool>,
+    /// The delay and the loss of all links, below the faults of single ones.
+    pub all_links: LinkFault,
     /// What the link asks, and the answer that opens on request. Both may be empty.
     pub question: String,
     pub answer: String,
@@ -189,6 +192,7 @@ impl Default for Settings {
             is_paper: false,
             pre_vote: None,
             check_quorum: None,
+            all_links: LinkFault::default(),
             question: String::new(),
             answer: String::new(),
             experiment: None,
@@ -208,6 +212,11 @@ const CLUSTER_NAME_MAX: usize = 64;
 pub const QUESTION_MAX: usize = 1_000;
 /// How fast the time of a simulated cluster can pass, relative to real time.
 pub const SPEEDS: RangeInclusive<f64> = 0.001..=10.0;
+
+/// A link that loses everything is cut, which is a fault.
+pub const LOSS_MAX_PCT: f64 = 99.0;
+/// The settings of all links.
+pub const LINK_NAMES: [&str; 2] = ["link_delay_ms", "link_loss_pct"];
 
 /// The valid range of a setting.
 pub type Bounds = RangeInclusive<u64>;
@@ -332,7 +341,7 @@ impl Settings {
             "seed" => self.simulation.seed = number(value, &(0..=u64::from(u32::MAX)))? as u32,
             "scenario" => self.simulation.scenario = Some(number(value, &(0..=SCENARIO_MAX))?),
             "bug" => self.simulation.bug = cluster_name(value)?,
-            "speed" => self.simulation.speed = speed(value)?,
+            "speed" => self.simulation.speed = decimal(value, &SPEEDS)?,
             "copy" => self.simulation.copy = cluster_name(value)?,
             "leaders" => self.simulation.leaders = node_ids(value)?,
             "candidates" => self.simulation.candidates = node_ids(value)?,
@@ -374,10 +383,11 @@ impl Settings {
             // A dot at the end belongs to the sentence around the link, not to the name.
             "experiment" => self.experiment = Some(cluster_name(value.trim_end_matches('.'))?),
             "measure" => {
-                self.measure = Some(
-                    SetUp::parse(value)
-                        .ok_or("a set-up such as leader,crash,10,200,0,0".to_owned())?,
-                )
+                let set_up = SetUp::parse(value)
+                    .ok_or("a set-up such as leader,crash,10,200,0,0".to_owned())?;
+                self.all_links.delay_ms = set_up.link_delay_ms;
+                self.all_links.loss_pct = set_up.loss_pct.min(LOSS_MAX_PCT);
+                self.measure = Some(set_up);
             }
             "open" => self.open = own_files(value)?,
             "view" => self.views = choice(value, &[("all", true), ("none", false)])?,
@@ -511,9 +521,9 @@ pub fn whole_number(bounds: &Bounds) -> String {
     format!("a whole number from {} to {}", bounds.start(), bounds.end())
 }
 
-fn speed(value: &str) -> Result<f64, String> {
-    let speed = tabraft::decimal::parse(value).filter(|it| SPEEDS.contains(it));
-    speed.ok_or_else(|| format!("a number from {} to {}", SPEEDS.start(), SPEEDS.end()))
+fn decimal(value: &str, bounds: &RangeInclusive<f64>) -> Result<f64, String> {
+    let number = tabraft::decimal::parse(value).filter(|number| bounds.contains(number));
+    number.ok_or_else(|| format!("a number from {} to {}", bounds.start(), bounds.end()))
 }
 
 fn choice<T: Copy>(value: &str, choices: &[(&str, T)]) -> Result<T, String> {

@@ -9,6 +9,7 @@ use model::message::{CLIENT, Message};
 use model::names;
 use model::point;
 use model::protocol::{TAB_PROTOCOL, TabEnvelope, TabMessage};
+use model::{FaultyLink, LinkFault};
 use tabraft::sim::agenda::{EventId, Happening};
 use tabraft::sim::meddling::Meddling;
 use tabraft::wire::{Address, Ask, Body, Envelope, NodeId, Read, Reply, Request, Role};
@@ -110,8 +111,8 @@ impl Stage {
             }
             Act::Inform(live, links) => {
                 self.configure(live);
-                self.world.network.faulty = links.iter().map(fault_of).collect();
                 self.links = links;
+                self.apply_links();
             }
             Act::Conditions(conditions) => self.set_conditions(conditions),
             Act::Meddle(event, how) => {
@@ -145,6 +146,27 @@ impl Stage {
             }
         }
         self.record(None);
+    }
+
+    /// Call this when the links have changed, and when a node was added.
+    pub(super) fn apply_links(&mut self) {
+        let (single, _) = FaultyLink::split(&self.links);
+        let ids = || self.world.hosts.keys().copied();
+        let directions = ids().flat_map(|from| {
+            ids()
+                .filter(move |to| *to != from)
+                .map(move |to| (from, to))
+        });
+        self.world.network.faulty = directions
+            .chain(single.iter().map(|link| (link.from, link.to)))
+            .map(|(from, to)| FaultyLink {
+                from,
+                to,
+                fault: FaultyLink::in_force(&self.links, from, to),
+            })
+            .filter(|link| link.fault != LinkFault::default())
+            .map(|link| fault_of(&link))
+            .collect();
     }
 
     /// Whether a node runs, and neither leads nor campaigns.

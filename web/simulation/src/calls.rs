@@ -119,7 +119,10 @@ impl Stage {
                 self.set_disk(id, DiskFault::default());
                 match self.world.hosts.contains_key(&id) {
                     true => self.world.start(id),
-                    false => self.world.add_joiner(id),
+                    false => {
+                        self.world.add_joiner(id);
+                        self.apply_links();
+                    }
                 }
                 if !self.running().contains(&id) {
                     let sentence =

@@ -180,7 +180,7 @@ impl Stage {
 
     /// Those that people have changed, and those that a scenario has cut.
     fn faulty_links(&self) -> Vec<FaultyLink> {
-        let mut links = self.links.clone();
+        let (mut links, _) = FaultyLink::split(&self.links);
         for (from, to) in self.cuts() {
             links.retain(|link| (link.from, link.to) != (from, to));
             links.push(FaultyLink {

@@ -184,7 +184,7 @@ fn App(client: Client) -> impl IntoView {
     provide_context(Situation(Memo::new(move |_| live.situation())));
 
     let room = cluster.room().map(|_| room::follow(client));
-    let summary = summary::follow(shown, room, is_informed);
+    let summary = summary::follow(shown, room, is_informed, settings);
     let ledger = live.ledger;
     let requests = Requests::new(client, shown, ledger);
     let tab_name = title::follow(client, live.status);

@@ -6,16 +6,16 @@ use tabraft::node::ELECTION_TICKS;
 use crate::text::figures::grouped;
 use crate::text::number::{self, Units};
 use model::DiskFault;
-use model::settings::{Bounds, Setting, Settings, Values};
+use model::settings::{Bounds, LOSS_MAX_PCT, Setting, Settings, Values};
 
 const MIB: f64 = 1_048_576.0;
-const LINK_DELAYS_MS: Bounds = 0..=60_000;
 
 /// The unit of a setting in the form.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Unit {
     Entries,
     Mebibytes,
+    Percent,
     /// The setting is a tick, and the form has the election timeout.
     Timeout,
     /// The setting counts steps of this length.
@@ -28,6 +28,8 @@ impl Unit {
     pub fn of(setting: &Setting, settings: &Settings) -> Self {
         match setting.name {
             "tick_ms" => Self::Timeout,
+            "link_delay_ms" => Self::Milliseconds { step: 1 },
+            "link_loss_pct" => Self::Percent,
             "snapshot_bytes" => Self::Mebibytes,
             name if name.ends_with("_ticks") => Self::Milliseconds {
                 step: settings.tick_ms,
@@ -39,6 +41,7 @@ impl Unit {
     pub fn word(self) -> &'static str {
         match self {
             Self::Entries => "entries",
+            Self::Percent => "%",
             Self::Mebibytes => "MiB",
             Self::Timeout | Self::Milliseconds { .. } => "ms",
         }
@@ -47,9 +50,12 @@ impl Unit {
 
 /// The value in force, without its unit.
 pub fn format(setting: &Setting, settings: &Settings) -> String {
-    let value: u64 = setting.get(settings).parse().unwrap_or_default();
+    let text = setting.get(settings);
+    let Ok(value) = text.parse::<u64>() else {
+        return text;
+    };
     match Unit::of(setting, settings) {
-        Unit::Entries => grouped(value),
+        Unit::Percent | Unit::Entries => grouped(value),
         Unit::Timeout => grouped(value * ELECTION_TICKS as u64),
         Unit::Mebibytes => ((value as f64 / MIB * 1e4).round() / 1e4).to_string(),
         Unit::Milliseconds { step } => grouped(value * step),
@@ -58,11 +64,14 @@ pub fn format(setting: &Setting, settings: &Settings) -> String {
 
 /// The typed value as in the URL.
 pub fn parse(typed: &str, setting: &Setting, settings: &Settings) -> Result<String, String> {
-    let Values::Number(bounds, _) = &setting.values else {
-        return Ok(typed.to_owned());
+    let bounds = match &setting.values {
+        Values::Number(bounds, _) => bounds,
+        Values::Decimal(most, _) => &(0..=*most as u64),
+        _ => return Ok(typed.to_owned()),
     };
     let (least, most) = (*bounds.start(), *bounds.end());
     let value = match Unit::of(setting, settings) {
+        Unit::Percent => return loss_percent(typed).map(|percent| percent.to_string()),
         Unit::Entries => whole(typed, number::ENTRIES, bounds)?,
         Unit::Mebibytes => {
             let unit = if typed.contains(['b', 'B']) {
@@ -114,16 +123,11 @@ pub fn disk_delay_ms(typed: &str) -> Result<u64, String> {
     whole(typed, number::MS, &(1..=DiskFault::HANG_MS as u64))
 }
 
-pub fn link_delay_ms(typed: &str) -> Result<f64, String> {
-    whole(typed, number::MS, &LINK_DELAYS_MS).map(|ms| ms as f64)
-}
-
-/// A link that loses everything is cut, which the map does.
-pub fn loss_percent(typed: &str) -> Result<f64, String> {
+fn loss_percent(typed: &str) -> Result<f64, String> {
     let percent = number::decimal(typed, number::PERCENT, &(0.0..=f64::MAX));
     percent
         .ok()
-        .filter(|percent| *percent <= 99.0)
+        .filter(|percent| *percent <= LOSS_MAX_PCT)
         .ok_or_else(|| "Type a number from 0 to 99 %.".to_owned())
 }
 
@@ -168,7 +172,11 @@ mod tests {
             "1000", "1,000", "1.000", " 1 000 ", "1000 ms", "1000ms", "1 s", "1 second",
         ] {
             assert_eq!(typed("tick_ms", text).as_deref(), Ok("100"), "{text}");
-            assert_eq!(link_delay_ms(text), Ok(1_000.0), "{text}");
+            assert_eq!(
+                typed("link_delay_ms", text).as_deref(),
+                Ok("1000"),
+                "{text}"
+            );
         }
         for tick_ms in 10..=1_000 {
             assert_eq!(

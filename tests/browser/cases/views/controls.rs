@@ -167,8 +167,8 @@ pub async fn settings_as_typed(case: &Case) -> Result<()> {
     tab.shows_numbers("settings-tick-ms-notes", &[100]).await?;
     tab.set("settings-tick-ms", "50").await?;
     tab.fails("settings-tick-ms-notes", "BAD_ARGUMENT").await?;
-    tab.set("settings-loss", "20 %").await?;
-    tab.claims("help", "Heal").await?;
+    tab.set("settings-link-loss-pct", "20 %").await?;
+    tab.claims("sentence", "LinkLoss").await?;
     tab.press("behave-servers").await?;
     tab.claims("open-settings", "servers").await?;
     let chosen = tab.settings().await?;

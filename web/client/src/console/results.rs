@@ -99,7 +99,7 @@ pub fn settings(cluster: &Cluster) -> Outcome {
     for setting in &ALL {
         let value = setting.get(&settings);
         let value = match &setting.values {
-            Values::Number(..) => {
+            Values::Number(..) | Values::Decimal(..) => {
                 tabraft::decimal::parse(&value).map_or(JsValue::NULL, JsValue::from)
             }
             Values::Switch(_) => (value == "on").into(),

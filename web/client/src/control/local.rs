@@ -98,7 +98,7 @@ impl LocalNodes {
             live: settings.live(),
             cluster: settings.cluster,
             shared_store: self.peers.page.capabilities.disks,
-            faults: self.peers.state().links.faults(),
+            faults: self.peers.links_for_nodes(),
             wait: false,
         })
     }
@@ -184,7 +184,7 @@ impl LocalNodes {
 
     /// Sends a node the current links and settings.
     pub(super) async fn update(&self, id: u64) -> Result<(), ApiError> {
-        let faults = self.peers.state().links.faults();
+        let faults = self.peers.links_for_nodes();
         self.workers
             .update(id, faults, &self.peers.page.settings())
             .await

@@ -27,7 +27,7 @@ use model::point::Ending;
 use model::protocol::TabMessage;
 use model::report::status_of;
 use model::simulated::ToSimulation;
-use model::{ApiError, Event, NodeStatus, State, Update, revival};
+use model::{ApiError, Event, FaultyLink, NodeStatus, State, Update, revival};
 use storage::registry;
 
 /// How long to wait for a node's status before using the last known one, in milliseconds.
@@ -105,6 +105,14 @@ impl Peers {
 
     pub fn state(&self) -> Ref<'_, ClusterState> {
         self.state.borrow()
+    }
+
+    /// What nodes must know of the links: their faults and their settings.
+    pub fn links_for_nodes(&self) -> Vec<FaultyLink> {
+        FaultyLink::join(
+            self.state().links.faults(),
+            self.page.settings.borrow().get().all_links,
+        )
     }
 
     /// Passes a change of the state on to revival, to the requests and to the views.

@@ -1,6 +1,7 @@
 //! The rules that follow from the settings.
 
-use tabraft::node::Rules;
+use serde::{Deserialize, Serialize};
+use tabraft::node::{ELECTION_TICKS, Rules};
 
 use super::{Engine, Revive, Settings};
 use crate::change::{Change, Conditions};
@@ -10,7 +11,39 @@ pub const RULE_NAMES: [&str; 3] = ["rules", "pre_vote", "check_quorum"];
 /// Real nodes with the paper's rules time out after 2 to 4 seconds, so that people can act in between.
 const PAPER_TICK_MS: u64 = 200;
 
+/// A round trip between two nodes takes at least the shortest election timeout.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct SlowLinks {
+    round_trip_ms: f64,
+    timeout_ms: u64,
+}
+
+impl SlowLinks {
+    pub fn sentence(self) -> String {
+        let Self {
+            round_trip_ms,
+            timeout_ms,
+        } = self;
+        format!(
+            "A round trip takes {round_trip_ms} ms, so no election can finish within the timeout of {timeout_ms} ms."
+        )
+    }
+}
+
 impl Settings {
+    /// The shortest election timeout.
+    pub fn timeout_ms(&self) -> u64 {
+        self.tick_ms * ELECTION_TICKS as u64
+    }
+
+    pub fn slow_links(&self, voters: usize) -> Option<SlowLinks> {
+        let (round_trip_ms, timeout_ms) = (2.0 * self.all_links.delay_ms, self.timeout_ms());
+        (voters > 1 && round_trip_ms >= timeout_ms as f64).then_some(SlowLinks {
+            round_trip_ms,
+            timeout_ms,
+        })
+    }
+
     pub fn rules(&self) -> Rules {
         let mut rules = if self.is_paper {
             Rules::PAPER

@@ -1,7 +1,8 @@
 //! The settings of a cluster: their names, values and descriptions.
 
 use super::{
-    Bounds, Durability, NODES_MAX, Revive, SWITCH, Settings, choice, cluster_name, number,
+    Bounds, Durability, LOSS_MAX_PCT, NODES_MAX, Revive, SWITCH, Settings, choice, cluster_name,
+    decimal, number,
 };
 
 /// A setting that describes a cluster, as opposed to what one tab hosts and shows.
@@ -22,6 +23,8 @@ pub struct Setting {
 pub enum Values {
     Name(Field<String>),
     Number(Bounds, Field<u64>),
+    /// From 0 to this maximum.
+    Decimal(f64, Field<f64>),
     Switch(Field<bool>),
     Durability(Field<Durability>),
     Revive(Field<Revive>),
@@ -47,7 +50,7 @@ const AUTO: [(&str, Option<bool>); 3] = [("auto", None), ("on", Some(true)), ("o
 /// The maximum is half a day with the longest tick.
 const PAUSE_TICKS: Bounds = 2..=43_200;
 
-pub static ALL: [Setting; 17] = [
+pub static ALL: [Setting; 19] = [
     Setting {
         name: "cluster",
         label: "Cluster",
@@ -198,6 +201,26 @@ pub static ALL: [Setting; 17] = [
         is_live: true,
         values: Values::Auto((|s| &s.check_quorum, |s| &mut s.check_quorum)),
     },
+    Setting {
+        name: "link_delay_ms",
+        label: "Delay on all links",
+        description: "One way. A round trip takes twice as long.",
+        is_live: true,
+        values: Values::Decimal(
+            60_000.0,
+            (|s| &s.all_links.delay_ms, |s| &mut s.all_links.delay_ms),
+        ),
+    },
+    Setting {
+        name: "link_loss_pct",
+        label: "Loss on all links",
+        description: "The share of Raft messages that are dropped.",
+        is_live: true,
+        values: Values::Decimal(
+            LOSS_MAX_PCT,
+            (|s| &s.all_links.loss_pct, |s| &mut s.all_links.loss_pct),
+        ),
+    },
 ];
 
 impl Setting {
@@ -227,6 +250,7 @@ impl Setting {
         match &self.values {
             Values::Name((get, _)) => get(settings).clone(),
             Values::Number(_, (get, _)) => get(settings).to_string(),
+            Values::Decimal(_, (get, _)) => get(settings).to_string(),
             Values::Switch((get, _)) => word(&SWITCH, get(settings)),
             Values::Durability((get, _)) => word(&DURABILITY, get(settings)),
             Values::Revive((get, _)) => word(&REVIVE, get(settings)),
@@ -243,6 +267,7 @@ impl Setting {
         match &self.values {
             Values::Name((_, field)) => *field(settings) = cluster_name(value)?,
             Values::Number(bounds, (_, field)) => *field(settings) = number(value, bounds)?,
+            Values::Decimal(most, (_, field)) => *field(settings) = decimal(value, &(0.0..=*most))?,
             Values::Switch((_, field)) => *field(settings) = choice(value, &SWITCH)?,
             Values::Durability((_, field)) => *field(settings) = choice(value, &DURABILITY)?,
             Values::Revive((_, field)) => *field(settings) = choice(value, &REVIVE)?,
@@ -257,7 +282,7 @@ impl Values {
     /// The values to choose from. Empty for names and numbers.
     pub fn choices(&self) -> Vec<&'static str> {
         match self {
-            Self::Name(_) | Self::Number(..) => Vec::new(),
+            Self::Name(_) | Self::Number(..) | Self::Decimal(..) => Vec::new(),
             Self::Switch(_) => SWITCH.map(|(word, _)| word).into(),
             Self::Durability(_) => DURABILITY.map(|(word, _)| word).into(),
             Self::Revive(_) => REVIVE.map(|(word, _)| word).into(),

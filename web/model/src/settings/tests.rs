@@ -40,6 +40,7 @@ fn good_parameters_are_taken() {
     ]);
     assert_eq!(notices, Vec::<String>::new());
     let wanted = Settings {
+        all_links: LinkFault::default(),
         archive: false,
         is_paper: true,
         pre_vote: Some(true),
@@ -296,6 +297,7 @@ fn what_is_unusual_can_be_read_back() {
     settings.limits.catchup_entries = 5;
     settings.limits.sit_out_ticks = 9;
     settings.limits.step_down_ticks = 99;
+    (settings.all_links.delay_ms, settings.all_links.loss_pct) = (40.0, 0.5);
     let unusual = settings.unusual();
     assert_eq!(
         unusual.len(),

@@ -4,16 +4,22 @@ use leptos::prelude::*;
 
 use crate::shown::Shown;
 use client::kinds::room::server::Room;
+use model::settings::Settings;
 use view_model::summary::{self, Absence, Badge, Claim, Faults, Help, Observation, Summary};
 
 pub fn follow(
     shown: Shown,
     room: Option<Memo<Room>>,
     is_informed: RwSignal<bool>,
+    settings: RwSignal<Settings>,
 ) -> Memo<Summary> {
     Memo::new(move |_| {
         let is_offline = room.is_some_and(|room| !room.read().is_connected);
         let mut summary = describe(shown, is_offline, is_informed.get() && !shown.is_past());
+        // The record has no settings.
+        if shown.capabilities.control && !shown.is_past() && !shown.viewing.get() {
+            shown.status(|status| summary.add_link_settings(status, &settings.read()));
+        }
         // A simulation can't give old data to new nodes, but it can begin anew.
         if shown.capabilities.time && matches!(summary.help, Some(Help::Continue(_))) {
             summary = summary.without_tabs();

@@ -41,7 +41,7 @@ use model::archive::RestoreStep;
 use model::event::EventCode;
 use model::point::Ending;
 use model::settings::Settings;
-use model::{ApiError, FaultyLink, LinkFault};
+use model::{ApiError, Change, FaultyLink, LinkFault};
 use view_model::history::moment::PRESENT;
 use view_model::map::ways::Ways;
 use view_model::nodes::allowed_verbs::{Access, AllowedVerbs};
@@ -116,6 +116,7 @@ impl Controls {
                 // A node may turn out to have lost its disk. The status says which ones run.
                 Help::StartAll => control.nodes.start_all().await.map(|_| ""),
                 Help::Heal => control.links.heal().await.map(|_| "All links work."),
+                Help::ClearLinks => self.configure(Change::clear_links()).await.map(|_| ""),
                 Help::RepairDisks(_) => control.disks.repair_all().await.map(|()| ""),
                 Help::RepairArchive => control.archive.set_broken(false).await.map(|()| ""),
                 Help::Restore => control

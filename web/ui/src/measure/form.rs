@@ -7,7 +7,7 @@ use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::copy_link::copy;
 use crate::parts::focus::focus_first;
 use crate::parts::input::once_per_click;
-use crate::settings::fields::{DELAY, LOSS, NetworkFields, NumberField, SettingField};
+use crate::settings::fields::{NumberField, SettingField, TIMING};
 use crate::shown::Shown;
 use client::measure::rows;
 use model::ApiError;
@@ -89,8 +89,11 @@ pub fn Form(measuring: Measuring, shown: Shown) -> impl IntoView {
         })
     });
     let copy_link = move |_| {
-        let [link_delay_ms, loss_pct] =
-            [DELAY, LOSS].map(|field| untrack(|| controls.of_all_links(field)).unwrap_or_default());
+        let model::LinkFault {
+            delay_ms: link_delay_ms,
+            loss_pct,
+            ..
+        } = controls.settings.read_untracked().all_links;
         let set_up = SetUp {
             link_delay_ms,
             loss_pct,
@@ -122,8 +125,7 @@ pub fn Form(measuring: Measuring, shown: Shown) -> impl IntoView {
                 <b>{move || measuring.question.get().map(words::question)}</b>
             </div>
             <BehaviourField measuring />
-            {Setting::named("tick_ms").map(|setting| view! { <SettingField controls setting form=FORM /> })}
-            <NetworkFields controls form=FORM />
+            {Setting::live().filter(|setting| TIMING.contains(&setting.name)).map(|setting| view! { <SettingField controls setting form=FORM /> }).collect_view()}
         </fieldset>
         <div class="start">
             <button class="primary" type="button" data-testid="measure-start" aria-disabled=move || action.disabled() on:click=once_per_click(press)>

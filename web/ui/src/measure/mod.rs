@@ -17,7 +17,6 @@ use crate::load::speed::Speed;
 use crate::panel::{OpenPanel, Panel, PanelFrame};
 use crate::parts::action::ActionStatus;
 use crate::replay::Replay;
-use crate::settings::fields::{DELAY, LOSS};
 use crate::shown::player::Player;
 use crate::timeline::{Timeline, View};
 use client::measure::Progress;
@@ -58,13 +57,8 @@ impl Measuring {
             .measure
             .filter(|_| client.capabilities().disks);
         let action = ActionStatus::keeping();
-        if let Some(set_up) = linked {
+        if linked.is_some() {
             open.set(Some(Panel::Measure));
-            action.run_anyway(async move {
-                client.cluster().page.ready().await?;
-                controls.set_all_links(DELAY, set_up.link_delay_ms).await?;
-                controls.set_all_links(LOSS, set_up.loss_pct).await
-            });
         }
         Self {
             client,

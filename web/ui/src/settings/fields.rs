@@ -5,15 +5,14 @@ use leptos::prelude::*;
 use tabraft::node::ELECTION_TICKS;
 
 use crate::controls::Controls;
-use crate::controls::configure::LinkField;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use model::settings::Setting;
 use model::{ApiError, Change};
 use view_model::settings::{self, Unit};
 use view_model::text::figures::grouped;
 
-pub const DELAY: LinkField = |fault| &mut fault.delay_ms;
-pub const LOSS: LinkField = |fault| &mut fault.loss_pct;
+/// The settings that both *Settings* and *Measure* show first.
+pub const TIMING: &[&str] = &["tick_ms", "link_delay_ms", "link_loss_pct"];
 
 /// `value` is the one in force, and `apply` gets what was typed. A refused text stays, with the reason below it.
 #[component]
@@ -125,38 +124,4 @@ pub fn SettingField(controls: Controls, setting: &'static Setting, form: &'stati
         </div>
     }
     .into_any()
-}
-
-/// The delay and the loss of all links.
-#[component]
-pub fn NetworkFields(controls: Controls, form: &'static str) -> impl IntoView {
-    let row = move |label, name, unit: &str, field, parse: fn(&str) -> Result<f64, String>| {
-        let value = Memo::new(move |_| {
-            controls
-                .of_all_links(field)
-                .map_or("various".to_owned(), |value| value.to_string())
-        });
-        let apply = move |typed: String| async move {
-            controls
-                .set_all_links(field, parse(&typed).map_err(ApiError::bad_argument)?)
-                .await
-        };
-        view! { <NumberField label hook=format!("{form}-{name}") value unit=unit.to_owned() apply /> }
-    };
-    (
-        row(
-            "Delay on all links",
-            "delay",
-            "ms",
-            DELAY,
-            settings::link_delay_ms,
-        ),
-        row(
-            "Loss on all links",
-            "loss",
-            "%",
-            LOSS,
-            settings::loss_percent,
-        ),
-    )
 }

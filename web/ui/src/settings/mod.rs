@@ -5,14 +5,14 @@ pub mod fields;
 
 use leptos::prelude::*;
 
-use self::fields::{DELAY, LOSS, NetworkFields, Resets, SettingField};
+use self::fields::{Resets, SettingField, TIMING};
 use crate::controls::Controls;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::preference::REPLAYS;
 use model::settings::{ALL, Behaviour, Setting, Settings};
 
 const FORM: &str = "settings";
-const TIMEOUT: &[&str] = &["tick_ms"];
+
 const SNAPSHOTS: &[&str] = &["snapshot_entries", "catchup_entries"];
 
 /// Its children are what only this kind of cluster has.
@@ -46,13 +46,7 @@ pub fn SettingsForm(controls: Controls, viewing: Memo<bool>, children: Children)
     };
     let reset = move |_| {
         resets.0.notify();
-        action.run(async move {
-            controls
-                .configure(settings.get_untracked().change_to_defaults())
-                .await?;
-            controls.set_all_links(DELAY, 0.0).await?;
-            controls.set_all_links(LOSS, 0.0).await
-        });
+        action.run(controls.configure(settings.get_untracked().change_to_defaults()));
     };
     let switch_replays = move |event| {
         if !REPLAYS.switch(event_target_checked(&event)) {
@@ -66,7 +60,7 @@ pub fn SettingsForm(controls: Controls, viewing: Memo<bool>, children: Children)
                 {Behaviour::ALL.map(behaviour)}
                 <ActionMessage action hook="settings-told" />
             </div>
-            <div class="part">{fields(|setting| TIMEOUT.contains(&setting.name))}<NetworkFields controls form=FORM /></div>
+            <div class="part">{fields(|setting| TIMING.contains(&setting.name))}</div>
             <div class="part">{fields(|setting| SNAPSHOTS.contains(&setting.name))}</div>
             {children()}
             <div class="part ends">
@@ -76,7 +70,7 @@ pub fn SettingsForm(controls: Controls, viewing: Memo<bool>, children: Children)
             </div>
             <div class="part" id="settings-more" hidden=move || !has_more.get()>
                 {fields(|setting| !setting.values.choices().is_empty())}
-                {fields(|setting| setting.values.choices().is_empty() && ![TIMEOUT, SNAPSHOTS].concat().contains(&setting.name))}
+                {fields(|setting| setting.values.choices().is_empty() && ![TIMING, SNAPSHOTS].concat().contains(&setting.name))}
                 <h3>"In this browser"</h3>
                 <label class="check">
                     <input type="checkbox" data-testid="settings-replays" checked=REPLAYS.is_on().unwrap_or(true) on:change=switch_replays />

@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::nodes::look::failure;
 use crate::text::node_names::{are, name, nodes, with_verb};
 use model::archive::{ARCHIVE, ArchiveState};
+use model::settings::SlowLinks;
 use model::{Code, DiskFaultKind};
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -121,6 +122,14 @@ pub enum Observation {
     /// A restore also replaces the nodes that have their disks.
     ReplacesAll,
     TooFewDisks,
+    /// The settings of all links.
+    LinkDelay {
+        ms: f64,
+    },
+    LinkLoss {
+        percent: f64,
+    },
+    SlowLinks(SlowLinks),
     DiskFault {
         ids: Vec<u64>,
         kind: DiskFaultKind,
@@ -256,6 +265,9 @@ impl Observation {
                 disks(ids, "was", "were") + " damaged. A node checks its disk when it starts."
             }
             Self::TooFewDisks => "Writes wait for a majority of disks.".to_owned(),
+            Self::LinkDelay { ms } => format!("Links have {ms} ms of delay."),
+            Self::LinkLoss { percent } => format!("Links lose {percent} % of messages."),
+            Self::SlowLinks(links) => links.sentence(),
             Self::NoReports => "No node has reported yet.".to_owned(),
             Self::Unheard { ids } => format!("This tab has not heard from {} yet.", nodes(ids)),
             Self::StartingNodes => "The nodes are starting.".to_owned(),

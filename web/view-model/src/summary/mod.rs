@@ -5,6 +5,7 @@ mod claim;
 mod diagnosis;
 mod disks;
 mod facts;
+mod links;
 pub mod machines;
 
 pub use self::claim::{Absence, Claim, Hint, Observation};
@@ -69,6 +70,8 @@ pub enum Help {
     Replace(u64),
     Resume(u64),
     Heal,
+    /// Sets the delay and the loss of all links to 0.
+    ClearLinks,
     /// Continues with this node's data, or with none, because too few others have theirs.
     Continue(Option<u64>),
     /// Makes new nodes from the archive.
@@ -88,6 +91,7 @@ impl Help {
             Self::StartAll => "Restart them".to_owned(),
             Self::Resume(id) => format!("Resume node {id}"),
             Self::Heal => "Heal all links".to_owned(),
+            Self::ClearLinks => "Remove delay and loss".to_owned(),
             Self::Restore => "Restore from the archive".to_owned(),
             Self::RepairArchive => "Repair the archive".to_owned(),
             Self::RepairDisks(1) => "Repair the disk".to_owned(),

@@ -61,6 +61,8 @@ impl Arguments {
                     let number = self.whole(at, key, least, most)?;
                     number.map(|it| it.to_string())
                 }
+                Values::Decimal(..) if self.option(at, key)?.is_undefined() => None,
+                Values::Decimal(most, _) => Some(self.number(at, key, *most)?.to_string()),
                 Values::Switch(_) => {
                     let is_on = self.flag(at, key)?;
                     is_on.map(|it| if it { "on" } else { "off" }.to_owned())

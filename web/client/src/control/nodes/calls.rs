@@ -88,7 +88,7 @@ impl Nodes {
     pub(in crate::control) async fn update_all(&self) -> Result<(), ApiError> {
         let peers = self.peers;
         if peers.page.capabilities.time {
-            let (settings, faults) = (peers.page.settings(), peers.state().links.faults());
+            let (settings, faults) = (peers.page.settings(), peers.links_for_nodes());
             return peers.time.send(&ToSimulation::Inform(
                 settings.live(),
                 faults,

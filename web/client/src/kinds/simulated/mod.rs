@@ -169,7 +169,7 @@ impl SimulatedCluster {
             ..
         }: &Simulation,
     ) -> Result<(), ApiError> {
-        if !cut.is_empty() {
+        if !cut.is_empty() || !self.control.peers.links_for_nodes().is_empty() {
             let links = cut.iter().map(|&(from, to)| FaultyLink {
                 from,
                 to,

@@ -9,7 +9,7 @@ use browser::clock::{self, ticking_ms, wall_ms};
 use model::cluster::{ClusterRecord, ClusterState};
 use model::notice::Cause;
 use model::simulated::{IDENTITY, Jump, PLACE};
-use model::{Change, NodeStatus, Update, merged};
+use model::{Change, FaultyLink, NodeStatus, Update, merged};
 use storage::registry::record::keep_unstored;
 
 pub fn on_jump(control: &Control, data: &Data, jump: Jump) {
@@ -38,7 +38,8 @@ pub fn on_jump(control: &Control, data: &Data, jump: Jump) {
         peers.state().links.newest(),
         &connection.tabs.tab,
     );
-    state.links.set_all(&stamp, jump.links);
+    let (single, all_links) = FaultyLink::split(&jump.links);
+    state.links.set_all(&stamp, single);
     let mut past = Vec::new();
     for (ms, statuses) in jump.past {
         state.set_running(statuses.iter().map(|(status, ..)| status.id).collect());
@@ -75,12 +76,12 @@ pub fn on_jump(control: &Control, data: &Data, jump: Jump) {
     );
     peers.state.replace(state);
 
-    let settings = Change::to(
-        &page
-            .settings()
-            .with_live(jump.live)
-            .with_conditions(jump.conditions),
-    );
+    let mut settings = page
+        .settings()
+        .with_live(jump.live)
+        .with_conditions(jump.conditions);
+    settings.all_links = all_links;
+    let settings = Change::to(&settings);
     if let Err(wanted) = page
         .settings
         .borrow_mut()
