@@ -340,7 +340,7 @@ declare namespace Tabraft {
     writes(key: string, value?: Value): Promise<number>;
     /** Waits until this much of the cluster's time has passed. */
     sleep(ms: number): Promise<void>;
-    /** Remembers `settings`, which are put back even if this tab ends. */
+    /** From now on, changes of the settings that `settings` names end with the experiment, even if this tab ends. */
     keep(): Promise<void>;
     /** From now on, nothing stops the experiment, so that it can restore the cluster. */
     goOn(): void;

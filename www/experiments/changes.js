@@ -1,8 +1,10 @@
 // What a running experiment has changed ends with its tab, unless the experiment goes on in another one.
 //
-// While an experiment runs, its tab holds a lock, and a note in `localStorage` says what to put back. The
+// While an experiment runs, its tab holds a lock, and a note in `localStorage` has its title. The
 // cluster's other tabs wait for the lock. If it is free and the note is still there, the experiment's tab was
 // closed, reloaded or killed, so the first of them undoes the changes. A simulated cluster ends with its tab anyway.
+// A killed browser loses its last changes to `localStorage`, so IndexedDB has the title too. Settings need no undo: see
+// conditions.js. Only the notes of earlier builds have `settings` and `measure`.
 //
 // The note of a portable experiment also has its progress. A visible tab is offered such an experiment when it loads,
 // when it becomes visible, and when the lock becomes free. It takes it by stealing the lock and beginning a new turn.
@@ -18,8 +20,8 @@
  * @property {object} data What the steps keep in the lab.
  * @property {[number, number[]][]} leaders
  */
-/** @typedef {{ title: string, settings?: Partial<Tabraft.LiveSettings>, progress?: Progress }} Content */
-/** @typedef {Content & { turn: number, atMs: number, isHidden?: boolean, measure?: object }} Note */
+/** @typedef {{ title: string, progress?: Progress }} Content */
+/** @typedef {Content & { turn: number, atMs: number, isHidden?: boolean, settings?: Partial<Tabraft.LiveSettings>, measure?: object }} Note */
 /**
  * @typedef {object} Turn One tab's part of a run.
  * @property {Note} [taken] The note that it continues from.
@@ -50,6 +52,17 @@ export const canMove = () => hasTabs() && parameter("view") !== "none";
 /** Calls `then` as soon as `tabraft` exists. @param {() => unknown} then */
 export const whenLoaded = (then) => (globalThis.tabraft ? then() : addEventListener("tabraft", then, { once: true }));
 
+/** See web/client/src/console/activity.rs. @returns {Record<string, (...values: unknown[]) => Promise<any>>} */
+export const activity = () => Reflect.get(globalThis, "tabraftActivity");
+
+/** @param {unknown} error */
+const warnOfStorage = (error) => console.warn(`tabraft: the experiment's changes will stay if its tab is closed: ${error}`);
+
+/** Notes in IndexedDB which experiment is about to cause faults, or that none is left. @param {string} [title] */
+export const noteDurably = async (title) => {
+  if (hasTabs()) await activity().note(title).catch((error) => ["CLOSED", "RESET"].includes(error.code) || warnOfStorage(error));
+};
+
 /** Another tab has taken the experiment over. */
 export class Moved extends Error {
   name = "Moved";
@@ -76,7 +89,7 @@ const write = (note) => {
   try {
     note ? localStorage.setItem(PREFIX + cluster, JSON.stringify(note)) : localStorage.removeItem(PREFIX + cluster);
   } catch (error) {
-    console.warn(`tabraft: the experiment's changes will stay if its tab is closed: ${error}`);
+    warnOfStorage(error);
   }
 };
 
@@ -143,10 +156,10 @@ const undo = async (restore) => {
   undoing = left.title;
   announce();
   try {
-    // web/client/src/measure/undo.rs has written this note.
-    if (left.measure) return await Reflect.get(globalThis, "tabraftEndurance").undoMeasurement();
+    if (left.measure) return await activity().undoMeasurement();
     if (left.settings) await tabraft.configure(left.settings);
     await restore();
+    await noteDurably();
     write();
   } finally {
     undoing = undefined;
@@ -167,6 +180,7 @@ const undo = async (restore) => {
 export const alone = async (run, { takes, stop, restore }) => {
   if (isSimulated()) return run({ note: () => {}, hasMoved: () => false });
   await learnCluster();
+  await activity().check();
   const steal = takes !== undefined && canTake(takes);
   let isOver = false;
   let isHeld = false;
@@ -189,6 +203,7 @@ export const alone = async (run, { takes, stop, restore }) => {
       last = content;
       if (!hasMoved()) write(content && { ...content, turn, atMs: Date.now(), isHidden: document.hidden });
     };
+    if (taken?.settings) await tabraft.configure(taken.settings);
     if (taken) note(taken);
     renew = () => last?.progress && note(last);
     renewing = setInterval(renew, RENEW_MS);
@@ -208,7 +223,7 @@ export const alone = async (run, { takes, stop, restore }) => {
     }
     if (error !== wait.reason) throw error;
     if (holders > 0) throw new Error("The last run is still ending. Try again.", { cause: error });
-    if (read()?.measure) throw new Error("A measurement is running. Stop it first.", { cause: error });
+    await activity().check();
     const title = read()?.title;
     throw new Error(`Another tab runs ${title ? `“${title}”` : "an experiment"}. Leave it there first.`, { cause: error });
   } finally {
@@ -262,6 +277,12 @@ export const watch = (restore) => {
     addEventListener("storage", ({ key }) => key === PREFIX + cluster && look());
     document.addEventListener("visibilitychange", offer);
     offer();
+    look();
+    if (!hasTabs() || read() || !(await activity().noted())) return;
+    await navigator.locks.request(lockName(), async () => {
+      const title = await activity().noted();
+      if (title && !read()) write({ title, turn: 0, atMs: 0 });
+    });
     look();
   };
   // The page itself says why it isn't ready.

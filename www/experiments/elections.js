@@ -398,6 +398,7 @@ export const pausedLeader = {
       look: async (lab) => {
         const { stepDownTicks, tickMs } = await tabraft.settings();
         lab.settings = { stepDownTicks, ...lab.settings };
+        await lab.keep();
         await tabraft.configure({ stepDownTicks: LONG_SLEEP_TICKS });
         const id = (lab.sleeper = leaderOf(await lab.settled()).id);
         lab.since = await lastEvent();

@@ -191,9 +191,8 @@ class Run {
   }
 }
 
-/** A new tab may have other settings in its address, and doesn't revive nodes that died before it opened. @param {Tabraft.Experiment} experiment @param {Tabraft.Lab} lab */
-const takeOver = async ({ settings = {} }, lab) => {
-  await lab.refusal(tabraft.configure(settings));
+/** A new tab doesn't revive nodes that died before it opened. @param {Tabraft.Lab} lab */
+const takeOver = async (lab) => {
   await restoreIfLost(lab);
   for (const { id, state } of membersOf(await tabraft.status())) {
     if (state === "stopped" && id !== ownNode()) await lab.refusal(tabraft.start(id));
@@ -213,7 +212,7 @@ const withBoard = async (lab, step) => {
 
 /** @param {Tabraft.Experiment} experiment @param {Tabraft.Lab} lab @param {Tabraft.Notify} notify @param {Tabraft.Stoppable} how */
 export const writeAndKill = async (experiment, lab, notify, how) => {
-  if (lab.state) await takeOver(experiment, lab);
+  if (lab.state) await takeOver(lab);
   if (!lab.state?.prefix) lab.state = await begin(how.options);
   return withBoard(lab, async () => {
     await new Run(experiment, lab, notify, how).run();

@@ -187,9 +187,9 @@ export class Lab {
     this.#keep = keep;
   }
 
-  /** Remembers what must be put back if this tab ends. */
+  /** Notes the progress. From now on, changes of the settings that `settings` names end with the experiment. */
   async keep() {
-    this.#keep();
+    await this.#keep();
   }
 
   /** From now on, nothing stops it, so that it can restore the cluster. */

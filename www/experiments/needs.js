@@ -1,5 +1,6 @@
 // What steps need. A need looks at the cluster, and returns what is lacking, if anything: see `needs` in lab.js.
 
+import { CLEAR_LINKS } from "./conditions.js";
 import { checkMajorityHasData, hasEnded, isAsleep, isLost, isSimulated, leaderOf, membersOf, nodeOf } from "./lab.js";
 
 /** @typedef {Tabraft.Need} Need */
@@ -71,6 +72,7 @@ export const aLeader = (_, status) => !leaderOf(status) && { words: "Waiting for
 export const working = ({ down, cut, joins } = {}) => [
   ...(joins ? [] : [sameMembers]),
   linksWork(cut),
+  (lab, status) => settingsAre(CLEAR_LINKS)(lab, status),
   nodesRun(down),
   noLoad,
 ];
@@ -100,6 +102,8 @@ const LABELS = {
   rules: "Rules",
   preVote: "Pre-vote",
   checkQuorum: "Check quorum",
+  linkDelayMs: "“Delay on all links”",
+  linkLossPct: "“Loss on all links”",
 };
 
 /** The settings of an experiment that is about something which the paper's rules lack. @type {Partial<Tabraft.LiveSettings>} */

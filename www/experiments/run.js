@@ -1,6 +1,7 @@
 // Runs an experiment from its first step to its outcome, and goes back if a step must be taken again.
 
-import { Moved } from "./changes.js";
+import { Moved, noteDurably } from "./changes.js";
+import { CLEAR_LINKS, Conditions } from "./conditions.js";
 import { hideInside, showInside } from "./inside.js";
 import { Astray, EVERY_MS, Lab, isSetback, isSimulated, noticeOf, obstacle, retryOnTimeout, sleep, valueOf } from "./lab.js";
 import { Attempt } from "./step.js";
@@ -25,6 +26,7 @@ const prepare = async (experiment, lab) => {
   const changed = Object.entries(await tabraft.settings()).filter(([name]) => (scripted ? !FIXED.includes(name) : name in settings));
   if (changed.length) lab.settings = Object.fromEntries(changed);
   await lab.keep();
+  await noteDurably(String(experiment.title));
 };
 
 /** What the steps keep in a lab. @param {object} lab */
@@ -33,19 +35,21 @@ const dataOf = (lab) => Object.fromEntries(Object.entries(lab).filter(([name]) =
 /**
  * A lab that keeps its note in `turn`, with the progress that `progressOf` returns. It has what an earlier turn left.
  * @param {Tabraft.Experiment} experiment @param {AbortSignal} signal @param {Turn} turn @param {() => object | undefined} progressOf
+ * @param {Conditions} conditions
  */
-const labOf = ({ id, title }, signal, turn, progressOf) => {
+const labOf = ({ id, title }, signal, turn, progressOf, conditions) => {
   let kept = "";
   const lab = new Lab(signal, () => {
     const leaders = [...lab.leaders].map(([term, ids]) => [term, [...ids]]);
     const progress = progressOf() && { ...progressOf(), id, data: dataOf(lab), leaders };
     // Each change of the note wakes the other tabs.
-    const text = JSON.stringify({ title, settings: lab.settings, progress });
+    const text = JSON.stringify({ title, progress });
     if (text !== kept) turn.note(JSON.parse((kept = text)));
+    return conditions.claim(lab.settings);
   });
   if (!turn.taken?.progress) return lab;
-  const { settings, progress } = turn.taken;
-  return Object.assign(lab, progress.data, { settings, leaders: new Map(progress.leaders.map(([term, ids]) => [term, new Set(ids)])) });
+  const { progress } = turn.taken;
+  return Object.assign(lab, progress.data, { leaders: new Map(progress.leaders.map(([term, ids]) => [term, new Set(ids)])) });
 };
 
 /**
@@ -64,7 +68,8 @@ export const run = async (experiment, how, report, guidance, turn) => {
   const progress = { done, isPaused, hasBegun, notice };
   let repeats = how.reloaded?.progress ? 0 : (how.reloaded?.steps ?? 0);
   let isOffered = Boolean(turn.taken);
-  const lab = labOf(experiment, guidance.signal, turn, () => (isOffered ? progress : undefined));
+  const conditions = new Conditions();
+  const lab = labOf(experiment, guidance.signal, turn, () => (isOffered ? progress : undefined), conditions);
   Object.assign(lab, how.reloaded?.data);
   /** @param {Partial<typeof progress>} changes */
   const advance = (changes) => {
@@ -121,6 +126,19 @@ export const run = async (experiment, how, report, guidance, turn) => {
       if (holdsTime) await tabraft.time({ plays: true });
     }
   };
+  const finish = async () => {
+    hideInside();
+    // However it ended here, the tab that has taken over restores the cluster.
+    stay();
+    isOffered = false;
+    save("sessionStorage", "experiment");
+    await lab.keep();
+    lab.goOn();
+    await retryOnTimeout(lab, () => conditions.release());
+    await experiment.after?.(lab);
+    await noteDurably();
+    turn.note();
+  };
   // The panel hides the logs. Steps that need it open it.
   showInside();
   if (!turn.taken) {
@@ -128,8 +146,8 @@ export const run = async (experiment, how, report, guidance, turn) => {
     await prepare(experiment, lab);
   }
   try {
-    const { settings } = experiment;
-    if (settings && !turn.taken) await retryOnTimeout(lab, () => tabraft.configure(settings));
+    await conditions.begin(experiment.title, Boolean(how.canMove));
+    await retryOnTimeout(lab, () => conditions.add({ ...lab.settings, ...CLEAR_LINKS, ...experiment.settings }));
     isOffered = how.canMove;
     done.forEach(([seen, why, atMs = 0, entry], n) => tell(n, "done", seen, why, { atMs, entry }));
     await advance({});
@@ -151,15 +169,6 @@ export const run = async (experiment, how, report, guidance, turn) => {
     }
     return await experiment.outcome(lab);
   } finally {
-    hideInside();
-    // However it ended here, the tab that has taken over restores the cluster.
-    stay();
-    isOffered = false;
-    save("sessionStorage", "experiment");
-    await lab.keep();
-    lab.goOn();
-    if (lab.settings) await retryOnTimeout(lab, () => tabraft.configure(lab.settings));
-    await experiment.after?.(lab);
-    turn.note();
+    await finish().finally(() => conditions.end(turn.hasMoved()));
   }
 };

@@ -3,6 +3,7 @@
 use js_sys::Reflect;
 use wasm_bindgen_futures::spawn_local;
 
+use crate::activities::Activities;
 use crate::control::Control;
 use crate::data::Data;
 use crate::kinds::room::server::{self, Room};
@@ -18,7 +19,7 @@ use crate::runs::Runs;
 use crate::state::PageState;
 use crate::time::Time;
 use model::notice::Cause;
-use model::settings;
+use model::settings::{self, layers::Layers};
 use model::{ApiError, Status, Update};
 
 /// The page's buttons and `window.tabraft` both call these handles.
@@ -28,6 +29,7 @@ pub struct Cluster {
     pub kind: &'static dyn ClusterKind,
     pub data: &'static Data,
     pub time: &'static Time,
+    pub activities: Activities,
     pub load: &'static LoadGenerator,
     pub measure: &'static Measure,
     pub runs: &'static Runs,
@@ -37,17 +39,22 @@ pub struct Cluster {
 impl Cluster {
     /// Returns at once. Calls wait until the page has joined the cluster.
     pub fn open() -> Self {
-        let (mut settings, notices) = address::mend().settings();
+        let address = address::mend();
+        let (mut settings, notices) = address.settings();
         settings.cluster = without_full_stop(settings.cluster);
         let capabilities = kinds::prepare(&mut settings);
         window::announce_engine(settings.engine.name());
-        let page = leak(PageState::new(settings, capabilities));
+        let page = leak(PageState::new(
+            Layers::new(settings, address.names()),
+            capabilities,
+        ));
         notices
             .into_iter()
             .for_each(|notice| page.notices.add(Cause::BadParameter, &notice));
         let (data, time) = (leak(Data::new(page)), leak(Time::new(page)));
         let kind = kinds::create(page, data, time);
-        let load = leak(LoadGenerator::new(page, data));
+        let activities = Activities::new(page, kind.control());
+        let load = leak(LoadGenerator::new(page, data, activities));
         let runs = leak(Runs::new(page, time));
         let reset = leak(Reset::new(page, kind, load));
         end_when_left(kind);
@@ -67,6 +74,7 @@ impl Cluster {
             kind,
             data,
             time,
+            activities,
             load,
             measure: leak(Measure::new(page, data, load, kind.control())),
             runs,

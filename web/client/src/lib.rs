@@ -12,13 +12,16 @@
 //! - [`reset`] deletes everything; [`runs`] saves and opens runs; [`moving`] copies to and from
 //!   etcd; [`measure`] repeats a fault under writes
 //! - [`kinds`]: what differs between tabs, rooms, simulated clusters and etcd
+//! - [`load`]: generated load and benchmarks
+//! - [`activities`]: begins and ends measurements, experiments, loads and speed tests
 //! - [`control`]: nodes, members, links, disks, snapshots and settings
-//! - [`load`]: generated load and benchmarks; [`time`]: the time of a simulated cluster
+//! - [`time`]: the time of a simulated cluster
 //! - [`data`]: reads and writes, and the linearizability checker
 //! - `requests`, `tabs` and `workers`: messages to nodes, to other tabs and to this tab's workers
 //! - [`state`]: what views show besides the status: notices, events, progress and settings
 //! - [`page`]: the page's address, its files and the data that it keeps
 
+pub mod activities;
 pub mod cluster;
 pub mod console;
 pub mod control;

@@ -71,6 +71,10 @@ impl Change {
         Self(kept.map(|(name, value)| (*name, value.clone())).collect())
     }
 
+    pub fn has(&self, name: &str) -> bool {
+        self.0.contains_key(name)
+    }
+
     pub fn names(&self) -> impl Iterator<Item = &'static str> {
         self.0.keys().copied()
     }

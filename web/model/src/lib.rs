@@ -29,6 +29,7 @@
 //! - [`point`] and [`message`]: the record of what has happened; [`turn`]: what puts it in order
 //! - [`reset`]: deleting everything
 //! - [`settings`]: URL parameters; [`change`]: the settings that can change while the cluster runs
+//! - [`activity`]: measurements, experiments and loads, and which of them may run together
 //! - [`update`]: what views are told when something changes
 //!
 //! # How pages and workers talk
@@ -39,6 +40,7 @@
 //! - [`merged`]: combines changes that several tabs make at the same time
 //! - [`report`]: a node's report in the words of the console API
 
+pub mod activity;
 pub mod archive;
 pub mod calls;
 pub mod change;

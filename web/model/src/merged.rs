@@ -104,13 +104,11 @@ impl Configured {
         self.0.iter().map(|(stamp, _)| stamp.0).max().unwrap_or(0)
     }
 
-    /// Returns the changes for which `wanted` returns true. It gets their time and their setting's
-    /// name.
-    pub fn only(&self, wanted: impl Fn(u64, &str) -> bool) -> Change {
-        let changes = self.0.iter();
-        changes.fold(Change::default(), |all, (stamp, change)| {
-            all.then(change.only(|name| wanted(stamp.0, name)))
-        })
+    pub fn all(&self) -> Change {
+        self.0
+            .iter()
+            .map(|(_, change)| change.clone())
+            .fold(Change::default(), Change::then)
     }
 
     pub fn set(&mut self, stamp: &Stamp, change: Change) {
@@ -236,8 +234,7 @@ mod tests {
             }
             let newer = Change::of(&[("reopen_ticks", "9"), ("sit_out_ticks", "8")]);
             let older = Change::of(&[("snapshot_entries", "20"), ("salvage", "off")]);
-            assert_eq!(configured.only(|ms, _| ms > 1), newer);
-            assert_eq!(configured.only(|_, _| true), newer.then(older));
+            assert_eq!(configured.all(), newer.then(older));
         }
     }
 }

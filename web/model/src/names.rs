@@ -1,5 +1,6 @@
 //! The names of channels, locks and databases, by which the tabs of an origin find each other.
 
+use crate::activity::ActivityId;
 use crate::simulated::PLACE;
 
 /// Identifies a tab: its name, a dash, and a random number that is chosen when it opens.
@@ -109,6 +110,16 @@ pub fn tab_lock(cluster: &str, name: &str) -> String {
 /// Held by the tab with this id until its page ends. A reloaded tab keeps its name, but gets a new id.
 pub fn alive_lock_of_tab(cluster: &str, tab: &str) -> String {
     format!("tabraft:{cluster}:page:{tab}")
+}
+
+/// Held while an activity runs. Other tabs wait for it, to learn of its end.
+pub fn activity_lock(cluster: &str, (began_ms, tab): &ActivityId) -> String {
+    format!("tabraft:{cluster}:activity:{began_ms}:{tab}")
+}
+
+/// Held while an experiment or a measurement causes faults, or while these are undone. `www/experiments/changes.js` has the same name.
+pub fn faults_lock(cluster: &str) -> String {
+    format!("tabraft/experiment/{cluster}")
 }
 
 /// Held while a tab decides what to host.

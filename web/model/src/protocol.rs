@@ -15,17 +15,17 @@ use crate::event::Occurrence;
 use crate::faults::{DiskFault, FaultyLink};
 use crate::inside::{DiskPage, DiskQuery, Memory};
 use crate::ledger::Ledger;
-use crate::merged::{Configured, Links};
+use crate::merged::Links;
 use crate::names::TabId;
 use crate::point::Point;
-use crate::settings::Durability;
+use crate::settings::{Durability, layers};
 use crate::status::NodeStatus;
 use crate::telemetry::{Heartbeat, Telemetry};
 use crate::turn::AsOf;
 
 /// The version of the messages between page and worker: raise it when one of them changes. Both
 /// must come from the same build, but a cached worker can be older than its page.
-pub const BUILD: &str = concat!(env!("CARGO_PKG_VERSION"), "+15");
+pub const BUILD: &str = concat!(env!("CARGO_PKG_VERSION"), "+16");
 
 /// Everything that a worker needs to host a node.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -165,7 +165,7 @@ pub struct TabEnvelope {
 }
 
 /// The version of the messages between tabs.
-pub const TAB_PROTOCOL: u32 = 15;
+pub const TAB_PROTOCOL: u32 = 16;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum TabMessage {
@@ -193,8 +193,8 @@ pub enum TabMessage {
     Hosted { node: u64 },
     /// The links' faults, as far as this tab knows them.
     Links(Links),
-    /// The changed settings, as far as this tab knows them.
-    Configured(Configured),
+    /// A change of the settings, or of what runs.
+    Settings(layers::Message),
     /// The origin's record of the cluster has changed.
     Record,
     /// The record now says that `node` was stopped on purpose, or no longer says so. This is

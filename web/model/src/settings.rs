@@ -2,7 +2,7 @@
 
 pub mod address;
 mod behaviour;
-mod current;
+pub mod layers;
 mod rules;
 pub mod spelling;
 mod table;
@@ -18,7 +18,6 @@ use tabraft::node::Limits;
 use tabraft::sim::copies::VolatileState;
 
 pub use self::behaviour::Behaviour;
-pub use self::current::CurrentSettings;
 pub use self::rules::{RULE_NAMES, SlowLinks};
 pub use self::table::{ALL, Setting, Values};
 use crate::LinkFault;

@@ -18,6 +18,8 @@ pub enum Update {
     Timer(u64, Timer),
     Heartbeat(Heartbeat),
     Points(Vec<Point>),
+    /// The settings have changed, in any layer or on any node, or an activity has begun or ended.
+    Settings,
     /// The faulty links have changed.
     Faults,
     /// One successful call of this tab's clients, for the rates in the bar.

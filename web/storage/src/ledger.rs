@@ -1,4 +1,5 @@
-//! Keeps a cluster's [`Ledger`] beside its record, so that it outlives the nodes' disks.
+//! Keeps a cluster's [`Ledger`] beside its record, so that it outlives the nodes' disks. The notes of what to undo are
+//! there too, because a killed browser loses its last changes to `localStorage`.
 
 use indexed_db_futures::prelude::*;
 use indexed_db_futures::transaction::TransactionRef;
@@ -12,8 +13,8 @@ use crate::registry::{RegistryError, database_name};
 use model::ledger::Ledger;
 use model::ledger::deaths::Deaths;
 use model::ledger::writes::Writes;
-use serde::Serialize;
 use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 
 /// A part of the ledger that is stored under a key of its own.
 pub trait Row: Default + Serialize + DeserializeOwned {
@@ -30,6 +31,16 @@ impl Row for Writes {
 
 impl Row for Deaths {
     const KEY: &str = "deaths";
+}
+
+/// The experiment whose faults are yet to be undone.
+#[derive(Default, Serialize, Deserialize)]
+pub struct Experiment {
+    pub title: Option<String>,
+}
+
+impl Row for Experiment {
+    const KEY: &str = "experiment";
 }
 
 /// # Errors

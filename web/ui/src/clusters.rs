@@ -18,7 +18,8 @@ use crate::parts::focus::focus_first;
 use crate::parts::input::guard_double_clicks;
 use crate::parts::program::Later;
 use crate::shown::Shown;
-use client::page::{address, clusters};
+use client::page::{address, clusters, stored_settings};
+use model::Change;
 use view_model::text::figures::count;
 
 const NEW_NAMES: [&str; 6] = ["alpha", "beta", "gamma", "delta", "sigma", "omega"];
@@ -136,7 +137,7 @@ fn Menu(
         view! {
             <li>
                 <a data-testid=format!("cluster-{name}") href=format!("?cluster={name}") target="_blank" rel="noopener"
-                    on:click=move |event| follow_link(&event, guide, shown)><span translate="no">{label}</span>" "<small>{size(nodes)}</small></a>
+                    on:click=move |event| follow_link(&event, client, guide, shown)><span translate="no">{label}</span>" "<small>{size(nodes)}</small></a>
                 <button class="quiet" type="button" data-testid=hook aria-label=about on:click=move |_| asked.set(Some(name.clone()))>"Delete…"</button>
             </li>
         }
@@ -202,13 +203,24 @@ fn NewCluster(
             .unwrap_or_default()
     };
     // The name is chosen at the press, because any tab can have made a cluster since the menu opened.
-    let follow = move |event: MouseEvent| {
+    let prepare = move |event: &MouseEvent| {
         let name = free_name();
         if let (Some(link), Some(href)) = (event.current_target(), new_link(client, &name, nodes)) {
             link.unchecked_into::<HtmlAnchorElement>().set_href(&href);
         }
+        if shown.capabilities.disks {
+            stored_settings::store(
+                &name,
+                None,
+                &Change::to(&client.cluster().page.layers().own()),
+            );
+        }
+        name
+    };
+    let follow = move |event: MouseEvent| {
+        let name = prepare(&event);
         taken.write_value().push(name);
-        follow_link(&event, guide, shown);
+        follow_link(&event, client, guide, shown);
     };
     let archive = if has_archive(client, nodes) {
         " + archive"
@@ -216,7 +228,8 @@ fn NewCluster(
         ""
     };
     view! {
-        <a data-testid=format!("new-cluster-{nodes}") href=new_link(client, &free_name(), nodes) target="_blank" rel="noopener" on:click=follow>{format!("{nodes} nodes{archive}")}</a>
+        <a data-testid=format!("new-cluster-{nodes}") href=new_link(client, &free_name(), nodes) target="_blank" rel="noopener" on:click=follow
+            on:auxclick=move |event| _ = prepare(&event) on:contextmenu=move |event| _ = prepare(&event)>{format!("{nodes} nodes{archive}")}</a>
     }
 }
 
@@ -225,18 +238,18 @@ fn has_archive(client: Client, nodes: u64) -> bool {
     nodes == 2 && client.cluster().page.settings().refuses_archive().is_none()
 }
 
-/// A link to a cluster with this one's settings.
+/// A link to a new cluster. Only a simulation gets its live settings by address, because it stores nothing.
 fn new_link(client: Client, name: &str, nodes: u64) -> Option<String> {
-    let mut settings = client.cluster().page.settings();
+    let mut settings = client.cluster().page.layers().own();
     name.clone_into(&mut settings.cluster);
     settings.nodes = nodes;
     settings.archive = has_archive(client, nodes);
     let mut parameters = settings.unusual();
-    parameters.extend(
-        client
-            .capabilities()
-            .time
-            .then(|| ("engine", "sim".to_owned())),
-    );
+    if client.capabilities().time {
+        parameters.push(("engine", "sim".to_owned()));
+    } else {
+        let live = Change::to(&settings);
+        parameters.retain(|(name, _)| !live.has(name));
+    }
     address::with(&parameters).ok()
 }

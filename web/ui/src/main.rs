@@ -170,7 +170,7 @@ fn App(client: Client) -> impl IntoView {
     let shown = Shown::new(live, capabilities, settings);
     let marked = Marked::new(shown);
     let player = Player::new(client, shown, open);
-    let controls = Controls::new(client, live, settings);
+    let controls = Controls::new(client, live, reports);
     let guide = GuideState::default();
     guide.experiment.set(cluster.page.settings().experiment);
     updates::subscribe(cluster, live, reports, move || player.forget_past());
@@ -204,11 +204,7 @@ fn App(client: Client) -> impl IntoView {
     let time = View::new(player, live);
     let replay = Replay::new(client, live, player, guide, open, selected);
     let measuring = Measuring::new(client, controls, open, live.measuring);
-    let is_measuring = Memo::new(move |_| {
-        live.measuring
-            .get()
-            .is_some_and(|progress| progress.total.is_some())
-    });
+
     escape::listen(selected, open, replay);
     // Whether the visitor has begun to use the cluster.
     let has_begun = Memo::new(move |had| {
@@ -240,10 +236,10 @@ fn App(client: Client) -> impl IntoView {
     let all = move || draws_all.get() && !shown.is_puzzle;
     view! {
         <Show when=move || !shown.is_puzzle fallback=PuzzleBar>
-            <Bar shown controls summary tab_name is_guided=guide.runs is_measuring
+            <Bar shown controls summary tab_name is_guided=guide.runs
                 clusters=view! { <Clusters client shown controls guide selected open below=below_map /> }.into_any()>
                 {capabilities.control.then(|| view! { <LearnButton guide /> })}
-                <Entries shown open selected shortcuts settings />
+                <Entries shown open selected shortcuts controls />
             </Bar>
         </Show>
         <Notices client notices=reports.notices />

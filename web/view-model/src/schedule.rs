@@ -177,6 +177,7 @@ impl Due {
             Update::Verdict => self.judged = true,
             Update::Reset
             | Update::Kept
+            | Update::Settings
             | Update::Ledger
             | Update::Archive
             | Update::Rows

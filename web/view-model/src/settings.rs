@@ -4,8 +4,10 @@
 use tabraft::node::ELECTION_TICKS;
 
 use crate::text::figures::grouped;
+use crate::text::node_names::with_verb;
 use crate::text::number::{self, Units};
 use model::DiskFault;
+use model::settings::layers::Differences;
 use model::settings::{Bounds, LOSS_MAX_PCT, Setting, Settings, Values};
 
 const MIB: f64 = 1_048_576.0;
@@ -117,6 +119,19 @@ fn steps(typed: &str, step: u64, bounds: &Bounds) -> Result<u64, String> {
         ));
     }
     Ok(ms / step)
+}
+
+pub fn differences(Differences { nodes, here }: &Differences) -> String {
+    let labels = Vec::from_iter(
+        here.names()
+            .filter_map(Setting::named)
+            .map(|setting| format!("“{}”", setting.label)),
+    );
+    format!(
+        "{} with another value for {} than this tab. A tab's address applies only to its own nodes.",
+        with_verb(nodes, "runs", "run"),
+        labels.join(", ")
+    )
 }
 
 pub fn disk_delay_ms(typed: &str) -> Result<u64, String> {

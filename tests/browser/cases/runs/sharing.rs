@@ -240,7 +240,7 @@ pub async fn link_for_others(case: &Case) -> Result<()> {
     ensure!(!bare.to_string().contains("experiment"), "{bare}");
     let wrong = json!([{ "experiment": "a b" }]);
     tab.refuses("shareLink", wrong, "BAD_ARGUMENT").await?;
-    for absent in ["host=", "catchup_entries", "durability"] {
+    for absent in ["host=", "durability"] {
         ensure!(!links[0].contains(absent), "{}", links[0]);
     }
 

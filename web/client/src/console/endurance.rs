@@ -1,4 +1,4 @@
-//! `window.tabraftEndurance`, for `www/experiments/endurance_run.js` and `changes.js`. It is no part of the console API.
+//! `window.tabraftEndurance`, for `www/experiments/endurance_run.js`. It is no part of the console API.
 
 use js_sys::Function;
 use model::ApiError;
@@ -11,9 +11,7 @@ use super::results::{done, plain};
 
 pub fn install(api: &Api) {
     let data = api.cluster.data;
-    api.add("undoMeasurement", |me, _| async move {
-        done(me.measure.undo_abandoned().await)
-    });
+
     api.add_for_nodes("begin", |me, args| async move {
         done(
             me.endurance

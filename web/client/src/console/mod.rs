@@ -3,6 +3,7 @@
 //!
 //! `arguments.rs` reads their arguments, and `results.rs` makes their results. The other files have the calls.
 
+mod activity;
 mod archive;
 mod arguments;
 mod data;
@@ -129,12 +130,17 @@ pub fn open() -> Cluster {
     page::install(&api);
     time::install(&api);
     set(&js_sys::global(), "tabraft", &api.object);
-    let api = Api {
-        cluster,
-        object: Object::new(),
-    };
-    endurance::install(&api);
-    set(&js_sys::global(), "tabraftEndurance", &api.object);
+    for (name, install) in [
+        ("tabraftEndurance", endurance::install as fn(&Api)),
+        ("tabraftActivity", activity::install),
+    ] {
+        let api = Api {
+            cluster,
+            object: Object::new(),
+        };
+        install(&api);
+        set(&js_sys::global(), name, &api.object);
+    }
     // Some scripts are loaded earlier, and wait for this.
     if let (Some(window), Ok(event)) = (web_sys::window(), web_sys::Event::new("tabraft")) {
         warn_if_failed(

@@ -20,7 +20,7 @@ impl Control {
         match message {
             TabMessage::Hello => {
                 self.links.send();
-                self.settings.send();
+                self.settings.greet();
                 // Otherwise the new tab would offer to start these nodes.
                 let lost = peers.state().lost_disks();
                 for (node, problem) in lost {
@@ -118,7 +118,7 @@ impl Control {
             TabMessage::Ledger(ledger) => self.counter.on_ledger(ledger),
             TabMessage::Restore(status) => self.archive.on_progress(status),
             TabMessage::Links(links) => self.links.merge(links),
-            TabMessage::Configured(changes) => self.settings.merge(changes),
+            TabMessage::Settings(message) => self.settings.on_message(message),
             TabMessage::Record => spawn_local(peers.read_record()),
             TabMessage::Call {
                 id,
@@ -166,7 +166,10 @@ impl Control {
                 id,
                 &format!("Waiting for another tab to hand over node {id}."),
             ),
-            WorkerEvent::Started => self.local.on_started(id),
+            WorkerEvent::Started => {
+                self.local.on_started(id);
+                self.settings.report();
+            }
             WorkerEvent::Ended => self.local.on_ended(id, None),
             WorkerEvent::Failed(error) if error.code == Code::Removed => {
                 // If this fails, the node reports its removal again when it is next started.

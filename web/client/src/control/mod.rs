@@ -162,7 +162,7 @@ impl Control {
         });
         self.on_record(&[]);
         peers.send(TabMessage::Hello);
-        self.settings.share_named_rules();
+        self.settings.open();
         Ok(())
     }
 

@@ -1,21 +1,25 @@
-//! Changes settings in all tabs while the cluster runs, and keeps them for the next visit.
+//! Connects the [layers](model::settings::layers) of settings to the other tabs, the nodes, the address and the storage.
 //!
-//! Only differences from the defaults are stored. They survive *Start over*, but not the
-//! deletion of the cluster. Every tab stores all changes that it knows of. So if several tabs change settings at the
-//! same time, the last one to write has all of them.
+//! Every tab stores all changes that it knows of. So if several tabs change settings at the same time, the last one to
+//! write has all of them.
+
+use gloo_timers::future::TimeoutFuture;
+use wasm_bindgen_futures::spawn_local;
 
 use super::nodes::Nodes;
 use super::peers::Peers;
-use crate::error::warn_if_failed;
-use crate::page::{address, json};
+use crate::page::{address, reload, stored_settings};
 use browser::clock::wall_ms;
-use browser::web_storage;
+use browser::lock::{self, Mode};
+use model::activity::{Activity, Kind};
 use model::event::Occurrence;
-use model::merged::Configured;
 use model::notice::Cause;
 use model::protocol::TabMessage;
-use model::settings::Settings;
-use model::{ApiError, Change};
+use model::settings::layers::{Differences, Message};
+use model::{ApiError, Change, Update, names};
+
+/// How long the conditions of a portable experiment outlast its tab, so that the next tab can take it over.
+const TAKE_OVER_MS: u32 = 3_000;
 
 #[derive(Clone, Copy)]
 pub struct LiveSettings {
@@ -24,119 +28,179 @@ pub struct LiveSettings {
 }
 
 impl LiveSettings {
-    /// Fails with `BAD_ARGUMENT`, which names the value that is out of bounds. Then nothing
-    /// changes.
+    /// A visitor's change. Fails with `BAD_ARGUMENT`, which names the value that is out of bounds. Then nothing changes.
     pub async fn configure(self, change: Change) -> Result<(), ApiError> {
-        let (peers, page) = (self.peers, self.peers.page);
-        let tab = &peers.connected().await?.tabs.tab;
-        let out_of_bounds = |wanted| ApiError::bad_argument(format!("{wanted}."));
-        let before = page.settings();
-        peers
-            .backend
-            .check_settings(page, &before.changed(&change).map_err(out_of_bounds)?)?;
-        page.settings
-            .borrow_mut()
-            .set(wall_ms(), tab, change)
-            .map_err(out_of_bounds)?;
-        // Before the other tabs learn of it, because they then store their own settings as well.
-        self.store();
-        self.send();
-        peers.on_state_changed();
-        self.update_address(&before);
-        let after = page.settings();
+        let tab = &self.peers.connected().await?.tabs.tab;
+        self.check(&change)?;
+        let messages = self.peers.page.layers().choose(wall_ms(), tab, change);
+        self.publish(messages);
+        self.sync().await
+    }
+
+    pub(crate) fn check(self, change: &Change) -> Result<(), ApiError> {
+        let page = self.peers.page;
+        let next = page
+            .settings()
+            .changed(change)
+            .map_err(|wanted| ApiError::bad_argument(format!("{wanted}.")))?;
+        self.peers.backend.check_settings(page, &next)
+    }
+
+    /// Waits until every running node has what was published.
+    pub(crate) async fn sync(self) -> Result<(), ApiError> {
+        self.nodes.update_all().await
+    }
+
+    /// Stores the settings of this tab's address, before it opens another page for the same cluster.
+    pub fn adopt_address(self) {
+        if let Some(connection) = self.peers.connection() {
+            let message = self
+                .peers
+                .page
+                .layers()
+                .adopt_address(wall_ms(), &connection.tabs.tab);
+            self.publish([message]);
+        }
+    }
+
+    pub fn differences(self) -> Differences {
+        self.peers
+            .page
+            .layers()
+            .differences(&Vec::from_iter(self.peers.state().running()))
+    }
+
+    /// Applies messages in all tabs. Returns whether the settings in force have changed.
+    pub(crate) fn publish(self, messages: impl IntoIterator<Item = Message>) -> bool {
+        let before = self.peers.page.settings();
+        for message in messages {
+            // Before the other tabs learn of it, because they then store their own settings as well.
+            self.apply(message.clone());
+            self.peers.send(TabMessage::Settings(message));
+        }
+        let after = self.peers.page.settings();
         let differing = before
             .values()
             .zip(after.values())
             .filter(|(before, after)| before != after);
-        let changes: Vec<_> = differing
-            .map(|(_, (name, value))| (name.to_owned(), value))
-            .collect();
+        let changes = Vec::from_iter(differing.map(|(_, (name, value))| (name.to_owned(), value)));
         if !changes.is_empty() {
-            peers.report(0, Occurrence::Configured(changes));
+            self.peers.report(0, Occurrence::Configured(changes));
         }
-        self.nodes.update_all().await
+        before != after
     }
 
-    /// A simulation keeps its address, because a reload begins it again.
-    fn update_address(self, before: &Settings) {
-        let page = self.peers.page;
-        if before.rules() != page.settings().rules() && !page.capabilities.time {
-            address::remove_rules();
-        }
-    }
-
-    /// Makes the rules that this tab's URL names those of the whole cluster.
-    pub(super) fn share_named_rules(self) {
-        let settings = &self.peers.page.settings;
-        let named = address::current();
-        let change = settings
-            .borrow()
-            .named_rules(|wanted| named.get(wanted).is_some());
-        if let Some(connection) = self
-            .peers
-            .connection()
-            .filter(|_| !change.is_empty() && !self.peers.page.capabilities.time)
+    pub(super) fn on_message(self, message: Message) {
+        if let Message::Activity(activity) = &message
+            && self.peers.page.layers().activity(&activity.id).is_none()
         {
-            // They were checked when the URL was read.
-            _ = settings
-                .borrow_mut()
-                .set(wall_ms(), &connection.tabs.tab, change);
-            self.store();
-            self.send();
+            self.end_with_lock(activity.clone());
         }
+        self.apply(message);
     }
 
-    /// Sends the other tabs all changes that this one knows of.
-    pub(super) fn send(self) {
-        let changes = self.peers.page.settings.borrow().changes().clone();
-        if changes.newest() > 0 {
-            self.peers.send(TabMessage::Configured(changes));
-        }
+    /// Ends an activity in this tab once nobody holds its lock.
+    pub(crate) fn end_with_lock(self, Activity { id, kind, .. }: Activity) {
+        spawn_local(async move {
+            drop(
+                lock::acquire(
+                    &names::activity_lock(&self.peers.page.name, &id),
+                    Mode::Shared,
+                )
+                .await,
+            );
+            if let Kind::Experiment {
+                is_portable: true, ..
+            } = kind
+            {
+                TimeoutFuture::new(TAKE_OVER_MS).await;
+            }
+            self.apply(Message::Ended(id));
+        });
     }
 
-    /// Applies the changes that another tab knows of.
-    pub(super) fn merge(self, changes: Configured) {
+    fn apply(self, message: Message) {
         let page = self.peers.page;
-        let before = (page.settings(), page.settings.borrow().to_store());
-        if let Err(wanted) = page.settings.borrow_mut().merge(changes) {
+        let (before, stored, mut gone) = {
+            let layers = page.layers();
+            (
+                layers.get().clone(),
+                layers.to_store(),
+                layers.parameters().to_vec(),
+            )
+        };
+        if let Err(wanted) = page.settings.borrow_mut().handle(message) {
             return page.notices.add(
                 Cause::SettingsIgnored,
                 &format!("Settings from another tab were ignored: {wanted}."),
             );
         }
-        if before.1 != page.settings.borrow().to_store() {
+        if stored != page.layers().to_store() {
             self.store();
         }
-        if before.0 != page.settings() {
-            self.update_address(&before.0);
+        gone.retain(|parameter| !page.layers().parameters().contains(parameter));
+        // A simulation keeps its address, because a reload begins it again.
+        if !gone.is_empty() && !page.capabilities.time {
+            address::remove(&gone);
+        }
+        if before != page.settings() {
             self.peers.on_state_changed();
             self.nodes.update_here_soon();
+            self.report();
         }
+        page.updates.publish(Update::Settings);
+    }
+
+    /// Tells all tabs what this one's nodes run with.
+    pub(super) fn report(self) {
+        let nodes = self.nodes.local.workers.running();
+        if !nodes.is_empty() {
+            let message = self.peers.page.layers().report(nodes);
+            self.apply(message.clone());
+            self.peers.send(TabMessage::Settings(message));
+        }
+    }
+
+    /// Answers a new tab.
+    pub(crate) fn greet(self) {
+        let messages = self.peers.page.layers().greeting();
+        messages
+            .into_iter()
+            .for_each(|message| self.peers.send(TabMessage::Settings(message)));
+        self.report();
+    }
+
+    /// Shares those settings of the address that apply to all tabs.
+    pub(super) fn open(self) {
+        let Some(connection) = self.peers.connection() else {
+            return;
+        };
+        let message = self.peers.page.settings.borrow_mut().open(
+            wall_ms(),
+            &connection.tabs.tab,
+            reload::is_reload(),
+        );
+        if let Some(message) = message {
+            self.store();
+            self.peers.send(TabMessage::Settings(message));
+        }
+        self.peers.page.updates.publish(Update::Settings);
     }
 
     /// Applies the settings that were stored for this cluster.
     pub(crate) fn restore(self, identity: u64) {
         let page = self.peers.page;
-        let named = address::current().names().map(str::to_owned).collect();
-        page.settings.borrow_mut().open(wall_ms(), named);
-        let stored = web_storage::local().and_then(|storage| storage.get_item(&self.key()).ok()?);
-        let Some(text) = stored
-            .as_ref()
-            .and_then(|text| text.strip_prefix(&format!("{identity:016x} ")))
-        else {
-            return;
+        let problem = match stored_settings::load(&page.name, identity)
+            .map(|change| page.settings.borrow_mut().restore(change))
+        {
+            Some(Ok(())) => return,
+            Some(Err(wanted)) => format!("were ignored: {wanted}"),
+            None => "cannot be read".to_owned(),
         };
-        match json::from_str(text).map(|change| page.settings.borrow_mut().restore(change)) {
-            Some(Ok(())) => {}
-            Some(Err(wanted)) => page.notices.add(
-                Cause::SettingsIgnored,
-                &format!("Settings kept for this cluster were ignored: {wanted}."),
-            ),
-            None => page.notices.add(
-                Cause::SettingsIgnored,
-                "Settings kept for this cluster cannot be read.",
-            ),
-        }
+        page.notices.add(
+            Cause::SettingsIgnored,
+            &format!("Settings kept for this cluster {problem}."),
+        );
     }
 
     fn store(self) {
@@ -153,20 +217,9 @@ impl LiveSettings {
     pub(super) fn store_for(self, identity: u64) {
         let page = self.peers.page;
         // A cluster in this browser may have the same name as one that isn't.
-        let Some(storage) = web_storage::local().filter(|_| page.capabilities.disks) else {
-            return;
-        };
-        let change = Settings::default().less(&page.settings.borrow().to_store());
-        let stored = if change.is_empty() {
-            storage.remove_item(&self.key())
-        } else {
-            json::to_string(&change)
-                .and_then(|json| storage.set_item(&self.key(), &format!("{identity:016x} {json}")))
-        };
-        warn_if_failed("store the settings", stored);
-    }
-
-    fn key(self) -> String {
-        model::storage_keys::local::settings(&self.peers.page.name)
+        if page.capabilities.disks {
+            let settings = page.layers().to_store();
+            stored_settings::store(&page.name, Some(identity), &settings);
+        }
     }
 }

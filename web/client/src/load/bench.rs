@@ -17,7 +17,7 @@ use model::load::OperationKind;
 use model::load::latencies::Latencies;
 use model::load::plan::{Operation, value};
 use model::speed::{Beside, Figures, Kind, Load};
-use model::{ApiError, Update};
+use model::{ApiError, Update, activity};
 
 /// How many keys it writes: `bench/0` and so on. They stay in the cluster.
 const KEYS: u64 = 1_000;
@@ -43,10 +43,10 @@ impl LoadGenerator {
     /// result, whoever started the measurement.
     ///
     /// # Errors
-    /// `BUSY` while a load is running; the first error of an operation, because failed runs have no
+    /// `BUSY` while a load or a measurement is running; the first error of an operation, because failed runs have no
     /// figures.
     pub async fn bench(&self, load: Load, beside: bool) -> Result<Figures, ApiError> {
-        self.check_idle()?;
+        let _guard = self.activities.begin(activity::Kind::SpeedTest).await?;
         let _work = self.page.progress.begin("Measuring");
         let beside = match beside {
             true => Some(floor(load).await?),

@@ -1,6 +1,6 @@
 //! Runs the load generator in this page.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use futures_channel::oneshot;
@@ -8,10 +8,12 @@ use gloo_timers::future::TimeoutFuture;
 use wasm_bindgen_futures::spawn_local;
 
 use super::perform;
+use crate::activities::Activities;
 use crate::data::Data;
 use crate::data::checked_store::CheckedStore;
 use crate::state::PageState;
 use browser::clock::ticking_ms;
+use model::activity::Kind;
 use model::load::figures::Meter;
 use model::load::pacer::Pacer;
 use model::load::plan::{Operation, Operations, Place, Plan};
@@ -31,6 +33,9 @@ const TIMEOUT_MS: f64 = 5_000.0;
 pub struct LoadGenerator {
     pub(super) page: &'static PageState,
     pub(super) data: &'static Data,
+    pub(crate) activities: Activities,
+    /// Counts the calls of `stop`, which also end a load that waits for its lock.
+    stops: Cell<u64>,
     running: RefCell<Option<Rc<Load>>>,
     /// The figures of the last load.
     last: RefCell<Option<Figures>>,
@@ -53,10 +58,16 @@ struct State {
 }
 
 impl LoadGenerator {
-    pub(crate) fn new(page: &'static PageState, data: &'static Data) -> Self {
+    pub(crate) fn new(
+        page: &'static PageState,
+        data: &'static Data,
+        activities: Activities,
+    ) -> Self {
         Self {
             page,
             data,
+            activities,
+            stops: Cell::default(),
             running: RefCell::default(),
             last: RefCell::default(),
         }
@@ -83,7 +94,8 @@ impl LoadGenerator {
     pub async fn start(&'static self, plan: Plan) -> Result<(), ApiError> {
         plan.check()?;
         let store = self.data.store().await?;
-        self.check_idle()?;
+        let stops = self.stops.get();
+        let guard = self.activities.begin(Kind::Load).await?;
         let now = ticking_ms();
         let load = Rc::new(Load {
             store,
@@ -93,7 +105,7 @@ impl LoadGenerator {
                 operations: Operations::new(plan, PREFIX),
                 meter: Meter::new(now),
                 in_flight: 0,
-                stopped: false,
+                stopped: stops != self.stops.get(),
                 waiting: Vec::new(),
             }),
         });
@@ -105,6 +117,7 @@ impl LoadGenerator {
             }
             let figures = load.figures(false);
             self.running.take();
+            drop(guard);
             for caller in load.state.borrow_mut().waiting.drain(..) {
                 // The caller may have given up.
                 _ = caller.send(figures.clone());
@@ -114,17 +127,9 @@ impl LoadGenerator {
         Ok(())
     }
 
-    /// # Errors
-    /// `BUSY`: a load is running.
-    pub(crate) fn check_idle(&self) -> Result<(), ApiError> {
-        match *self.running.borrow() {
-            Some(_) => Err(ApiError::new(Code::Busy, "A load runs. Stop it first.")),
-            None => Ok(()),
-        }
-    }
-
     /// Stops starting operations. The load ends once those in flight are answered.
     pub fn stop(&self) {
+        self.stops.update(|stops| stops + 1);
         if let Some(load) = &*self.running.borrow() {
             load.state.borrow_mut().stopped = true;
         }

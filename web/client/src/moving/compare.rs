@@ -17,7 +17,7 @@ use browser::random::random_number;
 use model::load::plan::{Operations, Plan};
 use model::load::{Mix, OperationKind};
 use model::speed::Figures;
-use model::{ApiError, CallOptions, Code};
+use model::{ApiError, CallOptions, Code, activity};
 
 /// How many keys it uses. They are deleted at the end.
 const KEYS: u64 = 64;
@@ -37,7 +37,7 @@ impl Moving {
     /// Runs `ops` operations, half of them linearizable reads, on the tabs and then on etcd.
     ///
     /// # Errors
-    /// `BUSY` while a load is running; those of connecting; the first error of an operation.
+    /// `BUSY` while a load or a measurement is running; those of connecting; the first error of an operation.
     pub async fn beside(
         &self,
         it: &Move,
@@ -45,7 +45,11 @@ impl Moving {
         in_flight: u64,
         value_bytes: usize,
     ) -> Result<[Side; 2], ApiError> {
-        self.load.check_idle()?;
+        let _guard = self
+            .load
+            .activities
+            .begin(activity::Kind::SpeedTest)
+            .await?;
         let _work = self.page.progress.begin("Asking etcd");
         let etcd = self.open_etcd(it, Deadline::after(TIMEOUT_MS)).await?;
         let checker = Checker::new(ETCD, etcd.id(), random_number())?;

@@ -1,7 +1,6 @@
 //! Reads the page's URL, and makes URLs for other tabs.
 
 use browser::frame;
-use model::settings::RULE_NAMES;
 use model::settings::address::{Address, RUN, split};
 use model::{ApiError, Code};
 use wasm_bindgen::prelude::*;
@@ -23,10 +22,10 @@ pub fn replace(url: &str) {
     _ = replace_state(JsValue::NULL, "", url);
 }
 
-/// Removes the rules from the page's URL, so that a reload doesn't bring them back.
-pub fn remove_rules() {
+/// Removes parameters from the page's URL, so that a reload doesn't bring them back.
+pub fn remove(names: &[String]) {
     let mut address = current();
-    address.remove(&RULE_NAMES);
+    names.iter().for_each(|name| address.remove(&[name]));
     replace(&address.write());
 }
 
@@ -94,7 +93,7 @@ pub fn open(link: &str) {
 }
 
 /// The page's URL with `host` set to one node. Other parameters are kept, except `experiment`, and the
-/// rules, which may have changed since.
+/// settings that the cluster stores.
 ///
 /// # Errors
 /// `FRAMED` if a page at that URL couldn't take over the node; `BROWSER` if the page's URL can't be read, here and below.
@@ -106,9 +105,7 @@ pub fn for_host(cluster: &str, id: u64) -> Result<String, ApiError> {
         );
         return Err(ApiError::new(Code::Framed, sentence));
     }
-    let mut address = for_tab(cluster, &id.to_string());
-    address.remove(&RULE_NAMES);
-    url(&address)
+    url(&for_tab(cluster, &id.to_string()))
 }
 
 /// The URL that opens another cluster and hosts it.
@@ -119,8 +116,8 @@ pub fn for_cluster(cluster: &str) -> Result<String, ApiError> {
 }
 
 fn for_tab(cluster: &str, host: &str) -> Address {
-    let mut address = current().without_anchor();
-    address.remove(&["experiment", "measure", RUN]);
+    let mut address = current().without_anchor().without_live_settings();
+    address.remove(&["experiment", RUN]);
     address.set("cluster", cluster);
     address.set("host", host);
     address

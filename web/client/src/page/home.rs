@@ -7,7 +7,7 @@ use model::storage_keys::HOME;
 
 /// Without storage, lessons lead back to the default cluster.
 pub fn remember() {
-    let mut home = address::current().without_anchor();
+    let mut home = address::current().without_anchor().without_live_settings();
     home.remove(&["experiment", "open", "question", "answer"]);
     _ = web_storage::session().map(|storage| storage.set_item(HOME, &home.write()));
     // For a lesson in a new tab, which must not take this tab's nodes.

@@ -17,4 +17,5 @@ pub(crate) mod lost_cluster;
 pub mod reload;
 pub mod saved_file;
 pub mod stored_data;
+pub mod stored_settings;
 pub mod window;

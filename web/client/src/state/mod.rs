@@ -6,7 +6,7 @@ pub mod notices;
 pub mod progress;
 pub mod updates;
 
-use std::cell::RefCell;
+use std::cell::{Ref, RefCell};
 
 use futures_channel::oneshot;
 use futures_util::lock::Mutex;
@@ -17,7 +17,7 @@ use self::notices::Notices;
 use self::progress::Progress;
 use self::updates::Updates;
 use crate::leak;
-use model::settings::{CurrentSettings, Settings};
+use model::settings::{Settings, layers::Layers};
 use model::{ApiError, Code};
 
 type Ready = Result<(), ApiError>;
@@ -30,7 +30,7 @@ pub struct PageState {
     pub notices: Notices,
     pub events: Events,
     pub progress: Progress,
-    pub(crate) settings: RefCell<CurrentSettings>,
+    pub(crate) settings: RefCell<Layers>,
     /// Held while the page causes the faults that its address asks for. `tabraft.ready` waits for that.
     pub(crate) preparing: Mutex<()>,
     /// Whether the page has joined the cluster, and the callers that wait to know.
@@ -39,16 +39,16 @@ pub struct PageState {
 }
 
 impl PageState {
-    pub(crate) fn new(settings: Settings, capabilities: Capabilities) -> Self {
+    pub(crate) fn new(settings: Layers, capabilities: Capabilities) -> Self {
         let updates = leak(Updates::default());
         Self {
-            name: settings.cluster.clone(),
+            name: settings.get().cluster.clone(),
             capabilities,
             updates,
             notices: Notices::new(updates),
             events: Events::new(updates),
             progress: Progress::new(updates),
-            settings: RefCell::new(CurrentSettings::new(settings)),
+            settings: RefCell::new(settings),
             preparing: Mutex::default(),
             ready: RefCell::default(),
             waiting: RefCell::default(),
@@ -58,6 +58,11 @@ impl PageState {
     /// The settings in force.
     pub fn settings(&self) -> Settings {
         self.settings.borrow().get().clone()
+    }
+
+    /// Where the settings come from, and what runs.
+    pub fn layers(&self) -> Ref<'_, Layers> {
+        self.settings.borrow()
     }
 
     /// Waits until the page has joined the cluster. The error says why it can't.

@@ -72,6 +72,13 @@ impl Address {
         self
     }
 
+    /// For the page's own links. A cluster stores these settings, and an address would override later changes.
+    pub fn without_live_settings(mut self) -> Self {
+        self.parameters
+            .retain(|(name, _)| !super::layers::is_live(name));
+        self
+    }
+
     /// The query and the fragment. No value has a character that means something in Markdown or HTML.
     pub fn write(&self) -> String {
         let (mut query, mut fragment) = self.parts(&[]);

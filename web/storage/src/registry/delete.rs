@@ -32,6 +32,10 @@ pub async fn start_over(
         ledger::change(cluster, identity, &Ledger::reset).await?;
         ledger::change(cluster, identity, &|writes| *writes = Writes::default()).await?;
         ledger::change(cluster, identity, &|deaths| *deaths = Deaths::default()).await?;
+        ledger::change(cluster, identity, &|note| {
+            *note = ledger::Experiment::default()
+        })
+        .await?;
     }
     // The databases stay, because their epochs fence off hosts in frozen tabs.
     for node in stored_nodes(cluster).await {

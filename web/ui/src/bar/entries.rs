@@ -3,11 +3,12 @@
 use leptos::prelude::*;
 
 use super::shortcuts::{Shortcuts, ShortcutsButton};
+use crate::controls::Controls;
 use crate::controls::selected::{Selected, Selection};
 use crate::help::HelpEntries;
 use crate::panel::{OpenPanel, Panel, PanelButton};
 use crate::shown::Shown;
-use model::settings::{Behaviour, Settings};
+use model::settings::Behaviour;
 
 #[component]
 pub fn Entries(
@@ -15,7 +16,7 @@ pub fn Entries(
     open: OpenPanel,
     selected: Selected,
     shortcuts: Shortcuts,
-    settings: RwSignal<Settings>,
+    controls: Controls,
 ) -> impl IntoView {
     let is_open = move || selected.is(Selection::Help);
     let opener = move |id: &'static str, label: &'static str, controls: &'static str| {
@@ -27,15 +28,16 @@ pub fn Entries(
                 }>{label}</button>
         }
     };
-    let behaviour = Memo::new(move |_| {
-        settings
-            .read()
-            .behaviour()
-            .map_or("custom", Behaviour::name)
-    });
+    let behaviour = Memo::new(move |_| controls.editable.read().behaviour());
+    let differs = Memo::new(move |_| !controls.differences.read().nodes.is_empty());
+    let remark = move || match behaviour.get() {
+        _ if differs.get() => " differ".to_owned(),
+        Some(behaviour) => format!(" like {}", behaviour.name()),
+        None => " custom".to_owned(),
+    };
     // The past may have had other settings. A cluster's own are read with its members.
     let is_unusual = move || {
-        behaviour.get() != Behaviour::Tabs.name()
+        (differs.get() || behaviour.get() != Some(Behaviour::Tabs))
             && !shown.is_past()
             && !shown.members.read().is_empty()
     };
@@ -44,7 +46,7 @@ pub fn Entries(
         <div id="bar-entries" class:menu=is_open on:click=move |_| selected.close()>
             <PanelButton panel=Panel::Measure open />
             {shown.capabilities.control.then(|| view! {
-                <PanelButton panel=Panel::Settings open><small hidden=move || !is_unusual() data-claims=behaviour>{move || if behaviour.get() == "custom" { " " } else { " like " }}{behaviour}</small></PanelButton>
+                <PanelButton panel=Panel::Settings open><small hidden=move || !is_unusual() data-claims=remark>{remark}</small></PanelButton>
             })}
             <PanelButton panel=Panel::Inspect open />
             {opener("help-open", "Help", "help-entries")}

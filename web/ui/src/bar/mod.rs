@@ -18,6 +18,7 @@ use crate::parts::input::once_per_click;
 use crate::parts::time::time_of_day;
 use crate::shown::Shown;
 use crate::shown::as_of::AsOf;
+use model::activity::Kind;
 use view_model::summary::{Badge, Claim, Help, Summary};
 
 /// A sentence is announced only after it has stayed the same for this long. Otherwise one election
@@ -32,13 +33,25 @@ pub fn Bar(
     tab_name: Memo<String>,
     /// Whether an experiment runs. It says itself what to do.
     is_guided: RwSignal<bool>,
-    /// Whether a measurement causes the faults, and repairs them.
-    is_measuring: Memo<bool>,
+
     /// The cluster's menu.
     clusters: AnyView,
     /// The entries at its end.
     children: Children,
 ) -> impl IntoView {
+    // Whether a measurement in any tab causes the faults, and repairs them.
+    let is_measuring = Memo::new(move |_| {
+        controls
+            .activities
+            .read()
+            .iter()
+            .any(|activity| activity.kind == Kind::Measurement { by_hand: false })
+    });
+    let what_runs = Memo::new(move |_| {
+        controls
+            .what_runs(is_guided.get())
+            .filter(|_| !shown.is_past() && !shown.viewing.get())
+    });
     let badge = Memo::new(move |_| summary.with(|s| s.badge));
     let text = Memo::new(move |_| summary.with(|s| s.text()));
     // The button acts on the present, so it is hidden while the past is shown.
@@ -97,6 +110,7 @@ pub fn Bar(
                     // Sighted users see the badge; for screen readers its word begins the sentence.
                     <span class="unseen">{move || format!("{}. ", badge.get().word())}</span>
                     <AsOf shown /> " "
+                    {move || what_runs.get().map(|sentence| view! { <b data-testid="activity">{sentence}</b>" " })}
                     {text}
                 </p>
                 <Remedy controls help action words />

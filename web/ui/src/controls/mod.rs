@@ -34,13 +34,15 @@ pub mod verb_button;
 
 use leptos::prelude::*;
 
-use crate::live::{Client, Live};
+use crate::live::{Client, Live, Reports};
 use crate::parts::action::{ActionStatus, Said};
 use client::page::address::{self, for_host};
+use model::activity::{Activity, Kind};
 use model::archive::RestoreStep;
 use model::event::EventCode;
 use model::point::Ending;
 use model::settings::Settings;
+use model::settings::layers::Differences;
 use model::{ApiError, Change, FaultyLink, LinkFault};
 use view_model::history::moment::PRESENT;
 use view_model::map::ways::Ways;
@@ -54,6 +56,10 @@ pub struct Controls {
     client: Client,
     live: Live,
     pub settings: RwSignal<Settings>,
+    /// See [`Reports`].
+    pub editable: RwSignal<Settings>,
+    pub differences: RwSignal<Differences>,
+    pub activities: RwSignal<Vec<Activity>>,
     /// Is set to the node that the write in the form should go to now.
     pub put_at: RwSignal<Option<u64>>,
 }
@@ -67,11 +73,14 @@ pub struct NodeControls {
 }
 
 impl Controls {
-    pub fn new(client: Client, live: Live, settings: RwSignal<Settings>) -> Self {
+    pub fn new(client: Client, live: Live, reports: Reports) -> Self {
         Self {
             client,
             live,
-            settings,
+            settings: reports.settings,
+            editable: reports.editable,
+            differences: reports.differences,
+            activities: reports.activities,
             put_at: RwSignal::new(None),
         }
     }
@@ -155,6 +164,26 @@ impl Controls {
             cluster.control()?.members.wipe(id).await?;
         }
         Ok(said)
+    }
+
+    /// Says what runs. `is_guided` leaves out experiments, which the guide shows.
+    pub fn what_runs(self, is_guided: bool) -> Option<String> {
+        let (tab, activities) = (
+            self.client.cluster().activities.tab(),
+            self.activities.read(),
+        );
+        let is_shown = |activity: &&Activity| match activity.kind {
+            Kind::Experiment { .. } => is_guided,
+            // The badge says it.
+            Kind::Measurement { by_hand } => !by_hand && activity.tab() == tab,
+            Kind::Load | Kind::SpeedTest => false,
+        };
+        Some(
+            activities
+                .iter()
+                .find(|activity| !is_shown(activity))?
+                .sentence(&tab),
+        )
     }
 
     pub fn stop_load(self) {

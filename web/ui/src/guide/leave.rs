@@ -15,8 +15,8 @@ use client::page::{clusters, home};
 const OF_EXPERIMENT: &str = "try-";
 
 /// Handles a click on a link with `target="_blank"`, and opens it in this tab if no other has the cluster open.
-pub fn follow_link(event: &MouseEvent, guide: GuideState, shown: Shown) {
-    remember_home(shown);
+pub fn follow_link(event: &MouseEvent, client: Client, guide: GuideState, shown: Shown) {
+    remember_home(client, shown);
     // A simulation has no disks, and other devices depend on the nodes of a room.
     let loses_work =
         !shown.capabilities.disks || guide.runs.get_untracked() || shown.viewing.get_untracked();
@@ -28,7 +28,7 @@ pub fn follow_link(event: &MouseEvent, guide: GuideState, shown: Shown) {
 }
 
 pub fn follow_lesson(event: &MouseEvent, client: Client, shown: Shown) {
-    remember_home(shown);
+    remember_home(client, shown);
     if let Some(address) = take_link(event) {
         open_lesson(address, client, shown);
     }
@@ -36,7 +36,7 @@ pub fn follow_lesson(event: &MouseEvent, client: Client, shown: Shown) {
 
 /// The course stays in one tab, so other tabs get this one's nodes.
 pub fn open_lesson(address: String, client: Client, shown: Shown) {
-    remember_home(shown);
+    remember_home(client, shown);
     let cluster = client.cluster();
     if !shown.capabilities.disks || shown.viewing.get_untracked() {
         return open(
@@ -53,10 +53,13 @@ pub fn open_lesson(address: String, client: Client, shown: Shown) {
     });
 }
 
-fn remember_home(shown: Shown) {
+fn remember_home(client: Client, shown: Shown) {
     if shown.capabilities.disks
         && !untrack(|| shown.status(|status| status.cluster.starts_with(OF_EXPERIMENT)))
     {
+        if let Ok(control) = client.cluster().control() {
+            control.settings.adopt_address();
+        }
         home::remember();
     }
 }

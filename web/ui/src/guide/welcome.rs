@@ -6,6 +6,7 @@ use leptos::task::spawn_local;
 use super::leave::follow_link;
 use super::{GuideState, exercises};
 use crate::controls::selected::{Selected, Selection};
+use crate::live::Client;
 use crate::parts::input::is_touch_screen;
 use crate::parts::program::Later;
 use crate::shown::Shown;
@@ -25,6 +26,7 @@ const REFUSALS_MAX: usize = 3;
 
 #[component]
 pub fn Welcome(
+    client: Client,
     guide: GuideState,
     shown: Shown,
     summary: Memo<Summary>,
@@ -78,7 +80,7 @@ pub fn Welcome(
                     <button class="primary main" type="button" data-testid="guide-me" on:click=move |_| guide.open(Some(first.to_owned()), true)>
                         {label}
                     </button>
-                    <a data-testid="story" href="?story=raft" target="_blank" rel="noopener" on:click=move |event| follow_link(&event, guide, shown)>
+                    <a data-testid="story" href="?story=raft" target="_blank" rel="noopener" on:click=move |event| follow_link(&event, client, guide, shown)>
                         "New to Raft? Start from zero"
                     </a>
                 </div>

@@ -27,8 +27,10 @@ use model::message::Message;
 use model::notice::Notice;
 use model::telemetry::Timer;
 
+use model::activity::Activity;
 use model::reset::Stage;
 use model::settings::Settings;
+use model::settings::layers::Differences;
 use model::simulated::{Moment, ToSimulation};
 use model::speed::{Figures, Load};
 use model::{Event, FaultyLink, NodeStatus, Status, Work};
@@ -214,6 +216,11 @@ pub struct Reports {
     pub notices: RwSignal<Vec<Notice>>,
     /// Any tab can change them.
     pub settings: RwSignal<Settings>,
+    /// What forms show. A measurement's conditions aren't in them.
+    pub editable: RwSignal<Settings>,
+    pub differences: RwSignal<Differences>,
+    /// What runs in any tab.
+    pub activities: RwSignal<Vec<Activity>>,
     /// A long operation in progress.
     pub work: RwSignal<Option<Work>>,
     /// Whether the operations of this tab are linearizable.
@@ -229,6 +236,9 @@ impl Reports {
         Self {
             notices: RwSignal::new(cluster.page.notices.list()),
             settings: RwSignal::new(cluster.page.settings()),
+            editable: RwSignal::new(cluster.page.settings()),
+            differences: RwSignal::default(),
+            activities: RwSignal::default(),
             work: RwSignal::new(cluster.page.progress.get()),
             verdict: RwSignal::new(cluster.data.verdict()),
             measured: RwSignal::new(None),

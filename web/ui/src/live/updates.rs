@@ -23,12 +23,15 @@ use client::Cluster;
 use model::event::EventCode;
 use model::message::{Message, MessageKind};
 use model::point::{Point, What};
+use model::settings::layers::Differences;
 use model::{Role, Status};
 use view_model::history::EVERY_MS;
 use view_model::history::points::POINTS_WHILE_DYING;
 use view_model::schedule::Due;
 
 const PACE_EVERY: Duration = Duration::from_millis(500);
+/// After each change of settings, nodes differ until their tabs have heard of it.
+const DIFFERS_AFTER: Duration = Duration::from_secs(1);
 /// Hidden tabs get no animation frames, so they use a timer.
 const HIDDEN_EVERY: Duration = Duration::from_millis(500);
 /// After a frame, drawing pauses for `REST` times as long as the frame took, but at most for
@@ -98,7 +101,8 @@ pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl F
                 updates.due.borrow_mut().set_measured(progress.is_some());
                 live.measuring.set(progress);
             }
-            model::Update::Moment => updates.set_moment(),
+            model::Update::Settings => updates.set_settings(),
+model::Update::Moment => updates.set_moment(),
             model::Update::Measured(load, figures) => reports.measured.set(Some((*load, *figures))),
             model::Update::Jumped { keeps_ms, past } => {
                 updates.jump(*keeps_ms, past);
@@ -127,7 +131,41 @@ pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl F
         }));
 }
 
+fn differences(cluster: &Cluster) -> Differences {
+    cluster
+        .kind
+        .control()
+        .map(|control| control.settings.differences())
+        .unwrap_or_default()
+}
+
 impl Updates {
+    fn set_settings(&self) {
+        let (cluster, reports) = (self.cluster, self.reports);
+        let (editable, activities) = {
+            let layers = cluster.page.layers();
+            (layers.editable(), layers.activities().to_vec())
+        };
+        let is_measured = activities
+            .iter()
+            .any(|activity| activity.kind.is_measurement());
+        if is_measured != self.due.borrow().effort.is_measured {
+            self.due.borrow_mut().set_measured(is_measured);
+        }
+        set_if_changed(reports.editable, editable);
+        set_if_changed(reports.activities, activities);
+        let found = differences(&cluster);
+        if found.nodes.is_empty() {
+            return set_if_changed(reports.differences, found);
+        }
+        let confirm = move || {
+            if differences(&cluster) == found {
+                set_if_changed(reports.differences, found);
+            }
+        };
+        set_timeout(confirm, DIFFERS_AFTER);
+    }
+
     fn set_moment(&self) {
         let moment = self.cluster.time.moment();
         // Coming events redraw the diagram at once. The other views must keep up with it.
@@ -293,6 +331,9 @@ impl Updates {
         let next = status.then(|| cluster.kind.status());
         if status {
             set_if_changed(reports.settings, cluster.page.settings());
+            if !reports.differences.read_untracked().nodes.is_empty() {
+                set_if_changed(reports.differences, differences(cluster));
+            }
         }
         let next = next.filter(|next| {
             self.due

@@ -93,7 +93,7 @@ pub fn Form(measuring: Measuring, shown: Shown) -> impl IntoView {
             delay_ms: link_delay_ms,
             loss_pct,
             ..
-        } = controls.settings.read_untracked().all_links;
+        } = controls.editable.read_untracked().all_links;
         let set_up = SetUp {
             link_delay_ms,
             loss_pct,
@@ -197,7 +197,7 @@ fn FailureFields(set_up: RwSignal<SetUp>, is_by_hand: Memo<bool>) -> impl IntoVi
 #[component]
 fn BehaviourField(measuring: Measuring) -> impl IntoView {
     let (controls, action) = (measuring.controls, ActionStatus::keeping());
-    let current = Memo::new(move |_| controls.settings.read().behaviour());
+    let current = Memo::new(move |_| controls.editable.read().behaviour());
     let choose = move |event| {
         if let Some(behaviour) = Behaviour::ALL
             .into_iter()
@@ -206,7 +206,7 @@ fn BehaviourField(measuring: Measuring) -> impl IntoView {
             action.run(
                 controls.configure(
                     controls
-                        .settings
+                        .editable
                         .get_untracked()
                         .change_only_behaviour(behaviour),
                 ),

@@ -77,7 +77,7 @@ pub struct Resets(pub Trigger);
 #[component]
 pub fn SettingField(controls: Controls, setting: &'static Setting, form: &'static str) -> AnyView {
     let (all, hook) = (
-        controls.settings,
+        controls.editable,
         format!("{form}-{}", setting.name.replace('_', "-")),
     );
     let apply = move |typed: String| async move {

@@ -9,6 +9,7 @@ use self::fields::{Resets, SettingField, TIMING};
 use crate::controls::Controls;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::preference::REPLAYS;
+use model::Change;
 use model::settings::{ALL, Behaviour, Setting, Settings};
 
 const FORM: &str = "settings";
@@ -19,7 +20,7 @@ const SNAPSHOTS: &[&str] = &["snapshot_entries", "catchup_entries"];
 #[component]
 pub fn SettingsForm(controls: Controls, viewing: Memo<bool>, children: Children) -> impl IntoView {
     let (settings, action, has_more) = (
-        controls.settings,
+        controls.editable,
         ActionStatus::keeping(),
         RwSignal::new(false),
     );
@@ -55,6 +56,7 @@ pub fn SettingsForm(controls: Controls, viewing: Memo<bool>, children: Children)
     };
     view! {
         <fieldset class="settings" disabled=viewing>
+            <Unequal controls />
             <div class="part" role="radiogroup" aria-labelledby="behaviour-title">
                 <h3 id="behaviour-title">"Nodes behave like"<span class="as-of" data-testid="behave-custom" hidden=move || current.get().is_some()>"Custom"</span></h3>
                 {Behaviour::ALL.map(behaviour)}
@@ -79,6 +81,35 @@ pub fn SettingsForm(controls: Controls, viewing: Memo<bool>, children: Children)
                 <ByAddress settings />
             </div>
         </fieldset>
+    }
+}
+
+/// Says so if nodes don't run with what the form shows.
+#[component]
+fn Unequal(controls: Controls) -> impl IntoView {
+    let action = ActionStatus::keeping();
+    let is_measuring = move || {
+        controls
+            .activities
+            .read()
+            .iter()
+            .any(|activity| activity.kind.is_measurement())
+    };
+    let make_equal = move |_| {
+        let differing = controls.differences.get_untracked().here;
+        action.run(controls.configure(
+            Change::to(&controls.editable.get_untracked()).only(|name| differing.has(name)),
+        ));
+    };
+    view! {
+        <Show when=is_measuring><p class="part hint">"The measurement sets its own conditions. A change here ends it."</p></Show>
+        <Show when=move || !controls.differences.read().nodes.is_empty()>
+            <div class="part" data-testid="settings-differ">
+                <p>{move || view_model::settings::differences(&controls.differences.read())}</p>
+                <button type="button" data-testid="settings-make-equal" on:click=make_equal>"Use these settings for all nodes"</button>
+                <ActionMessage action />
+            </div>
+        </Show>
     }
 }
 

@@ -5,6 +5,7 @@ use gloo_timers::callback::Timeout;
 use gloo_timers::future::TimeoutFuture;
 
 use super::Nodes;
+use crate::control::settings::LiveSettings;
 use crate::error::browser_error;
 use crate::page::address;
 use browser::clock::wall_ms;
@@ -21,13 +22,18 @@ impl Nodes {
     /// # Errors
     /// `REMOVED`, `NOT_MEMBER`; `FAILED` if it doesn't run there; `TIMEOUT` if the tab is still
     /// waiting for it; `POPUP_BLOCKED` if there is no such tab.
-    pub async fn open_tab(&self, id: u64) -> Result<(), ApiError> {
+    pub async fn open_tab(&'static self, id: u64) -> Result<(), ApiError> {
         let page = self.peers.page;
         page.check_offered(page.capabilities.disks, "Moving a node to a new tab")?;
         self.peers.connected().await?;
         self.peers.state().check_listed(id)?;
         self.check_joined(id)?;
         let url = address::for_host(&page.name, id)?;
+        LiveSettings {
+            peers: self.peers,
+            nodes: self,
+        }
+        .adopt_address();
         let before = self.peers.state().tab_of(id).cloned();
         // Whatever made it fail here may not affect the new tab.
         self.peers.state.borrow_mut().forget_failure(id);

@@ -6,9 +6,9 @@ use web_sys::Blob;
 
 use super::Snapshots;
 use crate::page::saved_file::{self, bad_file};
-use crate::page::{address, lost_cluster};
+use crate::page::{address, lost_cluster, stored_settings};
 use model::settings::{NODES_MAX, cluster_name};
-use model::{ApiError, Restored};
+use model::{ApiError, Change, Restored};
 use storage::registry;
 
 impl Snapshots {
@@ -55,6 +55,11 @@ impl Snapshots {
         };
         let record = registry::create_restored(&cluster, nodes, archive, &backup, progress).await?;
         lost_cluster::remember(&cluster, record.identity);
+        stored_settings::store(
+            &cluster,
+            Some(record.identity),
+            &Change::to(&page.layers().own()),
+        );
         Ok(Restored {
             url: address::for_cluster(&cluster)?,
             cluster,

@@ -82,11 +82,11 @@ pub fn on_jump(control: &Control, data: &Data, jump: Jump) {
         .with_conditions(jump.conditions);
     settings.all_links = all_links;
     let settings = Change::to(&settings);
-    if let Err(wanted) = page
-        .settings
-        .borrow_mut()
-        .set(wall_ms(), &String::new(), settings)
-    {
+    let messages = page
+        .layers()
+        .choose(wall_ms(), &connection.tabs.tab, settings);
+    let handle = |message| page.settings.borrow_mut().handle(message);
+    if let Err(wanted) = messages.into_iter().try_for_each(handle) {
         page.notices.add(
             Cause::SettingsIgnored,
             &format!("The settings of this moment were ignored: {wanted}."),
@@ -95,6 +95,7 @@ pub fn on_jump(control: &Control, data: &Data, jump: Jump) {
     for update in [
         Update::Jumped { keeps_ms, past },
         Update::Faults,
+        Update::Settings,
         Update::Verdict,
     ] {
         page.updates.publish(update);

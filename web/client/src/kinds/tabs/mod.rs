@@ -24,7 +24,7 @@ use model::event::Occurrence;
 use model::notice::Cause;
 use model::settings::Durability;
 use model::settings::{Hosting, NODES_MAX, Settings};
-use model::{ApiError, Code};
+use model::{ApiError, Change, Code};
 use storage::{registry, rotation};
 
 /// How long after opening the page is counted for the rotation of the browser's log.
@@ -147,7 +147,7 @@ impl TabCluster {
     fn link_to_similar(&self, experiment: Option<&str>) -> Result<String, ApiError> {
         let (state, mut settings) = (
             self.control.peers.state(),
-            self.control.peers.page.settings(),
+            self.control.peers.page.layers().own(),
         );
         settings.nodes = (state.voters().len() as u64).clamp(1, NODES_MAX);
         let name = &settings.cluster[..settings.cluster.len().min(NAME_KEPT_MAX)];
@@ -156,7 +156,10 @@ impl TabCluster {
             settings.nodes, state.record.identity as u16
         );
         let mut parameters = settings.unusual();
-        parameters.retain(|(name, _)| *name != "nodes");
+        // It names defaults too, because that cluster stores changes for the next time that the link is opened.
+        let live = Change::to(&settings);
+        parameters.retain(|(name, _)| *name != "nodes" && !live.has(name));
+        parameters.extend(settings.values().filter(|(name, _)| live.has(name)));
         parameters.extend(address::experiment_parameter(experiment)?);
         parameters.push(("nodes", settings.nodes.to_string()));
         address::with(&parameters)

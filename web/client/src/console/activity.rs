@@ -1,0 +1,74 @@
+//! `window.tabraftActivity`, for `www/experiments/conditions.js` and `changes.js`. It is no part of the console API.
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use wasm_bindgen::JsValue;
+
+use super::Api;
+use super::arguments::Arguments;
+use super::results::{done, number, plain};
+use crate::activities::Guard;
+use model::ApiError;
+use model::activity::Kind;
+use storage::ledger::{self, Experiment};
+
+pub fn install(api: &Api) {
+    // A run that has moved away can end after the next one has begun here.
+    let guards = crate::leak(RefCell::<BTreeMap<u64, Rc<Guard>>>::default());
+    let guard = move |args: &Arguments| {
+        guards
+            .borrow()
+            .get(&args.node(0, "id")?)
+            .cloned()
+            .ok_or_else(ApiError::closed)
+    };
+    api.add("begin", move |me, args| async move {
+        let kind = Kind::Experiment {
+            title: args.text(0, "title")?,
+            is_portable: args.0.get(1).is_truthy(),
+        };
+        let guard = me.activities.begin(kind).await?;
+        let id = guard.id.0;
+        guards.borrow_mut().insert(id, guard.into());
+        Ok(number(id))
+    });
+    api.add("add", move |_, args| async move {
+        let guard = guard(&args)?;
+        done(
+            guard
+                .set_conditions(guard.conditions().then(args.change(1)?))
+                .await,
+        )
+    });
+    api.add("replace", move |_, args| async move {
+        done(guard(&args)?.set_conditions(args.change(1)?).await)
+    });
+    api.add("end", move |_, args| async move {
+        let guard = guard(&args)?;
+        if args.0.get(1).is_truthy() {
+            guard.mark_moved();
+        }
+        guards.borrow_mut().remove(&guard.id.0);
+        Ok(JsValue::UNDEFINED)
+    });
+    api.add("check", |me, _| async move {
+        done(me.activities.check(&Kind::Experiment {
+            title: String::new(),
+            is_portable: false,
+        }))
+    });
+    api.add_for_nodes("note", |me, args| async move {
+        let identity = me.peers.connected().await?.identity;
+        let note = |stored: &mut Experiment| stored.title = args.0.get(0).as_string();
+        ledger::change(&me.peers.page.name, identity, &note).await?;
+        Ok(JsValue::UNDEFINED)
+    });
+    api.add("noted", |me, _| async move {
+        plain(&ledger::read::<Experiment>(&me.page.name).await?.title)
+    });
+    api.add("undoMeasurement", |me, _| async move {
+        done(me.measure.undo_abandoned().await)
+    });
+}
