@@ -146,14 +146,16 @@ declare namespace Tabraft {
   type Read = Call & { consistency?: "linearizable" | "stale"; bytes?: boolean };
   type Written = { index: number; term: number };
   type LinkFault = { delayMs: number; jitterMs: number; lossPct: number; duplicatePct: number };
-  type Failure = { who: "leader" | "follower"; fault: "none" | "crash" | "stop" | "pause" | "cut" | "deaf" | "slow-disk" | "hung-disk"; delayMs: number };
+  type Failure = { who: "leader" | "follower"; fault: "none" | "crash" | "stop" | "pause" | "cut" | "deaf" | "link" | "slow-disk" | "hung-disk"; delayMs: number };
   type Trial = {
     atMs: number; node: number; waitMs: number | null; untilRepaired: boolean; revived: boolean; acknowledged: number; failed: number;
-    discarded: "late-timer" | "disturbed" | "not-injected" | null;
+    discarded: "late-timer" | "disturbed" | "not-injected" | "load" | null;
+    waitAfterRepairMs: number | null; outlastedRepair: boolean; elections: number | null; p50Ms: number | null; p99Ms: number | null;
     election: { untilCampaignMs: number; electionMs: number; restMs: number; winner: number; term: number } | null;
   };
   type Measurement = {
     startedMs: number; place: number; cluster: string; tabs: number; failure: Failure; byHand: boolean; trials: Trial[];
+    question: string | null; planned: number; ended: "stopped" | "setting-changed" | "unrecovered" | "lost-write" | "failed" | null;
     conditions: { nodes: number; behaviour: "paper" | "servers" | "tabs" | null; timeoutMs: number; linkDelayMs: number; lossPct: number; other: string[] };
     medianWaitMs: number | null; longestWaitMs: number | null; p50Ms: number | null; p99Ms: number | null;
     acknowledged: number; failed: number; checked: number; missing: string[];

@@ -139,10 +139,12 @@ async fn in_browser(case: &Case, fault: &str, query: &str, trials: u64) -> Resul
             .zip(trial["waitMs"].as_f64())
             .context("the cluster didn't recover")?;
         waits.page_ms.push(wait_ms);
-        let until_campaign_ms = trial["election"]["untilCampaignMs"].as_f64();
-        waits
-            .after_campaign_ms
-            .extend(until_campaign_ms.map(|ms| wait_ms - ms));
+        let part = |name: &str| trial["election"][name].as_f64();
+        waits.after_campaign_ms.extend(
+            part("electionMs")
+                .zip(part("restMs"))
+                .map(|(election, rest)| election + rest),
+        );
         waits
             .second_writer_ms
             .push(longest_wait(&writes, from_ms..from_ms + HOLD_MS));

@@ -57,6 +57,8 @@ impl Cluster {
         let load = leak(LoadGenerator::new(page, data, activities));
         let runs = leak(Runs::new(page, time));
         let reset = leak(Reset::new(page, kind, load));
+        let measure = leak(Measure::new(page, data, activities, kind.control()));
+        measure.watch();
         end_when_left(kind);
         spawn_local(async move {
             if capabilities.reset {
@@ -76,7 +78,7 @@ impl Cluster {
             time,
             activities,
             load,
-            measure: leak(Measure::new(page, data, load, kind.control())),
+            measure,
             runs,
             reset,
         }

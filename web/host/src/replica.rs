@@ -129,8 +129,7 @@ impl Replica {
             steps: RefCell::default(),
             recorder: RefCell::new(recorder),
             succession: RefCell::default(),
-            ticker: RefCell::new(Ticker::new(
-                clock::ticking_ms(),
+            ticker: RefCell::new(super::ticks::with_random_phase(
                 assignment.conditions.tick_ms,
             )),
             drops_heartbeats: Cell::new(false),

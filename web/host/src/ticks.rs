@@ -8,6 +8,14 @@ use super::replica::Replica;
 use browser::clock::ticking_ms;
 use model::turn::Turn;
 
+/// Nodes often start at once, and get a new tick at once. If they then ticked in step, they would split more votes.
+pub(super) fn with_random_phase(tick_ms: u32) -> Ticker {
+    Ticker::new(
+        ticking_ms() - js_sys::Math::random() * f64::from(tick_ms),
+        tick_ms,
+    )
+}
+
 impl Replica {
     pub(super) fn set_timer(&self) {
         // With lossy links, fewer heartbeats would mean more elections.
@@ -25,11 +33,7 @@ impl Replica {
 
     pub(super) fn set_tick_ms(&self, tick_ms: u32) {
         if self.0.tick_ms.replace(tick_ms) != tick_ms {
-            // All nodes get this at once. If they then ticked in step, they would split more votes.
-            let phase_ms = js_sys::Math::random() * f64::from(tick_ms);
-            self.0
-                .ticker
-                .replace(Ticker::new(ticking_ms() - phase_ms, tick_ms));
+            self.0.ticker.replace(with_random_phase(tick_ms));
             self.0.reacted_ms.set(ticking_ms());
             self.set_timer();
         }

@@ -53,6 +53,8 @@ pub enum Update {
     Endurance,
     /// A measurement has begun or ended, or its rows have changed.
     Rows,
+    /// A trial is about to cause its fault. Views rest for [`VIEWS_REST_MS`](crate::measure::trial::VIEWS_REST_MS).
+    Injecting,
     /// A benchmark has results.
     Measured(Load, Figures),
 }

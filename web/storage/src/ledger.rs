@@ -13,6 +13,7 @@ use crate::registry::{RegistryError, database_name};
 use model::ledger::Ledger;
 use model::ledger::deaths::Deaths;
 use model::ledger::writes::Writes;
+use model::measure::undo::Undo;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -27,6 +28,10 @@ impl Row for Ledger {
 
 impl Row for Writes {
     const KEY: &str = "writes";
+}
+
+impl Row for Undo {
+    const KEY: &str = "undo";
 }
 
 impl Row for Deaths {

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use crate::history::events::EVENTS_MAX;
 use crate::history::pace::Meter;
+use model::measure::trial::VIEWS_REST_MS;
 use model::telemetry::Timer;
 use model::{Event, NodeStatus, Status, Update};
 
@@ -155,6 +156,10 @@ impl Due {
                 if !self.effort.keeps_dying(now) {
                     (self.status_at, self.points_at) = (f64::MIN, f64::MIN);
                 }
+                return false;
+            }
+            Update::Injecting => {
+                (self.rests_until, self.status_at) = (now + VIEWS_REST_MS, f64::MIN);
                 return false;
             }
             Update::Faults => self.faults = true,

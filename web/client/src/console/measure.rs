@@ -6,7 +6,7 @@ use web_sys::AbortSignal;
 use super::Api;
 use super::results::plain;
 use model::measure::fault::{Failure, Fault, Who};
-use model::measure::plan::{DEFAULT_TRIALS, Planned, TRIALS};
+use model::measure::plan::{DEFAULT_TRIALS, Plan, Planned, TRIALS};
 use model::{ApiError, DiskFault};
 
 pub fn install(api: &Api) {
@@ -22,7 +22,7 @@ pub fn install(api: &Api) {
                 .unwrap_or(Fault::Crash),
             whole("delayMs", DiskFault::HANG_MS)?.unwrap_or(Failure::DEFAULT_DELAY_MS),
         );
-        let plan = [Planned::new(
+        let rows = vec![Planned::new(
             failure,
             whole("trials", *TRIALS.end() as f64)?.unwrap_or(DEFAULT_TRIALS),
         )];
@@ -33,9 +33,14 @@ pub fn install(api: &Api) {
             .map_err(|_| ApiError::bad_argument("signal must be an AbortSignal."))?;
         let rows = me
             .measure
-            .run(&plan, false, &|| {
-                signal.as_ref().is_some_and(AbortSignal::aborted)
-            })
+            .run(
+                &Plan {
+                    rows,
+                    question: None,
+                },
+                false,
+                &|| signal.as_ref().is_some_and(AbortSignal::aborted),
+            )
             .await?;
         plain(&rows.first())
     });

@@ -76,6 +76,10 @@ impl Counter {
         self.ledger.borrow().clone()
     }
 
+    pub fn is_on(&self) -> bool {
+        self.ledger.borrow().is_on
+    }
+
     /// Switches it on or off for all tabs.
     pub async fn switch(&'static self, is_on: bool) -> Result<(), ApiError> {
         self.change(&|ledger| ledger.switch(is_on)).await?;

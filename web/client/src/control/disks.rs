@@ -31,7 +31,7 @@ impl Disks {
         let connection = peers.connected().await?;
         self.check_exists(id).await?;
         // No host waits while such a disk is read as a whole.
-        query.finds_damage = query.skip_pairs.is_some()
+        query.finds_damage |= query.skip_pairs.is_some()
             && peers.state().node(id).problem_code == Some(Code::Damaged);
         let result = if peers.page.capabilities.time {
             connection.tabs.call(id, Action::ReadDisk(query)).await?
@@ -56,6 +56,19 @@ impl Disks {
             CommandResult::Disk(page) => Ok(*page),
             _ => Err(ApiError::wrong_answer()),
         }
+    }
+
+    /// Reads a whole disk, and says whether its node could start from it.
+    pub(crate) async fn replay(self, id: u64) -> Result<DiskPage, ApiError> {
+        self.read(
+            id,
+            DiskQuery {
+                finds_damage: true,
+                skip_pairs: Some(0),
+                ..DiskQuery::default()
+            },
+        )
+        .await
     }
 
     /// Reading and damaging also work for the [`ARCHIVE`].

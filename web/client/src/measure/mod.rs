@@ -1,25 +1,30 @@
 //! Measures what a failure costs, with the trials of [`model::measure`].
 //!
-//! `run.rs` takes the trials in turn, and `trial.rs` carries one out. `undo.rs` puts the cluster back, and [`rows`] stores the results.
+//! `run.rs` takes the trials in turn, and `trial.rs` carries one out. `health.rs` looks at the cluster,
+//! `undo.rs` puts the cluster back, and [`rows`] stores the results.
 
+mod health;
 pub mod rows;
 mod run;
 mod trial;
 mod undo;
 
 use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+
+use wasm_bindgen_futures::spawn_local;
 
 use self::run::Run;
-use self::undo::Undo;
+use crate::activities::Activities;
 use crate::control::Control;
 use crate::data::Data;
-use crate::load::LoadGenerator;
 use crate::state::PageState;
-use model::measure::plan::Planned;
+use model::activity::Kind;
+use model::measure::plan::Plan;
 use model::measure::row::Row;
 use model::measure::trace::Trace;
 use model::membership::Goal;
-use model::{ApiError, Code, Update};
+use model::{ApiError, Update};
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Progress {
@@ -27,28 +32,32 @@ pub struct Progress {
     /// `None` if a person causes the failures.
     pub total: Option<u64>,
     pub is_stopping: bool,
+    /// An estimate.
+    pub left_ms: f64,
 }
 
 pub struct Measure {
     page: &'static PageState,
     data: &'static Data,
-    load: &'static LoadGenerator,
+    activities: Activities,
     control: Option<&'static Control>,
     progress: Cell<Option<Progress>>,
     trace: RefCell<Trace>,
+    is_undoing: Cell<bool>,
 }
 
 impl Measure {
     pub(crate) fn new(
         page: &'static PageState,
         data: &'static Data,
-        load: &'static LoadGenerator,
+        activities: Activities,
         control: Option<&'static Control>,
     ) -> Self {
         Self {
             page,
             data,
-            load,
+            activities,
+            is_undoing: Cell::default(),
             control,
             progress: Cell::default(),
             trace: RefCell::default(),
@@ -62,39 +71,33 @@ impl Measure {
     /// `UNSUPPORTED`, `BAD_ARGUMENT`, `BUSY`; `CONFLICT` if the cluster has another fault or is changed; `TIMEOUT` if it doesn't work.
     pub async fn run(
         &'static self,
-        plan: &[Planned],
+        plan: &Plan,
         repairs: bool,
         is_aborted: &dyn Fn() -> bool,
     ) -> Result<Vec<Row>, ApiError> {
         let control = self.control()?;
-        if self.progress().is_some() {
-            return Err(ApiError::new(
-                Code::Busy,
-                "A measurement is running. Stop it first.",
-            ));
-        }
-        if self.load.figures().is_some_and(|load| load.running) {
-            return Err(ApiError::new(
-                Code::Busy,
-                "The load generator is running. Stop it first.",
-            ));
-        }
-        let total = (!plan.is_empty()).then(|| plan.iter().map(|row| row.trials).sum());
+        let by_hand = plan.rows.is_empty();
+        let guard = self.activities.begin(Kind::Measurement { by_hand }).await?;
         self.trace.take();
+        let total = (!by_hand).then(|| plan.rows.iter().map(|row| row.trials).sum());
         self.set_progress(Some(Progress {
             done: 0,
             total,
             is_stopping: false,
+            left_ms: plan.estimate_ms(&self.page.settings()),
         }));
         let rows = async {
-            self.page.ready().await?;
-            let _alone = Undo::lock(control, self.data).await?;
+            let _alone = undo::lock(control).await?;
+            let left = undo::finish_stored(control, self.data).await?;
             if repairs {
-                undo::repair_all(control).await?;
+                health::repair_all(control).await?;
             }
-            Run::new(self, control, is_aborted)?.measure(plan).await
+            Run::new(self, control, &guard, left, is_aborted)?
+                .measure(plan)
+                .await
         };
         let rows = rows.await;
+        drop(guard);
         self.set_progress(None);
         rows
     }
@@ -138,9 +141,37 @@ impl Measure {
         self.trace.borrow().clone()
     }
 
-    /// Undoes what a measurement has left behind when its tab ended. The caller holds the lock of experiments.
+    /// Obeys the note of an earlier build. The caller holds the lock of faults.
     pub(crate) async fn undo_abandoned(&self) -> Result<(), ApiError> {
-        Undo::finish_stored(self.control()?, self.data).await
+        undo::finish_stored(self.control()?, self.data)
+            .await
+            .map(drop)
+    }
+
+    /// Undoes what measurements leave behind: now, and whenever one ends in any tab.
+    pub(crate) fn watch(&'static self) {
+        let Ok(control) = self.control() else { return };
+        let undo = move || async move {
+            if !self.is_undoing.replace(true) {
+                undo::when_possible(control, self.data).await;
+                self.is_undoing.set(false);
+            }
+        };
+        spawn_local(undo());
+        let was_running = Cell::new(false);
+        self.page.updates.subscribe(Rc::new(move |update| {
+            if let Update::Settings = update {
+                let runs = self
+                    .page
+                    .layers()
+                    .activities()
+                    .iter()
+                    .any(|activity| activity.kind.is_measurement());
+                if was_running.replace(runs) && !runs {
+                    spawn_local(undo());
+                }
+            }
+        }));
     }
 
     fn control(&self) -> Result<&'static Control, ApiError> {

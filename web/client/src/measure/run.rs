@@ -7,26 +7,30 @@ use std::rc::Rc;
 use futures_channel::oneshot;
 use futures_util::future::{join, join_all};
 use tabraft::client::Input;
-use tabraft::node::ELECTION_TICKS;
 use tabraft::wire::SCAN_MAX;
 
-use super::undo::{Undo, delete_keys};
+use super::health::{self, observe};
+use super::undo::{self, delete_keys};
 use super::{Measure, Progress, rows};
+use crate::activities::Guard;
 use crate::control::Control;
 use crate::control::timer::Timer;
 use crate::error::browser_error;
+use crate::state::updates::Subscriber;
 use crate::tabs::CALL_TIMEOUT_MS;
 use browser::clock::{wall_ms, within};
 use browser::deadline::Deadline;
 use browser::random::random_number;
+use model::event::EventCode;
 use model::ledger::writes::Writes;
-use model::measure::conditions::{Conditions, all_links};
-use model::measure::fault::{Failure, Fault, Who};
-use model::measure::plan::{Planned, TRIALS};
-use model::measure::row::Row;
-use model::measure::trial::{GIVE_UP_TIMEOUTS, Observed, TrialResult, WRITE_EVERY_MS};
+use model::measure::conditions::Conditions;
+use model::measure::fault::{Failure, Target};
+use model::measure::plan::{Plan, Planned, TRIALS};
+use model::measure::row::{Discarded, Ending, Row};
+use model::measure::trial::{GIVE_UP_TIMEOUTS, TrialResult, WRITE_EVERY_MS};
+use model::measure::undo::Undo;
 use model::protocol::{CommandResult, NodeCommand};
-use model::{ApiError, CallOptions, Change, Code};
+use model::{ApiError, CallOptions, Change, Code, Update};
 
 /// If the timer's worker doesn't run, the page's own timer ends the trials, which then don't count.
 const TICK_WAIT_MS: u32 = 1_000;
@@ -40,30 +44,32 @@ const DELETES_BY_HAND: usize = 16;
 pub struct Run<'a> {
     pub measure: &'static Measure,
     pub control: &'static Control,
+    guard: &'a Guard,
+    /// The node whose disk a person has damaged meanwhile.
+    damaged: Rc<Cell<Option<u64>>>,
     is_aborted: &'a dyn Fn() -> bool,
-    started_ms: u64,
     prefix: String,
     trials: Cell<u64>,
-    undo: RefCell<Undo>,
+    pub undo: RefCell<Undo>,
     rows: RefCell<Vec<Row>>,
     /// Who waits for the next tick.
     sleepers: Rc<RefCell<Vec<oneshot::Sender<f64>>>>,
     _timer: Timer,
 }
 
-pub fn observe(control: &Control) -> Observed {
-    let (status, links) = (control.status(), control.peers.state().links.faults());
-    Observed {
-        faults: Fault::find(&status, &links),
-        conditions: Conditions::new(&control.peers.page.settings(), &status, &links),
-        status,
-    }
+fn changed(what: &str) -> ApiError {
+    ApiError::new(
+        Code::Conflict,
+        format!("{what} was changed, so the measurement has ended."),
+    )
 }
 
 impl<'a> Run<'a> {
     pub fn new(
         measure: &'static Measure,
         control: &'static Control,
+        guard: &'a Guard,
+        left: Undo,
         is_aborted: &'a dyn Fn() -> bool,
     ) -> Result<Self, ApiError> {
         let sleepers = Rc::<RefCell<Vec<oneshot::Sender<f64>>>>::default();
@@ -86,147 +92,188 @@ impl<'a> Run<'a> {
             measure,
             control,
             is_aborted,
-            started_ms: wall_ms() as u64,
+            guard,
+            damaged: Rc::default(),
             prefix,
             trials: Cell::default(),
-            undo: RefCell::default(),
+            undo: left.into(),
             rows: RefCell::default(),
             sleepers,
             _timer: timer.map_err(browser_error("The measurement's timer did not start"))?,
         })
     }
 
-    pub async fn measure(self, plan: &[Planned]) -> Result<Vec<Row>, ApiError> {
-        let counter = self.control.counter;
-        let was_counting = counter.ledger().is_on;
-        if !plan.is_empty() {
-            self.check_plan(plan).await?;
+    pub async fn measure(self, plan: &Plan) -> Result<Vec<Row>, ApiError> {
+        let (updates, damaged) = (self.measure.page.updates, self.damaged.clone());
+        let on_damage: Subscriber = Rc::new(move |update| {
+            if let Update::Event(event) = update
+                && event.code == Some(EventCode::Corrupted)
+            {
+                damaged.set(Some(event.node));
+            }
+        });
+        if !plan.rows.is_empty() {
+            updates.subscribe(on_damage.clone());
         }
-        self.note(|undo| (undo.counter, undo.prefix) = (was_counting, Some(self.prefix.clone())))?;
-        let measured = async {
-            // Its ledger shares the nodes' disk.
-            if was_counting {
-                counter.switch(false).await?;
+        let measured = self.take_trials(plan).await;
+        updates.unsubscribe(&on_damage);
+        let (ending, measured) = match (self.damaged.get(), measured) {
+            _ if self.guard.is_interrupted() => (Ending::SettingChanged, Err(changed("A setting"))),
+            (Some(id), _) => (
+                Ending::Failed,
+                Err(health::conflict(&format!("Node {id}'s disk is damaged"))),
+            ),
+            (_, Err(error)) => (Ending::Failed, Err(error)),
+            _ if self.rows.borrow().iter().any(|row| !row.missing.is_empty()) => {
+                (Ending::LostWrite, Ok(()))
             }
-            if plan.is_empty() {
-                self.by_hand().await
-            } else {
-                self.in_turns(plan).await
-            }
+            _ => (Ending::Stopped, Ok(())),
         };
-        let measured = measured.await;
-        measured.and(
-            self.undo
-                .take()
-                .finish(self.control, self.measure.data)
-                .await,
-        )?;
+        let places = 0..self.rows.borrow().len();
+        let stored = places
+            .filter(|place| self.rows.borrow()[*place].needs_more())
+            .try_for_each(|place| self.update_row(place, |row| row.ended = Some(ending)));
+        let undone = undo::finish(self.control, self.measure.data, self.undo.take()).await;
+        measured.and(stored).and(undone)?;
         Ok(self.rows.take())
     }
 
-    async fn check_plan(&self, plan: &[Planned]) -> Result<(), ApiError> {
+    async fn take_trials(&self, plan: &Plan) -> Result<(), ApiError> {
+        if !plan.rows.is_empty() {
+            self.check_plan(&plan.rows).await?;
+        }
+        let was_counting = self.control.counter.is_on();
+        self.note(|undo| {
+            undo.counter = was_counting;
+            undo.prefixes.push(self.prefix.clone());
+        })
+        .await?;
+        // Its ledger shares the nodes' disk.
+        if was_counting {
+            self.control.counter.switch(false).await?;
+        }
+        // All nodes get this tab's settings, whatever their own addresses say.
+        let own = Change::to(&self.measure.page.layers().own());
+        self.guard.set_conditions(own.clone()).await?;
+        if plan.rows.is_empty() {
+            self.by_hand().await
+        } else {
+            self.in_turns(plan, &own).await
+        }
+    }
+
+    async fn check_plan(&self, rows: &[Planned]) -> Result<(), ApiError> {
         self.control.peers.refresh().await?;
-        let needs_others = |Planned {
-                                failure, loss_pct, ..
-                            }: &Planned| {
-            loss_pct.is_some()
-                || failure.fault != Fault::None
-                    && (failure.who == Who::Follower
-                        || matches!(failure.fault, Fault::Cut | Fault::Deaf))
+        let needs_others = |row: &Planned| {
+            row.failure.needs_follower()
+                || row.failure.fault.cuts_links()
+                || row.change.has("link_loss_pct")
         };
-        if self.control.peers.state().voters().len() < 2 && plan.iter().any(needs_others) {
+        if self.control.peers.state().voters().len() < 2 && rows.iter().any(needs_others) {
             return Err(ApiError::bad_argument(
                 "This needs at least two voters. Add a node.",
             ));
         }
-        self.check_no_fault()
+        health::check_no_fault(self.control)?;
+        health::check_no_damage(self.control).await
     }
 
-    /// A fault that a person has caused is theirs to repair.
-    fn check_no_fault(&self) -> Result<(), ApiError> {
-        let (cluster, starting) = (observe(self.control), self.control.starting());
-        let links = all_links(&cluster.status, &self.control.peers.state().links.faults());
-        let has_cut = links.iter().any(|link| link.fault.is_cut());
-        let sentence = match cluster.faults.iter().find(|(id, _)| !starting.contains(id)) {
-            _ if has_cut => "A link is cut".to_owned(),
-            Some((id, Fault::Crash)) => format!("Node {id} is down"),
-            Some((id, Fault::Pause)) => format!("Node {id} is paused"),
-            Some((id, _)) => format!("Node {id}'s disk has a fault"),
-            None => return Ok(()),
-        };
-        Err(ApiError::new(
-            Code::Conflict,
-            format!("{sentence}. A trial needs a healthy cluster."),
-        ))
-    }
-
-    async fn in_turns(&self, plan: &[Planned]) -> Result<(), ApiError> {
-        let (control, settings, status) = (
+    async fn in_turns(&self, plan: &Plan, own: &Change) -> Result<(), ApiError> {
+        let (control, settings, links) = (
             self.control,
             self.measure.page.settings(),
-            self.control.status(),
+            health::links(self.control),
         );
-        let links = all_links(&status, &control.peers.state().links.faults());
-        let before = Change::to(&settings).only(|name| {
-            plan.iter()
-                .any(|row| row.change.names().any(|changed| changed == name))
-        });
-        self.note(|undo| (undo.settings, undo.links) = (before.clone(), links.clone()))?;
-        let mut set_ups = Vec::new();
-        for planned in plan {
-            let mut links = links.clone();
-            links.iter_mut().for_each(|link| {
-                link.fault.loss_pct = planned.loss_pct.unwrap_or(link.fault.loss_pct)
-            });
+        for planned in &plan.rows {
             let settings = settings
                 .changed(&planned.change)
                 .map_err(ApiError::bad_argument)?;
-            self.add_row(
+            let place = self.add_row(
                 planned.failure,
-                Conditions::new(&settings, &status, &links),
+                health::conditions(control, settings, &control.status()),
                 false,
             );
-            set_ups.push((before.clone().then(planned.change.clone()), links));
+            let row = &mut self.rows.borrow_mut()[place];
+            (row.question, row.planned) = (plan.question, planned.trials);
         }
-        // The first of those with the fewest trials.
-        let next = || {
-            let rows = self.rows.borrow();
-            let open = rows
-                .iter()
-                .filter(|row| row.needs_more(plan[row.place].trials));
-            open.min_by_key(|row| row.trials.len())
-                .map(|row| row.place)
-                .filter(|_| !self.is_stopped())
-        };
-        while let Some(place) = next() {
-            let (change, links) = set_ups[place].clone();
-            control.settings.configure(change).await?;
-            control.links.set(links).await?;
-            self.settle().await?;
-            let trial = self.trial(Some(plan[place].failure)).await?;
-            let (result, writes) = (trial.borrow().result(), trial.borrow().writes.clone());
-            match result {
-                _ if !trial.borrow().is_over() => break,
-                None => {
-                    return Err(ApiError::new(
-                        Code::Timeout,
-                        "No write was acknowledged even before the fault.",
-                    ));
-                }
-                Some(result)
-                    if result.outcome.discarded.is_none()
-                        && result.conditions != self.rows.borrow()[place].conditions =>
-                {
-                    return Err(ApiError::new(
-                        Code::Conflict,
-                        "The conditions were changed, so the measurement has ended.",
-                    ));
-                }
-                Some(result) => self.add_trial(place, &result)?,
+        let mut trial_ms = Vec::from_iter(plan.rows.iter().map(|row| row.trial_ms(&settings)));
+        while let Some(place) = self.next_row(&trial_ms) {
+            let (began_ms, planned) = (wall_ms(), &plan.rows[place]);
+            if health::links(control) != links {
+                return Err(changed("A link or a member"));
             }
-            self.read_back(Some(place), writes, self.patience()).await?;
+            self.guard
+                .set_conditions(own.clone().then(planned.change.clone()))
+                .await?;
+            self.planned_trial(place, planned.failure).await?;
+            trial_ms[place] = f64::midpoint(trial_ms[place], wall_ms() - began_ms);
         }
         Ok(())
+    }
+
+    /// The first of those with the fewest trials. It also updates the progress, from how long a trial of each row takes.
+    fn next_row(&self, trial_ms: &[f64]) -> Option<usize> {
+        let rows = self.rows.borrow();
+        let open = rows.iter().filter(|row| row.needs_more());
+        self.measure
+            .set_progress(self.measure.progress().map(|progress| {
+                Progress {
+                    total: Some(progress.done + open.clone().map(Row::lacking).sum::<u64>()),
+                    left_ms: open
+                        .clone()
+                        .map(|row| row.lacking() as f64 * trial_ms[row.place])
+                        .sum(),
+                    ..progress
+                }
+            }));
+        open.min_by_key(|row| row.trials.len())
+            .map(|row| row.place)
+            .filter(|_| !self.is_stopped())
+    }
+
+    async fn planned_trial(&self, place: usize, failure: Failure) -> Result<(), ApiError> {
+        self.settle().await?;
+        let Some(target) = Target::choose(failure, &self.control.status(), random_number())
+            .filter(|_| !self.is_stopped())
+        else {
+            return Ok(());
+        };
+        let trial = self.trial(Some(target)).await?;
+        let (result, writes) = (trial.borrow().result(), trial.borrow().writes());
+        if !trial.borrow().is_over() {
+            return Ok(());
+        }
+        let result = result
+            .ok_or_else(|| self.timeout("No write was acknowledged even before the fault."))?;
+        if result.outcome.discarded.is_none()
+            && result.conditions != self.rows.borrow()[place].conditions
+        {
+            return Err(changed("A condition"));
+        }
+        self.add_trial(place, &result)?;
+        // Slow or lossy links can keep the nodes from electing the leader that the check needs.
+        if result.outcome.until_repaired {
+            self.guard
+                .set_conditions(self.guard.conditions().then(Change::clear_links()))
+                .await?;
+        }
+        self.read_back(Some(place), writes, self.patience()).await
+    }
+
+    fn slow_links(&self) -> Option<model::settings::SlowLinks> {
+        self.measure
+            .page
+            .settings()
+            .slow_links(self.control.peers.state().voters().len())
+    }
+
+    fn timeout(&self, sentence: &str) -> ApiError {
+        ApiError::new(
+            Code::Timeout,
+            self.slow_links().map_or(sentence.to_owned(), |links| {
+                format!("No trial could begin. {}", links.sentence())
+            }),
+        )
     }
 
     /// The next trial begins at once, because a failure can come at any time.
@@ -251,7 +298,7 @@ impl<'a> Run<'a> {
             )
             .await;
             let trial = checked.and(trial)?;
-            unchecked = (None, trial.borrow().writes.clone());
+            unchecked = (None, trial.borrow().writes());
             let Some(result) = trial.borrow().result() else {
                 continue;
             };
@@ -283,7 +330,10 @@ impl<'a> Run<'a> {
             .max()
             .unwrap_or(0);
         while !self.is_stopped() {
-            if observe(control).has_caught_up(index) {
+            let cluster = observe(control);
+            let is_unequal = cluster.obstacle == Some(Discarded::Disturbed);
+            if cluster.has_caught_up(index) && !is_unequal {
+                health::check_no_fault(control)?;
                 let members = control.peers.state().members();
                 let extras = join_all(members.into_iter().map(|id| {
                     control
@@ -299,11 +349,13 @@ impl<'a> Run<'a> {
                 }
             }
             if faults_deadline.is_over() {
-                self.check_no_fault()?;
+                health::check_no_fault(control)?;
+                if is_unequal {
+                    return Err(health::conflict("A node runs with other settings"));
+                }
             }
-            if deadline.is_over() {
-                return Err(ApiError::new(
-                    Code::Timeout,
+            if deadline.is_over() || faults_deadline.is_over() && self.slow_links().is_some() {
+                return Err(self.timeout(
                     "The nodes did not catch up with a leader, so no trial could begin.",
                 ));
             }
@@ -332,7 +384,8 @@ impl<'a> Run<'a> {
             writes.on_scan(numbers, &pairs);
         }
         if !writes.missing.is_empty() {
-            self.note(|undo| undo.prefix = None)?;
+            self.note(|undo| undo.prefixes.retain(|prefix| *prefix != self.prefix))
+                .await?;
             self.measure.stop();
         }
         match (place, writes.missing.first()) {
@@ -380,7 +433,7 @@ impl<'a> Run<'a> {
 
     fn add_row(&self, failure: Failure, conditions: Conditions, by_hand: bool) -> usize {
         let (status, place) = (self.control.status(), self.rows.borrow().len());
-        let mut row = Row::new((self.started_ms, place), failure, conditions);
+        let mut row = Row::new((self.guard.id.0, place), failure, conditions);
         let state = self.control.peers.state();
         row.tabs = BTreeSet::from_iter(
             state
@@ -409,14 +462,20 @@ impl<'a> Run<'a> {
             return Err(ApiError::closed());
         }
         update(&mut self.rows.borrow_mut()[place]);
-        self.measure.page.updates.publish(model::Update::Rows);
-        rows::store(&self.rows.borrow()[place])
+        self.measure.page.updates.publish(Update::Rows);
+        let row = &self.rows.borrow()[place];
+        if row.trials.is_empty() {
+            Ok(())
+        } else {
+            rows::store(row)
+        }
     }
 
     /// Notes how to undo a change, before that is made.
-    pub fn note(&self, change: impl FnOnce(&mut Undo)) -> Result<(), ApiError> {
+    pub async fn note(&self, change: impl FnOnce(&mut Undo)) -> Result<(), ApiError> {
         change(&mut self.undo.borrow_mut());
-        self.undo.borrow().store(self.control)
+        let undo = self.undo.borrow().clone();
+        undo::store(self.control, &undo).await
     }
 
     pub fn next_prefix(&self) -> String {
@@ -428,7 +487,7 @@ impl<'a> Run<'a> {
     }
 
     fn longest_fault_ms(&self) -> f64 {
-        GIVE_UP_TIMEOUTS * (self.measure.page.settings().tick_ms * ELECTION_TICKS as u64) as f64
+        GIVE_UP_TIMEOUTS * self.measure.page.settings().timeout_ms() as f64
     }
 
     /// A write outlasts the longest fault. With the paper's rules it is sent only once, so waiting wouldn't help.
@@ -447,6 +506,8 @@ impl<'a> Run<'a> {
 
     pub fn is_stopped(&self) -> bool {
         (self.is_aborted)()
+            || self.guard.is_interrupted()
+            || self.damaged.get().is_some()
             || self.measure.page.is_closed()
             || self
                 .measure

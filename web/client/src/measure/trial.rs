@@ -3,60 +3,77 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use futures_channel::oneshot;
+use futures_util::future::{FutureExt, RemoteHandle};
 use wasm_bindgen_futures::spawn_local;
 
-use super::run::{Run, observe};
+use super::health::{links, observe};
+use super::run::Run;
+use super::undo::repair;
 use crate::control::Control;
 use crate::data::store::Store;
 use crate::state::updates::Subscriber;
 use browser::clock::{unix_ms, wall_ms};
 use browser::random::random_number;
 use model::event::EventCode;
-use model::measure::conditions::all_links;
-use model::measure::fault::{Failure, Fault};
+use model::measure::fault::{Fault, Target};
 use model::measure::trial::{Output, Trial};
 use model::point::Point;
-use model::{ApiError, DiskFault, FaultyLink, LinkFault, Update};
+use model::{ApiError, DiskFault, LinkFault, Update};
 
 pub type Shared = Rc<RefCell<Trial>>;
 
 impl Run<'_> {
-    /// Returns when the trial is over, or the measurement is stopped. Without a failure, a person causes one.
-    pub async fn trial(&self, failure: Option<Failure>) -> Result<Shared, ApiError> {
+    /// Returns when the trial is over, or the measurement is stopped. Without a target, a person causes one.
+    pub async fn trial(&self, target: Option<Target>) -> Result<Shared, ApiError> {
         let control = self.control;
-        let trial = Rc::new(RefCell::new(Trial::new(
-            unix_ms(),
-            failure,
-            observe(control),
-            self.next_prefix(),
-            random_number(),
-        )));
+        if let Some(target) = target {
+            let cut = links(control)
+                .into_iter()
+                .filter(|link| target.cuts(link))
+                .collect();
+            self.note(|undo| {
+                (undo.fault, undo.links) = (Some((target.node, target.failure.fault)), cut)
+            })
+            .await?;
+        }
+        let (now_ms, cluster, prefix) = (unix_ms(), observe(control), self.next_prefix());
+        let trial = Rc::new(RefCell::new(match target {
+            Some(target) => Trial::planned(now_ms, target, cluster, prefix, random_number()),
+            None => Trial::by_hand(now_ms, cluster, prefix),
+        }));
         let subscriber: Subscriber = Rc::new({
             let trial = trial.clone();
             move |update| on_update(control, &trial, update)
         });
         self.measure.page.updates.subscribe(subscriber.clone());
-        let result = self.drive(&trial, failure).await;
+        let result = self.drive(&trial, target).await;
         self.measure.page.updates.unsubscribe(&subscriber);
-        result.map(|()| trial)
+        result?;
+        if target.is_some() && trial.borrow().is_over() {
+            self.note(|undo| (undo.fault, undo.links) = (None, Vec::new()))
+                .await?;
+        }
+        Ok(trial)
     }
 
-    async fn drive(&self, trial: &Shared, failure: Option<Failure>) -> Result<(), ApiError> {
+    async fn drive(&self, trial: &Shared, target: Option<Target>) -> Result<(), ApiError> {
         let (control, measure) = (self.control, self.measure);
         let (store, options) = (measure.data.store().await?, self.call_options());
-        let links = all_links(&control.status(), &control.peers.state().links.faults());
-        let mut injection = None;
+        // The injection, and later the repair.
+        let mut task = None;
         while !trial.borrow().is_over() && !self.is_stopped() {
             let queued_ms = self.tick().await;
+            if self.is_stopped() {
+                break;
+            }
             let now_ms = unix_ms();
             let outputs = trial.borrow_mut().tick(now_ms, queued_ms);
             for output in outputs {
                 let trial = trial.clone();
-                match (output, failure) {
+                match (output, target) {
                     (Output::Write(number), _) => {
                         let write = store.put(
-                            &trial.borrow().writes.key(number),
+                            &trial.borrow().key(number),
                             number.to_string().into(),
                             options,
                         );
@@ -69,20 +86,21 @@ impl Run<'_> {
                             );
                         });
                     }
-                    (Output::Inject(id), Some(failure)) => {
-                        self.note(|undo| undo.node = Some(id))?;
-                        let (links, (done, is_done)) = (links.clone(), oneshot::channel::<()>());
-                        injection = Some(is_done);
-                        // The writes go on meanwhile.
-                        spawn_local(async move {
-                            let has_worked = inject(control, id, failure, links).await.is_ok();
+                    (Output::Inject, Some(target)) => {
+                        measure.page.updates.publish(Update::Injecting);
+                        task = Some(spawn(async move {
+                            let has_worked = inject(control, target).await.is_ok();
                             trial.borrow_mut().on_injected(has_worked);
-                            drop(done);
-                        });
+                            Ok(())
+                        }));
                     }
-                    (Output::Repair(id), Some(failure)) => {
-                        repair(control, id, failure.fault, links.clone()).await?;
-                        self.note(|undo| undo.node = None)?;
+                    (Output::Repair, _) => {
+                        let undo = self.undo.borrow().clone();
+                        task = Some(spawn(async move {
+                            repair(control, &undo)
+                                .inspect(|_| trial.borrow_mut().on_repaired())
+                                .await
+                        }));
                     }
                     (_, None) => {}
                 }
@@ -94,11 +112,21 @@ impl Run<'_> {
             );
         }
         // Otherwise the fault could come after its undoing.
-        if let Some(is_done) = injection {
-            _ = is_done.await;
+        match task {
+            Some(task) => task.await,
+            None => Ok(()),
         }
-        Ok(())
     }
+}
+
+/// The writes go on meanwhile.
+fn spawn<T>(future: impl Future<Output = T> + 'static) -> RemoteHandle<T>
+where
+    T: 'static,
+{
+    let (task, handle) = future.remote_handle();
+    spawn_local(task);
+    handle
 }
 
 fn on_update(control: &Control, trial: &Shared, update: &Update) {
@@ -108,16 +136,17 @@ fn on_update(control: &Control, trial: &Shared, update: &Update) {
         trial.borrow_mut().on_end(at_ms, node, kind);
     };
     match update {
-        Update::Status | Update::Faults => {
+        Update::Status | Update::Faults | Update::Settings => {
             let (now_ms, cluster) = (unix_ms(), observe(control));
             trial.borrow_mut().on_cluster(now_ms, cluster);
         }
         Update::Event(event) => match event.code {
             Some(EventCode::Revived) => trial.borrow_mut().on_revived(event.node),
             Some(EventCode::Crashed) => on_end(event.at_ms, event.node, Fault::Crash),
-            Some(EventCode::Stopped | EventCode::HandedOver) => {
-                on_end(event.at_ms, event.node, Fault::Stop)
+            Some(EventCode::HandedOver | EventCode::Removed) => {
+                trial.borrow_mut().on_excused(event.node)
             }
+            Some(EventCode::Stopped) => on_end(event.at_ms, event.node, Fault::Stop),
             _ => {}
         },
         Update::Points(points) => {
@@ -129,19 +158,16 @@ fn on_update(control: &Control, trial: &Shared, update: &Update) {
     }
 }
 
-async fn inject(
-    control: &Control,
-    id: u64,
-    failure: Failure,
-    mut links: Vec<FaultyLink>,
-) -> Result<(), ApiError> {
+async fn inject(control: &Control, target: Target) -> Result<(), ApiError> {
+    let (id, failure) = (target.node, target.failure);
     match failure.fault {
         Fault::None | Fault::ClosedTab => Ok(()),
         Fault::Crash => control.nodes.crash(id).await,
         Fault::Stop => control.nodes.stop(id).await,
         Fault::Pause => control.nodes.pause(id, None).await,
-        Fault::Cut | Fault::Deaf => {
-            links.retain(|link| link.to == id || link.from == id && failure.fault == Fault::Cut);
+        Fault::Cut | Fault::Deaf | Fault::Link => {
+            let mut links = links(control);
+            links.retain(|link| target.cuts(link));
             links
                 .iter_mut()
                 .for_each(|link| link.fault = LinkFault::CUT);
@@ -159,24 +185,5 @@ async fn inject(
                 .set_fault(id, DiskFault::delay(DiskFault::HANG_MS))
                 .await
         }
-    }
-}
-
-/// `links` are those from before the fault.
-async fn repair(
-    control: &Control,
-    id: u64,
-    fault: Fault,
-    links: Vec<FaultyLink>,
-) -> Result<(), ApiError> {
-    let runs = control.peers.state().is_running(id);
-    match fault {
-        Fault::Cut | Fault::Deaf => control.links.set(links).await,
-        Fault::Crash | Fault::Stop => control.nodes.restart_each(&[id]).await,
-        Fault::Pause if runs => control.nodes.resume(id).await,
-        Fault::SlowDisk | Fault::HungDisk if runs => {
-            control.disks.set_fault(id, DiskFault::default()).await
-        }
-        _ => Ok(()),
     }
 }

@@ -1,152 +1,189 @@
-//! Puts back what a measurement has changed.
-//!
-//! It uses the lock and the note of the guided experiments. So only one of them runs at a time, and if this tab ends,
-//! `www/experiments/changes.js` has another tab or the next visit finish the note.
+//! Puts back what a measurement has changed. If its tab ends, another tab or the next visit does that from the stored note.
 
 use futures_util::future::try_join_all;
-use serde::{Deserialize, Serialize};
+use gloo_timers::future::TimeoutFuture;
+use serde::Deserialize;
 use tabraft::wire::SCAN_MAX;
 
 use crate::control::Control;
 use crate::data::Data;
-use crate::error::browser_error;
 use crate::page::json;
 use browser::clock::within;
 use browser::lock::{self, Held, Mode};
-use model::measure::conditions::all_links;
-use model::{ApiError, CallOptions, Change, Code, DiskFault, FaultyLink, State};
+use model::measure::fault::Fault;
+use model::measure::undo::Undo;
+use model::{ApiError, CallOptions, Change, Code, DiskFault, FaultyLink, names, storage_keys};
+use storage::ledger;
 use storage::registry::RegistryError;
 
 /// Other tabs take the lock for a moment after each experiment.
-const LOCK_WAIT_MS: u32 = 1_000;
+const LOCK_WAIT_MS: u32 = 2_000;
+const RETRY_MS: u32 = 2_000;
 
-#[derive(Serialize, Deserialize)]
-struct Note {
+/// What `www/experiments/changes.js` has in `localStorage`. Earlier builds put a measurement's note there too.
+#[derive(Deserialize)]
+struct ExperimentNote {
     title: String,
-    measure: Option<Undo>,
+    measure: Option<EarlierUndo>,
 }
 
-#[derive(Clone, Default, Serialize, Deserialize)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
-pub struct Undo {
-    pub settings: Change,
-    pub links: Vec<FaultyLink>,
-    /// The node that has a fault now.
-    pub node: Option<u64>,
-    /// Whether *Keep writing* was on.
-    pub counter: bool,
-    /// Of the keys to delete.
-    pub prefix: Option<String>,
+struct EarlierUndo {
+    settings: Change,
+    links: Vec<FaultyLink>,
+    node: Option<u64>,
+    counter: bool,
+    prefix: Option<String>,
 }
 
-fn key(control: &Control) -> String {
-    model::storage_keys::experiment(&control.peers.page.name)
+/// Fails with `BUSY` until the faults of an experiment or of another measurement are undone.
+pub async fn lock(control: &Control) -> Result<Held, ApiError> {
+    let cluster = &control.peers.page.name;
+    let held = within(
+        lock::acquire(&names::faults_lock(cluster), Mode::Wait),
+        LOCK_WAIT_MS,
+    )
+    .await
+    .transpose()
+    .map_err(RegistryError::from)?;
+    let busy = match (
+        held.flatten(),
+        json::load(&storage_keys::experiment(cluster)),
+    ) {
+        (
+            _,
+            Some(ExperimentNote {
+                title,
+                measure: None,
+            }),
+        ) => format!("“{title}” is running. End it first."),
+        (None, _) => {
+            "Another measurement or experiment of this cluster has not ended yet.".to_owned()
+        }
+        (Some(held), _) => return Ok(held),
+    };
+    Err(ApiError::new(Code::Busy, busy))
 }
 
-impl Undo {
-    pub async fn lock(control: &'static Control, data: &Data) -> Result<Held, ApiError> {
-        let name = format!("tabraft/experiment/{}", control.peers.page.name);
-        let held = within(lock::acquire(&name, Mode::Wait), LOCK_WAIT_MS)
-            .await
-            .transpose()
-            .map_err(RegistryError::from)?;
-        let busy = match (held.flatten(), json::load(&key(control))) {
-            (
-                _,
-                Some(Note {
-                    title,
-                    measure: None,
-                }),
-            ) => format!("“{title}” is running. End it first."),
-            (None, _) => {
-                "Another measurement or experiment of this cluster has not ended yet.".to_owned()
-            }
-            (Some(held), _) => return Self::finish_stored(control, data).await.map(|()| held),
-        };
-        Err(ApiError::new(Code::Busy, busy))
-    }
-
-    pub fn store(&self, control: &Control) -> Result<(), ApiError> {
-        if control.peers.page.is_closed() {
-            return Err(ApiError::closed());
-        }
-        let note = Note {
-            title: "Measure".to_owned(),
-            measure: Some(self.clone()),
-        };
-        json::store(&key(control), &note)
-            .map_err(browser_error("The measurement could not note what to undo"))
-    }
-
-    pub async fn finish_stored(control: &'static Control, data: &Data) -> Result<(), ApiError> {
-        match json::load::<Note>(&key(control)).and_then(|note| note.measure) {
-            Some(undo) => undo.finish(control, data).await,
-            None => Ok(()),
-        }
-    }
-
-    /// Tries all parts, and returns the first error. Keys that can't be deleted now stay in the note.
-    pub async fn finish(mut self, control: &'static Control, data: &Data) -> Result<(), ApiError> {
-        let mut result = control.settings.configure(self.settings).await;
-        let members = control.peers.state().members();
-        self.links
-            .retain(|link| members.contains(&link.from) && members.contains(&link.to));
-        result = result.and(control.links.set(self.links).await);
-        if let Some(id) = self.node.filter(|id| members.contains(id)) {
-            result = result.and(repair(control, id).await);
-        }
-        if self.counter {
-            result = result.and(control.counter.switch(true).await);
-        }
-        if let Some(prefix) = self.prefix {
-            Self {
-                prefix: Some(prefix.clone()),
-                ..Self::default()
-            }
-            .store(control)?;
-            if delete_keys(data, &prefix, usize::MAX, CallOptions::default())
-                .await
-                .is_err()
-            {
-                return result;
-            }
-        }
-        json::remove(&key(control));
-        result
-    }
-}
-
-/// Makes all members work, and connects them. Links keep the delay and the loss that the others have.
-pub async fn repair_all(control: &Control) -> Result<(), ApiError> {
-    let (status, faulty) = (control.status(), control.peers.state().links.faults());
-    let (mut cut, others): (Vec<_>, Vec<_>) = all_links(&status, &faulty)
-        .into_iter()
-        .partition(|link| link.fault.is_cut());
-    let common = others
-        .first()
-        .map(|link| link.fault)
-        .filter(|fault| others.iter().all(|link| link.fault == *fault));
-    cut.iter_mut()
-        .for_each(|link| link.fault = common.unwrap_or_default());
-    control.links.set(cut).await?;
-    for id in status.ids(|node| {
-        node.member && (node.state != State::Running || node.disk_fault.kind().is_some())
-    }) {
-        repair(control, id).await?;
-    }
+pub async fn store(control: &Control, undo: &Undo) -> Result<(), ApiError> {
+    let identity = control.peers.connected().await?.identity;
+    ledger::change(&control.peers.page.name, identity, &|stored: &mut Undo| {
+        stored.clone_from(undo)
+    })
+    .await?;
     Ok(())
 }
 
-/// Makes a node and its disk work. A new page doesn't know yet what is wrong with it.
-async fn repair(control: &Control, id: u64) -> Result<(), ApiError> {
-    control.peers.query_locks().await;
-    let is_down =
-        !control.peers.state().is_running(id) || control.peers.state().record.stopped.contains(&id);
-    if is_down {
-        return control.nodes.restart_each(&[id]).await;
+async fn load(control: &Control) -> Result<Undo, ApiError> {
+    control.peers.connected().await?;
+    Ok(ledger::read(&control.peers.page.name).await?)
+}
+
+/// Tries until the stored note is empty, or the page is closed.
+pub async fn when_possible(control: &'static Control, data: &Data) {
+    while load(control)
+        .await
+        .is_ok_and(|undo| undo != Undo::default())
+    {
+        let held = lock::acquire(&names::faults_lock(&control.peers.page.name), Mode::Wait).await;
+        if held.is_err() || finish_stored(control, data).await == Ok(Undo::default()) {
+            return;
+        }
+        drop(held);
+        TimeoutFuture::new(RETRY_MS).await;
     }
-    control.nodes.resume(id).await?;
-    control.disks.set_fault(id, DiskFault::default()).await
+}
+
+/// The caller holds the lock. Returns what is left.
+pub async fn finish_stored(control: &'static Control, data: &Data) -> Result<Undo, ApiError> {
+    let (mut undo, key) = (
+        load(control).await?,
+        storage_keys::experiment(&control.peers.page.name),
+    );
+    if let Some(mut earlier) = json::load::<ExperimentNote>(&key).and_then(|note| note.measure) {
+        control.settings.configure(earlier.settings).await?;
+        let members = control.peers.state().members();
+        earlier
+            .links
+            .retain(|link| members.contains(&link.from) && members.contains(&link.to));
+        control.links.set(earlier.links).await?;
+        // It doesn't name the fault.
+        for fault in [Fault::Pause, Fault::HungDisk, Fault::Stop] {
+            repair(
+                control,
+                &Undo {
+                    fault: earlier.node.map(|id| (id, fault)),
+                    ..Undo::default()
+                },
+            )
+            .await?;
+        }
+        undo.counter |= earlier.counter;
+        undo.prefixes.extend(earlier.prefix);
+        store(control, &undo).await?;
+        json::remove(&key);
+    }
+    finish(control, data, undo).await
+}
+
+/// Keys that can't be deleted now stay in the note, which it returns.
+pub async fn finish(
+    control: &'static Control,
+    data: &Data,
+    mut undo: Undo,
+) -> Result<Undo, ApiError> {
+    if undo.counter || undo.fault.is_some() {
+        repair(control, &undo).await?;
+        if undo.counter {
+            control.counter.switch(true).await?;
+        }
+        undo = Undo {
+            prefixes: undo.prefixes,
+            ..Undo::default()
+        };
+        store(control, &undo).await?;
+    }
+    let can_write = || {
+        let state = control.peers.state();
+        state.leader().is_some() && state.check_quorum("").is_ok()
+    };
+    while let Some(prefix) = undo.prefixes.last()
+        && can_write()
+        && delete_keys(data, prefix, usize::MAX, CallOptions::default())
+            .await
+            .is_ok()
+    {
+        undo.prefixes.pop();
+        store(control, &undo).await?;
+    }
+    Ok(undo)
+}
+
+/// Ends a trial's fault, if it is still there. What a person has changed meanwhile stays.
+pub async fn repair(control: &Control, undo: &Undo) -> Result<(), ApiError> {
+    let peers = control.peers;
+    let Some((id, fault)) = undo
+        .fault
+        .filter(|(id, _)| peers.state().members().contains(id))
+    else {
+        return Ok(());
+    };
+    peers.query_locks().await;
+    let runs = peers.state().is_running(id);
+    match fault {
+        Fault::Cut | Fault::Deaf | Fault::Link => {
+            let (now, mut links) = (super::health::links(control), undo.links.clone());
+            links.retain(|link| FaultyLink::in_force(&now, link.from, link.to).is_cut());
+            control.links.set(links).await
+        }
+        Fault::Crash | Fault::Stop => control.nodes.restart_each(&[id]).await,
+        Fault::Pause if runs => control.nodes.resume(id).await,
+        Fault::SlowDisk | Fault::HungDisk if runs => {
+            control.disks.set_fault(id, DiskFault::default()).await
+        }
+        _ => Ok(()),
+    }
 }
 
 pub async fn delete_keys(

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use tabraft::node::ELECTION_TICKS;
 
-use crate::settings::{Behaviour, RULE_NAMES, Settings};
+use crate::settings::{Behaviour, LINK_NAMES, RULE_NAMES, Setting, Settings};
 use crate::{FaultyLink, LinkFault, Status};
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -30,6 +30,7 @@ impl Conditions {
         };
         let is_known = |name| {
             ["cluster", "nodes", "tick_ms"].contains(&name)
+                || LINK_NAMES.contains(&name)
                 || behaviour.is_some() && is_of_behaviour(name)
         };
         let unusual = settings
@@ -42,10 +43,11 @@ impl Conditions {
         let learners = nodes.saturating_sub(status.newest_quorum().voters().len());
         other.extend((learners > 0).then(|| format!("{learners} without a vote")));
 
-        let all = all_links(status, links);
+        let links = FaultyLink::join(links.to_vec(), settings.all_links);
+        let all = all_links(status, &[]);
         let mut uncut = all
             .iter()
-            .map(|link| link.fault)
+            .map(|link| FaultyLink::in_force(&links, link.from, link.to))
             .filter(|fault| !fault.is_cut())
             .peekable();
         let first = uncut.peek().copied().unwrap_or_default();
@@ -61,11 +63,30 @@ impl Conditions {
         Self {
             nodes,
             behaviour,
-            timeout_ms: settings.tick_ms * ELECTION_TICKS as u64,
+            timeout_ms: settings.timeout_ms(),
             link_delay_ms: common.delay_ms,
             loss_pct: common.loss_pct,
             other,
         }
+    }
+
+    /// The settings that the nodes had, and what else was unusual.
+    pub fn settings(&self) -> (Settings, Vec<String>) {
+        let usual = Settings::default();
+        let behaviour = usual.change_only_behaviour(self.behaviour.unwrap_or(Behaviour::Tabs));
+        let (mut settings, mut rest) = (
+            usual.changed(&behaviour).unwrap_or(usual),
+            self.other.clone(),
+        );
+        settings.tick_ms = self.timeout_ms / ELECTION_TICKS as u64;
+        (settings.all_links.delay_ms, settings.all_links.loss_pct) =
+            (self.link_delay_ms, self.loss_pct);
+        rest.retain(|text| {
+            text.split_once('=')
+                .and_then(|(name, value)| Setting::named(name)?.set(&mut settings, value).ok())
+                .is_none()
+        });
+        (settings, rest)
     }
 
     /// Cutting links hides their delay and loss, so `ignores_links` leaves those out.

@@ -34,6 +34,8 @@ pub enum Fault {
     Cut,
     /// It can send, but not receive.
     Deaf,
+    /// One of its links is cut, but it still reaches a majority.
+    Link,
     SlowDisk,
     HungDisk,
     /// Only a person can cause this one.
@@ -42,13 +44,14 @@ pub enum Fault {
 
 impl Fault {
     /// Those that the page can cause.
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 9] = [
         Self::None,
         Self::Crash,
         Self::Stop,
         Self::Pause,
         Self::Cut,
         Self::Deaf,
+        Self::Link,
         Self::SlowDisk,
         Self::HungDisk,
     ];
@@ -62,10 +65,15 @@ impl Fault {
             Self::Pause => "pause",
             Self::Cut => "cut",
             Self::Deaf => "deaf",
+            Self::Link => "link",
             Self::SlowDisk => "slow-disk",
             Self::HungDisk => "hung-disk",
             Self::ClosedTab => "closed-tab",
         }
+    }
+
+    pub fn cuts_links(self) -> bool {
+        matches!(self, Self::Cut | Self::Deaf | Self::Link)
     }
 
     pub fn ends_node(self) -> bool {
@@ -94,9 +102,15 @@ impl Fault {
             })
         };
         let members = status.nodes.iter().filter(|node| node.member);
-        members
-            .filter_map(|node| Some((node.id, fault(node)?)))
-            .collect()
+        let mut faults =
+            BTreeMap::from_iter(members.filter_map(|node| Some((node.id, fault(node)?))));
+        let sound = status.ids(|node| node.member && !faults.contains_key(&node.id));
+        for link in links.iter().filter(|link| link.fault.is_cut()) {
+            if sound.contains(&link.from) && sound.contains(&link.to) {
+                faults.extend([(link.from, Self::Link), (link.to, Self::Link)]);
+            }
+        }
+        faults
     }
 }
 
@@ -125,7 +139,43 @@ impl Failure {
         }
     }
 
+    pub fn needs_follower(self) -> bool {
+        self.fault == Fault::Link || self.fault != Fault::None && self.who == Who::Follower
+    }
+
     pub fn of_leader(fault: Fault) -> Self {
         Self::new(Who::Leader, fault, Self::DEFAULT_DELAY_MS)
+    }
+}
+
+/// The nodes that a planned failure hits.
+#[derive(Clone, Copy, Debug)]
+pub struct Target {
+    pub failure: Failure,
+    /// For a broken link, it is the follower.
+    pub node: u64,
+    pub leader: u64,
+}
+
+impl Target {
+    pub fn choose(failure: Failure, status: &Status, random: u64) -> Option<Self> {
+        let mut nodes = status.newest_quorum().voters();
+        nodes.retain(|id| (*id != status.leader) == failure.needs_follower());
+        let node = nodes[(random as usize).checked_rem(nodes.len())?];
+        Some(Self {
+            failure,
+            node,
+            leader: status.leader,
+        })
+    }
+
+    pub fn cuts(&self, &FaultyLink { from, to, .. }: &FaultyLink) -> bool {
+        let has_end = |id| from == id || to == id;
+        match self.failure.fault {
+            Fault::Cut => has_end(self.node),
+            Fault::Deaf => to == self.node,
+            Fault::Link => has_end(self.node) && has_end(self.leader),
+            _ => false,
+        }
     }
 }

@@ -7,6 +7,7 @@ pub mod plan;
 pub mod row;
 pub mod trace;
 pub mod trial;
+pub mod undo;
 
 #[cfg(test)]
 mod tests;

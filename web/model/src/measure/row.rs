@@ -4,10 +4,11 @@ use serde::{Deserialize, Serialize};
 
 use super::conditions::Conditions;
 use super::fault::Failure;
+use super::plan::Question;
 use crate::ledger::writes::Writes;
 use crate::load::latencies::Latencies;
 
-/// So many trials without recovery end a row.
+/// So many trials without recovery end a row, unless a question compares it with others.
 const UNRECOVERED_MAX: usize = 2;
 
 /// Why a trial doesn't count.
@@ -18,9 +19,22 @@ pub enum Discarded {
     /// Another node failed, or somebody changed the fault or the conditions.
     Disturbed,
     NotInjected,
+    /// A load or *Keep writing* ran beside it.
+    Load,
 }
 
-/// Where the time of a wait went. The three parts add up to it.
+/// Why a row has fewer trials than planned.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Ending {
+    Stopped,
+    SettingChanged,
+    Unrecovered,
+    LostWrite,
+    Failed,
+}
+
+/// Where the time went of the wait that an election ended.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Election {
@@ -29,6 +43,12 @@ pub struct Election {
     pub rest_ms: u64,
     pub winner: u64,
     pub term: u64,
+}
+
+impl Election {
+    pub fn wait_ms(self) -> u64 {
+        self.until_campaign_ms + self.election_ms + self.rest_ms
+    }
 }
 
 /// The result of one trial.
@@ -47,6 +67,15 @@ pub struct Outcome {
     pub election: Option<Election>,
     pub acknowledged: u64,
     pub failed: u64,
+    /// The longest wait from the repair until the cluster worked again. `None` if that wasn't seen.
+    pub wait_after_repair_ms: Option<u64>,
+    /// Whether writes didn't flow after the repair either.
+    #[serde(default)]
+    pub outlasted_repair: bool,
+    /// How many were won, during the fault and after it.
+    pub elections: Option<u64>,
+    pub p50_ms: Option<f64>,
+    pub p99_ms: Option<f64>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -60,6 +89,11 @@ pub struct Row {
     pub tabs: usize,
     pub failure: Failure,
     pub by_hand: bool,
+    pub question: Option<Question>,
+    /// How many trials were asked for, or 0.
+    #[serde(default)]
+    pub planned: u64,
+    pub ended: Option<Ending>,
     pub conditions: Conditions,
     pub trials: Vec<Outcome>,
     /// These four are of the trials that count. A wait until the repair sorts last, and is `None`.
@@ -76,6 +110,13 @@ pub struct Row {
     latencies: Latencies,
 }
 
+/// p50 and p99.
+pub(super) fn quantiles(latencies: &Latencies) -> [Option<f64>; 2] {
+    [0.5, 0.99].map(|share| {
+        (latencies.total() > 0).then(|| (latencies.quantile(share) * 10.0).round() / 10.0)
+    })
+}
+
 pub type RowId = (u64, usize);
 
 impl Row {
@@ -87,6 +128,9 @@ impl Row {
             tabs: 1,
             failure,
             by_hand: false,
+            question: None,
+            planned: 0,
+            ended: None,
             conditions,
             trials: Vec::new(),
             median_wait_ms: None,
@@ -109,9 +153,20 @@ impl Row {
         self.trials.iter().filter(|trial| trial.discarded.is_none())
     }
 
-    pub fn needs_more(&self, trials: u64) -> bool {
-        let unrecovered = self.counted().filter(|trial| trial.until_repaired).count();
-        (self.trials.len() as u64) < trials && unrecovered < UNRECOVERED_MAX
+    /// How many trials it lacks. A question repeats those that don't count, once each.
+    pub fn lacking(&self) -> u64 {
+        let (all, counted) = (self.trials.len() as u64, self.counted().count() as u64);
+        match self.question {
+            Some(_) => self
+                .planned
+                .saturating_sub(counted)
+                .min((2 * self.planned).saturating_sub(all)),
+            None => self.planned.saturating_sub(all),
+        }
+    }
+
+    pub fn needs_more(&self) -> bool {
+        self.ended.is_none() && self.lacking() > 0
     }
 
     pub fn add(&mut self, trial: Outcome, latencies: &Latencies) {
@@ -127,11 +182,13 @@ impl Row {
         self.median_wait_ms = middle.map(|(lower, upper)| (lower + upper).div_ceil(2));
         self.longest_wait_ms = waits[waits.len() - 1];
         self.latencies.merge(latencies);
-        let quantile = |share| {
-            (self.latencies.total() > 0)
-                .then(|| (self.latencies.quantile(share) * 10.0).round() / 10.0)
-        };
-        (self.p50_ms, self.p99_ms) = (quantile(0.5), quantile(0.99));
+        [self.p50_ms, self.p99_ms] = quantiles(&self.latencies);
+        let unrecovered = self.counted().filter(|trial| trial.until_repaired).count();
+        if self.needs_more()
+            && (trial.outlasted_repair || self.question.is_none() && unrecovered >= UNRECOVERED_MAX)
+        {
+            self.ended = Some(Ending::Unrecovered);
+        }
     }
 
     /// Takes the writes of a trial after they were read back.

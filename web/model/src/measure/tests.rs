@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 
 use super::conditions::Conditions;
-use super::fault::{Failure, Fault, Who};
+use super::fault::{Failure, Fault, Target, Who};
 use super::plan::{Question, SetUp};
 use super::row::{Discarded, Outcome, Row};
 use super::trace::Trace;
 use super::trial::{Observed, Output, Trial};
 use crate::settings::Settings;
-use crate::{NodeStatus, Role, State, Status};
+use crate::{FaultyLink, LinkFault, NodeStatus, Role, State, Status};
 
 const LATENCY_MS: u64 = 6;
 const FOREVER: u64 = 1_000_000;
@@ -19,6 +19,7 @@ fn observed(status: &Status) -> Observed {
         status: status.clone(),
         faults: Fault::find(status, &[]),
         conditions: Conditions::new(&Settings::default(), status, &[]),
+        obstacle: None,
     }
 }
 
@@ -29,6 +30,8 @@ struct World {
     outage_ms: u64,
     /// The timer doesn't tick while this is set.
     is_frozen: bool,
+    /// Nothing is acknowledged while this is set.
+    is_stalled: bool,
     queued_ms: f64,
     fault_ms: Option<u64>,
     repair_ms: Option<u64>,
@@ -47,6 +50,7 @@ impl World {
                 Role::Follower
             },
             term: 2,
+            leader: 1,
             voters: vec![1, 2, 3],
             ..NodeStatus::unknown(id)
         };
@@ -56,18 +60,17 @@ impl World {
             nodes: [1, 2, 3].map(node).into(),
             ..Status::default()
         };
-        let trial = Trial::new(
-            0.0,
-            planned,
-            observed(&status),
-            "m/".to_owned(),
-            outage_ms * 7_919,
-        );
+        let (cluster, prefix) = (observed(&status), "m/".to_owned());
+        let trial = match planned.and_then(|failure| Target::choose(failure, &status, 0)) {
+            Some(target) => Trial::planned(0.0, target, cluster, prefix, outage_ms * 7_919),
+            None => Trial::by_hand(0.0, cluster, prefix),
+        };
         Self {
             trial,
             status,
             outage_ms,
             is_frozen: false,
+            is_stalled: false,
             queued_ms: 0.0,
             fault_ms: None,
             repair_ms: None,
@@ -107,12 +110,11 @@ impl World {
                 .is_none_or(|fault_ms| now >= fault_ms + self.outage_ms)
                 || self.repair_ms.is_some()
             {
-                for (number, _) in self
-                    .queue
-                    .extract_if(.., |(_, sent)| now >= *sent + LATENCY_MS)
-                {
+                for (number, _) in self.queue.extract_if(.., |(_, sent)| {
+                    now >= *sent + LATENCY_MS && !self.is_stalled
+                }) {
                     self.store
-                        .insert(self.trial.writes.key(number), number.to_string());
+                        .insert(self.trial.key(number), number.to_string());
                     self.trial.on_answer(now as f64, number, true);
                 }
             }
@@ -123,11 +125,14 @@ impl World {
             } {
                 match output {
                     Output::Write(number) => self.queue.push((number, now)),
-                    Output::Inject(id) => {
-                        self.end(now, id);
+                    Output::Inject => {
+                        self.end(now, 1);
                         self.trial.on_injected(true);
                     }
-                    Output::Repair(_) => self.repair(now),
+                    Output::Repair => {
+                        self.repair(now);
+                        self.trial.on_repaired();
+                    }
                 }
             }
             if self.trial.is_over() {
@@ -153,10 +158,11 @@ fn undisturbed(outage_ms: u64) -> World {
 fn row(worlds: &[World]) -> Row {
     let first = worlds[0].trial.result().unwrap();
     let mut row = Row::new((0, 0), first.failure, first.conditions);
+    row.planned = 10;
     for world in worlds {
-        let (result, mut writes) = (world.trial.result().unwrap(), world.trial.writes.clone());
+        let (result, mut writes) = (world.trial.result().unwrap(), world.trial.writes());
         row.add(result.outcome, &result.latencies);
-        for numbers in world.trial.writes.scans(0) {
+        for numbers in world.trial.writes().scans(0) {
             writes.on_scan(numbers, &Vec::from_iter(&world.store));
         }
         row.on_checked(&writes);
@@ -206,7 +212,7 @@ fn an_outage_until_the_repair_has_no_wait_and_sorts_last() {
     );
     let figures = |outages: &[u64]| {
         let row = row(&Vec::from_iter(outages.iter().copied().map(undisturbed)));
-        (row.median_wait_ms, row.longest_wait_ms, row.needs_more(10))
+        (row.median_wait_ms, row.longest_wait_ms, row.needs_more())
     };
     assert_eq!(figures(&[300, 100]), (Some(200), Some(300), true));
     assert_eq!(figures(&[FOREVER, 300, 100]), (Some(300), None, true));
@@ -410,7 +416,7 @@ fn questions_work_with_any_timeout() {
         tick_ms,
         ..Settings::default()
     }) {
-        let rows = Question::Timeout.rows(&settings);
+        let rows = Question::Timeout.plan(&settings, Fault::Crash).rows;
         let ticks = Vec::from_iter(
             rows.iter()
                 .map(|row| settings.changed(&row.change).unwrap().tick_ms),
@@ -442,4 +448,127 @@ fn a_set_up_survives_its_link_or_is_refused() {
                 .is_none_or(|read| read.trials <= 200 && (0.0..100.0).contains(&read.loss_pct))
         );
     }
+}
+
+#[test]
+fn an_election_that_the_repair_forces_is_reported() {
+    let world =
+        World::crash(0).run(
+            |world, now, _| match world.repair_ms.map(|at_ms| now - at_ms) {
+                Some(1) => {
+                    world.change(now, 3, |node| (node.role, node.term) = (Role::Candidate, 5))
+                }
+                Some(400) => world.is_stalled = true,
+                Some(1_000) => {
+                    world.status.term = 6;
+                    world.is_stalled = false;
+                    (1..=3).for_each(|id| world.change(now, id, |node| node.term = 6));
+                }
+                _ => {}
+            },
+        );
+    let trial = world.outcome();
+    assert_eq!(
+        (trial.wait_ms, trial.wait_after_repair_ms, trial.elections),
+        (Some(LATENCY_MS), Some(600), Some(1))
+    );
+}
+
+#[test]
+fn a_repair_that_does_not_help_ends_the_row() {
+    assert!(!undisturbed(FOREVER).outcome().outlasted_repair);
+    let world = World::crash(FOREVER)
+        .run(|world, _, since| world.is_stalled = (Some(0)..Some(20_000)).contains(&since));
+    assert!(world.outcome().outlasted_repair && world.outcome().wait_after_repair_ms.is_none());
+    assert!(!row(&[world]).needs_more());
+}
+
+#[test]
+fn a_short_election_is_shown_and_its_frame_is_no_wait() {
+    let stalled_from = |from_ms: u64| {
+        World::crash(25)
+            .run(|world, now, since| {
+                world.is_stalled = (Some(from_ms)..Some(from_ms + 60)).contains(&since);
+                match since {
+                    Some(5) => {
+                        world.change(now, 3, |node| (node.role, node.term) = (Role::Candidate, 3))
+                    }
+                    Some(20) => world.change(now, 3, |node| node.role = Role::Leader),
+                    _ => {}
+                }
+            })
+            .outcome()
+    };
+    let trial = stalled_from(1_000);
+    assert_eq!(
+        (trial.wait_ms, trial.election.unwrap().wait_ms()),
+        (Some(60), 25)
+    );
+    assert_eq!(
+        stalled_from(super::trial::VIEWS_REST_MS as u64).wait_ms,
+        Some(25)
+    );
+}
+
+#[test]
+fn a_trial_beside_a_load_or_with_unequal_nodes_does_not_count() {
+    for obstacle in [Discarded::Load, Discarded::Disturbed].map(Some) {
+        let world = World::crash(50).run(|world, now, since| {
+            if since == Some(900) {
+                world.trial.on_cluster(
+                    now as f64,
+                    Observed {
+                        obstacle,
+                        ..observed(&world.status)
+                    },
+                )
+            }
+        });
+        assert_eq!(world.outcome().discarded, obstacle);
+    }
+}
+
+#[test]
+fn moving_a_node_is_no_failure() {
+    for excused_ms in [990, 1_010] {
+        let world = World::new(None, 0).run(|world, now, _| match now {
+            1_000 => world.end(now, 1),
+            1_200 => world.repair(now),
+            _ if now == excused_ms => world.trial.on_excused(1),
+            _ => {}
+        });
+        assert!(world.trial.result().is_none());
+    }
+}
+
+#[test]
+fn links_that_are_cut_by_hand_become_trials() {
+    let failure = |pairs: &[(u64, u64)]| {
+        let world = World::new(None, 0).run(|world, now, _| {
+            let cut = pairs
+                .iter()
+                .take(now as usize / 1_000)
+                .flat_map(|&(a, b)| [(a, b), (b, a)]);
+            let links = Vec::from_iter(cut.map(|(from, to)| FaultyLink {
+                from,
+                to,
+                fault: LinkFault::CUT,
+            }));
+            if now % 1_000 == 0 {
+                world.trial.on_cluster(
+                    now as f64,
+                    Observed {
+                        faults: Fault::find(&world.status, &links),
+                        ..observed(&world.status)
+                    },
+                );
+            }
+        });
+        assert_eq!(world.outcome().discarded, None);
+        let Failure { who, fault, .. } = world.trial.result().unwrap().failure;
+        (who, fault)
+    };
+    assert_eq!(failure(&[(1, 3)]), (Who::Leader, Fault::Link));
+    assert_eq!(failure(&[(2, 3)]), (Who::Follower, Fault::Link));
+    assert_eq!(failure(&[(1, 3), (2, 3)]), (Who::Follower, Fault::Cut));
 }

@@ -221,18 +221,21 @@ impl Layers {
         found
     }
 
-    /// The durability of each of these nodes, if all have reported the settings that are in force here.
-    pub fn confirmed(&self, nodes: &[u64]) -> Option<Vec<Durability>> {
+    /// Whether all these nodes have reported the settings that are in force here.
+    pub fn confirms(&self, nodes: &[u64]) -> bool {
         let here = Change::to(&self.current);
-        nodes
-            .iter()
-            .map(|id| {
-                self.reports
-                    .get(id)
-                    .filter(|(there, _)| *there == here)
-                    .map(|(_, durability)| *durability)
-            })
-            .collect()
+        nodes.iter().all(|id| {
+            self.reports
+                .get(id)
+                .is_some_and(|(there, _)| *there == here)
+        })
+    }
+
+    /// What these nodes have reported, unless they differ.
+    pub fn durability(&self, nodes: &[u64]) -> Option<Durability> {
+        let mut all = nodes.iter().filter_map(|id| Some(self.reports.get(id)?.1));
+        let first = all.next().unwrap_or(self.current.durability);
+        all.all(|other| other == first).then_some(first)
     }
 }
 

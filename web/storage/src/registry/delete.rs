@@ -15,6 +15,7 @@ use model::cluster::ArchiveRecord;
 use model::ledger::Ledger;
 use model::ledger::deaths::Deaths;
 use model::ledger::writes::Writes;
+use model::measure::undo::Undo;
 
 /// Empties the cluster with this `identity`, and begins one with members 1 to `nodes`. Opening it completes it.
 ///
@@ -32,6 +33,7 @@ pub async fn start_over(
         ledger::change(cluster, identity, &Ledger::reset).await?;
         ledger::change(cluster, identity, &|writes| *writes = Writes::default()).await?;
         ledger::change(cluster, identity, &|deaths| *deaths = Deaths::default()).await?;
+        ledger::change(cluster, identity, &|undo| *undo = Undo::default()).await?;
         ledger::change(cluster, identity, &|note| {
             *note = ledger::Experiment::default()
         })

@@ -292,7 +292,9 @@ impl Updates {
         // The browser lays out and paints the page before it runs this.
         let ended = move || {
             let now = clock::ticking_ms();
-            self.due.borrow_mut().rests_until = now + (REST * (now - began)).min(REST_MAX_MS);
+            let rested_ms =
+                (now + (REST * (now - began)).min(REST_MAX_MS)).max(self.due.borrow().rests_until);
+            self.due.borrow_mut().rests_until = rested_ms;
             self.schedule_rest();
         };
         set_timeout(ended, Duration::ZERO);

@@ -12,7 +12,7 @@ use crate::shown::Shown;
 use client::measure::rows;
 use model::ApiError;
 use model::measure::fault::{Failure, Fault, Who};
-use model::measure::plan::{Planned, Question, SetUp, TRIALS};
+use model::measure::plan::{Plan, Planned, Question, SetUp, TRIALS};
 use model::settings::{Behaviour, Setting};
 use view_model::measure::words;
 use view_model::settings::{disk_delay_ms, whole};
@@ -72,7 +72,10 @@ pub fn Form(measuring: Measuring, shown: Shown) -> impl IntoView {
                 },
             );
         }
-        measuring.start(plan, None);
+        measuring.start(Plan {
+            rows: plan,
+            question: None,
+        });
     };
     let start_by_hand = move |_| {
         if !is_locked.get_untracked() {
@@ -110,8 +113,8 @@ pub fn Form(measuring: Measuring, shown: Shown) -> impl IntoView {
     let question = move |(place, question): (usize, Question)| {
         view! {
             <button class="link" type="button" data-testid=format!("question-{place}") aria-disabled=move || is_locked.get().then_some("true")
-                aria-current=move || (measuring.question.get() == Some(question)).then_some("true")
-                on:click=move |_| if !focus_refused_field() { measuring.ask(question) }>{words::question(question)}</button>
+                aria-current=move || (measuring.question.get() == Some((question, Fault::Crash))).then_some("true")
+                on:click=move |_| if !focus_refused_field() { measuring.ask(question, Fault::Crash) }>{words::question(question, Fault::Crash)}</button>
         }
     };
     view! {
@@ -122,7 +125,7 @@ pub fn Form(measuring: Measuring, shown: Shown) -> impl IntoView {
             }}</p>
             <div class="part own-row">
                 <FailureFields set_up is_by_hand />
-                <b>{move || measuring.question.get().map(words::question)}</b>
+                <b>{move || measuring.question.get().map(|(question, fault)| words::question(question, fault))}</b>
             </div>
             <BehaviourField measuring />
             {Setting::live().filter(|setting| TIMING.contains(&setting.name)).map(|setting| view! { <SettingField controls setting form=FORM /> }).collect_view()}

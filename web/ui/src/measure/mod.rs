@@ -21,7 +21,7 @@ use crate::shown::player::Player;
 use crate::timeline::{Timeline, View};
 use client::measure::Progress;
 use model::measure::fault::Fault;
-use model::measure::plan::{Planned, Question, SetUp};
+use model::measure::plan::{Plan, Question, SetUp};
 use model::speed;
 use view_model::measure::words;
 use view_model::timeline::dots::Dots;
@@ -38,7 +38,7 @@ pub struct Measuring {
     progress: RwSignal<Option<Progress>>,
     set_up: RwSignal<SetUp>,
     /// The question that is being answered.
-    question: RwSignal<Option<Question>>,
+    question: RwSignal<Option<(Question, Fault)>>,
     action: ActionStatus,
 }
 
@@ -79,26 +79,23 @@ impl Measuring {
                 fault,
                 ..SetUp::default()
             });
-            self.ask(Question::Servers(fault));
+            self.ask(Question::Servers, fault);
         }
     }
 
-    fn ask(self, question: Question) {
-        self.start(
-            question.rows(&self.client.cluster().page.settings()),
-            Some(question),
-        );
+    fn ask(self, question: Question, fault: Fault) {
+        self.start(question.plan(&self.controls.editable.get_untracked(), fault));
     }
 
-    /// Without a plan, a person causes the failures.
-    fn start(self, plan: Vec<Planned>, question: Option<Question>) {
+    fn start(self, plan: Plan) {
         let measure = self.client.cluster().measure;
         if measure.progress().is_some() {
             return;
         }
-        self.question.set(question);
+        let fault = plan.rows.last().map(|row| row.failure.fault);
+        self.question.set(plan.question.zip(fault));
         self.action.run(async move {
-            let repairs = !plan.is_empty();
+            let repairs = !plan.rows.is_empty();
             let rows = measure.run(&plan, repairs, &|| false).await;
             self.question.set(None);
             Ok(words::summary(&rows?))

@@ -19,6 +19,7 @@ pub fn verb(fault: Fault) -> &'static str {
         Fault::Pause => "is paused",
         Fault::Cut => "is cut off",
         Fault::Deaf => "can't receive",
+        Fault::Link => "loses one link",
         Fault::SlowDisk => "has a slow disk",
         Fault::HungDisk => "has a hung disk",
         Fault::ClosedTab => "loses its tab",
@@ -41,6 +42,7 @@ pub fn state(
         Fault::Pause => "paused",
         Fault::Cut => "cut off",
         Fault::Deaf => "can't receive",
+        Fault::Link => "link cut",
         Fault::SlowDisk => "slow disk",
         Fault::HungDisk => "hung disk",
     };
@@ -57,6 +59,9 @@ pub fn title(row: &Row) -> String {
     match fault {
         Fault::None if row.conditions.loss_pct > 0.0 => "No node fails".to_owned(),
         Fault::None => "Nothing fails".to_owned(),
+        Fault::Link if row.failure.who == Who::Follower => {
+            "Link between followers breaks".to_owned()
+        }
         Fault::SlowDisk => format!("{who}'s disk is slow"),
         Fault::HungDisk => format!("{who}'s disk hangs"),
         Fault::ClosedTab => format!("{who}'s tab is closed"),
@@ -64,12 +69,14 @@ pub fn title(row: &Row) -> String {
     }
 }
 
-pub fn question(question: Question) -> &'static str {
+/// `fault` is that of [`Question::Servers`].
+pub fn question(question: Question, fault: Fault) -> &'static str {
     match question {
-        Question::Servers(Fault::Crash) => {
+        Question::Servers if fault == Fault::Crash => {
             "What does a leader's crash cost, here and on ordinary servers?"
         }
-        Question::Servers(_) => "What does that failure cost, here and on ordinary servers?",
+        Question::Servers => "What does this failure cost, here and on ordinary servers?",
+        Question::Rules => "What do pre-vote and check quorum prevent?",
         Question::Worst => "Which failure of the leader is worst?",
         Question::Timeout => "What does the election timeout change?",
         Question::SlowDisk => "Does one slow disk hurt?",
@@ -126,6 +133,7 @@ pub fn discarded(why: Discarded) -> &'static str {
     match why {
         Discarded::LateTimer => "this page was too busy to write on time",
         Discarded::Disturbed => "something else changed in the cluster",
+        Discarded::Load => "a load or “Keep writing” ran beside it",
         Discarded::NotInjected => "the fault could not be caused",
     }
 }

@@ -276,7 +276,7 @@ impl World {
         let mut others = running.clone();
         others.retain(|id| of_node(*id) != Change::to(layers.get()));
         assert_eq!(layers.differences(&running).nodes, others);
-        assert_eq!(layers.confirmed(&running).is_some(), others.is_empty());
+        assert_eq!(layers.confirms(&running), others.is_empty());
         self.seen[usize::from(!others.is_empty())] += u32::from(!running.is_empty());
     }
 

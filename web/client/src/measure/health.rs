@@ -1,0 +1,134 @@
+//! Whether the cluster is fit for a trial.
+
+use crate::control::Control;
+use model::activity::Kind;
+use model::archive::ArchiveState;
+use model::event::EventCode;
+use model::measure::conditions::{Conditions, all_links};
+use model::measure::fault::Fault;
+use model::measure::row::Discarded;
+use model::measure::trial::Observed;
+use model::settings::{Durability, Settings};
+use model::{ApiError, Code, FaultyLink, LinkFault, State};
+
+pub fn observe(control: &Control) -> Observed {
+    let (status, links) = (control.status(), control.peers.state().links.faults());
+    let layers = control.peers.page.layers();
+    let has_load = control.counter.is_on()
+        || layers
+            .activities()
+            .iter()
+            .any(|activity| matches!(activity.kind, Kind::Load | Kind::SpeedTest));
+    let is_confirmed = layers.confirms(&status.ids(|node| node.member && node.is_hosted()));
+    Observed {
+        faults: Fault::find(&status, &links),
+        conditions: conditions(control, layers.get().clone(), &status),
+        obstacle: has_load
+            .then_some(Discarded::Load)
+            .or((!is_confirmed).then_some(Discarded::Disturbed)),
+        status,
+    }
+}
+
+/// No activity can set the durability, so a row names the one that the nodes have reported.
+pub fn conditions(control: &Control, mut settings: Settings, status: &model::Status) -> Conditions {
+    let durability = control
+        .peers
+        .page
+        .layers()
+        .durability(&status.ids(|node| node.member));
+    settings.durability = durability.unwrap_or(Durability::Strict);
+    let mut conditions = Conditions::new(&settings, status, &control.peers.state().links.faults());
+    conditions
+        .other
+        .extend(durability.is_none().then(|| "mixed durability".to_owned()));
+    conditions
+}
+
+/// Each direction between two members, with its own fault.
+pub fn links(control: &Control) -> Vec<FaultyLink> {
+    all_links(&control.status(), &control.peers.state().links.faults())
+}
+
+pub fn conflict(what: &str) -> ApiError {
+    ApiError::new(
+        Code::Conflict,
+        format!("{what}. A trial needs a healthy cluster."),
+    )
+}
+
+/// A fault that a person has caused is theirs to repair.
+pub fn check_no_fault(control: &Control) -> Result<(), ApiError> {
+    if links(control).iter().any(|link| link.fault.is_cut()) {
+        return Err(conflict("A link is cut"));
+    }
+    let starting = control.starting();
+    for node in control
+        .status()
+        .nodes
+        .iter()
+        .filter(|node| node.member && !starting.contains(&node.id))
+    {
+        let problem = match node.state {
+            State::Stopped | State::Failed => " is down",
+            State::Paused => " is paused",
+            State::Running if node.disk_fault.kind().is_some() => "'s disk has a fault",
+            State::Running => continue,
+        };
+        return Err(conflict(&format!("Node {}{problem}", node.id)));
+    }
+    Ok(())
+}
+
+/// A node finds damage only when it starts. So a trial's crash would cost its data.
+pub async fn check_no_damage(control: &Control) -> Result<(), ApiError> {
+    let events = control.peers.page.events.since(0);
+    for id in control.status().ids(|node| node.member) {
+        let disk = control.disks.replay(id).await?;
+        // A node survives a damaged snapshot if it has an older one. That is no fault once it has started again.
+        let last = events.iter().rfind(|event| {
+            event.node == id
+                && matches!(
+                    event.code,
+                    Some(EventCode::Corrupted | EventCode::Recovered)
+                )
+        });
+        let is_unread = last.is_some_and(|event| event.code == Some(EventCode::Corrupted));
+        if disk.damage.is_some()
+            || is_unread && disk.snapshots.iter().any(|row| row.damage.is_some())
+        {
+            return Err(conflict(&format!("Node {id}'s disk is damaged")));
+        }
+    }
+    match control.archive.status() {
+        Some(archive) if archive.state == ArchiveState::Broken => {
+            Err(conflict("The archive is broken"))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Makes all members work, and connects them.
+pub async fn repair_all(control: &Control) -> Result<(), ApiError> {
+    let cut = links(control)
+        .into_iter()
+        .filter(|link| link.fault.is_cut());
+    control
+        .links
+        .set(
+            cut.map(|link| FaultyLink {
+                fault: LinkFault::default(),
+                ..link
+            })
+            .collect(),
+        )
+        .await?;
+    for id in control
+        .status()
+        .ids(|node| node.member && node.state == State::Paused)
+    {
+        control.nodes.resume(id).await?;
+    }
+    control.disks.repair_all().await?;
+    control.nodes.start_all().await
+}

@@ -1,0 +1,130 @@
+//! The figures of a trial.
+
+use super::{AfterRepair, Cause, Injected, Trial};
+use crate::load::latencies::Latencies;
+use crate::measure::conditions::Conditions;
+use crate::measure::fault::{Failure, Fault};
+use crate::measure::row::{Discarded, Outcome, quantiles};
+use crate::measure::trace::Period;
+
+pub struct TrialResult {
+    pub failure: Failure,
+    pub conditions: Conditions,
+    pub outcome: Outcome,
+    pub latencies: Latencies,
+}
+
+impl Trial {
+    pub fn period(&self) -> Option<Period> {
+        let fault = self.fault.as_ref()?;
+        let outcome = self
+            .result()
+            .map(|result| result.outcome)
+            .filter(|outcome| outcome.discarded.is_none());
+        Some(Period {
+            node: fault.node,
+            fault: fault.failure.fault,
+            from_ms: fault.from_ms,
+            to_ms: fault.early_end.or(fault.end).map(|end| end.at_ms),
+            loss_pct: fault.before.conditions.loss_pct,
+            wait_ms: outcome.and_then(|outcome| outcome.wait_ms),
+        })
+    }
+
+    /// `None` unless its fault has begun and ended.
+    pub fn result(&self) -> Option<TrialResult> {
+        let fault = self.fault.as_ref()?;
+        let (last, early) = (fault.end?, fault.early_end.filter(|_| !fault.revived));
+        let end = early.unwrap_or(last);
+        let since_fault = || {
+            self.writer
+                .acknowledged
+                .iter()
+                .filter(|ack| ack.at_ms > fault.from_ms)
+        };
+        // The writes that waited longest can be answered last, after the repair.
+        let mut latencies = Latencies::default();
+        since_fault()
+            .filter(|ack| ack.sent_ms < end.at_ms)
+            .for_each(|ack| latencies.add(ack.at_ms - ack.sent_ms));
+        let waits = since_fault()
+            .filter(|ack| ack.at_ms <= end.at_ms)
+            .map(|ack| ack.wait_ms);
+        let wait_ms = waits
+            .max()
+            .filter(|_| end.had_recovered && last.had_recovered);
+        let elections = since_fault().filter_map(|ack| self.roles.election(fault.from_ms, ack));
+        let is_meddled = early.is_some() && matches!(self.cause, Cause::Planned { .. });
+        let is_late = self
+            .late_ticks_ms
+            .iter()
+            .any(|at_ms| (fault.from_ms..=last.at_ms).contains(at_ms));
+        let ([p50_ms, p99_ms], acknowledged) =
+            (quantiles(&latencies), self.writer.acknowledged.len() as u64);
+        let outcome = Outcome {
+            at_ms: fault.from_ms.round(),
+            node: if fault.failure.fault == Fault::None {
+                0
+            } else {
+                fault.node
+            },
+            wait_ms,
+            until_repaired: wait_ms.is_none() && fault.discarded.is_none(),
+            revived: fault.revived,
+            discarded: fault
+                .discarded
+                .or(is_meddled.then_some(Discarded::Disturbed))
+                .or(is_late.then_some(Discarded::LateTimer)),
+            election: elections.max_by_key(|election| election.wait_ms()),
+            acknowledged,
+            failed: self.writer.sent - acknowledged,
+            wait_after_repair_ms: self
+                .wait_since(last.at_ms)
+                .filter(|_| fault.after_repair == AfterRepair::Recovered),
+            outlasted_repair: wait_ms.is_none() && fault.after_repair == AfterRepair::NoWrites,
+            elections: Some(self.roles.elections_since(fault.from_ms)),
+            p50_ms,
+            p99_ms,
+        };
+        Some(TrialResult {
+            failure: fault.failure,
+            conditions: fault.conditions(),
+            outcome,
+            latencies,
+        })
+    }
+
+    /// The longest wait from this time on. `None` if the page was late.
+    fn wait_since(&self, from_ms: f64) -> Option<u64> {
+        let waits = self
+            .writer
+            .since(from_ms)
+            .iter()
+            .map(|ack| ack.wait_ms.min((ack.at_ms - from_ms).round() as u64));
+        waits
+            .max()
+            .filter(|_| self.late_ticks_ms.iter().all(|at_ms| *at_ms <= from_ms))
+    }
+}
+
+impl Injected {
+    fn conditions(&self) -> Conditions {
+        let mut conditions = self.before.conditions.clone();
+        let others = self
+            .before
+            .faults
+            .iter()
+            .filter(|(id, _)| **id != self.node);
+        let failed = others
+            .clone()
+            .filter(|(_, fault)| **fault != Fault::Link)
+            .count();
+        conditions
+            .other
+            .extend((failed > 0).then(|| format!("{failed} had failed before")));
+        conditions
+            .other
+            .extend((others.count() > failed).then(|| "a link was cut before".to_owned()));
+        conditions
+    }
+}
