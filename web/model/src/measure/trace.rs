@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use super::fault::Fault;
+use super::trial::VIEWS_REST_MS;
 
 pub const TRACE_MS: f64 = 15_000.0;
 
@@ -35,6 +36,13 @@ pub struct Trace {
 }
 
 impl Trace {
+    /// Whether a fault has only just begun, so that views must rest.
+    pub fn is_failing_over(&self) -> bool {
+        self.periods
+            .last()
+            .is_some_and(|period| self.now_ms - period.from_ms < VIEWS_REST_MS)
+    }
+
     /// Takes the period of the current trial and the faults that nodes have now, and forgets what is too old.
     pub fn advance(&mut self, now_ms: f64, current: Option<Period>, faults: &BTreeMap<u64, Fault>) {
         self.now_ms = now_ms;

@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 
 use super::Measuring;
+use crate::panel::Panel;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::copy_link::copy;
 use crate::parts::focus::focus_first;
@@ -25,8 +26,74 @@ fn focus_refused_field() -> bool {
     focus_first("#measure .setting:has(.bad) input")
 }
 
+/// The row that the form describes. The first run of a size also measures the machine's noise.
+fn own_plan(measuring: Measuring, shown: Shown) -> Plan {
+    let SetUp {
+        who,
+        fault,
+        trials,
+        delay_ms,
+        ..
+    } = measuring.set_up.get();
+    let mut rows =
+        Vec::from_iter(who.map(|who| Planned::new(Failure::new(who, fault, delay_ms), trials)));
+    let nodes = shown.members.read().len();
+    let knows_noise = || {
+        rows::list()
+            .iter()
+            .any(|row| (row.failure.fault, row.conditions.nodes) == (Fault::None, nodes))
+    };
+    if who.is_some() && fault != Fault::None && !knows_noise() {
+        let noise = Planned::nothing_fails();
+        rows.insert(
+            0,
+            Planned {
+                trials: noise.trials.min(trials),
+                ..noise
+            },
+        );
+    }
+    Plan {
+        rows,
+        question: None,
+    }
+}
+
+fn start(measuring: Measuring, shown: Shown) {
+    if !focus_refused_field() {
+        measuring.start(untrack(|| own_plan(measuring, shown)));
+    }
+}
+
 #[component]
 pub fn Form(measuring: Measuring, shown: Shown) -> impl IntoView {
+    let Measuring {
+        controls, set_up, ..
+    } = measuring;
+    let is_by_hand = Memo::new(move |_| set_up.read().who.is_none());
+    let only_writes = Memo::new(move |_| is_by_hand.get() && measuring.question.get().is_none());
+    let is_locked = Memo::new(move |_| measuring.runs() || shown.viewing.get());
+    view! {
+        <fieldset class="part settings" class:asked=move || measuring.question.get().is_some() disabled=is_locked>
+            <div class="part own-row">
+                <FailureFields set_up is_by_hand />
+                <b>{move || measuring.question.get().map(|(question, fault)| words::question(question, fault))}</b>
+            </div>
+            <BehaviourField measuring />
+            {Setting::live().filter(|setting| TIMING.contains(&setting.name)).map(|setting| view! { <SettingField controls setting form=FORM /> }).collect_view()}
+        </fieldset>
+        <Start measuring shown is_locked only_writes />
+        <Questions measuring shown is_locked />
+    }
+}
+
+#[component]
+fn Start(
+    measuring: Measuring,
+    shown: Shown,
+    is_locked: Memo<bool>,
+    only_writes: Memo<bool>,
+) -> impl IntoView {
     let Measuring {
         client,
         controls,
@@ -35,52 +102,15 @@ pub fn Form(measuring: Measuring, shown: Shown) -> impl IntoView {
         progress,
         ..
     } = measuring;
-    let is_by_hand = Memo::new(move |_| set_up.read().who.is_none());
-    let only_writes = move || is_by_hand.get() && measuring.question.get().is_none();
-    let is_locked = Memo::new(move |_| measuring.runs() || shown.viewing.get());
     let is_sound = move || {
         shown.is_past()
             || shown.faults(|links| shown.status(|status| Fault::find(status, links).is_empty()))
     };
     let press = move || {
         if untrack(|| measuring.runs()) {
-            return client.cluster().measure.stop();
-        }
-        if focus_refused_field() {
-            return;
-        }
-        let SetUp {
-            who,
-            fault,
-            trials,
-            delay_ms,
-            ..
-        } = set_up.get_untracked();
-        let mut plan =
-            Vec::from_iter(who.map(|who| Planned::new(Failure::new(who, fault, delay_ms), trials)));
-        let nodes = shown.members.read_untracked().len();
-        let knows_noise = rows::list()
-            .iter()
-            .any(|row| (row.failure.fault, row.conditions.nodes) == (Fault::None, nodes));
-        if who.is_some() && fault != Fault::None && !knows_noise {
-            let noise = Planned::nothing_fails();
-            plan.insert(
-                0,
-                Planned {
-                    trials: noise.trials.min(trials),
-                    ..noise
-                },
-            );
-        }
-        measuring.start(Plan {
-            rows: plan,
-            question: None,
-        });
-    };
-    let start_by_hand = move |_| {
-        if !is_locked.get_untracked() {
-            set_up.write().who = None;
-            press();
+            client.cluster().measure.stop()
+        } else {
+            start(measuring, shown)
         }
     };
     let stage = Memo::new(move |_| {
@@ -91,15 +121,20 @@ pub fn Form(measuring: Measuring, shown: Shown) -> impl IntoView {
             None => format!("waiting for failure {}", progress.done + 1),
         })
     });
+    let estimate = move || match progress.get() {
+        _ if only_writes.get() || measuring.open.get() != Some(Panel::Measure) => None,
+        Some(progress) => {
+            (!progress.is_stopping).then(|| format!("{} left", words::about(progress.left_ms)))
+        }
+        None => Some(words::about(
+            own_plan(measuring, shown).estimate_ms(&controls.editable.read()),
+        )),
+    };
     let copy_link = move |_| {
-        let model::LinkFault {
-            delay_ms: link_delay_ms,
-            loss_pct,
-            ..
-        } = controls.editable.read_untracked().all_links;
+        let links = client.cluster().page.layers().own().all_links;
         let set_up = SetUp {
-            link_delay_ms,
-            loss_pct,
+            link_delay_ms: links.delay_ms,
+            loss_pct: links.loss_pct,
             ..set_up.get_untracked()
         };
         action.run_anyway(async move {
@@ -110,41 +145,66 @@ pub fn Form(measuring: Measuring, shown: Shown) -> impl IntoView {
             .await)
         });
     };
-    let question = move |(place, question): (usize, Question)| {
-        view! {
-            <button class="link" type="button" data-testid=format!("question-{place}") aria-disabled=move || is_locked.get().then_some("true")
-                aria-current=move || (measuring.question.get() == Some((question, Fault::Crash))).then_some("true")
-                on:click=move |_| if !focus_refused_field() { measuring.ask(question, Fault::Crash) }>{words::question(question, Fault::Crash)}</button>
+    let method = move || match () {
+        () if only_writes.get() => "The page only writes. Crash a node, cut a link or close a tab.",
+        () if is_locked.get() || !controls.activities.read().is_empty() || is_sound() => {
+            "The page keeps writing, causes the failure, and repairs it. Then it reads every write back."
         }
+        () => "It first repairs the faults that the cluster has now.",
     };
     view! {
-        <fieldset class="part settings" class:asked=move || measuring.question.get().is_some() disabled=is_locked>
-            <p class="hint">{move || match only_writes() {
-                true => "The page only writes. Each failure that you cause becomes a trial, also a closed tab.",
-                false => "The page keeps writing, causes the failure, and repairs it. Then it reads every write back.",
-            }}</p>
-            <div class="part own-row">
-                <FailureFields set_up is_by_hand />
-                <b>{move || measuring.question.get().map(|(question, fault)| words::question(question, fault))}</b>
-            </div>
-            <BehaviourField measuring />
-            {Setting::live().filter(|setting| TIMING.contains(&setting.name)).map(|setting| view! { <SettingField controls setting form=FORM /> }).collect_view()}
-        </fieldset>
         <div class="start">
             <button class="primary" type="button" data-testid="measure-start" aria-disabled=move || action.disabled() on:click=once_per_click(press)>
                 {move || if measuring.runs() { "Stop" } else { "Start" }}
             </button>
-            <span class="hint" role="status" data-testid="measure-stage">{stage}</span>
+            <span class="hint run-stage"><span role="status" data-testid="measure-stage">{stage}</span><span data-testid="measure-estimate">{estimate}</span></span>
             <button type="button" data-testid="measure-link" title="It opens this set-up, ready to start" hidden=is_locked on:click=copy_link>"Copy link"</button>
-            <ActionMessage action hook="measure-told" />
-            <p class="hint" hidden=move || is_locked.get() || is_by_hand.get() || is_sound()>"It first repairs the faults that the cluster has now."</p>
-            <Show when=only_writes><MoveLeader measuring shown /></Show>
+            <div class="notes" role="group" aria-label="About this run" tabindex="0">
+                <Show when=move || only_writes.get()><MoveLeader measuring shown /></Show>
+                <ActionMessage action hook="measure-told" />
+                <p class="hint method">{method}</p>
+            </div>
         </div>
+    }
+}
+
+#[component]
+fn Questions(measuring: Measuring, shown: Shown, is_locked: Memo<bool>) -> impl IntoView {
+    let disabled = move || is_locked.get().then_some("true");
+    let question = move |(place, question): (usize, Question)| {
+        let estimate = move || {
+            let settings = measuring.controls.editable.read();
+            format!(
+                "Takes {}",
+                words::about(
+                    question
+                        .plan(&settings, Fault::Crash)
+                        .estimate_ms(&settings)
+                )
+            )
+        };
+        let ask = move || {
+            if !focus_refused_field() {
+                measuring.ask(question, Fault::Crash)
+            }
+        };
+        view! {
+            <button class="link" type="button" data-testid=format!("question-{place}") aria-disabled=disabled title=estimate
+                aria-current=move || (measuring.question.get() == Some((question, Fault::Crash))).then_some("true")
+                on:click=once_per_click(ask)>{words::question(question, Fault::Crash)}</button>
+        }
+    };
+    let start_by_hand = move || {
+        if !is_locked.get_untracked() {
+            measuring.set_up.write().who = None;
+            start(measuring, shown);
+        }
+    };
+    view! {
         <div class="part questions">
             <h3>"Or start from a question"</h3>
             {Question::ALL.into_iter().enumerate().map(question).collect_view()}
-            <button class="link" type="button" data-testid="question-by-hand" aria-disabled=move || is_locked.get().then_some("true")
-                on:click=start_by_hand>"What if I close a tab myself?"</button>
+            <button class="link" type="button" data-testid="question-by-hand" aria-disabled=disabled on:click=once_per_click(start_by_hand)>"What if I close a tab myself?"</button>
         </div>
     }
 }
@@ -189,7 +249,8 @@ fn FailureFields(set_up: RwSignal<SetUp>, is_by_hand: Memo<bool>) -> impl IntoVi
                 {Fault::ALL.map(|fault| view! { <option value=fault.name() prop:selected=move || set_up.read().fault == fault>{words::verb(fault)}</option> })}
             </select>
         </div>
-        <Show when=move || !is_by_hand.get()>
+        <p class="hint" data-testid="measure-meaning">{move || words::meaning(if is_by_hand.get() { Fault::ClosedTab } else { set_up.read().fault })}</p>
+        <Show when=move || !is_by_hand.get() fallback=|| view! { <div class="setting"></div> }>
             <Show when=move || set_up.read().fault == Fault::SlowDisk>{number("Delay of each disk write", "measure-disk-delay", "ms", |set_up| &mut set_up.delay_ms, disk_delay_ms)}</Show>
             {number("Trials", "measure-trials", "", |set_up| &mut set_up.trials, |typed| whole(typed, number::COUNT, &TRIALS))}
         </Show>

@@ -1,7 +1,8 @@
-//! *Measure*: the [`form`] that starts trials, the chart, the table of [`results`], and one [`trial`] in detail.
+//! *Measure*: the [`form`] that starts trials, the chart, the [`results`] with a [`table`] for each run, and one [`trial`] in detail.
 
 mod form;
 mod results;
+mod table;
 mod trial;
 
 use std::time::Duration;
@@ -130,7 +131,14 @@ pub fn Measure(
             )
         };
         if draws.get() {
-            if let Ok(timer) = set_interval_with_handle(draw, DRAW_EVERY) {
+            if let Ok(timer) = set_interval_with_handle(
+                move || {
+                    if !client.cluster().measure.trace().is_failing_over() {
+                        draw()
+                    }
+                },
+                DRAW_EVERY,
+            ) {
                 on_cleanup(move || timer.clear());
             }
         } else if !is_open.get() || has_load.get() {

@@ -2,12 +2,14 @@
 
 use leptos::prelude::*;
 
-use super::results::Chosen;
 use crate::replay::Replay;
-use model::measure::row::{Election, Outcome, Row};
+use model::measure::row::{Election, Row, RowId};
 use model::measure::trial::GIVE_UP_TIMEOUTS;
 use view_model::measure::words;
 use view_model::text::figures::grouped;
+
+/// A row, and the place of one of its trials.
+pub type Chosen = RwSignal<Option<(RowId, usize)>>;
 
 #[component]
 pub fn TrialDetails(
@@ -15,6 +17,7 @@ pub fn TrialDetails(
     chosen: Chosen,
     replay: Replay,
     runs: Memo<bool>,
+    children: Children,
 ) -> impl IntoView {
     let election = Memo::new(move |_| {
         selected
@@ -50,17 +53,7 @@ pub fn TrialDetails(
     };
     let notes = move || {
         let (row, place) = selected.get()?;
-        let own = match row.trials[place] {
-            Outcome {
-                discarded: Some(why),
-                ..
-            } => Some(format!(
-                "It doesn't count, because {}.",
-                words::discarded(why)
-            )),
-            trial if trial.until_repaired => Some("Writes did not flow again while the fault lasted.".to_owned()),
-            trial => trial.election.is_none().then(|| "This is the longest time in which writes waited and none was saved. The page saw no election then.".to_owned()),
-        };
+        let own = words::trial_note(&row.trials[place]);
         Some(
             own.into_iter()
                 .chain(words::caveats(&row).map(str::to_owned))
@@ -78,6 +71,7 @@ pub fn TrialDetails(
                 </Show>
                 <button class="link" type="button" data-testid="trial-replay" hidden=move || victory_ms().is_none()
                     on:click=move |_| _ = untrack(victory_ms).map(|won_ms| replay.open_election(won_ms))>"Replay it"</button>
+                {children()}
             </div>
             {move || election.get().map(parts)}
             {notes}

@@ -60,9 +60,8 @@ pub fn NumberField<F: Future<Output = Result<String, ApiError>> + 'static>(
                     on:input=move |event| typed.set(Some(event_target_value(&event))) on:change=change on:keydown=escape />
                 <span class="unit">{unit}</span>
             </label>
-            <div id=notes.clone() data-testid=notes.clone()>
-                <ActionMessage action />
-                <p class="kept">{move || format!("It is still {} {}.", value.get(), unit.get())}</p>
+            <div class="notes" id=notes.clone() data-testid=notes.clone()>
+                <div class="refusal"><ActionMessage action /><p class="kept">{move || format!("It is still {}.", value.get())}</p></div>
                 <p>{about}</p>
             </div>
         </div>

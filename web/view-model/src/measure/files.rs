@@ -1,8 +1,9 @@
-//! The rows as files for a report.
+//! Runs as files for a report.
 
 use std::collections::BTreeSet;
 
-use super::table::{HEADS, TITLE, Table};
+use super::group::Group;
+use super::table::{HEADS, LOST, Table};
 use super::words;
 use crate::text::markup::escaped;
 use model::measure::fault::Fault;
@@ -11,16 +12,20 @@ use model::settings::Behaviour;
 
 const METHOD: &str = "tabraft started a write every 20 ms. A trial's wait is the longest time in which a write waited and none was acknowledged.";
 
-fn notes(rows: &[Row]) -> impl Iterator<Item = &'static str> {
+fn rows(groups: &[Group]) -> impl Iterator<Item = &Row> {
+    groups.iter().flat_map(|group| &group.rows)
+}
+
+fn notes(groups: &[Group]) -> impl Iterator<Item = &'static str> {
     [METHOD]
         .into_iter()
-        .chain(BTreeSet::from_iter(rows.iter().flat_map(words::caveats)))
+        .chain(BTreeSet::from_iter(rows(groups).flat_map(words::caveats)))
 }
 
 /// A line per trial.
-pub fn csv(rows: &[Row]) -> String {
+pub fn csv(groups: &[Group]) -> String {
     let mut text = String::new();
-    for (number, row) in (1..).zip(rows) {
+    for (number, row) in (1..).zip(rows(groups)) {
         for (place, trial) in row.trials.iter().enumerate() {
             let (heads, cells): (Vec<_>, Vec<_>) =
                 columns(number, row, place, trial).into_iter().unzip();
@@ -87,69 +92,97 @@ fn columns(number: usize, row: &Row, place: usize, trial: &Outcome) -> Vec<(&'st
         // A spreadsheet would take a bare name such as -A1, 1e5 or mar-1 for a formula, a number or a date.
         ("source", quoted(format!("cluster {}", row.cluster))),
         ("unix_ms", trial.at_ms.to_string()),
+        (
+            "wait_after_repair_ms",
+            known(counted.and_then(|trial| trial.wait_after_repair_ms)),
+        ),
+        (
+            "outlasted_repair",
+            known(counted.map(|trial| trial.outlasted_repair)),
+        ),
+        (
+            "elections",
+            known(counted.and_then(|trial| trial.elections)),
+        ),
+        ("p50_ms", known(counted.and_then(|trial| trial.p50_ms))),
+        ("p99_ms", known(counted.and_then(|trial| trial.p99_ms))),
+        (
+            "question",
+            quoted(known(
+                row.question
+                    .map(|question| words::question(question, row.failure.fault)),
+            )),
+        ),
     ]
 }
 
-pub fn markdown(rows: &[Row]) -> String {
-    let mut text = format!(
-        "## {TITLE}\n\n| fault | conditions | {} | failed writes | each trial |\n|---|---|--:|--:|--:|--:|---|\n",
-        HEADS.join(" | ")
-    );
-    for (row, line) in rows.iter().zip(Table::new(rows).lines) {
-        let wait = |trial: &Outcome| {
-            trial
-                .discarded
-                .map_or(words::wait(trial.wait_ms), |_| "not counted".to_owned())
-        };
-        let trials = Vec::from_iter(row.trials.iter().map(wait)).join(", ");
+pub fn markdown(groups: &[Group]) -> String {
+    let mut text = String::new();
+    for group in groups {
+        text += &format!("## {}\n\n{}\n\n", group.title, group.answer);
         text += &format!(
-            "| {} | {} | {} | {} | {trials} |\n",
-            line.title,
-            words::details(row, &[]),
-            line.figures.join(" | "),
-            row.failed
+            "| fault | conditions | {} | failed writes | each trial |\n",
+            HEADS.join(" | ")
         );
+        text += &format!("|---|---|{}---|\n", "--:|".repeat(HEADS.len() + 1));
+        for (row, line) in group.rows.iter().zip(Table::new(group).lines) {
+            let trials = Vec::from_iter(row.trials.iter().map(words::trial_wait)).join(", ");
+            text += &format!(
+                "| {} | {} | {} | {} | {trials} |\n",
+                line.title,
+                words::details(row, &[]).join(", "),
+                line.figures.join(" | "),
+                row.failed
+            );
+        }
+        text += "\n";
     }
-    notes(rows).fold(text, |text, note| format!("{text}\n{note}\n"))
+    text + &Vec::from_iter(notes(groups)).join("\n\n") + "\n"
 }
 
-/// It has its own colours and a white background, so it looks the same in any document.
-pub fn svg(rows: &[Row]) -> String {
-    const TOP: f64 = 76.0;
-    const LINE: f64 = 38.0;
-    const PLOT: f64 = 340.0;
-    /// The width of a letter of the details, in wide fonts.
-    const LETTER: f64 = 6.6;
-    const NOTE: &str = r##"font-size="12" fill="#56616c""##;
-    let table = Table::new(rows);
-    let left = table
-        .lines
-        .iter()
-        .map(|line| 32.0 + LETTER * line.details.chars().count() as f64)
-        .fold(240.0, f64::max);
+const LINE: f64 = 38.0;
+const PLOT: f64 = 260.0;
+/// Where each figure ends, from the end of the plot.
+const COLUMNS: [f64; HEADS.len()] = [110.0, 200.0, 320.0, 460.0, 540.0];
+/// The width of a letter of the details, in wide fonts.
+const LETTER: f64 = 6.6;
+/// How many letters of an answer fit in a line.
+const ANSWER_LETTERS: usize = 125;
+const NOTE: &str = r##"font-size="12" fill="#56616c""##;
+
+fn text(x: f64, y: f64, style: &str, words: &str) -> String {
+    format!(
+        r#"<text x="{x:.1}" y="{y:.1}" {style}>{}</text>"#,
+        escaped(words)
+    )
+}
+
+fn wrap(text: &str) -> Vec<String> {
+    let mut lines: Vec<String> = Vec::new();
+    for word in text.split(' ') {
+        match lines.last_mut() {
+            Some(line) if line.len() + word.len() < ANSWER_LETTERS => *line += &format!(" {word}"),
+            _ => lines.push(word.to_owned()),
+        }
+    }
+    lines
+}
+
+/// Draws a table from `top` on, with its plot at `left`. Returns where it ends.
+fn draw_table(parts: &mut Vec<String>, table: &Table, left: f64, top: f64) -> f64 {
     let x = |percent: f64| left + PLOT * percent / 100.0;
     let (columns, bottom) = (
-        [110.0, 260.0, 340.0].map(|end| x(100.0) + end),
-        TOP + LINE * rows.len() as f64,
+        COLUMNS.map(|end| x(100.0) + end),
+        top + LINE * table.lines.len() as f64,
     );
-    let text = |x: f64, y: f64, style: &str, words: &str| {
-        format!(
-            r#"<text x="{x:.1}" y="{y:.1}" {style}>{}</text>"#,
-            escaped(words)
-        )
-    };
-    let mut parts = vec![
-        text(16.0, 26.0, r#"font-size="16" font-weight="bold""#, TITLE),
-        text(16.0, 44.0, NOTE, &table.caption),
-    ];
     for (at, label) in &table.ticks {
         parts.push(format!(
-            r##"<path d="M{:.1} {TOP}V{bottom}" stroke="#d5d9de"/>"##,
+            r##"<path d="M{:.1} {top}V{bottom}" stroke="#d5d9de"/>"##,
             x(*at)
         ));
         parts.push(text(
             x(*at),
-            TOP - 6.0,
+            top - 6.0,
             &format!(r#"{NOTE} text-anchor="middle""#),
             label,
         ));
@@ -157,21 +190,14 @@ pub fn svg(rows: &[Row]) -> String {
     parts.extend(columns.iter().zip(HEADS).map(|(end, head)| {
         text(
             *end,
-            TOP - 6.0,
+            top - 6.0,
             &format!(r#"{NOTE} text-anchor="end""#),
             head,
         )
     }));
     for (place, line) in table.lines.iter().enumerate() {
-        let y = TOP + LINE * (place as f64 + 0.5);
-        // A line divides two measurements.
-        if place > 0 && table.lines[place - 1].id.0 != line.id.0 {
-            parts.push(format!(
-                r##"<path d="M16 {}H{:.1}" stroke="#818c97"/>"##,
-                y - LINE / 2.0,
-                columns[2]
-            ));
-        }
+        let y = top + LINE * (place as f64 + 0.5);
+
         parts.push(text(
             16.0,
             if line.details.is_empty() {
@@ -203,21 +229,62 @@ pub fn svg(rows: &[Row]) -> String {
                 y - 12.0
             )
         }));
-        parts.extend(
-            columns
-                .iter()
-                .zip(&line.figures)
-                .map(|(end, figure)| text(*end, y + 5.0, r#"text-anchor="end""#, figure)),
-        );
+        for (place, figure) in line.figures.iter().enumerate() {
+            let weight = if place == line.asked {
+                "bold"
+            } else {
+                "normal"
+            };
+            parts.push(text(
+                columns[place],
+                y + 5.0,
+                &format!(r#"text-anchor="end" font-weight="{weight}""#),
+                figure,
+            ));
+        }
     }
-    let (width, mut height) = (columns[2].ceil() + 16.0, bottom + 24.0);
-    for note in notes(rows) {
+    bottom
+}
+
+/// It has its own colours and a white background, so it looks the same in any document.
+pub fn svg(groups: &[Group]) -> String {
+    let tables = Vec::from_iter(groups.iter().map(Table::new));
+    let left = tables
+        .iter()
+        .flat_map(|table| &table.lines)
+        .map(|line| 32.0 + LETTER * line.details.chars().count() as f64)
+        .fold(280.0, f64::max);
+    let (mut parts, width, mut height) = (
+        Vec::new(),
+        (left + PLOT + COLUMNS[LOST]).ceil() + 16.0,
+        26.0,
+    );
+    for (group, table) in groups.iter().zip(&tables) {
+        parts.push(text(
+            16.0,
+            height,
+            r#"font-size="16" font-weight="bold""#,
+            &group.title,
+        ));
+        for line in wrap(&group.answer) {
+            height += 20.0;
+            parts.push(text(16.0, height, "", &line));
+        }
+        parts.push(text(
+            16.0,
+            height + 20.0,
+            NOTE,
+            &format!("{}. {}", group.conditions.join(", "), table.caption),
+        ));
+        height = draw_table(&mut parts, table, left, height + 52.0) + 30.0;
+    }
+    for note in notes(groups) {
         parts.push(text(16.0, height, NOTE, note));
         height += 17.0;
     }
     format!(
         r##"<svg xmlns="http://www.w3.org/2000/svg" width="{width}" height="{height}" viewBox="0 0 {width} {height}" font-family="sans-serif" font-size="14" fill="#14191d">
-<title>{TITLE}</title>
+<title>What failures cost</title>
 <rect width="{width}" height="{height}" fill="#fff"/>
 {}
 </svg>
@@ -250,18 +317,19 @@ fn files_have_each_trial_and_claim_no_unread_write() {
         );
     }
     let mut rows = [row];
-    let text = csv(&rows);
+    let text = csv(&Group::all(&rows));
     let column =
         |place| Vec::from_iter(text.lines().map(|line| line.split(',').nth(place).unwrap()));
     assert_eq!(column(4), ["wait_ms", "700", "900", "", ""]);
     assert_eq!(column(26)[4], "\"cluster -A1\"");
     assert!(
-        markdown(&rows)
-            .contains("| 0.90 s | – | ? | 0 | 0.70 s, 0.90 s, until repaired, not counted |")
+        markdown(&Group::all(&rows)).contains(
+            "| 0.90 s | – | – | – | ? | 0 | 0.70 s, 0.90 s, until repaired, not counted |"
+        )
     );
     rows[0].checked = 40;
-    assert!(markdown(&rows).contains("| 0.90 s | – | 0 |"));
-    assert_eq!(svg(&rows).matches("<circle").count(), 3);
+    assert!(markdown(&Group::all(&rows)).contains("| – | 0 | 0 |"));
+    assert_eq!(svg(&Group::all(&rows)).matches("<circle").count(), 3);
     rows[0].trials[3].wait_ms = None;
-    assert_eq!(svg(&rows).matches("<circle").count(), 2);
+    assert_eq!(svg(&Group::all(&rows)).matches("<circle").count(), 2);
 }

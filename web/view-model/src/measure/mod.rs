@@ -1,5 +1,12 @@
-//! What *Measure* shows: the [`words`] for faults and conditions, the [`table`] of rows, and the [`files`] that are made of it.
+//! What *Measure* shows. A run is a [`group`]: its `answer`, the [`table`] of its rows, and the [`files`] that are made of it.
+//! An answer compares one `figure` of its rows with a `rank_test`. [`words`] names faults and conditions.
 
+mod answer;
+mod figure;
 pub mod files;
+pub mod group;
+mod rank_test;
 pub mod table;
+#[cfg(test)]
+mod tests;
 pub mod words;

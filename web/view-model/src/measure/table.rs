@@ -1,11 +1,22 @@
-//! The table of rows, as the page and the files show it.
+//! The table of a run's rows, as the page and the files show it.
 
+use super::figure::{self, Figure};
+use super::group::Group;
 use super::words;
-use crate::text::figures::{count, grouped};
+use crate::text::figures::{count, grouped, seconds};
 use model::measure::row::{Row, RowId};
 
-pub const TITLE: &str = "How long writes stopped";
-pub const HEADS: [&str; 3] = ["median", "latency p50 / p99", "lost writes"];
+pub const HEADS: [&str; 5] = [
+    "median wait",
+    "after repair",
+    "elections per trial",
+    "latency p50 / p99",
+    "lost writes",
+];
+const WAIT: usize = 0;
+const AFTER_REPAIR: usize = 1;
+const LATENCY: usize = 3;
+pub const LOST: usize = 4;
 /// The axis ends here, in percent of the plot. A wait until the repair is beyond it.
 const AXIS_END: f64 = 92.0;
 
@@ -30,7 +41,9 @@ pub struct Line {
     pub dots: Vec<Dot>,
     pub median_x: Option<f64>,
     /// One for each of the [`HEADS`].
-    pub figures: [String; 3],
+    pub figures: [String; 5],
+    /// The place of the figure that was asked for.
+    pub asked: usize,
     /// `None` until all its writes were read back, unless one is lost.
     pub is_intact: Option<bool>,
 }
@@ -59,36 +72,48 @@ pub struct Table {
 }
 
 impl Table {
-    /// The oldest row sets the usual conditions, so that new rows don't change the words of others.
-    pub fn new(rows: &[Row]) -> Self {
-        let Some(oldest) = rows.iter().min_by_key(|row| row.id()) else {
+    pub fn new(group: &Group) -> Self {
+        let Some(figure) = group.rows.last().map(Figure::of) else {
             return Self::default();
         };
-        let usual = words::main_conditions(&oldest.conditions);
-        let longest = rows
+        let values = group
+            .rows
             .iter()
-            .flat_map(Row::counted)
-            .filter_map(|trial| trial.wait_ms)
-            .fold(100, u64::max);
-        let mut steps = (1..7).flat_map(|power| [1, 2, 5].map(|digit| digit * 10_u64.pow(power)));
-        let step = steps.find(|step| longest < 4 * step).unwrap_or(longest);
-        let x = |ms: u64| AXIS_END * ms as f64 / longest as f64;
+            .flat_map(|row| figure.sample(row).into_iter().chain([figure.of_row(row)]));
+        let longest = values.filter(|ms| ms.is_finite()).fold(50.0, f64::max);
+        let mut steps =
+            (1..7).flat_map(|power| [1, 2, 5].map(|digit| f64::from(digit * 10_u32.pow(power))));
+        let step = steps.find(|step| longest < 3.5 * step).unwrap_or(longest);
+        let x = |ms: f64| (AXIS_END * ms / longest).min(100.0);
+        let label = |ms: f64| {
+            if longest < 500.0 {
+                format!("{ms} ms")
+            } else {
+                format!("{} s", ms / 1_000.0)
+            }
+        };
+        let dot = match figure {
+            Figure::Wait => "longest wait",
+            Figure::AnyWait => "longest wait, also after the repair",
+            Figure::P50 => "median latency",
+            Figure::P99 => "p99 latency",
+        };
         Self {
-            caption: format!("one dot per trial · {}, unless stated", usual.join(", ")),
-            ticks: (0..=longest / step)
-                .map(|count| {
-                    (
-                        x(count * step),
-                        format!("{} s", (count * step) as f64 / 1_000.0),
-                    )
-                })
+            caption: format!("A dot is one trial's {dot}."),
+            ticks: (0..=(longest / step) as u32)
+                .map(|count| f64::from(count) * step)
+                .map(|ms| (x(ms), label(ms)))
                 .collect(),
-            lines: rows.iter().map(|row| line(row, &usual, x)).collect(),
+            lines: group
+                .rows
+                .iter()
+                .map(|row| line(row, &group.conditions, figure, x))
+                .collect(),
         }
     }
 }
 
-fn line(row: &Row, usual: &[String], x: impl Fn(u64) -> f64) -> Line {
+fn line(row: &Row, common: &[String], figure: Figure, x: impl Fn(f64) -> f64) -> Line {
     let dots = row
         .trials
         .iter()
@@ -96,19 +121,23 @@ fn line(row: &Row, usual: &[String], x: impl Fn(u64) -> f64) -> Line {
         .enumerate()
         .map(|(place, (trial, y))| Dot {
             place,
-            x: trial.wait_ms.map_or(100.0, &x),
+            x: x(figure.of_trial(trial)),
             y,
             counts: trial.discarded.is_none(),
-            is_beyond: trial.until_repaired && trial.discarded.is_none(),
+            is_beyond: figure.of_trial(trial).is_infinite(),
         })
         // A trial that doesn't count can lack a wait, or have one beyond the axis.
         .filter(|dot| dot.counts || dot.x < 100.0);
     let is_intact = (row.checked >= row.acknowledged || !row.missing.is_empty())
         .then_some(row.missing.is_empty());
-    let median = row
-        .counted()
-        .next()
-        .map(|_| words::wait(row.median_wait_ms));
+    let counted = row.counted().count();
+    let wait = match row.median_wait_ms {
+        None if row.counted().any(|trial| trial.outlasted_repair) => words::NO_RECOVERY.to_owned(),
+        median => words::wait(median),
+    };
+    let after = figure::wait_after_repair(row);
+    let elections = figure::elections(row)
+        .map(|all| ((10.0 * all as f64 / counted as f64).round() / 10.0).to_string());
     let latency = row.p50_ms.zip(row.p99_ms).map(|(p50, p99)| {
         format!(
             "{} / {} ms",
@@ -117,21 +146,33 @@ fn line(row: &Row, usual: &[String], x: impl Fn(u64) -> f64) -> Line {
         )
     });
     let lost = is_intact.map_or("?".to_owned(), |_| grouped(row.missing.len() as u64));
-    let uncounted = row.trials.len() - row.counted().count();
-    let notes = [
-        Some(words::details(row, usual)).filter(|details| !details.is_empty()),
+    let (mut details, uncounted) = (words::details(row, common), row.trials.len() - counted);
+    details.extend(
         (row.failed > 0).then(|| format!("{} failed", count(row.failed, "write", "writes"))),
+    );
+    details.extend(
         (uncounted > 0).then(|| format!("{uncounted} of {} not counted", row.trials.len())),
-    ];
+    );
     Line {
         id: row.id(),
         title: words::title(row),
-        details: Vec::from_iter(notes.into_iter().flatten()).join(", "),
+        details: details.join(", "),
         trials: row.trials.len(),
         dots: dots.collect(),
-        median_x: row.median_wait_ms.map(&x),
-        figures: [median, latency, Some(lost)]
-            .map(|figure| figure.unwrap_or_else(|| "–".to_owned())),
+        median_x: Some(figure.of_row(row)).filter(|ms| ms.is_finite()).map(&x),
+        figures: [
+            (counted > 0).then_some(wait),
+            after.map(seconds),
+            elections,
+            latency,
+            Some(lost),
+        ]
+        .map(|figure| figure.unwrap_or_else(|| "–".to_owned())),
+        asked: match figure {
+            Figure::P50 | Figure::P99 => LATENCY,
+            Figure::AnyWait if after > Some(Figure::Wait.of_row(row)) => AFTER_REPAIR,
+            _ => WAIT,
+        },
         is_intact,
     }
 }

@@ -1,14 +1,14 @@
 //! The words for faults, conditions and trials.
 
 use crate::text::figures::{count, grouped, seconds};
-use model::measure::conditions::Conditions;
 use model::measure::fault::{Failure, Fault, Who};
 use model::measure::plan::Question;
 use model::measure::row::{Discarded, Outcome, Row};
 use model::measure::trace::Period;
-use model::settings::Behaviour;
+use model::settings::{Behaviour, Settings};
 
 pub const UNTIL_REPAIRED: &str = "until repaired";
+pub const NO_RECOVERY: &str = "no recovery";
 
 /// Follows "The leader".
 pub fn verb(fault: Fault) -> &'static str {
@@ -24,6 +24,54 @@ pub fn verb(fault: Fault) -> &'static str {
         Fault::HungDisk => "has a hung disk",
         Fault::ClosedTab => "loses its tab",
     }
+}
+
+/// The subject of a sentence.
+pub fn noun(failure: Failure) -> &'static str {
+    match failure.fault {
+        Fault::None => "no fault",
+        Fault::Crash => "a crash",
+        Fault::Stop => "an orderly stop",
+        Fault::Pause => "a pause",
+        Fault::Cut => "being cut off",
+        Fault::Deaf => "a leader that can't receive",
+        Fault::Link => "a broken link",
+        Fault::SlowDisk => "a slow disk",
+        Fault::HungDisk => "a hung disk",
+        Fault::ClosedTab => "a closed tab",
+    }
+}
+
+/// What a fault does, for the form.
+pub fn meaning(fault: Fault) -> &'static str {
+    match fault {
+        Fault::None => "Shows what writes cost without a fault.",
+        Fault::Crash => "It ends at once, and loses its memory.",
+        Fault::Stop => "A stop is orderly: a leader hands over first.",
+        Fault::Pause => "It freezes, and keeps its memory.",
+        Fault::Cut => "All its links lose every message.",
+        Fault::Deaf => "Its own messages still arrive.",
+        Fault::Link => "The link between the leader and one follower.",
+        Fault::SlowDisk => "Each disk write begins late.",
+        Fault::HungDisk => "No disk write finishes.",
+        Fault::ClosedTab => "Each failure that you cause is a trial.",
+    }
+}
+
+/// An estimate: "about 35 s", "about 2 min".
+pub fn about(ms: f64) -> String {
+    if ms <= 90_000.0 {
+        format!("about {} s", 5.0 * (ms / 5_000.0).round().max(1.0))
+    } else {
+        format!("about {} min", (ms / 60_000.0).round())
+    }
+}
+
+/// The rows of a run, without the one that only shows the machine's noise beside them.
+pub fn subjects(rows: &[Row]) -> impl Iterator<Item = &Row> {
+    rows.iter().skip(usize::from(
+        rows.len() > 1 && rows[0].failure.fault == Fault::None,
+    ))
 }
 
 /// Labels the time for which a node has a fault.
@@ -72,7 +120,7 @@ pub fn title(row: &Row) -> String {
 /// `fault` is that of [`Question::Servers`].
 pub fn question(question: Question, fault: Fault) -> &'static str {
     match question {
-        Question::Servers if fault == Fault::Crash => {
+        Question::Servers if matches!(fault, Fault::Crash | Fault::None) => {
             "What does a leader's crash cost, here and on ordinary servers?"
         }
         Question::Servers => "What does this failure cost, here and on ordinary servers?",
@@ -84,45 +132,139 @@ pub fn question(question: Question, fault: Fault) -> &'static str {
     }
 }
 
-/// The conditions that every row has.
-pub fn main_conditions(of: &Conditions) -> [String; 3] {
-    let timeout = of.timeout_ms as f64 / 1_000.0;
-    [
-        count(of.nodes as u64, "node", "nodes"),
-        of.behaviour
-            .map_or("custom rules", Behaviour::label)
-            .to_lowercase(),
-        format!("timeout {timeout}–{} s", 2.0 * timeout),
-    ]
+/// One condition of a row, and whether a row needs to name it.
+type Part = (String, bool);
+
+/// The same conditions for every row, in the same order.
+fn parts(row: &Row) -> Vec<Part> {
+    let (of, (settings, rest)) = (&row.conditions, row.conditions.settings());
+    let like = |behaviour| {
+        let usual = Settings::default();
+        usual
+            .changed(&usual.change_only_behaviour(behaviour))
+            .unwrap_or(usual)
+    };
+    let unusual = |behaviour| {
+        Vec::from_iter(
+            setting_words(&settings)
+                .zip(setting_words(&like(behaviour)))
+                .filter(|(own, usual)| own != usual)
+                .map(|(own, _)| own),
+        )
+    };
+    let candidates = [Behaviour::Tabs, Behaviour::Servers, Behaviour::Paper]
+        .into_iter()
+        .filter(|behaviour| settings.is_paper == (*behaviour == Behaviour::Paper));
+    let behaviour = candidates
+        .min_by_key(|behaviour| unusual(*behaviour).len())
+        .unwrap_or(Behaviour::Tabs);
+    let (unusual, timeout) = (unusual(behaviour), of.timeout_ms as f64 / 1_000.0);
+    let either =
+        |is_so: bool, yes: &str, no: &str| (if is_so { yes } else { no }.to_owned(), is_so);
+    let mut parts = vec![
+        (count(of.nodes as u64, "node", "nodes"), true),
+        (behaviour.label().to_lowercase(), true),
+    ];
+    parts.extend(setting_words(&settings).map(|words| {
+        let is_named = unusual.contains(&words);
+        (words, is_named)
+    }));
+    parts.extend([
+        (format!("timeout {timeout}–{} s", 2.0 * timeout), true),
+        (
+            format!("{} ms link delay", of.link_delay_ms),
+            of.link_delay_ms > 0.0,
+        ),
+        (
+            format!("{} % of messages lost", of.loss_pct),
+            of.loss_pct > 0.0,
+        ),
+        (
+            format!("{} ms disk delay", grouped(row.failure.delay_ms)),
+            row.failure.delay_ms > 0,
+        ),
+        (
+            format!("in {}", count(row.tabs as u64, "tab", "tabs")),
+            row.tabs > 1,
+        ),
+        either(row.by_hand, "by hand", "caused by the page"),
+        either(!rest.is_empty(), &rest.join(", "), "nothing else unusual"),
+    ]);
+    parts
 }
 
-/// What sets a row apart, except for the `usual` conditions.
-pub fn details(row: &Row, usual: &[String]) -> String {
-    let (of, revived) = (&row.conditions, row.counted().any(|trial| trial.revived));
-    let is_noise = row.failure.fault == Fault::None
-        && of.link_delay_ms + of.loss_pct == 0.0
-        && of.other.is_empty();
-    let parts = [
-        (of.link_delay_ms > 0.0).then(|| format!("{} ms link delay", of.link_delay_ms)),
-        (of.loss_pct > 0.0).then(|| format!("{} % of messages lost", of.loss_pct)),
-        (row.tabs > 1).then(|| format!("in {} tabs", row.tabs)),
-        is_noise.then(|| "this machine's noise".to_owned()),
-        row.by_hand.then(|| "by hand".to_owned()),
-        revived.then(|| "restarted by the page".to_owned()),
-    ];
-    let delay =
-        (row.failure.delay_ms > 0).then(|| format!("by {} ms", grouped(row.failure.delay_ms)));
-    let main = main_conditions(of)
+/// The settings that have no part of their own.
+fn setting_words(settings: &Settings) -> impl Iterator<Item = String> {
+    let (rules, live) = (settings.rules(), settings.live());
+    let switch = |is_on, name: &str| format!("{} {name}", if is_on { "with" } else { "no" });
+    settings.values().filter_map(move |(name, value)| {
+        Some(match name {
+            "cluster" | "nodes" | "tick_ms" | "rules" | "link_delay_ms" | "link_loss_pct" => {
+                return None;
+            }
+            "pre_vote" => switch(rules.pre_vote, "pre-vote"),
+            "check_quorum" => switch(rules.check_quorum, "check quorum"),
+            "succession" => switch(live.succession, name),
+            "salvage" => switch(live.salvage, name),
+            "archive" => switch(settings.archive, name),
+            _ => format!("{name}={value}"),
+        })
+    })
+}
+
+/// Its size, behaviour and timeout, and what differs from that behaviour.
+pub fn conditions(row: &Row) -> Vec<String> {
+    parts(row)
         .into_iter()
-        .filter(|part| !usual.contains(part));
-    Vec::from_iter(
-        delay
+        .filter_map(|(words, is_named)| is_named.then_some(words))
+        .collect()
+}
+
+/// The conditions of a row that the `other` doesn't have.
+pub fn contrast(row: &Row, other: &Row) -> Vec<String> {
+    parts(row)
+        .into_iter()
+        .zip(parts(other))
+        .filter(|(own, other)| own.0 != other.0 && (own.1 || other.1))
+        .map(|(own, _)| own.0)
+        .collect()
+}
+
+/// What sets a row apart from the `common` conditions of its run.
+pub fn details(row: &Row, common: &[String]) -> Vec<String> {
+    let (of, mut parts) = (&row.conditions, conditions(row));
+    parts.retain(|part| !common.contains(part));
+    let notes = [
+        (
+            row.question == Some(Question::Rules) && of.behaviour.is_some(),
+            "with both rules",
+        ),
+        (
+            row.failure.fault == Fault::None
+                && of.link_delay_ms + of.loss_pct == 0.0
+                && of.other.is_empty(),
+            "this machine's noise",
+        ),
+        (
+            row.counted().any(|trial| trial.revived),
+            "restarted by the page",
+        ),
+    ];
+    parts.extend(
+        notes
             .into_iter()
-            .chain(main)
-            .chain(parts.into_iter().flatten())
-            .chain(of.other.clone()),
-    )
-    .join(", ")
+            .filter(|(is_so, _)| *is_so)
+            .map(|(_, note)| note.to_owned()),
+    );
+    parts
+}
+
+pub fn trial_wait(trial: &Outcome) -> String {
+    match trial.discarded {
+        Some(_) => "not counted".to_owned(),
+        None if trial.outlasted_repair => NO_RECOVERY.to_owned(),
+        None => wait(trial.wait_ms),
+    }
 }
 
 pub fn wait(ms: Option<u64>) -> String {
@@ -140,12 +282,20 @@ pub fn discarded(why: Discarded) -> &'static str {
 
 /// `place` counts from 0.
 pub fn trial(place: usize, trial: &Outcome) -> String {
-    let result = if trial.discarded.is_some() {
-        "doesn't count".to_owned()
-    } else {
-        wait(trial.wait_ms)
-    };
-    format!("Trial {}: {result}", place + 1)
+    format!("Trial {}: {}", place + 1, trial_wait(trial))
+}
+
+/// What a trial's figures don't say.
+pub fn trial_note(trial: &Outcome) -> Option<String> {
+    Some(match (trial.discarded, trial.election) {
+(Some(why), _) => format!("It doesn't count, because {}.", discarded(why)),
+_ if trial.outlasted_repair => "Writes did not flow again, not even after the repair.".to_owned(),
+_ if trial.until_repaired => "Writes did not flow again while the fault lasted.".to_owned(),
+(_, Some(election)) if Some(election.wait_ms()) == trial.wait_ms => return None,
+(_, Some(election)) if Some(election.wait_ms()) > trial.wait_ms => "This election came after the repair.".to_owned(),
+(_, Some(_)) => "The longest wait came at another moment than this election.".to_owned(),
+(_, None) => "This is the longest time in which writes waited and none was saved. The page saw no election then.".to_owned(),
+})
 }
 
 /// What doesn't carry over from a row to real servers.
@@ -153,6 +303,10 @@ pub fn caveats(row: &Row) -> impl Iterator<Item = &'static str> + use<> {
     let has_crashed = row.failure.who == Who::Leader
         && matches!(row.failure.fault, Fault::Crash | Fault::ClosedTab);
     let all = [
+        (
+            row.question == Some(Question::Rules),
+            "Pre-vote keeps a node that can't win from starting a new term. Check quorum makes a leader without a majority step down.",
+        ),
         (
             has_crashed
                 && row.conditions.nodes > 2

@@ -1,0 +1,261 @@
+//! Computes the answer of a run from its trials.
+
+use super::figure::{self, Figure};
+use super::rank_test::p_value;
+use super::words;
+use crate::text::figures::{grouped, seconds};
+use model::measure::fault::Fault;
+use model::measure::plan::Question;
+use model::measure::row::Row;
+
+/// How often an answer may claim a difference that isn't there. Its comparisons share this (Bonferroni's correction).
+const ERROR_RATE: f64 = 0.05;
+const UNCLEAR: &str = "The trials can't tell these apart.";
+
+#[derive(Debug, Default)]
+pub struct Answer {
+    pub sentences: Vec<String>,
+    /// Whether it calls any two rows different.
+    pub has_difference: bool,
+}
+
+impl Answer {
+    /// `earlier` are the rows of all older runs, newest first.
+    pub fn new(rows: &[Row], earlier: &[Row]) -> Self {
+        let mut answer = Self::default();
+        let counted = Vec::from_iter(rows.iter().filter(|row| row.counted().next().is_some()));
+        let subjects =
+            Vec::from_iter(words::subjects(rows).filter(|row| row.counted().next().is_some()));
+        match (rows.first().and_then(|row| row.question), &subjects[..]) {
+            (_, []) => {
+                let why = words::subjects(rows)
+                    .flat_map(|row| &row.trials)
+                    .find_map(|trial| trial.discarded);
+                answer.sentences.extend(
+                    why.map(|why| format!("No trial counts, because {}.", words::discarded(why))),
+                );
+            }
+            (Some(question), _) => {
+                if answer.question(question, &counted).is_none() {
+                    answer.say(
+                        "Some rows have no trial that counts, so there is no answer.".to_owned(),
+                    );
+                }
+            }
+            (None, [row]) => answer.single(row, earlier),
+            (None, all) => all.iter().for_each(|row| {
+                answer.say(format!(
+                    "{}: {} {}.",
+                    words::title(row),
+                    subject(Figure::of(row)),
+                    amount(row, Figure::of(row))
+                ))
+            }),
+        }
+        let stuck = counted
+            .iter()
+            .filter(|row| row.counted().any(|trial| trial.until_repaired));
+        answer.sentences.extend(
+            stuck
+                .filter_map(|row| row.conditions.settings().0.slow_links(row.conditions.nodes))
+                .map(|links| links.sentence())
+                .next(),
+        );
+        answer
+    }
+
+    fn say(&mut self, mut sentence: String) {
+        sentence[..1].make_ascii_uppercase();
+        self.sentences.push(sentence);
+    }
+
+    fn differ(&mut self, figure: Figure, [a, b]: [&Row; 2], comparisons: u32) -> bool {
+        let differ =
+            p_value(&figure.sample(a), &figure.sample(b)) <= ERROR_RATE / f64::from(comparisons);
+        self.has_difference |= differ;
+        differ
+    }
+
+    /// `sentence` gets the figures of both rows.
+    fn compare(
+        &mut self,
+        pair: [&Row; 2],
+        comparisons: u32,
+        sentence: impl Fn([String; 2]) -> String,
+    ) {
+        let figure = Figure::of(pair[0]);
+        self.say(sentence(amounts(pair, figure)));
+        if !self.differ(figure, pair, comparisons) {
+            self.say(UNCLEAR.to_owned());
+        }
+    }
+
+    /// The places are those of [`Question::plan`].
+    fn question(&mut self, question: Question, rows: &[&Row]) -> Option<()> {
+        let at = |place| rows.iter().copied().find(|row| row.place == place);
+        let pair = |a, b| Some([at(a)?, at(b)?]);
+        match question {
+            Question::Servers => {
+                let fault = words::noun(at(1)?.failure);
+                self.compare(pair(1, 2)?, 1, |[tabs, servers]| {
+                    format!(
+                        "{fault} stopped writes {tabs} in tabs, and {servers} on ordinary servers."
+                    )
+                });
+            }
+            Question::Worst => self.worst((1..=5).map(at).collect::<Option<_>>()?),
+            Question::Timeout => {
+                for (pair, place) in [
+                    (pair(3, 4)?, "on ordinary servers"),
+                    (pair(1, 2)?, "in tabs"),
+                ] {
+                    self.compare(pair, 2, |[short, long]| format!("{place}, a crash stopped writes {short}, and {long} with twice the timeout."));
+                }
+            }
+            Question::SlowDisk => {
+                for pair in [pair(0, 1)?, pair(0, 2)?] {
+                    let who = pair[1].failure.who.name();
+                    self.compare(pair, 2, |[sound, slow]| {
+                        format!(
+                            "a write took {slow} with a {who}'s slow disk, and {sound} without."
+                        )
+                    });
+                }
+            }
+            Question::Loss => {
+                for pair in [pair(0, 1)?, pair(0, 2)?] {
+                    let percent = pair[1].conditions.loss_pct;
+                    self.compare(pair, 2, |[sound, lossy]| format!("the slowest writes (p99) took {lossy} with {percent} % loss, and {sound} without."));
+                }
+            }
+            Question::Rules => {
+                for pair in [pair(0, 1)?, pair(2, 3)?, pair(4, 5)?] {
+                    let fault = if pair[0].failure.fault == Fault::Cut {
+                        "a cut-off follower that returns"
+                    } else {
+                        words::noun(pair[0].failure)
+                    };
+                    self.compare(pair, 3, |[both, neither]| {
+                        format!(
+                            "{fault} stopped writes {both} with both rules, and {neither} without."
+                        )
+                    });
+                }
+            }
+        }
+        Some(())
+    }
+
+    fn worst(&mut self, mut rows: Vec<&Row>) {
+        rows.sort_by(|a, b| Figure::Wait.of_row(b).total_cmp(&Figure::Wait.of_row(a)));
+        // Any of the rows could have come first.
+        let pairs = (rows.len() * (rows.len() - 1) / 2) as u32;
+        let [first, second] = [rows[0], rows[1]].map(|row| {
+            format!(
+                "{} stopped writes {}",
+                words::noun(row.failure),
+                amount(row, Figure::Wait)
+            )
+        });
+        let tied = Vec::from_iter(
+            rows[1..]
+                .iter()
+                .filter(|row| !self.differ(Figure::Wait, [rows[0], row], pairs))
+                .map(|row| words::noun(row.failure)),
+        );
+        if tied.is_empty() {
+            self.say(format!(
+                "on ordinary servers, {first}, which is worst. Next, {second}."
+            ));
+        } else {
+            self.say(format!(
+                "on ordinary servers, {first}. The trials can't tell that apart from {}.",
+                tied.join(" or ")
+            ));
+        }
+    }
+
+    /// One row, beside the most similar one of an earlier run.
+    fn single(&mut self, row: &Row, earlier: &[Row]) {
+        let figure = Figure::of(row);
+        let similar = most_similar(row, earlier);
+        let [now, then] = amounts([row, similar.as_ref().map_or(row, |(old, _)| old)], figure);
+        self.say(format!("{} {now}.", subject(figure)));
+        if let Some((old, contrast)) = similar {
+            let verb = if figure.is_latency() {
+                "took"
+            } else {
+                "stopped"
+            };
+            self.say(format!(
+                "in an earlier run ({}), they {verb} {then}.",
+                contrast.join(", ")
+            ));
+            if self.differ(figure, [row, old], 1) {
+                self.say("the difference is more than chance.".to_owned());
+            }
+            // Two trials without recovery end a row, and are too few for the test.
+            else if [row, old].iter().all(|row| figure.of_row(row).is_finite()) {
+                self.say(UNCLEAR.to_owned());
+            }
+        }
+        let unrecovered = row.counted().filter(|trial| trial.until_repaired).count();
+        if unrecovered > 0 && row.median_wait_ms.is_some() {
+            self.say(format!("in {unrecovered} of {} trials of this run, writes stopped for as long as the fault lasted.", row.counted().count()));
+        }
+        let after = figure::wait_after_repair(row)
+            .filter(|ms| 2.0 * ms >= row.conditions.timeout_ms as f64 && !figure.is_latency());
+        self.sentences.extend(after.map(|ms| {
+            format!(
+                "After this run's repairs, writes stopped for {}.",
+                seconds(ms)
+            )
+        }));
+    }
+}
+
+/// The newest row of the same failure that differs in the fewest conditions, with these.
+fn most_similar<'a>(row: &Row, earlier: &'a [Row]) -> Option<(&'a Row, Vec<String>)> {
+    let is_alike = |old: &&Row| {
+        (old.failure.who, old.failure.fault) == (row.failure.who, row.failure.fault)
+            && old
+                .counted()
+                .any(|trial| !Figure::of(row).is_latency() || trial.p50_ms.is_some())
+    };
+    earlier
+        .iter()
+        .filter(is_alike)
+        .map(|old| (old, words::contrast(old, row)))
+        .filter(|(_, contrast)| !contrast.is_empty())
+        .min_by_key(|(_, contrast)| contrast.len())
+}
+
+fn subject(figure: Figure) -> &'static str {
+    match figure {
+        Figure::Wait | Figure::AnyWait => "writes stopped",
+        Figure::P50 => "writes typically took",
+        Figure::P99 => "the slowest writes (p99) took",
+    }
+}
+
+/// Follows "stopped" or "took".
+fn amount(row: &Row, figure: Figure) -> String {
+    let ms = figure.of_row(row);
+    match (figure.is_latency(), ms.is_finite()) {
+        (true, true) => format!("{} ms", grouped(ms.round() as u64)),
+        (true, false) => "longer than their timeout".to_owned(),
+        (false, true) => format!("for {}", seconds(ms)),
+        (false, false) if row.counted().any(|trial| trial.outlasted_repair) => {
+            "even beyond the repair".to_owned()
+        }
+        (false, false) => "until the repair".to_owned(),
+    }
+}
+
+/// Two short waits need a finer unit.
+fn amounts(pair: [&Row; 2], figure: Figure) -> [String; 2] {
+    if !figure.is_latency() && pair.iter().all(|row| figure.of_row(row) < 100.0) {
+        return pair.map(|row| format!("for {} ms", figure.of_row(row)));
+    }
+    pair.map(|row| amount(row, figure))
+}

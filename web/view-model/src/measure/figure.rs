@@ -1,0 +1,86 @@
+//! The figure that a run was asked for.
+
+use model::measure::fault::Fault;
+use model::measure::plan::Question;
+use model::measure::row::{Outcome, Row};
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Figure {
+    Wait,
+    /// The longer of the waits during the fault and after its repair.
+    AnyWait,
+    P50,
+    P99,
+}
+
+impl Figure {
+    pub fn of(row: &Row) -> Self {
+        // Rows of earlier builds have no latencies of single trials.
+        let has_latencies = row.trials.iter().any(|trial| trial.p50_ms.is_some());
+        match (row.question, row.failure.fault) {
+            (Some(Question::Rules), _) => Self::AnyWait,
+            (Some(Question::Loss), _) => Self::P99,
+            (Some(Question::SlowDisk), _) => Self::P50,
+            (Some(_), _) => Self::Wait,
+            _ if !has_latencies => Self::Wait,
+            (_, Fault::SlowDisk) => Self::P50,
+            (_, Fault::None) if row.conditions.loss_pct > 0.0 => Self::P99,
+            (_, Fault::None) if row.conditions.link_delay_ms > 0.0 => Self::P50,
+            _ => Self::Wait,
+        }
+    }
+
+    pub fn is_latency(self) -> bool {
+        matches!(self, Self::P50 | Self::P99)
+    }
+
+    /// In milliseconds. It is infinite if the writes weren't acknowledged.
+    pub fn of_trial(self, trial: &Outcome) -> f64 {
+        let value = match self {
+            Self::Wait => trial.wait_ms.map(|ms| ms as f64),
+            Self::AnyWait => trial
+                .wait_ms
+                .map(|ms| ms.max(trial.wait_after_repair_ms.unwrap_or(0)) as f64),
+            Self::P50 => trial.p50_ms,
+            Self::P99 => trial.p99_ms,
+        };
+        value.unwrap_or(f64::INFINITY)
+    }
+
+    pub fn sample(self, row: &Row) -> Vec<f64> {
+        row.counted().map(|trial| self.of_trial(trial)).collect()
+    }
+
+    pub fn of_row(self, row: &Row) -> f64 {
+        let value = match self {
+            Self::Wait | Self::AnyWait => median(self.sample(row)).map(f64::ceil),
+            Self::P50 => row.p50_ms,
+            Self::P99 => row.p99_ms,
+        };
+        value.unwrap_or(f64::INFINITY)
+    }
+}
+
+fn median(mut values: Vec<f64>) -> Option<f64> {
+    values.sort_unstable_by(f64::total_cmp);
+    Some(f64::midpoint(
+        *values.get(values.len() / 2)?,
+        values[(values.len() - 1) / 2],
+    ))
+}
+
+pub fn wait_after_repair(row: &Row) -> Option<f64> {
+    median(
+        row.counted()
+            .filter_map(|trial| Some(trial.wait_after_repair_ms? as f64))
+            .collect(),
+    )
+    .map(f64::ceil)
+}
+
+/// In all trials that count.
+pub fn elections(row: &Row) -> Option<u64> {
+    row.counted()
+        .filter_map(|trial| trial.elections)
+        .reduce(u64::saturating_add)
+}

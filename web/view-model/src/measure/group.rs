@@ -1,0 +1,67 @@
+//! One run: its title, its answer and its rows.
+
+use super::answer::Answer;
+use super::words;
+use model::measure::row::{Ending, Row};
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Group {
+    /// When it began.
+    pub id: u64,
+    pub title: String,
+    /// The conditions that all its rows have.
+    pub conditions: Vec<String>,
+    pub answer: String,
+    pub rows: Vec<Row>,
+}
+
+impl Group {
+    /// `rows` are those of the newest run first.
+    pub fn all(mut rows: &[Row]) -> Vec<Self> {
+        let runs = rows.chunk_by(|a, b| a.started_ms == b.started_ms);
+        runs.map(|own| {
+            rows = &rows[own.len()..];
+            Self::new(own, rows)
+        })
+        .collect()
+    }
+
+    fn new(rows: &[Row], earlier: &[Row]) -> Self {
+        let last = &rows[rows.len() - 1];
+        let title = match last.question {
+            Some(question) => words::question(question, last.failure.fault).to_owned(),
+            None if last.by_hand => "Failures by hand".to_owned(),
+            None if words::subjects(rows).count() > 1 => "Several failures".to_owned(),
+            None => words::title(last),
+        };
+        let mut conditions = words::conditions(last);
+        for other in rows.iter().map(words::conditions) {
+            conditions.retain(|part| other.contains(part));
+        }
+        let mut sentences = Answer::new(rows, earlier).sentences;
+        sentences.extend(shortfall(rows));
+        Self {
+            id: last.started_ms,
+            title,
+            conditions,
+            answer: sentences.join(" "),
+            rows: rows.to_vec(),
+        }
+    }
+}
+
+/// Says why it made fewer trials than planned.
+fn shortfall(rows: &[Row]) -> Option<String> {
+    let row = rows.iter().rfind(|row| row.lacking() > 0)?;
+    let trials = format!("{} of {} trials", row.planned - row.lacking(), row.planned);
+    let why = match row.ended {
+        // It runs in another cluster, or its tab has ended.
+        None => return Some(format!("The run is unfinished, at {trials}.")),
+        Some(Ending::Stopped) => "it was stopped",
+        Some(Ending::SettingChanged) => "a setting was changed",
+        Some(Ending::Unrecovered) => "writes did not recover",
+        Some(Ending::LostWrite) => "a write was lost",
+        Some(Ending::Failed) => "the cluster was no longer fit for a trial",
+    };
+    Some(format!("The run ended after {trials}, because {why}."))
+}

@@ -1,0 +1,182 @@
+//! The answers to made-up trials.
+
+use fastrand::Rng;
+
+use super::answer::Answer;
+use super::group::Group;
+use super::table::{HEADS, Table};
+use model::measure::conditions::Conditions;
+use model::measure::fault::{Failure, Fault};
+use model::measure::plan::{Plan, Planned, Question};
+use model::measure::row::{Outcome, Row};
+use model::settings::address::Address;
+
+/// `wait` gets the place of a row.
+fn run(plan: &Plan, query: &str, mut wait: impl FnMut(usize) -> Option<u64>) -> Vec<Row> {
+    let (settings, status) = (
+        Address::read(query).settings().0,
+        crate::history::tests::led(1, 2),
+    );
+    let row = |(place, planned): (usize, &Planned)| {
+        let conditions = Conditions::new(&settings.changed(&planned.change).unwrap(), &status, &[]);
+        let mut row = Row::new((0, place), planned.failure, conditions);
+        (row.question, row.planned) = (plan.question, planned.trials);
+        while row.needs_more() {
+            let wait_ms = wait(place);
+            let latency = wait_ms.map(|ms| ms as f64);
+            row.add(
+                Outcome {
+                    wait_ms,
+                    until_repaired: wait_ms.is_none(),
+                    p50_ms: latency,
+                    p99_ms: latency,
+                    ..Outcome::default()
+                },
+                &Default::default(),
+            );
+            (row.p50_ms, row.p99_ms) = (latency, latency);
+        }
+        row
+    };
+    plan.rows.iter().enumerate().map(row).collect()
+}
+
+fn ask(question: Question, wait: impl FnMut(usize) -> Option<u64>) -> Vec<Row> {
+    run(&question.plan(&Default::default(), Fault::Crash), "?", wait)
+}
+
+fn crashes(trials: u64, query: &str, wait: impl FnMut(usize) -> Option<u64>) -> Vec<Row> {
+    run(
+        &Plan {
+            rows: vec![Planned::new(Failure::of_leader(Fault::Crash), trials)],
+            question: None,
+        },
+        query,
+        wait,
+    )
+}
+
+#[test]
+fn rows_of_one_distribution_are_rarely_called_different() {
+    type Waits<'a> = &'a mut dyn FnMut(usize) -> Option<u64>;
+    const TRIES: usize = 1_000;
+    let mut rng = Rng::with_seed(1);
+    // Even, with many ties, and with a long tail.
+    let distributions: [fn(&mut Rng) -> u64; 3] = [
+        |rng| rng.u64(500..1_000),
+        |rng| rng.u64(30..34),
+        |rng| (20.0 / (rng.f64() + 0.01)) as u64,
+    ];
+    let mut check = |name: &str, answer: &dyn Fn(Waits) -> Answer| {
+        let wrong = (0..TRIES)
+            .filter(|count| {
+                answer(&mut |_| Some(distributions[count % 3](&mut rng))).has_difference
+            })
+            .count();
+        println!("{name}: {wrong} of {TRIES}");
+        assert!((1..=TRIES * 55 / 1_000).contains(&wrong));
+    };
+    for question in Question::ALL {
+        check(&format!("{question:?}"), &|wait| {
+            Answer::new(&ask(question, wait), &[])
+        });
+    }
+    for (new, old) in [(5, 5), (10, 5), (10, 10), (3, 30), (30, 30)] {
+        check(&format!("{new} and {old} trials"), &|wait| {
+            Answer::new(
+                &crashes(new, "?", &mut *wait),
+                &crashes(old, "?tick_ms=20", wait),
+            )
+        });
+    }
+}
+
+#[test]
+fn each_question_has_enough_trials_to_tell_rows_apart() {
+    for question in Question::ALL {
+        let answer =
+            |wait: fn(usize) -> Option<u64>| Group::all(&ask(question, wait)).remove(0).answer;
+        let (apart, alike) = (answer(|place| Some(200 << place)), answer(|_| Some(200)));
+        assert!(
+            !apart.contains("can't tell") && alike.contains("can't tell"),
+            "{apart} {alike}"
+        );
+    }
+}
+
+#[test]
+fn a_run_has_its_question_its_answer_and_its_figure() {
+    let rows = ask(Question::Servers, |place| Some([10, 30, 670][place]));
+    let group = Group::all(&rows).remove(0);
+    assert!(group.title.starts_with("What does a leader's crash cost"));
+    assert_eq!(
+        group.answer,
+        "A crash stopped writes for 0.03 s in tabs, and for 0.67 s on ordinary servers."
+    );
+    assert!(
+        Group::all(&rows[..2])[0]
+            .answer
+            .ends_with("there is no answer.")
+    );
+    let asked =
+        |question| HEADS[Table::new(&Group::all(&ask(question, |_| Some(9)))[0]).lines[1].asked];
+    assert_eq!(
+        [Question::Worst, Question::Loss, Question::SlowDisk].map(asked),
+        ["median wait", "latency p50 / p99", "latency p50 / p99"]
+    );
+    assert_eq!(
+        Group::all(&ask(Question::Worst, |_| Some(9)))[0].conditions[1],
+        "ordinary servers"
+    );
+}
+
+#[test]
+fn a_row_names_only_what_differs_from_its_behaviour() {
+    let named = |query| {
+        Group::all(&crashes(1, query, |_| Some(9)))[0]
+            .conditions
+            .join(", ")
+    };
+    assert_eq!(
+        named("?succession=off&salvage=off&revive=manual&check_quorum=off&pre_vote=on"),
+        "3 nodes, ordinary servers, no check quorum, timeout 0.5–1 s"
+    );
+    assert_eq!(
+        named("?rules=paper&pre_vote=on&link_delay_ms=5"),
+        "3 nodes, the paper, with pre-vote, timeout 2–4 s, 5 ms link delay"
+    );
+}
+
+#[test]
+fn a_run_is_compared_with_the_most_similar_earlier_one() {
+    let mut five = crashes(10, "?", |_| Some(40));
+    five[0].conditions.nodes = 5;
+    let earlier = [
+        crashes(10, "?pre_vote=off", |_| Some(900)),
+        crashes(10, "?", |_| Some(30)),
+    ]
+    .concat();
+    assert_eq!(
+        Answer::new(&five, &earlier).sentences,
+        [
+            "Writes stopped for 40 ms.",
+            "In an earlier run (3 nodes), they stopped for 30 ms.",
+            "The difference is more than chance."
+        ]
+    );
+}
+
+#[test]
+fn a_run_says_why_writes_did_not_recover_and_why_it_is_short() {
+    let mut rows = crashes(10, "?tick_ms=10&link_delay_ms=50", |_| None);
+    rows[0].trials[1].outlasted_repair = true;
+    let group = Group::all(&rows).remove(0);
+    assert_eq!(Table::new(&group).lines[0].figures[0], "no recovery");
+    for part in [
+        "even beyond the repair",
+        "A round trip takes 100 ms",
+        "after 2 of 10 trials, because writes did not recover",
+    ] {
+        assert!(group.answer.contains(part), "{}", group.answer);
+    }
+}
