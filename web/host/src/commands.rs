@@ -8,6 +8,7 @@ use super::replica::Replica;
 use super::to_page::reply;
 use model::host::{effect, entry};
 use model::inside::Memory;
+use model::load::test_keys;
 use model::protocol::{CommandResult, NodeCommand, WorkerCall};
 use model::{ApiError, Code};
 use storage::disk;
@@ -76,6 +77,7 @@ impl Replica {
             NodeCommand::ExtraTimeout => {
                 CommandResult::Ticks(self.0.node.borrow().extra_timeout_ticks())
             }
+            NodeCommand::OtherKeys => CommandResult::Keys(test_keys::others(&self.0.node.borrow())),
             NodeCommand::NewestKeys => {
                 CommandResult::Keys(effect::newest_keys(&self.0.node.borrow()))
             }

@@ -74,6 +74,8 @@ pub enum NodeCommand {
     Memory(Option<u64>),
     /// Return by how many ticks slow writes still lengthen its election timeout.
     ExtraTimeout,
+    /// Return some keys that no load or speed test has written.
+    OtherKeys,
 }
 
 /// The result of a [`NodeCommand`].

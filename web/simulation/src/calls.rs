@@ -14,6 +14,7 @@ use super::stage::{ONLY_MOVES, Stage};
 use model::event::Occurrence;
 use model::host::{effect, entry};
 use model::inside::{DiskPage, Memory};
+use model::load::test_keys;
 use model::names::TabId;
 use model::protocol::{Action, CommandResult, NodeCommand, Reply, TabMessage};
 use model::simulated::IDENTITY;
@@ -49,6 +50,7 @@ impl Stage {
                     NodeCommand::Memory(_)
                         | NodeCommand::Entry(_)
                         | NodeCommand::NewestKeys
+                        | NodeCommand::OtherKeys
                         | NodeCommand::Commands(..)
                 )
         ) {
@@ -229,7 +231,10 @@ impl Stage {
                     memory.ok_or_else(|| ApiError::not_running(id))?,
                 )));
             }
-            NodeCommand::Entry(_) | NodeCommand::NewestKeys | NodeCommand::Commands(..) => {
+            NodeCommand::Entry(_)
+            | NodeCommand::NewestKeys
+            | NodeCommand::OtherKeys
+            | NodeCommand::Commands(..) => {
                 let node = self.world.hosts.get(&id).and_then(Host::node);
                 let Some(node) = node else {
                     return Err(ApiError::not_running(id));
@@ -242,6 +247,7 @@ impl Stage {
                     NodeCommand::Commands(first, last) => {
                         CommandResult::Commands(entry::commands(node, first, last))
                     }
+                    NodeCommand::OtherKeys => CommandResult::Keys(test_keys::others(node)),
                     _ => CommandResult::Keys(effect::newest_keys(node)),
                 });
             }

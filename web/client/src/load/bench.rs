@@ -16,6 +16,7 @@ use browser::clock::ticking_ms;
 use model::load::OperationKind;
 use model::load::latencies::Latencies;
 use model::load::plan::{Operation, value};
+use model::load::test_keys::BENCH;
 use model::speed::{Beside, Figures, Kind, Load};
 use model::{ApiError, Update, activity};
 
@@ -74,7 +75,7 @@ impl LoadGenerator {
                     Kind::Put => OperationKind::Put,
                     Kind::Get => OperationKind::Get,
                 },
-                key: format!("bench/{}", n % KEYS),
+                key: format!("{BENCH}{}", n % KEYS),
                 value: match load.kind {
                     Kind::Put => value(n, load.value_bytes),
                     Kind::Get => Bytes::new(),

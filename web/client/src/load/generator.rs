@@ -4,6 +4,7 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use futures_channel::oneshot;
+use futures_util::future::try_join_all;
 use gloo_timers::future::TimeoutFuture;
 use wasm_bindgen_futures::spawn_local;
 
@@ -17,11 +18,10 @@ use model::activity::Kind;
 use model::load::figures::Meter;
 use model::load::pacer::Pacer;
 use model::load::plan::{Operation, Operations, Place, Plan};
+use model::load::test_keys::{BENCH, LOAD, is_test_key};
 use model::load::{Figures, OperationKind};
-use model::{ApiError, Code};
+use model::{ApiError, CallOptions, Code};
 
-/// The prefix of the keys that it uses. They stay in the cluster.
-const PREFIX: &str = "load/";
 /// How often to check which operations are due, in milliseconds. This is also checked after every
 /// answer.
 const LOOK_EVERY_MS: u32 = 8;
@@ -29,6 +29,8 @@ const LOOK_EVERY_MS: u32 = 8;
 const REST_MS: u32 = 100;
 /// How long an operation may take, in milliseconds.
 const TIMEOUT_MS: f64 = 5_000.0;
+
+const DELETES_AT_ONCE: u32 = 200;
 
 pub struct LoadGenerator {
     pub(super) page: &'static PageState,
@@ -102,7 +104,7 @@ impl LoadGenerator {
             plan,
             state: RefCell::new(State {
                 pacer: Pacer::new(plan.rate, now, plan.seconds),
-                operations: Operations::new(plan, PREFIX),
+                operations: Operations::new(plan, LOAD),
                 meter: Meter::new(now),
                 in_flight: 0,
                 stopped: stops != self.stops.get(),
@@ -124,6 +126,28 @@ impl LoadGenerator {
             }
             self.last.replace(Some(figures));
         });
+        Ok(())
+    }
+
+    /// Deletes the keys that loads and speed tests have left. Fails with `BUSY` while a load or a measurement runs.
+    pub async fn delete_keys(&self) -> Result<(), ApiError> {
+        self.activities.check(&Kind::SpeedTest)?;
+        let options = CallOptions::default();
+        for prefix in [BENCH, LOAD] {
+            loop {
+                let pairs = self.data.scan(prefix, DELETES_AT_ONCE, options).await?;
+                let keys = pairs
+                    .iter()
+                    .filter_map(|(key, _)| str::from_utf8(key).ok())
+                    .filter(|key| is_test_key(key));
+                if try_join_all(keys.map(|key| self.data.delete(key, options)))
+                    .await?
+                    .is_empty()
+                {
+                    break;
+                }
+            }
+        }
         Ok(())
     }
 

@@ -9,6 +9,7 @@ pub mod latencies;
 pub mod mix;
 pub mod pacer;
 pub mod plan;
+pub mod test_keys;
 
 pub use self::figures::{Figures, Speed};
 pub use self::mix::{Mix, OperationKind};

@@ -1,11 +1,16 @@
 //! The keys that changed last, below the form. All keys are under *Inspect*.
 
+use std::sync::Arc;
+
 use leptos::prelude::*;
 
+use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::reveal::go_to_later;
 use crate::parts::visible_text;
 use crate::shown::Shown;
 use crate::shown::keys::KeySource;
+use model::load::test_keys::is_test_key;
+use view_model::history::readings::Pair;
 use view_model::text::bidi::isolated;
 use view_model::text::invisible;
 
@@ -15,6 +20,17 @@ const LISTED: usize = 24;
 #[component]
 pub fn RecentKeys(shown: Shown, source: KeySource) -> impl IntoView {
     let newest = source.newest();
+    let action = ActionStatus::passing();
+    // The keys of loads and speed tests come last.
+    let listed = Memo::new(move |_| {
+        let (mut own, mut tests): (Vec<_>, Vec<_>) = newest
+            .get()
+            .into_iter()
+            .partition(|row| !is_test_key(&row.key));
+        own.truncate(LISTED);
+        tests.truncate(LISTED.saturating_sub(own.len()).max(1));
+        (own, tests)
+    });
     let count = Memo::new(move |_| {
         shown.status(|s| {
             let leader = s.nodes.iter().find(|n| n.id == s.leader);
@@ -32,14 +48,26 @@ pub fn RecentKeys(shown: Shown, source: KeySource) -> impl IntoView {
                     on:click=move |_| go_to_later("[data-testid=prefix]")>"All keys"</button>
             </div>
             <ul data-testid="recent-keys" tabindex="0" aria-labelledby="recent-title">
-                {move || newest.get().into_iter().take(LISTED).map(|row| view! {
-                    <li translate="no"
-                        title=isolated(&format!("{} = {}", invisible::plain(&row.key), invisible::plain(&row.value)))>
-                        <b><span>{visible_text::data(&row.key)}</span></b>" = "{visible_text::data(&row.value)}
+                {move || listed.get().0.into_iter().map(item).collect_view()}
+                <Show when=move || !listed.read().1.is_empty() && !shown.is_past()>
+                    <li class="test-keys">
+                        "Test keys: "
+                        <button class="link" type="button" data-testid="delete-test-keys" title="Deletes the keys that loads and speed tests have written"
+                            on:click=move |_| action.run(source.delete_test_keys())>"Delete them"</button>
+                        <ActionMessage action />
                     </li>
-                }).collect_view()}
+                </Show>
+                {move || listed.get().1.into_iter().map(item).collect_view()}
                 {move || (newest.with(Vec::len) >= LISTED && count.get() > LISTED as u64).then(|| view! { <li data-testid="more-keys">"… and more in All keys"</li> })}
             </ul>
         </section>
+    }
+}
+
+fn item(row: Arc<Pair>) -> impl IntoView {
+    view! {
+        <li translate="no" title=isolated(&format!("{} = {}", invisible::plain(&row.key), invisible::plain(&row.value)))>
+            <b><span>{visible_text::data(&row.key)}</span></b>" = "{visible_text::data(&row.value)}
+        </li>
     }
 }

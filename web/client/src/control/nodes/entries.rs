@@ -43,7 +43,16 @@ impl Nodes {
     /// # Errors
     /// The node doesn't run, or doesn't answer.
     pub async fn newest_keys(&self, id: u64) -> Result<Vec<String>, ApiError> {
-        let answer = self.command(id, NodeCommand::NewestKeys, ENTRY_TIMEOUT_MS);
+        self.keys(id, NodeCommand::NewestKeys).await
+    }
+
+    /// Some keys of a node that no load or speed test has written. Fails like [`Self::newest_keys`].
+    pub async fn other_keys(&self, id: u64) -> Result<Vec<String>, ApiError> {
+        self.keys(id, NodeCommand::OtherKeys).await
+    }
+
+    async fn keys(&self, id: u64, command: NodeCommand) -> Result<Vec<String>, ApiError> {
+        let answer = self.command(id, command, ENTRY_TIMEOUT_MS);
         match answer.await? {
             CommandResult::Keys(keys) => Ok(keys),
             _ => Err(ApiError::wrong_answer()),

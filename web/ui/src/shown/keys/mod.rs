@@ -24,6 +24,7 @@ use crate::controls::read_target::Choice;
 use crate::live::Client;
 use crate::signal::set_if_changed;
 use browser::clock;
+use model::load::test_keys::is_test_key;
 use model::{ApiError, CallOptions, Consistency, NodeStatus, State, Status};
 use view_model::history::moment::PRESENT;
 use view_model::history::readings::{Pair, ROWS_MAX, Source, Then};
@@ -166,6 +167,15 @@ impl KeySource {
         source
     }
 
+    pub async fn delete_test_keys(self) -> Result<String, ApiError> {
+        self.client
+            .cluster()
+            .load
+            .delete_keys()
+            .await
+            .map(|()| String::new())
+    }
+
     /// After a jump, the rows may be from a future that no longer happens, and there may be no leader to read others from.
     fn forget_future(self) {
         let rows = match self.shown.live.history.read_value().readings.at(PRESENT) {
@@ -287,6 +297,21 @@ impl KeySource {
                     key.starts_with(&ask.prefix)
                         && next.is_some_and(|(next, _)| key.as_bytes() >= &next[..])
                 };
+                let buried = async {
+                    let has_test_keys = pairs
+                        .iter()
+                        .any(|(key, _)| str::from_utf8(key).is_ok_and(is_test_key));
+                    let control = cluster
+                        .control()
+                        .ok()
+                        .filter(|_| has_test_keys && pairs.len() > ROWS_MAX)?;
+                    control.nodes.other_keys(ask.replica).await.ok()
+                };
+                let own = [
+                    buried.await.unwrap_or_default(),
+                    vec![self.typed.get_value()],
+                ]
+                .concat();
                 let newest = async {
                     let nodes = &cluster.control().ok()?.nodes;
                     nodes.newest_keys(ask.replica).await.ok()
@@ -295,10 +320,7 @@ impl KeySource {
                     source: Some(source.clone()),
                     version: ask.version.clone(),
                     newest: newest.await,
-                    own: self
-                        .own
-                        .read(&cluster, self.typed.get_value(), options, is_left_out)
-                        .await,
+                    own: self.own.read(&cluster, own, options, is_left_out).await,
                     rows: pairs.iter().take(ROWS_MAX).map(pair).collect(),
                     more: pairs.len() > ROWS_MAX,
                     error: None,

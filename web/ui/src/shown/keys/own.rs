@@ -1,4 +1,4 @@
-//! The keys that this page has written last. A scan returns only the first keys by name, so these
+//! The keys that this page has written last, and those that test keys bury. A scan returns only the first keys by name, so these
 //! are read one by one.
 
 use std::collections::VecDeque;
@@ -9,33 +9,31 @@ use leptos::prelude::*;
 
 use client::Cluster;
 use model::CallOptions;
+use model::load::test_keys::OTHERS_MAX;
 use view_model::history::readings::Pair;
 use view_model::keys::cells::pair;
-
-/// How many keys are remembered.
-const KEYS_MAX: usize = 8;
 
 /// Oldest first.
 #[derive(Clone, Copy, Default)]
 pub struct OwnKeys(StoredValue<VecDeque<String>>);
 
 impl OwnKeys {
-    /// Reads those that exist and are `wanted`.
+    /// Reads those that exist and are `wanted`, with these `new` ones.
     pub async fn read(
         self,
         cluster: &Cluster,
-        typed: String,
+        new: Vec<String>,
         options: CallOptions,
         wanted: impl Fn(&str) -> bool,
     ) -> Vec<Arc<Pair>> {
         let mut keys = self.0.get_value();
-        for key in [typed, cluster.data.last_written()] {
+        for key in new.into_iter().chain([cluster.data.last_written()]) {
             if !keys.contains(&key) {
                 keys.push_back(key);
             }
         }
         keys.retain(|key| wanted(key));
-        keys.drain(..keys.len().saturating_sub(KEYS_MAX));
+        keys.drain(..keys.len().saturating_sub(OTHERS_MAX));
         self.0.set_value(keys.clone());
         // Unlike a get, a scan doesn't count as one of the user's operations.
         let found = keys.iter().map(async |key| {
