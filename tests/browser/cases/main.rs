@@ -17,6 +17,7 @@ mod lessons;
 mod load;
 mod room;
 mod runs;
+mod settings;
 mod storage;
 mod views;
 
@@ -49,6 +50,7 @@ const GROUPS: &[&[Entry]] = &[
     failures::CASES,
     room::CASES,
     views::CASES,
+    settings::CASES,
     hosting::CASES,
     runs::CASES,
     etcd::CASES,

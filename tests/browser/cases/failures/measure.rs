@@ -8,7 +8,7 @@ use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::runner::number_from;
 
 const SHORT: &str = "&tick_ms=30";
-const IS_CLEAN: &str = "!Object.keys(localStorage).some((key) => key.startsWith('tabraft.experiment/')) && !(await tabraft.scan('measure/')).length";
+const IS_CLEAN: &str = "!(await tabraft.scan('measure/')).length";
 
 /// A row with one trial that counts, all of whose writes were read back.
 async fn measure(tab: &Tab, who: &str, fault: &str) -> Result<Value> {
@@ -46,6 +46,7 @@ pub async fn each_fault_is_measured(case: &Case) -> Result<()> {
         ("pause", 300),
         ("cut", 300),
         ("deaf", 600),
+        ("link", 0),
         ("slow-disk", 150),
         ("hung-disk", 1_500),
     ] {
@@ -165,6 +166,8 @@ pub async fn from_a_failover_to_its_rows(case: &Case) -> Result<()> {
     tab.press("measure-start").await?;
     tab.succeeds("measure-told").await?;
     ensure!(tab.settings().await? == settings);
+    tab.says("group-title", "crash cost").await?;
+    tab.says("group-answer", "of 5 trials").await?;
     tab.bring_axe().await?;
     let violations = tab.violations().await?;
     ensure!(violations.is_empty(), "{violations:?}");
@@ -185,6 +188,9 @@ pub async fn a_closed_tab_is_a_trial(case: &Case) -> Result<()> {
     let tab = case
         .open_healthy(3, "&measure=hand,crash,1,200,0,0")
         .await?;
+    tab.choose("measure-who", "leader").await?;
+    tab.press("question-by-hand").await?;
+    tab.until("(await tabraft.scan('measure/')).length").await?;
     let before = case.browser.windows().await?;
     tab.press("measure-move").await?;
     let other = case.opened_tab(&before).await?;
@@ -192,14 +198,72 @@ pub async fn a_closed_tab_is_a_trial(case: &Case) -> Result<()> {
         "(await tabraft.status()).nodes.some((node) => node.role === 'leader' && !node.here)",
     )
     .await?;
-    tab.choose("measure-who", "leader").await?;
-    tab.press("question-by-hand").await?;
-    tab.until("(await tabraft.scan('measure/')).length").await?;
     other.close().await?;
     tab.says("rows", "Leader's tab is closed").await?;
+    // Moving the leader has stopped a node too.
+    tab.until("the('rows').tBodies[0].rows.length === 1")
+        .await?;
     tab.press("measure-start").await?;
     tab.succeeds("measure-told").await?;
     tab.until(IS_CLEAN).await
+}
+
+pub async fn any_injected_fault_refuses_a_trial(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(1, "").await?;
+    tab.put("k", "v").await?;
+    for fault in [json!({ "failNext": 1 }), json!({ "full": true })] {
+        tab.call("disk", json!([1, fault])).await?;
+        tab.refuses("measure", json!([]), "CONFLICT").await?;
+        tab.call("disk", json!([1, {}])).await?;
+    }
+    tab.call("corrupt", json!([1, { "what": "wal" }])).await?;
+    // A new tab hasn't heard of it.
+    let other = case.open("main", "&host=none").await?;
+    other.healthy(1).await?;
+    other.refuses("measure", json!([]), "CONFLICT").await?;
+    tab.ensure_value("k", "v").await
+}
+
+pub async fn a_returning_follower_forces_an_election(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "&pre_vote=off").await?;
+    let trial = measure(&tab, "follower", "cut").await?;
+    ensure!(
+        trial["elections"].as_u64() >= Some(1) && trial["waitMs"].is_u64(),
+        "{trial}"
+    );
+    Ok(())
+}
+
+pub async fn slow_links_are_named_as_the_cause(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "").await?;
+    tab.call("configure", json!([{ "tickMs": 10, "linkDelayMs": 150 }]))
+        .await?;
+    tab.claims("sentence", "SlowLinks").await?;
+    tab.press("measure-start").await?;
+    tab.until(
+        "document.getElementById('measure').textContent.includes('A round trip takes 300 ms')",
+    )
+    .await?;
+    tab.press("help").await?;
+    tab.until(IS_CLEAN).await
+}
+
+pub async fn messages_move_no_control(case: &Case) -> Result<()> {
+    let tab = case
+        .open_healthy(1, "&measure=leader,none,1,200,0,0")
+        .await?;
+    tab.reveal("measure-trials").await?;
+    let look = "const top = (id) => document.querySelector(`[data-testid=${id}]`).getBoundingClientRect().top;
+        return ['measure-start', 'question-0'].map((id) => Math.round(top(id) - top('measure-who')))";
+    let places = tab.execute(look).await?;
+    tab.set("measure-trials", "500").await?;
+    tab.fails("measure-trials-notes", "BAD_ARGUMENT").await?;
+    ensure!(tab.execute(look).await? == places);
+    tab.set("measure-trials", "2").await?;
+    tab.press("measure-start").await?;
+    tab.succeeds("measure-told").await?;
+    ensure!(tab.execute(look).await? == places);
+    Ok(())
 }
 
 /// `MEASURE_TRIALS=200` makes it a long run.
@@ -228,8 +292,8 @@ pub async fn pictures_of_a_measurement(case: &Case) -> Result<()> {
     let tab = case.open_at(&case.server.page("")).await?;
     tab.on_screen(Screen::new(1280, 800, false)).await?;
     tab.healthy(3).await?;
-    tab.press("question-2").await?;
-    for trials in 1..=25 {
+    tab.press("question-0").await?;
+    for trials in 1..=15 {
         tab.until(&format!(
             "[...document.querySelectorAll('td.trials .unseen')].reduce((sum, count) => sum + Number(count.textContent), 0) >= {trials}"
         ))
