@@ -91,7 +91,7 @@ pub async fn story_takes_answers(case: &Case) -> Result<()> {
             "step=1 tried=none drawn=true playing=false asks=true",
         )
         .await?;
-        for key in [Key::Space, Key::Right] {
+        for key in [Key::Space, Key::Down] {
             tab.press_key(key).await?;
         }
         for id in picks {
@@ -109,6 +109,12 @@ pub async fn story_takes_answers(case: &Case) -> Result<()> {
         tab.until(&format!("{MARKS} === '{marks}'")).await?;
         look(&tab, "a marked answer").await?;
     }
+    // A remote control's arrow passes the question, and doesn't hand the ticks in.
+    for key in [Key::Home, Key::Right, Key::Right] {
+        tab.press_key(key).await?;
+    }
+    tab.claims("story-step", "step=2 ").await?;
+    tab.until("!the('story-verdict')").await?;
     tab.go_to(&case.url("main", "&story=raft")).await?;
     tab.press("story-chapter-5").await?;
     for key in [Key::Down, Key::Space] {

@@ -59,11 +59,13 @@ pub fn listen(reader: Reader, is_blank: RwSignal<bool>, forward: Callback<bool>)
             " " if event.shift_key() => reader.back(),
             " " if is_in(&event, "button, input") => return,
             "Enter" if is_in(&event, "button, a") => return,
-            key @ ("ArrowRight" | "ArrowDown" | "ArrowUp") if asks => {
+            // A key that is held down stops at a question.
+            "ArrowRight" if asks && !event.repeat() => reader.advance(None),
+            key @ ("ArrowDown" | "ArrowUp") if asks => {
                 focus_choice(if key == "ArrowUp" { -1 } else { 1 });
                 return event.prevent_default();
             }
-            // Enter hands ticks in, as in a form. A remote control has no other key than Page Down to skip a question.
+            // Enter hands ticks in, as in a form. Some remote controls have only Page Down to skip a question.
             key @ (" " | "Enter" | "PageDown")
                 if asks && key != if has_picks { "Enter" } else { "PageDown" } =>
             {
