@@ -209,3 +209,22 @@ pub async fn damaged_replaced(case: &Case) -> Result<()> {
     load::verify(&case.server, &tab, "load").await?;
     Ok(())
 }
+
+pub async fn hopeless_transfers_are_refused(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "").await?;
+    let id = tab.status().await?.followers()[0];
+    let refuses = async |reason| {
+        let error = error_of(tab.call("transferLeader", json!([id])).await)?;
+        ensure!(
+            error.code == "TRANSFER_FAILED" && error.message.contains(reason),
+            "{error}"
+        );
+        tab.put("x", reason).await.map(drop)
+    };
+    tab.isolate(id, 3).await?;
+    refuses("cut off").await?;
+    tab.call("heal", json!([])).await?;
+    tab.call("disk", json!([id, { "delayMs": 60_000 }])).await?;
+    tab.claims("sentence", "Hung").await?;
+    refuses("disk").await
+}

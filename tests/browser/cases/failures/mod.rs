@@ -70,6 +70,7 @@ pub const CASES: &[Entry] = &[
     entry!(NONE of CHROMIUM, endurance::pictures_of_endurance),
     entry!(CHROMIUM, partitions::applied_once).quick(),
     entry!(CHROMIUM, partitions::paused_leader),
+    entry!(CHROMIUM, members::hopeless_transfers_are_refused),
     // Its six tabs answer too few operations on one core.
     entry!(CHROMIUM, nemesis::nemesis).alone(),
     // It measures how long no write was acknowledged.

@@ -10,7 +10,7 @@
 //! call does what is left (`unfinished.rs`).
 //!
 //! `plan.rs` lists the steps for each goal, and `steps.rs` has those that repeat. `majority.rs`
-//! refuses changes that would leave no majority.
+//! refuses changes that would leave no majority, and `transfer.rs` transfers that can't succeed.
 
 mod majority;
 mod plan;
@@ -19,6 +19,7 @@ pub mod simulated_tab;
 mod steps;
 #[cfg(test)]
 mod tests;
+mod transfer;
 mod unfinished;
 
 use std::collections::VecDeque;

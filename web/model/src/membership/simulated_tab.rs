@@ -18,6 +18,8 @@ pub struct Tab {
     pub unfinished: Unfinished,
     requests: u64,
     pub repeated: usize,
+    /// How often a leader was told to hand over.
+    pub transfers: usize,
 }
 
 impl Tab {
@@ -40,6 +42,7 @@ impl Tab {
             unfinished: Unfinished::default(),
             requests: 0,
             repeated: 0,
+            transfers: 0,
         };
         tab.wait(3_000);
         tab
@@ -123,9 +126,11 @@ impl Tab {
                 changes,
                 timeout_ms,
             } => drop(self.ask(leader, Ask::ChangeMembership(changes), timeout_ms)?),
-            Output::Transfer { leader, to, .. } => self
-                .world
-                .input(leader, node::Input::TransferLeader(Some(to))),
+            Output::Transfer { leader, to, .. } => {
+                self.transfers += 1;
+                self.world
+                    .input(leader, node::Input::TransferLeader(Some(to)));
+            }
             Output::Reserve(id) => {
                 let id = id.unwrap_or(record.next_id);
                 record.take_off(id);

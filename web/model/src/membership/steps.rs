@@ -6,7 +6,7 @@ use tabraft::wire::{MemberChange, Membership};
 
 use self::Step::Do;
 use super::majority::{NewVoters, VoterChange};
-use super::{Change, Context, Output};
+use super::{Change, Context, Output, transfer};
 use crate::{ApiError, Code};
 
 /// How long one request may take, and the pause before its retry, in milliseconds.
@@ -57,6 +57,8 @@ pub(super) enum Step {
     Transfer {
         to: u64,
         retry_at_ms: f64,
+        /// The leader's last index at the last attempt. The next one waits until the node has that entry.
+        needed_index: u64,
     },
     RecordRemoved(u64),
     /// Waits for a removed node to end, which it does when it learns of its removal.
@@ -124,33 +126,45 @@ impl Change {
                 vec![Step::Transfer {
                     to,
                     retry_at_ms: 0.0,
+                    needed_index: 0,
                 }]
             }
-            Step::Transfer { to, retry_at_ms } => match cluster.leader() {
-                Some(leader) if leader == to => vec![],
+            Step::Transfer {
+                to,
+                retry_at_ms,
+                needed_index,
+            } => match cluster.leader().map(|id| cluster.node(id)) {
+                Some(leader) if leader.id == to => vec![],
                 _ if is_late && retry_at_ms > 0.0 => {
-                    let rest =
-                        " It needs a leader that hands over, and then the votes of a majority.";
+                    let rest = " It needs the whole log, a leader that hands over, and then the votes of a majority.";
                     let what = format!("Node {to} did not become leader");
                     return Err(self.late(Code::TransferFailed, &what, rest));
                 }
-                Some(leader) if now_ms >= retry_at_ms => vec![
-                    Do(Output::Transfer {
-                        leader,
-                        to,
-                        timeout_ms: TRANSFER_MS,
-                    }),
-                    Step::Transfer {
-                        to,
-                        retry_at_ms: now_ms + TRANSFER_MS,
-                    },
-                ],
+                Some(leader)
+                    if now_ms >= retry_at_ms && transfer::has_log(&leader, to, needed_index) =>
+                {
+                    cluster.check_responds(to)?;
+                    transfer::check(cluster, &leader, to)?;
+                    vec![
+                        Do(Output::Transfer {
+                            leader: leader.id,
+                            to,
+                            timeout_ms: TRANSFER_MS,
+                        }),
+                        Step::Transfer {
+                            to,
+                            retry_at_ms: now_ms + TRANSFER_MS,
+                            needed_index: leader.last_index,
+                        },
+                    ]
+                }
                 Some(_) | None => vec![
                     POLL,
                     Do(Output::Refresh),
                     Step::Transfer {
                         to,
                         retry_at_ms: retry_at_ms.max(now_ms),
+                        needed_index,
                     },
                 ],
             },

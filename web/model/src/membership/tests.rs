@@ -5,6 +5,7 @@ use tabraft::wire::Ask;
 
 use super::simulated_tab::Tab;
 use super::*;
+use crate::{FaultyLink, LinkFault};
 
 const ADD: Goal = Goal::Add {
     id: None,
@@ -197,4 +198,45 @@ fn a_lost_learner_gets_no_vote_that_the_majority_would_need() {
         tab.assert_keeps_majority(Goal::Promote(2));
         assert_eq!(tab.change(Goal::Remove(2), TIMEOUT_MS), Ok(2));
     }
+}
+
+/// Node 1 leads five nodes, and has committed an entry since these one-way links were cut.
+fn with_cuts(cuts: &[(u64, u64)]) -> Tab {
+    let mut tab = Tab::new(1, 5);
+    tab.change(Goal::TransferLeader(1), TIMEOUT_MS).unwrap();
+    tab.wait(500);
+    for &(from, to) in cuts {
+        tab.world.network.cut(from, to);
+        let fault = LinkFault::CUT;
+        tab.cluster
+            .links
+            .set(&Default::default(), [FaultyLink { from, to, fault }]);
+    }
+    tab.ask(1, Ask::OpenSession, 1_000.0).unwrap();
+    tab.transfers = 0;
+    tab
+}
+
+#[test]
+fn a_hopeless_transfer_is_refused_before_it_stops_writes() {
+    for (cuts, reason) in [
+        (&[(1, 2)][..], "cut off from the leader"),
+        (&[(2, 1)], "cut off from the leader"),
+        (&[(2, 3), (4, 2), (2, 5)], "no majority"),
+    ] {
+        let mut tab = with_cuts(cuts);
+        let error = tab.change(Goal::TransferLeader(2), TIMEOUT_MS).unwrap_err();
+        assert_eq!((error.code, tab.transfers), (Code::TransferFailed, 0));
+        assert!(error.message.contains(reason), "{error:?}");
+        tab.change(Goal::TransferLeader(3), TIMEOUT_MS).unwrap();
+    }
+}
+
+#[test]
+fn a_transfer_is_not_repeated_while_its_node_stays_behind() {
+    let mut tab = with_cuts(&[(1, 2)]);
+    // The tab doesn't know of the cut.
+    tab.cluster.links = Default::default();
+    assert_eq!(tab.refusal(Goal::TransferLeader(2)), Code::TransferFailed);
+    assert_eq!(tab.transfers, 1);
 }
