@@ -277,3 +277,21 @@ async fn all_there(case: &Case, tab: &Tab, load: &str) -> Result<usize> {
     .await?;
     Ok(count)
 }
+
+pub async fn failover_waits_for_a_majority(case: &Case) -> Result<()> {
+    let tab = case
+        .open_healthy(3, "&succession=off&salvage=off&revive=manual")
+        .await?;
+    tab.allow_replays().await?;
+    let status = tab.status().await?;
+    let follower = status.followers()[0];
+    tab.call_each("crash", [follower, status.leader]).await?;
+    // Most of the outage passes while this write waits.
+    error_of(
+        tab.call("put", json!(["x", "1", { "timeoutMs": 8_000 }]))
+            .await,
+    )?;
+    tab.call("start", json!([follower])).await?;
+    tab.claims("failover", "Crashed").await?;
+    tab.says("failover", "majority").await.map(drop)
+}

@@ -78,4 +78,5 @@ pub const CASES: &[Entry] = &[
     // It measures waits.
     entry!(CHROMIUM, endurance::endurance_long).alone(),
     entry!(CHROMIUM, repairs::new_clusters_are_new),
+    entry!(CHROMIUM, crashes::failover_waits_for_a_majority).waiting(),
 ];

@@ -23,6 +23,8 @@ pub enum Claim {
     SkipsFrom(u64),
     /// A voter was started or resumed during the election.
     Returns(u64),
+    /// Just before, no node reached a majority.
+    MajorityReturns,
     Salvages {
         node: u64,
         leader: u64,
@@ -97,7 +99,10 @@ pub enum Claim {
 pub enum Loss {
     Ended(Ending),
     Paused,
+    /// In at least one direction.
     CutFrom(Vec<u64>),
+    /// A follower that it needed has ended or was paused.
+    NoMajority,
 }
 
 impl Claim {
@@ -109,6 +114,7 @@ impl Claim {
                     Loss::Ended(Ending::TabClosed) => "ends with its tab",
                     Loss::Ended(_) => "goes down",
                     Loss::Paused => "is paused",
+                    Loss::NoMajority => "loses its majority",
                     Loss::CutFrom(others) => &format!("is cut off from {}", nodes(others)),
                 };
                 format!("Node {node}, the leader, {fate}.")
@@ -129,6 +135,7 @@ impl Claim {
             },
             Self::SkipsFrom(term) => format!("Earlier tries, from term {term} on, are left out."),
             Self::Returns(node) => format!("Node {node} comes up."),
+            Self::MajorityReturns => "A majority can vote again.".to_owned(),
             Self::Salvages { node, leader } => {
                 format!("Node {node} reads missing entries from node {leader}'s disk.")
             }

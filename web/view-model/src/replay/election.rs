@@ -4,7 +4,7 @@ use tabraft::node::facts::CampaignCause;
 use tabraft::wire::Quorum;
 
 use super::{
-    Claim, Delivery, Loss, Scene, after_sending, majority, messages, quorum_at, without_cut_links,
+    Claim, Delivery, Scene, after_sending, majority, messages, outage, quorum_at, without_cut_links,
 };
 use crate::history::History;
 use crate::history::moment::PRESENT;
@@ -116,8 +116,17 @@ impl<'a> Election<'a> {
         scenes.retain(|scene| !scene.claims.is_empty());
 
         scenes.dedup_by(|later, earlier| later.at_ms <= earlier.at_ms);
-        for scene in self.returns(winner) {
-            scenes.insert(scenes.partition_point(|it| it.at_ms <= scene.at_ms), scene);
+        for scene in [
+            self.returns(winner),
+            self.outage(winner, self.points[won].at_ms),
+        ]
+        .concat()
+        {
+            let place = scenes.partition_point(|it| it.at_ms < scene.at_ms);
+            match scenes.get_mut(place).filter(|it| it.at_ms == scene.at_ms) {
+                Some(same) => same.claims.extend(scene.claims),
+                None => scenes.insert(place, scene),
+            }
         }
         Some(scenes)
     }
@@ -137,10 +146,9 @@ impl<'a> Election<'a> {
     /// What led to the first campaign of a term. `claims` has its cause.
     fn opening(&self, campaign: Campaign, mut claims: Vec<Claim>) -> Vec<Scene> {
         let (Campaign { node, term, at }, pre_vote) = (campaign, self.pre_vote(campaign));
-        let began_ms = self.points[pre_vote.unwrap_or(at)].at_ms.next_down();
+        let began_ms = self.began_ms(campaign);
         let (mut scenes, turn) = (Vec::new(), self.points[at].turn);
         if at == self.campaigns[0].at {
-            scenes.extend(self.loss(node, began_ms));
             let earliest = self.points.iter().find_map(|it| it.became(Role::Candidate));
             let skipped = earliest.map(|state| state.term).filter(|from| *from < term);
             claims.splice(..0, skipped.map(Claim::SkipsFrom));
@@ -163,36 +171,27 @@ impl<'a> Election<'a> {
         scenes
     }
 
-    /// When and how a candidate lost the last leader, if that was before this moment.
-    fn loss(&self, candidate: u64, before_ms: f64) -> Option<Scene> {
-        let status_at = |at_ms| self.history.status_at(at_ms, "").unwrap_or_default();
-        let is_cut = |node, at_ms| self.history.is_cut((node, candidate), at_ms);
-        let paused = |at_ms| status_at(at_ms).ids(|node| node.state == State::Paused);
-        let mut faults = self.points.iter().rev().filter(|point| {
-            point.at_ms < before_ms
-                && matches!(point.what, What::Ended(_) | What::Paused | What::Links(_))
-        });
-        faults.find_map(|point| {
-            let (at_ms, nodes) = (point.at_ms, status_at(point.at_ms).nodes);
-            let leaders = nodes.iter().filter(|node| node.role == Role::Leader);
-            let leader = leaders.max_by_key(|node| node.term)?;
-            let node = leader.id;
-            let is_new_cut = is_cut(node, at_ms) && !is_cut(node, at_ms.next_down());
-            let stays_paused = paused(at_ms).contains(&node) && paused(before_ms).contains(&node);
-            let how = match point.what {
-                What::Ended(ending) if point.node == node => Loss::Ended(ending),
-                What::Paused if point.node == node && stays_paused => Loss::Paused,
-                What::Links(_) if leader.is_hosted() && is_new_cut && is_cut(node, before_ms) => {
-                    let ids = nodes.iter().map(|other| other.id);
-                    Loss::CutFrom(
-                        ids.filter(|id| self.history.is_cut((node, *id), at_ms))
-                            .collect(),
-                    )
-                }
-                _ => return None,
-            };
-            Some(Scene::new(at_ms, vec![Claim::LeaderLost { node, how }]))
-        })
+    /// The last moment before a campaign and its pre-vote.
+    fn began_ms(&self, campaign: Campaign) -> f64 {
+        self.points[self.pre_vote(campaign).unwrap_or(campaign.at)]
+            .at_ms
+            .next_down()
+    }
+
+    /// When and how the last leader was lost, and when a majority returned.
+    fn outage(&self, winner: Campaign, won_ms: f64) -> Vec<Scene> {
+        // The leader worked until it handed over.
+        if let Some(CampaignCause::Transfer(_)) = self.points[winner.at].campaign_cause() {
+            return Vec::new();
+        }
+        let (history, first) = (self.history, self.campaigns[0]);
+        let loss = outage::beginning(history, self.points[winner.at].at_ms)
+            .or_else(|| outage::partial_cut(history, first.node, self.began_ms(first)));
+        let returned_ms = loss
+            .as_ref()
+            .and_then(|loss| outage::majority_returns(history, loss.at_ms, won_ms));
+        let returned = returned_ms.map(|at_ms| Scene::new(at_ms, vec![Claim::MajorityReturns]));
+        loss.into_iter().chain(returned).collect()
     }
 
     /// When each of the winner's voters last came up, if that was during the election.

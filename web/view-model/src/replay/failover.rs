@@ -16,6 +16,8 @@ pub struct Failover {
     /// The old leader, how it was lost, and how many milliseconds before the victory.
     lost: Option<(u64, Loss, f64)>,
     cause: Option<CampaignCause>,
+    /// Whether a majority only returned in the second half of that time.
+    lacked_majority: bool,
 }
 
 impl Failover {
@@ -35,6 +37,7 @@ impl Failover {
             won_ms,
             lost: None,
             cause: None,
+            lacked_majority: false,
         };
         for (at_ms, claim) in claims() {
             match claim {
@@ -46,6 +49,12 @@ impl Failover {
                     term: of,
                     cause,
                 } if (*node, *of) == (winner, term) => failover.cause = Some(*cause),
+                Claim::MajorityReturns => {
+                    failover.lacked_majority = failover
+                        .lost
+                        .as_ref()
+                        .is_some_and(|(.., ms)| won_ms - at_ms <= ms / 2.0)
+                }
                 _ => {}
             }
         }
@@ -59,6 +68,7 @@ impl Failover {
                 Loss::Ended(Ending::TabClosed) => format!("Node {id} crashed with its tab."),
                 Loss::Ended(Ending::Stopped) => format!("Node {id} was stopped."),
                 Loss::Ended(Ending::Unknown) => format!("Node {id} went down."),
+                Loss::NoMajority => format!("Node {id} lost its majority."),
                 Loss::Paused => format!("Node {id} was paused."),
                 Loss::CutFrom(others) => format!("Node {id} was cut off from {}.", nodes(others)),
             },
@@ -83,10 +93,13 @@ impl Failover {
     }
 
     pub fn is_succession(&self) -> bool {
-        matches!(self.cause, Some(CampaignCause::Succession(_)))
+        !self.lacked_majority && matches!(self.cause, Some(CampaignCause::Succession(_)))
     }
 
     pub fn explanation(&self) -> Option<&'static str> {
+        if self.lacked_majority {
+            return Some("It waited for a majority.");
+        }
         Some(match self.cause? {
             CampaignCause::Succession(_) => {
                 "Tabs are told of a crash. Ordinary servers wait for a timeout."
@@ -106,6 +119,7 @@ impl Failover {
             Loss::Ended(_) => Fault::Crash,
             Loss::Paused => Fault::Pause,
             Loss::CutFrom(_) => Fault::Cut,
+            Loss::NoMajority => return None,
         })
     }
 }

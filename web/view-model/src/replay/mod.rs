@@ -6,6 +6,7 @@
 mod claim;
 pub mod election;
 pub mod failover;
+mod outage;
 pub mod write;
 
 use std::collections::BTreeMap;

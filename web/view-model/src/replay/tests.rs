@@ -573,3 +573,62 @@ fn a_second_try_shows_its_pre_vote_and_ends_an_old_refusal() {
     let count = |at_ms| crate::paper::refusals::standing(&script.history, at_ms).len();
     assert_eq!([refused_ms, script.now_ms].map(count), [1, 0]);
 }
+
+/// The result of node 2's victory, which follows a second after the last of these events. They are ten seconds apart.
+fn failover_after(events: &[(u64, What)]) -> String {
+    let mut script = Script::new();
+    for (node, what) in events {
+        script.now_ms += 10_000.0;
+        script.add(*node, what.clone(), |it| match what {
+            What::Paused => it.state = State::Paused,
+            What::Became => it.role = Role::Precandidate,
+            _ => {}
+        });
+    }
+    script.now_ms += 1_000.0;
+    script.send(&message(2, 3, MessageKind::PreVote, None, ""));
+    script.detail = Some(Detail::Campaign(CampaignCause::Timeout));
+    script.elect(3);
+    let result = failover::Failover::new(&election::scenes(&script.history)).unwrap();
+    format!(
+        "{} {} {}",
+        result.cause().unwrap(),
+        result.headline(),
+        result.explanation().unwrap()
+    )
+}
+
+#[test]
+fn an_outage_is_timed_from_its_cause() {
+    let (crash, start) = (
+        |id| (id, What::Ended(Ending::Crashed)),
+        |id| (id, What::Started),
+    );
+    let times_out = |id| (id, What::Became);
+    let cut = |links: &[(u64, u64)]| {
+        let fault = model::LinkFault::CUT;
+        let links = links
+            .iter()
+            .map(|&(from, to)| model::FaultyLink { from, to, fault });
+        (CLIENT, What::Links(links.collect()))
+    };
+    let results = [
+        &[crash(3), crash(1), start(3)][..],
+        &[crash(2), crash(3), times_out(1), start(2), start(3)],
+        &[cut(&[(1, 2), (1, 3), (2, 3)]), times_out(1), cut(&[])],
+        &[(1, What::Paused), crash(1)],
+        &[cut(&[(1, 2)]), times_out(2), cut(&[(1, 2), (1, 3)])],
+        &[cut(&[(1, 2)]), times_out(2)],
+    ];
+    assert_eq!(
+        results.map(failover_after),
+        [
+            "Node 1 crashed. Node 2 took over after 11.01 s. It waited for a majority.",
+            "Node 1 lost its majority. Node 2 took over after 31.01 s. It waited for a majority.",
+            "Node 1 was cut off from nodes 2 and 3. Node 2 took over after 21.01 s. It waited for a majority.",
+            "Node 1 was paused. Node 2 took over after 11.01 s. It waited for its election timeout.",
+            "Node 1 was cut off from nodes 2 and 3. Node 2 took over after 1.01 s. It waited for its election timeout.",
+            "Node 2 heard from no leader. Node 2 won term 3. It waited for its election timeout.",
+        ]
+    );
+}

@@ -8,7 +8,7 @@ use model::archive::ArchiveStatus;
 use model::point::Ending;
 use model::{Code, FaultyLink, NodeStatus, Role, State, Status};
 
-pub(super) struct Facts<'a> {
+pub(crate) struct Facts<'a> {
     pub status: &'a Status,
     pub archive: Option<&'a ArchiveStatus>,
     pub quorum: Quorum,

@@ -4,7 +4,7 @@ mod archive;
 mod claim;
 mod diagnosis;
 mod disks;
-mod facts;
+pub(crate) mod facts;
 mod links;
 pub mod machines;
 

@@ -6,6 +6,7 @@ use tabraft::node::facts::CampaignCause;
 use tabraft::wire::{RaftKind, Role};
 use view_model::history::History;
 use view_model::history::moment::PRESENT;
+use view_model::replay::failover::Failover;
 use view_model::replay::{Claim, Loss, Scene, election, write};
 
 use crate::ensure;
@@ -32,6 +33,7 @@ pub fn check(truth: &Truth, history: &History) -> Result<(), String> {
             term,
             index,
         };
+        replay.check_failover(&scenes)?;
         for scene in &scenes {
             for claim in &scene.claims {
                 ensure!(
@@ -54,16 +56,76 @@ struct Replay<'a> {
 }
 
 impl Replay<'_> {
+    /// What a node was after its last point before a moment.
+    fn fact_at(&self, id: u64, at_ms: f64) -> &Fact {
+        let known = self.history.points.lanes.at(id, at_ms);
+        let fact = self.truth.facts[&id]
+            .iter()
+            .rfind(|fact| known.is_none_or(|known| fact.turn <= known.position));
+        fact.expect("it has started")
+    }
+
+    /// Whether one of these nodes ran and reached a majority of its voters. `None` if the record doesn't place each node at
+    /// that moment, or if the nodes disagree about the voters.
+    fn has_majority(&self, is_wanted: impl Fn(u64) -> bool, at_ms: f64) -> Option<bool> {
+        let members = &self.fact_at(self.leader, at_ms).node.membership;
+        let mut running = Vec::new();
+        for &id in members.voters.iter().chain(&members.voters_outgoing) {
+            let known = self.history.points.lanes.at(id, at_ms)?;
+            let fact = self.fact_at(id, at_ms);
+            if known.is_gap || fact.node.membership.quorum() != members.quorum() {
+                return None;
+            }
+            running.extend((known.ending.is_none() && fact.state == State::Running).then_some(id));
+        }
+        let reaches = |a, b| {
+            running.contains(&b)
+                && !self.history.is_cut((a, b), at_ms)
+                && !self.history.is_cut((b, a), at_ms)
+        };
+        Some(
+            running
+                .iter()
+                .any(|id| is_wanted(*id) && is_majority(members, |other| reaches(*id, other))),
+        )
+    }
+
+    /// Checks the time and the explanation in the result of a failover.
+    fn check_failover(&self, scenes: &[Scene]) -> Result<(), String> {
+        let loss = scenes.iter().find_map(|scene| match scene.claims[0] {
+            Claim::LeaderLost { node, .. } => Some((node, scene.at_ms)),
+            _ => None,
+        });
+        let Some((result, (old, lost_ms))) = Failover::new(scenes).zip(loss) else {
+            return Ok(());
+        };
+        // The nodes of a tab end one after the other.
+        let mut just_before = self
+            .history
+            .points
+            .until(lost_ms)
+            .take_while(|point| point.at_ms >= lost_ms - 50.0);
+        ensure!(
+            just_before.any(
+                |point| self.has_majority(|id| id == old, point.at_ms.next_down()) != Some(false)
+            ),
+            "the outage began before the cause of {result:?}"
+        );
+        // Votes that are on their way can elect a node after its majority is gone.
+        ensure!(
+            self.has_majority(|_| true, result.won_ms) != Some(true)
+                || self.has_majority(|_| true, lost_ms.midpoint(result.won_ms)) != Some(false)
+                || result
+                    .explanation()
+                    .is_some_and(|words| words.contains("majority")),
+            "halfway through {result:?}, there was no majority"
+        );
+        Ok(())
+    }
+
     fn is_true(&self, claim: &Claim, scene: &Scene) -> bool {
         let truth = self.truth;
-        // What a node was after its last point before the scene.
-        let then = |id: u64| {
-            let known = self.history.points.lanes.at(id, scene.at_ms);
-            let fact = truth.facts[&id]
-                .iter()
-                .rfind(|fact| known.is_none_or(|known| fact.turn <= known.position));
-            fact.expect("it has started")
-        };
+        let then = |id| self.fact_at(id, scene.at_ms);
         let has_led = |id, epoch| {
             truth.facts[&id]
                 .iter()
@@ -97,7 +159,14 @@ impl Replay<'_> {
             &Claim::LeaderLost { node, how: Loss::Paused } => (then(node).state, then(node).node.role) == (State::Paused, Role::Leader),
             &Claim::LeaderLost { node, how: Loss::CutFrom(ref others) } =>
                 has_led(node, then(node).turn.epoch) && !others.is_empty()
-                    && others.iter().all(|other| truth.cuts.iter().any(|cuts| cuts.contains(&(node, *other)))),
+                    && others.iter().all(|other| truth.cuts.iter().any(|cuts| cuts.contains(&(node, *other)) || cuts.contains(&(*other, node)))),
+            &Claim::LeaderLost { node, how: Loss::NoMajority } => {
+                let follows = |fact: &Fact| fact.node.term <= then(node).node.term;
+                has_led(node, then(node).turn.epoch)
+                    && (self.has_majority(|id| id == node, scene.at_ms) != Some(true) || !truth.facts.keys().all(|id| follows(then(*id))))
+            },
+            Claim::MajorityReturns =>
+                self.has_majority(|_| true, scene.at_ms.next_down()) != Some(true) && self.has_majority(|_| true, scene.at_ms) != Some(false),
             &Claim::Cause { node, term, cause: CampaignCause::Timeout } => truth.timeouts.contains(&(node, term - 1)) && ignores_leader(node, term, false),
             &Claim::Cause { node, term, cause: CampaignCause::Host } => truth.asked.contains(&(node, term - 1)) && ignores_leader(node, term, false),
             &Claim::Cause { node, term, cause: CampaignCause::Transfer(old) } =>
