@@ -7,7 +7,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::ApiError;
-use crate::archive::RestoreStatus;
+use crate::archive::{ArchiveStatus, RestoreStatus};
 use crate::change::{Conditions, Live};
 use crate::command::CommandAt;
 use crate::entry::EntryAt;
@@ -89,6 +89,12 @@ pub enum CommandResult {
     Memory(Box<Memory>),
     Disk(Box<DiskPage>),
     Ticks(usize),
+    /// A status is serialized for scripts, which leaves out the two flags.
+    Archive {
+        status: Box<ArchiveStatus>,
+        has_remains: bool,
+        is_ahead: bool,
+    },
 }
 
 /// The result of a call, from a worker or from another tab.
@@ -241,6 +247,11 @@ pub enum Action {
     /// Answered once the worker knows all links and settings that were announced before.
     Sync,
     Do(NodeCommand),
-    /// Only for a simulated cluster: other disks are read by the page that wants to see them.
+    /// The tab reads the node's disk for the caller.
     ReadDisk(DiskQuery),
+    /// The same for the archive's rows, and for its status.
+    ReadArchive(DiskQuery),
+    ArchiveStatus {
+        must_verify: bool,
+    },
 }

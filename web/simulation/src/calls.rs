@@ -159,6 +159,9 @@ impl Stage {
                 self.postponed.resumes.remove(&id);
                 self.resume_node(id);
             }
+            Action::ReadArchive(_) | Action::ArchiveStatus { .. } => {
+                return Err(ApiError::wrong_answer());
+            }
             Action::ReadDisk(query) => {
                 let page = self.world.hosts.get(&id).map(|host| {
                     DiskPage::from_tables(IDENTITY, id, host.life(), &host.disk.tables, query)

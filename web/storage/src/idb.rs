@@ -199,7 +199,8 @@ impl Connection {
     }
 
     /// Issues requests in a read-only transaction, and commits it in the same turn of the event loop. Writers wait for a
-    /// transaction until it is committed, and a tab can freeze between two turns.
+    /// transaction until it is committed, and a tab can freeze between two turns. A stopped process can still leave it open, because
+    /// the requests and the commit are separate messages to the browser.
     ///
     /// # Errors
     /// The browser's reason.

@@ -41,7 +41,44 @@ pub async fn archive_is_checked_before_a_wipe(case: &Case) -> Result<()> {
     tab.ensure_value("x", "saved").await
 }
 
-/// The tab reads the archive, a disk, and the disks for its spare worker.
+/// A freeze only blocks a database if it falls between a request and its commit, which the next case rarely hits.
+pub async fn reader_begins_no_transaction(case: &Case) -> Result<()> {
+    let host = case.open_healthy(2, &format!("{ON}&view=none")).await?;
+    let index = &host.put("x", "saved").await?["index"];
+    let reader = Tab::open_blank(&case.browser).await?;
+    case.keep(&reader);
+    let source = "window.reads = [];
+        const { transaction } = IDBDatabase.prototype, { postMessage } = Worker.prototype;
+        IDBDatabase.prototype.transaction = function (...args) {
+            if (this.objectStoreNames.contains('wal')) reads.push(this.name);
+            return transaction.apply(this, args);
+        };
+        Worker.prototype.postMessage = function (message) {
+            if (message.ReadDisk) reads.push(`disk ${message.ReadDisk.node}`);
+            postMessage.call(this, message);
+        }";
+    reader
+        .cdp(
+            "Page.addScriptToEvaluateOnNewDocument",
+            json!({ "source": source }),
+        )
+        .await?;
+    reader.go_to(&case.url("main", "&host=none")).await?;
+    reader.says("archive", "saved").await?;
+    ensure!(reader.call("archive", json!([])).await?["lastIndex"] == *index);
+    for disk in [json!([1]), json!(["archive"])] {
+        let read = reader.call("readDisk", disk).await?;
+        ensure!(read.to_string().contains("saved"), "{read}");
+    }
+    let reads: Vec<String> = reader.query("return reads").await?;
+    ensure!(reads.is_empty(), "it has read {reads:?}");
+    // Without a writer, it reads for itself.
+    host.close().await?;
+    ensure!(reader.call("archive", json!([])).await?["state"] == "complete");
+    Ok(())
+}
+
+/// The tab shows the archive and reads a disk.
 pub async fn frozen_reader_blocks_nothing(case: &Case) -> Result<()> {
     let host = case.open_healthy(2, &format!("{ON}&view=none")).await?;
     host.execute("for (const key of 'ab') (async () => { for (;;) await tabraft.put(key, 'x', { timeoutMs: 120000 }) })()").await?;

@@ -51,6 +51,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of ALL, archive_faults::archive_is_checked_before_a_wipe).quick(),
     entry!(CHROMIUM of ALL, archive_faults::archive_is_ahead).quick(),
     entry!(CHROMIUM, archive_faults::frozen_reader_blocks_nothing),
+    entry!(CHROMIUM, archive_faults::reader_begins_no_transaction),
     entry!(CHROMIUM, archive_faults::restore_ends_an_addition),
     entry!(CHROMIUM, archive_faults::restore_without_a_record),
     entry!(CHROMIUM, archive_faults::backup_gets_an_archive),

@@ -9,7 +9,7 @@ use browser::clock::within;
 use model::archive::ARCHIVE;
 use model::event::Occurrence;
 use model::inside::{DiskPage, DiskQuery, RecordRow};
-use model::protocol::{Action, CommandResult, DiskRequest, NodeCommand};
+use model::protocol::{Action, CommandResult, DiskRequest, NodeCommand, Reply};
 use model::{ApiError, Code, DiskFault, Place, Stored};
 use storage::disk;
 
@@ -36,16 +36,14 @@ impl Disks {
         let result = if peers.page.capabilities.time {
             connection.tabs.call(id, Action::ReadDisk(query)).await?
         } else if peers.backend.has_disk(id) {
-            let request = DiskRequest {
-                cluster: peers.page.name.clone(),
-                identity: format!("{:016x}", connection.identity),
-                node: id,
-                query,
+            let (writer, read) = match id {
+                ARCHIVE => (self.archive.writer(), Action::ReadArchive(query)),
+                _ => (Some(id), Action::ReadDisk(query)),
             };
-            let late = || ApiError::new(Code::Timeout, format!("Node {id}'s disk did not answer."));
-            within(self.reader.read(request), READ_TIMEOUT_MS)
-                .await
-                .ok_or_else(late)??
+            match self.nodes.read_in_tab_of(writer, read).await {
+                Some(result) => result,
+                None => self.read_here(id, query).await?,
+            }
         } else {
             return Err(ApiError::new(
                 Code::Unsupported,
@@ -69,6 +67,19 @@ impl Disks {
             },
         )
         .await
+    }
+
+    pub(super) async fn read_here(self, id: u64, query: DiskQuery) -> Reply {
+        let request = DiskRequest {
+            cluster: self.peers.page.name.clone(),
+            identity: format!("{:016x}", self.peers.connected().await?.identity),
+            node: id,
+            query,
+        };
+        let late = || ApiError::new(Code::Timeout, format!("Node {id}'s disk did not answer."));
+        within(self.reader.read(request), READ_TIMEOUT_MS)
+            .await
+            .ok_or_else(late)?
     }
 
     /// Reading and damaging also work for the [`ARCHIVE`].

@@ -177,7 +177,9 @@ impl LocalNodes {
                 }
             }
             Action::Sync => self.update(id).await?,
-            Action::ReadDisk(_) => return Err(ApiError::wrong_answer()),
+            Action::ReadDisk(_) | Action::ReadArchive(_) | Action::ArchiveStatus { .. } => {
+                return Err(ApiError::wrong_answer());
+            }
         }
         Ok(CommandResult::Nothing)
     }

@@ -151,7 +151,7 @@ impl Control {
         }
         let (sender, receiver) = oneshot::channel();
         // An action that was started is finished even if the other tab no longer waits for it.
-        spawn_local(async move { _ = sender.send(self.local.perform(node, action).await) });
+        spawn_local(async move { _ = sender.send(self.perform(node, action).await) });
         // Reply a little early. Otherwise the other tab would think that this one is frozen.
         let done = within(receiver, timeout_ms - timeout_ms / 10)
             .await

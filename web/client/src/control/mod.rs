@@ -100,7 +100,7 @@ impl Control {
             starting_elsewhere: Default::default(),
         });
         let members = leak(Members::new(peers, local, nodes));
-        let archive = leak(Archive::new(peers));
+        let archive = leak(Archive::new(peers, nodes));
         let control = leak(Self {
             archive,
             endurance: Endurance::new(peers),

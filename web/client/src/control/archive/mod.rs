@@ -10,11 +10,13 @@ use model::archive::{
 };
 use model::cluster::ArchiveRecord;
 use model::event::Occurrence;
+use model::protocol::{Action, CommandResult, Reply};
 use model::{ApiError, Code, Update};
 use storage::disk::DiskError;
 use storage::disk::archive::ArchiveDisk;
 use tabraft::wal::Snapshot;
 
+use super::nodes::Nodes;
 use super::peers::Peers;
 
 /// How often to read the head while the archive seems to be up to date, in milliseconds.
@@ -22,11 +24,13 @@ const IDLE_MS: f64 = 1_000.0;
 
 pub struct Archive {
     peers: &'static Peers,
+    nodes: &'static Nodes,
     disk: ArchiveDisk,
     status: RefCell<Option<ArchiveStatus>>,
     next_read_ms: Cell<f64>,
-    /// The last reading of all rows, and whether somebody has changed them since.
+    /// The last reading of all rows in this tab.
     verified: RefCell<Option<Verified>>,
+    /// Whether the rows must be verified, because this page is new or somebody has changed them.
     is_suspect: Cell<bool>,
     /// The last step of a restore in any tab.
     progress: RefCell<Option<RestoreStatus>>,
@@ -40,14 +44,15 @@ struct Verified {
 }
 
 impl Archive {
-    pub(super) fn new(peers: &'static Peers) -> Self {
+    pub(super) fn new(peers: &'static Peers, nodes: &'static Nodes) -> Self {
         Self {
             peers,
+            nodes,
             disk: ArchiveDisk::new(&peers.page.name),
             status: RefCell::default(),
             next_read_ms: Cell::default(),
             verified: RefCell::default(),
-            is_suspect: Cell::default(),
+            is_suspect: Cell::new(true),
             progress: RefCell::default(),
             paused: RefCell::default(),
         }
@@ -87,19 +92,66 @@ impl Archive {
         self.read_status(true).await
     }
 
+    /// The leader, or else another running node. `None` if no replies can wait for the archive.
+    pub(super) fn writer(&self) -> Option<u64> {
+        self.peers
+            .state()
+            .target()
+            .id()
+            .filter(|_| !self.is_needed())
+    }
+
     async fn read_status(&self, must_verify: bool) -> Result<Option<ArchiveStatus>, ApiError> {
-        let identity = self.peers.connected().await?.identity;
+        self.peers.connected().await?;
         if self.peers.state().record.archive.is_none() {
             return Ok(None);
         }
+        let must_verify = self.is_suspect.take() || must_verify;
+        let read = Action::ArchiveStatus { must_verify };
+        let status = match self.nodes.read_in_tab_of(self.writer(), read).await {
+            Some(CommandResult::Archive {
+                status,
+                has_remains,
+                is_ahead,
+            }) => {
+                self.verified.take();
+                ArchiveStatus {
+                    has_remains,
+                    is_ahead,
+                    ..*status
+                }
+            }
+            _ => self
+                .read_here(must_verify)
+                .await
+                .inspect_err(|_| self.is_suspect.set(true))?,
+        };
+        self.status.replace(Some(status));
+        self.peers.page.updates.publish(Update::Archive);
+        Ok(self.status())
+    }
+
+    pub(super) async fn reply_with_status(&self, must_verify: bool) -> Reply {
+        self.record().await?;
+        let status = self.read_here(must_verify).await?;
+        Ok(CommandResult::Archive {
+            has_remains: status.has_remains,
+            is_ahead: status.is_ahead,
+            status: Box::new(status),
+        })
+    }
+
+    async fn read_here(&self, must_verify: bool) -> Result<ArchiveStatus, ApiError> {
+        let identity = self.peers.connected().await?.identity;
         let mut found = self.disk.look().await?;
         // While there is a leader, it verifies the archive itself.
-        let is_unverified = self
-            .verified
-            .borrow()
-            .as_ref()
-            .is_none_or(|last| last.found.head != found.head && self.is_needed());
-        if !found.is_broken && (self.is_suspect.take() || is_unverified || must_verify) {
+        let is_unverified = self.is_needed()
+            && self
+                .verified
+                .borrow()
+                .as_ref()
+                .is_none_or(|last| last.found.head != found.head);
+        if !found.is_broken && (is_unverified || must_verify) {
             let tables;
             (found, tables) = self.disk.verify().await?;
             let is_lost = found.is_damaged()
@@ -130,9 +182,7 @@ impl Archive {
         } else if found.is_damaged() {
             status.state = ArchiveState::Damaged;
         }
-        self.status.replace(Some(status));
-        self.peers.page.updates.publish(Update::Archive);
-        Ok(self.status())
+        Ok(status)
     }
 
     /// Whether the archive refuses the present nodes, although no restore has begun.

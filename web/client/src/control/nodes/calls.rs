@@ -7,10 +7,12 @@ use gloo_timers::future::TimeoutFuture;
 use wasm_bindgen_futures::spawn_local;
 
 use super::Nodes;
+use crate::control::Control;
 use crate::control::deaths::Death;
 use crate::tabs::CALL_TIMEOUT_MS;
 use crate::workers::Phase;
 use browser::clock::within;
+use model::archive::ARCHIVE;
 use model::notice::Cause;
 use model::protocol::{Action, CommandResult, NodeCommand, Reply};
 use model::simulated::ToSimulation;
@@ -21,7 +23,48 @@ const LAST_REPLY_MS: u32 = 500;
 /// How often to query the locks for the end of a node, in milliseconds.
 const END_POLL_MS: u32 = 100;
 
+impl Control {
+    /// Carries out another tab's call for a node that runs here.
+    pub(in crate::control) async fn perform(&'static self, id: u64, action: Action) -> Reply {
+        match action {
+            Action::ReadDisk(query) => self.disks.read_here(id, query).await,
+            Action::ReadArchive(query) => self.disks.read_here(ARCHIVE, query).await,
+            Action::ArchiveStatus { must_verify } => {
+                self.archive.reply_with_status(must_verify).await
+            }
+            _ => self.local.perform(id, action).await,
+        }
+    }
+}
+
 impl Nodes {
+    /// Lets the tab of the node that writes to a database read it. If this tab's process were stopped in the middle of a read,
+    /// its transaction would block that node.
+    ///
+    /// `None` if this tab must read it itself: the writer doesn't run in another tab, or that tab has failed to read it in time.
+    pub(in crate::control) async fn read_in_tab_of(
+        &self,
+        writer: Option<u64>,
+        read: Action,
+    ) -> Option<CommandResult> {
+        let node = self.peers.state().node(writer?);
+        let is_here = self
+            .local
+            .workers
+            .phase(node.id)
+            .is_some_and(|phase| phase != Phase::Waiting);
+        if !self.peers.page.capabilities.disks
+            || is_here
+            || !node.is_hosted()
+            || node.problem_code == Some(Code::TabAsleep)
+        {
+            return None;
+        }
+        self.call_other_tab(node.id, read, CALL_TIMEOUT_MS)
+            .await
+            .ok()
+    }
+
     pub(crate) async fn command(&self, id: u64, command: NodeCommand, timeout_ms: u32) -> Reply {
         let reply = within(
             self.call_within(id, Action::Do(command), timeout_ms),
