@@ -3,7 +3,7 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use futures_util::future::{Either, LocalBoxFuture, select};
+use futures_util::future::{Either, LocalBoxFuture, abortable, select};
 use gloo_timers::future::TimeoutFuture;
 use indexed_db_futures::database::{Database, VersionChangeEvent};
 use indexed_db_futures::error::{Error, UnexpectedDataError};
@@ -211,9 +211,11 @@ impl Connection {
     ) -> Result<T, DiskError> {
         let transaction = self.read(stores)?;
         let requests = request(&transaction)?;
-        // If it is aborted, the requests have the reason.
-        _ = transaction.commit().await;
-        Ok(requests)
+        match commit(transaction).await {
+            Err(DiskError::Closed) => Err(DiskError::Closed),
+            // If it is aborted, the requests have the reason.
+            _ => Ok(requests),
+        }
     }
 
     /// Reads one value, or `undefined`.
@@ -292,16 +294,50 @@ pub fn request_value(
 ///
 /// # Errors
 /// Why it was aborted. The library only reports that it was, but the browser's transaction object knows the
-/// cause, such as `QuotaExceededError`.
+/// cause, such as `QuotaExceededError`. `Closed` if the browser closes the database meanwhile.
 pub async fn commit(transaction: Transaction<'_>) -> Result<(), DiskError> {
     let sys = transaction.as_sys().clone();
-    transaction.commit().await.map_err(|error| match error {
-        Error::MissingData(UnexpectedDataError::TransactionAborted) => sys.error().map_or_else(
-            || DiskError::Aborted("it gave no reason".into()),
-            |exception| DiskError::from_exception(&exception),
-        ),
-        other => other.into(),
-    })
+    let db = transaction.db();
+    let (committed, waiting) = abortable(transaction.commit());
+    // When Chromium closes a database, a transaction that is committing may get no event, and nor may its requests.
+    let _listener = CloseListener::new(db, move || waiting.abort());
+    committed
+        .await
+        .map_err(|_| DiskError::Closed)?
+        .map_err(|error| match error {
+            Error::MissingData(UnexpectedDataError::TransactionAborted) => sys.error().map_or_else(
+                || DiskError::Aborted("it gave no reason".into()),
+                |exception| DiskError::from_exception(&exception),
+            ),
+            other => other.into(),
+        })
+}
+
+/// Calls back if the browser closes a database before this is dropped.
+struct CloseListener<'a> {
+    db: &'a Database,
+    callback: Closure<dyn Fn()>,
+}
+
+impl<'a> CloseListener<'a> {
+    fn new(db: &'a Database, callback: impl Fn() + 'static) -> Self {
+        let callback = Closure::<dyn Fn()>::new(callback);
+        // Adding and removing a listener doesn't throw.
+        _ = db
+            .as_sys()
+            .add_event_listener_with_callback("close", callback.as_ref().unchecked_ref());
+        Self { db, callback }
+    }
+}
+
+impl Drop for CloseListener<'_> {
+    fn drop(&mut self) {
+        let callback = self.callback.as_ref().unchecked_ref();
+        _ = self
+            .db
+            .as_sys()
+            .remove_event_listener_with_callback("close", callback);
+    }
 }
 
 /// Deletes a database. The browser asks all tabs that have it open to close it.

@@ -264,3 +264,42 @@ pub async fn dead_connection(case: &Case) -> Result<()> {
     tab.says_all("notices", &["1", "Reload"]).await?;
     case.forget_errors().await
 }
+
+/// The page begins to read the archive after the browser has closed it, but before the page hears of that.
+pub async fn cleared_during_a_read(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(2, "&archive=on").await?;
+    tab.put("gone", "1").await?;
+    tab.says("archive", "gone").await?;
+    let other = Tab::open_blank(&case.browser).await?;
+    other.navigate(&case.server.blank()).await?;
+    // Only a cookie reaches a script that doesn't yield.
+    let stall = "Object.defineProperty(document, 'hidden', { value: false });
+        const { transaction } = IDBDatabase.prototype;
+        IDBDatabase.prototype.transaction = function (...args) {
+            if (this.name.endsWith(':archive') && document.cookie.includes('read=stall')) {
+                document.cookie = 'read=waits; path=/';
+                while (document.cookie.includes('read=waits'));
+            }
+            return transaction.apply(this, args);
+        }";
+    tab.execute(stall).await?;
+    other
+        .execute("document.cookie = 'read=stall; path=/'")
+        .await?;
+    other
+        .until("document.cookie.includes('read=waits')")
+        .await?;
+    let clear =
+        json!({ "origin": other.execute("return origin").await?, "storageTypes": "indexeddb" });
+    other.cdp("Storage.clearDataForOrigin", clear).await?;
+    other
+        .execute("document.cookie = 'read=; path=/; max-age=0'")
+        .await?;
+    tab.claims("help", "Continue(None)").await?;
+    tab.press("help").await?;
+    eventually("a new cluster", SOON, async || {
+        tab.ensure_absent("gone").await
+    })
+    .await?;
+    tab.put("new", "1").await.map(drop)
+}

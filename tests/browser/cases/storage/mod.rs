@@ -44,6 +44,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, slow_disks::stopped_after_a_long_pause).waiting(),
     entry!(CHROMIUM of BOTH, databases::closed_databases),
     entry!(CHROMIUM, databases::cleared_site),
+    entry!(CHROMIUM, databases::cleared_during_a_read),
     entry!(CHROMIUM of BOTH, databases::newer_database),
     entry!(CHROMIUM, databases::sqlite_has_no_log),
     entry!(CHROMIUM, databases::data_is_kept),
