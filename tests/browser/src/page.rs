@@ -233,6 +233,14 @@ impl Tab {
         Ok(chain.click().perform().await?)
     }
 
+    pub async fn double_click(&self, name: &str) -> Result<()> {
+        self.bring_to_rest(name).await?;
+        let driver = self.browser.driver_at(&self.window).await?;
+        let element = Self::element(&driver, name).await?;
+        let chain = driver.action_chain_with_delay(Some(Duration::ZERO), None);
+        Ok(chain.double_click_element(&element).perform().await?)
+    }
+
     /// Puts a finger on the first of these places, moves it to the others, and lifts it. A place is an element and a
     /// fraction of its width, from 0 to 1, halfway down. Only Chromium can do this.
     pub async fn touch(&self, places: &[(&str, f64)]) -> Result<()> {

@@ -14,6 +14,7 @@ use crate::guide::GuideState;
 use crate::live::Client;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus::focus_first;
+use crate::parts::input::once_per_click;
 use crate::parts::size::{rem, size_of};
 use crate::parts::styled::Styled;
 
@@ -49,7 +50,7 @@ fn Panel(client: Client, board: Memo<Board>, guide: GuideState) -> impl IntoView
             close();
         }
     });
-    let move_node = move |_| {
+    let move_node = move || {
         action.run(async move {
             let (control, host) = (
                 client.cluster().control()?,
@@ -83,7 +84,7 @@ fn Panel(client: Client, board: Memo<Board>, guide: GuideState) -> impl IntoView
         <section class="endurance" data-testid="endurance" aria-labelledby="endurance-title">
             <div class="head">
                 <h2 id="endurance-title">{title}</h2>
-                <button type="button" data-testid="endurance-move" hidden=move || board.read().stage != Stage::Writing on:click=move_node>"Move a node to a new tab"</button>
+                <button type="button" data-testid="endurance-move" hidden=move || board.read().stage != Stage::Writing on:click=once_per_click(move_node)>"Move a node to a new tab"</button>
                 <button type="button" class:stop=move || !is_done() data-testid=move || if is_done() { "endurance-close" } else { "endurance-stop" } on:click=end>
                     {move || if is_done() { "Show the logs" } else { "Stop" }}
                 </button>

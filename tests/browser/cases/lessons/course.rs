@@ -269,3 +269,49 @@ pub async fn lesson_on_a_phone(case: &Case) -> Result<()> {
     explains(&tab, 1).await?;
     tab.until(&format!("Math.abs({place} - {first}) < 2 && getComputedStyle(document.querySelector('.predict')).clipPath === 'none'")).await
 }
+
+/// More clicks come while the nodes are handed over: on a link, and on a button.
+pub async fn double_click_opens_one_lesson(case: &Case) -> Result<()> {
+    let clicks = "window.open = (address) => void (sessionStorage.opened = address);
+        const button = document.querySelector(`[data-testid=${args}]`);
+        const timer = setInterval(() => button.click(), 20);
+        addEventListener('beforeunload', () => clearInterval(timer))";
+    for (button, query) in [
+        ("learn-continue", "#learn"),
+        ("remove-obstacle", "&experiment=figure-7"),
+    ] {
+        let staying = case.open(button, "&nodes=3&host=3").await?;
+        let leaving = case
+            .open(button, &format!("&nodes=3&host=1,2{query}"))
+            .await?;
+        leaving.healthy(3).await?;
+        leaving.says(button, "").await?;
+        leaving.run(clicks, json!(button)).await?;
+        leaving
+            .until("!location.search.includes('host=1') || sessionStorage.opened")
+            .await?;
+        let opened = leaving
+            .execute("return sessionStorage.opened ?? null")
+            .await?;
+        ensure!(
+            opened.is_null(),
+            "{button} has opened {opened} in a new tab"
+        );
+        staying.healthy(3).await?;
+        leaving.ready().await?;
+        staying.close().await?;
+    }
+    Ok(())
+}
+
+pub async fn double_click_follows_a_link_once(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(1, "").await?;
+    tab.press("clusters").await?;
+    tab.until("the('first-election')").await?;
+    let count = "harness.followed = 0;
+        addEventListener('click', (event) => { harness.followed += !event.defaultPrevented; event.preventDefault() })";
+    tab.execute(count).await?;
+    tab.double_click("first-election").await?;
+    ensure!(tab.query::<u64>("return harness.followed").await? == 1);
+    Ok(())
+}

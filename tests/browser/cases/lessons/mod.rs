@@ -58,6 +58,8 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, experiments::experiments_for_real_nodes),
     entry!(CHROMIUM, course::lesson_on_a_phone),
     entry!(CHROMIUM, course::lesson_leads_home),
+    entry!(CHROMIUM, course::double_click_opens_one_lesson),
+    entry!(CHROMIUM, course::double_click_follows_a_link_once),
     entry!(CHROMIUM, course::lesson_survives_a_reload),
     entry!(CHROMIUM, course::reload_adds_no_node),
     entry!(CHROMIUM, course::replay_in_a_late_tab),

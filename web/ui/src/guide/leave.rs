@@ -1,5 +1,8 @@
 //! Follows links to lessons and other clusters. Leaving a page ends its nodes, so these links open a new tab unless that harms nobody.
 
+use std::cell::Cell;
+
+use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use leptos::web_sys::{HtmlAnchorElement, MouseEvent};
@@ -13,6 +16,12 @@ use client::page::{clusters, home};
 
 /// The clusters of experiments have names that begin with this, as `OWN` in `lab.js` says.
 const OF_EXPERIMENT: &str = "try-";
+const DOUBLE_CLICK_MS: u32 = 500;
+
+thread_local! {
+    /// Set from a press until shortly after its lesson has opened. Handing nodes over can take seconds.
+    static IS_OPENING: Cell<bool> = const { Cell::new(false) };
+}
 
 /// Handles a click on a link with `target="_blank"`, and opens it in this tab if no other has the cluster open.
 pub fn follow_link(event: &MouseEvent, client: Client, guide: GuideState, shown: Shown) {
@@ -36,20 +45,21 @@ pub fn follow_lesson(event: &MouseEvent, client: Client, shown: Shown) {
 
 /// The course stays in one tab, so other tabs get this one's nodes.
 pub fn open_lesson(address: String, client: Client, shown: Shown) {
+    if IS_OPENING.replace(true) {
+        return;
+    }
+    let finish = move |is_here| {
+        open(&address, is_here);
+        Timeout::new(DOUBLE_CLICK_MS, || IS_OPENING.set(false)).forget();
+    };
     remember_home(client, shown);
     let cluster = client.cluster();
     if !shown.capabilities.disks || shown.viewing.get_untracked() {
-        return open(
-            &address,
-            shown.capabilities.time && cluster.page.settings().experiment.is_some(),
-        );
+        return finish(shown.capabilities.time && cluster.page.settings().experiment.is_some());
     }
     spawn_local(async move {
         let hand_over = async { cluster.control().ok()?.nodes.hand_over().await.ok() };
-        open(
-            &address,
-            is_alone(shown).await || hand_over.await == Some(true),
-        );
+        finish(is_alone(shown).await || hand_over.await == Some(true));
     });
 }
 
