@@ -11,6 +11,8 @@
   var TOO_OLD = "tabraft needs a newer browser: Chrome or Edge 105, Firefox 126, Safari 16.4, or later.";
   var POLICY = "script-src 'self' 'wasm-unsafe-eval'; style-src 'self'; worker-src 'self'; connect-src 'self'";
   var SCRIPT_TYPE = /^(text|application)\/(x-)?(java|ecma)script$/;
+  /// The errors of a wasm module and a script from different builds: an import or an export is missing.
+  var MIXED_BUILDS = /LinkError|Import #\d|bindgen\w* is not a function/;
   var hasFailed = false;
   /// Whether the text of index.html was replaced. A browser may have translated it.
   var hasTold = false;
@@ -118,6 +120,7 @@
   function whyRefused(names, error) {
     var what = names.map(nameOf).join(" and ");
     var said = String((error && error.message) || error || "");
+    if (MIXED_BUILDS.test(String(error))) return Promise.resolve("Its files are from different builds. Reload the page.");
     var advice = "The server's Content-Security-Policy forbids it. It must allow " + POLICY + ".";
     if (refused || /Content.Security.Policy|\bCSP\b|unsafe-eval/i.test(said)) {
       return Promise.resolve("The browser does not run " + (refused || what) + ". " + advice);
@@ -154,7 +157,8 @@
     var isOver = false;
     worker.addEventListener("message", function () { isOver = true; }, { once: true });
     worker.addEventListener("error", function (e) {
-      if (isOver) return;
+      // A missing export is only noticed when it is called.
+      if (isOver && !MIXED_BUILDS.test(e.message)) return;
       isOver = true;
       e.stopImmediatePropagation();
       why(names, e.message).then(function (cause) {

@@ -15,6 +15,7 @@ pub const CASES: &[Entry] = &[
     entry!(BOTH of ALL, service_worker::nothing_inline).quick(),
     entry!(CHROMIUM of BOTH, service_worker::development_is_fresh),
     entry!(CHROMIUM of BOTH, service_worker::worker_missing),
+    entry!(CHROMIUM of ALL, service_worker::rebuilt_under_an_open_page),
     // Only a release build is split.
     entry!(WITHOUT_FIREFOX, split::program_in_parts).quick(),
     entry!(WITHOUT_FIREFOX, split::undisturbed_loading),

@@ -417,6 +417,27 @@ pub async fn worker_missing(case: &Case) -> Result<()> {
     case.forget_errors().await
 }
 
+/// The page keeps the workers' wasm module, but each new worker loads its script from the server.
+pub async fn rebuilt_under_an_open_page(case: &Case) -> Result<()> {
+    let build = Build::first(&case.folder().join("first"))?;
+    let folder = build.for_development(&case.folder().join("development"))?;
+    case.server.serve_build(&folder);
+    let tab = case.open_healthy(1, "&revive=manual").await?;
+    tab.call("crash", json!([1])).await?;
+    let script = std::fs::read_to_string(folder.join("worker.js"))?;
+    // An import gets another name, and then the exports for closures, whose names change between builds.
+    for name in ["__wbg_postMessage", "wasm_bindgen_"] {
+        ensure!(script.contains(name), "the script has no {name}");
+        std::fs::write(
+            folder.join("worker.js"),
+            script.replace(name, &format!("{name}_new")),
+        )?;
+        let error = error_of(tab.call("start", json!([1])).await)?;
+        ensure!(error.message.contains("Reload the page"), "{error}");
+    }
+    case.forget_errors().await
+}
+
 /// The page meets the browser's requirements for installation.
 pub async fn installable(case: &Case) -> Result<()> {
     let tab = case.open("main", "&nodes=3&host=auto").await?;
