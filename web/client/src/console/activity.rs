@@ -45,12 +45,17 @@ pub fn install(api: &Api) {
     api.add("replace", move |_, args| async move {
         done(guard(&args)?.set_conditions(args.change(1)?).await)
     });
-    api.add("end", move |_, args| async move {
+    api.add_for_nodes("end", move |me, args| async move {
         let guard = guard(&args)?;
         if args.0.get(1).is_truthy() {
             guard.mark_moved();
         }
         guards.borrow_mut().remove(&guard.id.0);
+        drop(guard);
+        // Real nodes hear of it from their tabs.
+        if me.peers.page.capabilities.time {
+            me.settings.sync().await?;
+        }
         Ok(JsValue::UNDEFINED)
     });
     api.add("check", |me, _| async move {

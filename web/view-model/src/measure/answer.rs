@@ -43,14 +43,22 @@ impl Answer {
                 }
             }
             (None, [row]) => answer.single(row, earlier),
-            (None, all) => all.iter().for_each(|row| {
-                answer.say(format!(
-                    "{}: {} {}.",
-                    words::title(row),
-                    subject(Figure::of(row)),
-                    amount(row, Figure::of(row))
-                ))
-            }),
+            (None, all) => {
+                let common = words::common_conditions(rows);
+                for row in all {
+                    let (name, figure) = (
+                        [vec![words::title(row)], words::details(row, &common)]
+                            .concat()
+                            .join(", "),
+                        Figure::of(row),
+                    );
+                    answer.say(format!(
+                        "{name}: {} {}.",
+                        subject(figure),
+                        amount(row, figure)
+                    ));
+                }
+            }
         }
         let stuck = counted
             .iter()

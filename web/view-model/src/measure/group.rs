@@ -31,13 +31,10 @@ impl Group {
         let title = match last.question {
             Some(question) => words::question(question, last.failure.fault).to_owned(),
             None if last.by_hand => "Failures by hand".to_owned(),
-            None if words::subjects(rows).count() > 1 => "Several failures".to_owned(),
+            None if words::subjects(rows).count() > 1 => "A comparison".to_owned(),
             None => words::title(last),
         };
-        let mut conditions = words::conditions(last);
-        for other in rows.iter().map(words::conditions) {
-            conditions.retain(|part| other.contains(part));
-        }
+        let conditions = words::common_conditions(rows);
         let mut sentences = Answer::new(rows, earlier).sentences;
         sentences.extend(shortfall(rows));
         Self {

@@ -213,11 +213,21 @@ fn setting_words(settings: &Settings) -> impl Iterator<Item = String> {
 }
 
 /// Its size, behaviour and timeout, and what differs from that behaviour.
-pub fn conditions(row: &Row) -> Vec<String> {
+fn conditions(row: &Row) -> Vec<String> {
     parts(row)
         .into_iter()
         .filter_map(|(words, is_named)| is_named.then_some(words))
         .collect()
+}
+
+pub fn common_conditions(rows: &[Row]) -> Vec<String> {
+    rows.iter()
+        .map(conditions)
+        .reduce(|mut common, other| {
+            common.retain(|part| other.contains(part));
+            common
+        })
+        .unwrap_or_default()
 }
 
 /// The conditions of a row that the `other` doesn't have.

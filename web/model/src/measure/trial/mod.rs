@@ -213,8 +213,8 @@ impl Trial {
         matches!(self.phase, Phase::Faulty { first_write } if self.writer.has_passed(first_write))
     }
 
-    /// Returns the fault if it has lasted long enough.
-    fn end_fault_if_due(&mut self) -> Option<&Injected> {
+    /// Returns its end, once it has lasted long enough.
+    fn end_fault_if_due(&mut self) -> Option<End> {
         let from_ms = self.fault.as_ref()?.from_ms;
         let [hold_ms, give_up_ms] =
             [HOLD_TIMEOUTS, GIVE_UP_TIMEOUTS].map(|count| from_ms + self.timeouts_ms(count));
@@ -229,7 +229,7 @@ impl Trial {
             at_ms,
             had_recovered,
         });
-        Some(fault)
+        fault.end
     }
 
     fn discard(&mut self, why: Discarded) {

@@ -50,7 +50,8 @@ impl Trial {
                 return Some(Output::Inject);
             }
             Phase::Faulty { .. } => {
-                let watches_repair = self.end_fault_if_due()?.discarded.is_none()
+                self.end_fault_if_due()?;
+                let watches_repair = self.discarded(self.fault.as_ref()?).is_none()
                     && target.failure.fault != Fault::None;
                 self.phase = if watches_repair {
                     Phase::Repairing

@@ -1,6 +1,6 @@
 //! The figures of a trial.
 
-use super::{AfterRepair, Cause, Injected, Trial};
+use super::{AfterRepair, Cause, End, Injected, Trial};
 use crate::load::latencies::Latencies;
 use crate::measure::conditions::Conditions;
 use crate::measure::fault::{Failure, Fault};
@@ -17,25 +17,24 @@ pub struct TrialResult {
 impl Trial {
     pub fn period(&self) -> Option<Period> {
         let fault = self.fault.as_ref()?;
-        let outcome = self
-            .result()
-            .map(|result| result.outcome)
-            .filter(|outcome| outcome.discarded.is_none());
+
         Some(Period {
             node: fault.node,
             fault: fault.failure.fault,
             from_ms: fault.from_ms,
             to_ms: fault.early_end.or(fault.end).map(|end| end.at_ms),
             loss_pct: fault.before.conditions.loss_pct,
-            wait_ms: outcome.and_then(|outcome| outcome.wait_ms),
+            wait_ms: self
+                .wait_during(fault)
+                .filter(|_| self.discarded(fault).is_none()),
         })
     }
 
     /// `None` unless its fault has begun and ended.
     pub fn result(&self) -> Option<TrialResult> {
         let fault = self.fault.as_ref()?;
-        let (last, early) = (fault.end?, fault.early_end.filter(|_| !fault.revived));
-        let end = early.unwrap_or(last);
+        let last = fault.end?;
+        let end = fault.repair_by_hand().unwrap_or(last);
         let since_fault = || {
             self.writer
                 .acknowledged
@@ -47,18 +46,9 @@ impl Trial {
         since_fault()
             .filter(|ack| ack.sent_ms < end.at_ms)
             .for_each(|ack| latencies.add(ack.at_ms - ack.sent_ms));
-        let waits = since_fault()
-            .filter(|ack| ack.at_ms <= end.at_ms)
-            .map(|ack| ack.wait_ms);
-        let wait_ms = waits
-            .max()
-            .filter(|_| end.had_recovered && last.had_recovered);
+        let wait_ms = self.wait_during(fault);
         let elections = since_fault().filter_map(|ack| self.roles.election(fault.from_ms, ack));
-        let is_meddled = early.is_some() && matches!(self.cause, Cause::Planned { .. });
-        let is_late = self
-            .late_ticks_ms
-            .iter()
-            .any(|at_ms| (fault.from_ms..=last.at_ms).contains(at_ms));
+
         let ([p50_ms, p99_ms], acknowledged) =
             (quantiles(&latencies), self.writer.acknowledged.len() as u64);
         let outcome = Outcome {
@@ -71,10 +61,7 @@ impl Trial {
             wait_ms,
             until_repaired: wait_ms.is_none() && fault.discarded.is_none(),
             revived: fault.revived,
-            discarded: fault
-                .discarded
-                .or(is_meddled.then_some(Discarded::Disturbed))
-                .or(is_late.then_some(Discarded::LateTimer)),
+            discarded: self.discarded(fault),
             election: elections.max_by_key(|election| election.wait_ms()),
             acknowledged,
             failed: self.writer.sent - acknowledged,
@@ -94,6 +81,35 @@ impl Trial {
         })
     }
 
+    /// `None` until the fault has ended, and if writes didn't flow again before that.
+    fn wait_during(&self, fault: &Injected) -> Option<u64> {
+        let last = fault.end.filter(|end| end.had_recovered)?;
+        let end = fault.repair_by_hand().unwrap_or(last);
+        let during = self
+            .writer
+            .acknowledged
+            .iter()
+            .filter(|ack| ack.at_ms > fault.from_ms && ack.at_ms <= end.at_ms);
+        during
+            .map(|ack| ack.wait_ms)
+            .max()
+            .filter(|_| end.had_recovered)
+    }
+
+    pub(super) fn discarded(&self, fault: &Injected) -> Option<Discarded> {
+        let is_meddled =
+            fault.repair_by_hand().is_some() && matches!(self.cause, Cause::Planned { .. });
+        let during = fault.from_ms..=fault.end.map_or(self.tick_ms, |end| end.at_ms);
+        let is_late = self
+            .late_ticks_ms
+            .iter()
+            .any(|at_ms| during.contains(at_ms));
+        fault
+            .discarded
+            .or(is_meddled.then_some(Discarded::Disturbed))
+            .or(is_late.then_some(Discarded::LateTimer))
+    }
+
     /// The longest wait from this time on. `None` if the page was late.
     fn wait_since(&self, from_ms: f64) -> Option<u64> {
         let waits = self
@@ -108,6 +124,10 @@ impl Trial {
 }
 
 impl Injected {
+    fn repair_by_hand(&self) -> Option<End> {
+        self.early_end.filter(|_| !self.revived)
+    }
+
     fn conditions(&self) -> Conditions {
         let mut conditions = self.before.conditions.clone();
         let others = self
