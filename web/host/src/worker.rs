@@ -54,7 +54,7 @@ pub fn run() {
             }
             Err(error) => send(&FromWorker::Failed(ApiError::new(
                 Code::Protocol,
-                format!("The page sent a message that this worker does not know: {error}"),
+                format!("The page sent an unknown message ({error}). Reload the page."),
             ))),
         }
     });

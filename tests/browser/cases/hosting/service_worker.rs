@@ -425,13 +425,13 @@ pub async fn rebuilt_under_an_open_page(case: &Case) -> Result<()> {
     let tab = case.open_healthy(1, "&revive=manual").await?;
     tab.call("crash", json!([1])).await?;
     let script = std::fs::read_to_string(folder.join("worker.js"))?;
-    // An import gets another name, and then the exports for closures, whose names change between builds.
-    for name in ["__wbg_postMessage", "wasm_bindgen_"] {
-        ensure!(script.contains(name), "the script has no {name}");
-        std::fs::write(
-            folder.join("worker.js"),
-            script.replace(name, &format!("{name}_new")),
-        )?;
+    // An import has another name; so have the exports for closures; numbered imports are swapped and garble a message.
+    for changed in [
+        script.replace("__wbg_postMessage", "__wbg_postMessage_new"),
+        script.replace("wasm_bindgen_", "wasm_bindgen_new"),
+        format!("{script}\npostMessage('garbled');"),
+    ] {
+        std::fs::write(folder.join("worker.js"), changed)?;
         let error = error_of(tab.call("start", json!([1])).await)?;
         ensure!(error.message.contains("Reload the page"), "{error}");
     }

@@ -84,7 +84,10 @@ impl Connection {
                     ),
                 ),
                 Ok(message) => listener(message),
-                Err(error) => fail(Code::Protocol, error.to_string()),
+                Err(error) => fail(
+                    Code::Protocol,
+                    format!("The worker sent an unknown message ({error}). Reload the page."),
+                ),
             }
         });
         let on_error = Closure::new(move |event: ErrorEvent| {
