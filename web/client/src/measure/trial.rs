@@ -142,7 +142,9 @@ fn on_update(control: &Control, trial: &Shared, update: &Update) {
         }
         Update::Event(event) => match event.code {
             Some(EventCode::Revived) => trial.borrow_mut().on_revived(event.node),
-            Some(EventCode::Crashed) => on_end(event.at_ms, event.node, Fault::Crash),
+            Some(EventCode::Crashed | EventCode::Failed) => {
+                on_end(event.at_ms, event.node, Fault::Crash)
+            }
             Some(EventCode::HandedOver | EventCode::Removed) => {
                 trial.borrow_mut().on_excused(event.node)
             }

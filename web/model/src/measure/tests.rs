@@ -530,7 +530,7 @@ fn a_trial_beside_a_load_or_with_unequal_nodes_does_not_count() {
 
 #[test]
 fn moving_a_node_is_no_failure() {
-    for excused_ms in [990, 1_010] {
+    for excused_ms in [990, 1_010, FOREVER] {
         let world = World::new(None, 0).run(|world, now, _| match now {
             1_000 => world.end(now, 1),
             1_200 => world.repair(now),

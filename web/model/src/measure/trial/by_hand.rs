@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::{Cause, LATE_MS, Observed, Phase, Trial};
 use crate::measure::fault::{Failure, Fault, Who};
-use crate::{Role, Status};
+use crate::{Role, State, Status};
 
 /// A trial without a fault ends after this time, so that its keys can be deleted.
 const WATCH_MS: f64 = 10_000.0;
@@ -60,11 +60,11 @@ impl Trial {
             let delay_ms = status
                 .node(node)
                 .map_or(0.0, |node| node.disk_fault.delay_ms);
-            self.begin_fault(
-                self.failed_by(node, now_ms),
-                Failure::new(who(node), kind, delay_ms as u64),
-                node,
-            );
+            let failure = Failure::new(who(node), kind, delay_ms as u64);
+            let fault = self.begin_fault(self.failed_by(node, now_ms), failure, node);
+            fault.is_unconfirmed = status
+                .node(node)
+                .is_some_and(|node| node.state == State::Stopped);
             self.on_injected(true);
         }
         let Some(fault) = &self.fault else {
@@ -152,6 +152,7 @@ impl Trial {
         {
             (fault.failure, fault.node, fault.from_ms) =
                 (Failure::new(who, kind, 0), node, from_ms);
+            fault.is_unconfirmed = false;
         }
     }
 }

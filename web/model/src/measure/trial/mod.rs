@@ -131,6 +131,8 @@ struct Injected {
     node: u64,
     from_ms: f64,
     noticed_ms: f64,
+    /// Whether only a status has said that the node ended. That also happens while a node moves.
+    is_unconfirmed: bool,
     before: Observed,
     /// When the node was seen to work again before the `end`, and whether a page restarted it by itself.
     early_end: Option<End>,
@@ -193,19 +195,20 @@ impl Trial {
         count * self.cluster.conditions.timeout_ms as f64
     }
 
-    fn begin_fault(&mut self, from_ms: f64, failure: Failure, node: u64) {
-        self.fault = Some(Injected {
+    fn begin_fault(&mut self, from_ms: f64, failure: Failure, node: u64) -> &mut Injected {
+        self.fault.insert(Injected {
             failure,
             node,
             from_ms,
             noticed_ms: self.tick_ms,
+            is_unconfirmed: false,
             before: self.cluster.clone(),
             early_end: None,
             revived: false,
             end: None,
             after_repair: AfterRepair::Unknown,
             discarded: self.cluster.obstacle,
-        });
+        })
     }
 
     /// Whether a write that met the fault was acknowledged while it lasts.

@@ -32,7 +32,7 @@ impl Trial {
 
     /// `None` unless its fault has begun and ended.
     pub fn result(&self) -> Option<TrialResult> {
-        let fault = self.fault.as_ref()?;
+        let fault = self.fault.as_ref().filter(|fault| !fault.is_unconfirmed)?;
         let last = fault.end?;
         let end = fault.repair_by_hand().unwrap_or(last);
         let since_fault = || {
