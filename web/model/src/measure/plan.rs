@@ -15,8 +15,9 @@ pub const DEFAULT_TRIALS: u64 = 10;
 /// The fewest with which a rank test can tell rows apart: in three pairs, and in the ten pairs of five rows.
 const QUESTION_TRIALS: u64 = 5;
 const WORST_TRIALS: u64 = 6;
-/// About how long a trial needs to warm up, repair and read back.
+/// About how long a trial needs to warm up, repair and read back: a time, and so many delays of a link.
 const OVERHEAD_MS: f64 = 800.0;
+const OVERHEAD_DELAYS: f64 = 16.0;
 
 /// The rows of one measurement. Without any, a person causes the failures.
 #[derive(Clone, Debug, Default)]
@@ -77,7 +78,9 @@ impl Planned {
             (_, Fault::HungDisk) => 2.0 * HOLD_TIMEOUTS,
             _ => HOLD_TIMEOUTS,
         };
-        OVERHEAD_MS + (timeouts + 0.5) * settings.timeout_ms() as f64
+        OVERHEAD_MS
+            + OVERHEAD_DELAYS * settings.all_links.delay_ms
+            + (timeouts + 0.5) * settings.timeout_ms() as f64
     }
 }
 

@@ -72,7 +72,7 @@ pub struct Outcome {
     /// Whether writes didn't flow after the repair either.
     #[serde(default)]
     pub outlasted_repair: bool,
-    /// How many were won, during the fault and after it.
+    /// How many terms began, during the fault and after it.
     pub elections: Option<u64>,
     pub p50_ms: Option<f64>,
     pub p99_ms: Option<f64>,

@@ -470,7 +470,7 @@ fn an_election_that_the_repair_forces_is_reported() {
     let trial = world.outcome();
     assert_eq!(
         (trial.wait_ms, trial.wait_after_repair_ms, trial.elections),
-        (Some(LATENCY_MS), Some(600), Some(1))
+        (Some(LATENCY_MS), Some(600), Some(4))
     );
 }
 

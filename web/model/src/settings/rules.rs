@@ -25,7 +25,7 @@ impl SlowLinks {
             timeout_ms,
         } = self;
         format!(
-            "A round trip takes {round_trip_ms} ms, so no election can finish within the timeout of {timeout_ms} ms."
+            "A round trip takes {round_trip_ms} ms, so no election can finish within the shortest timeout, {timeout_ms} ms."
         )
     }
 }

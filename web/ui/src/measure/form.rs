@@ -147,6 +147,9 @@ fn Start(
     };
     let method = move || match () {
         () if only_writes.get() => "The page only writes. Crash a node, cut a link or close a tab.",
+        () if measuring.question.get().is_some() => {
+            "This question sets the conditions that its rows name. Your settings return afterwards."
+        }
         () if is_locked.get() || !controls.activities.read().is_empty() || is_sound() => {
             "The page keeps writing, causes the failure, and repairs it. Then it reads every write back."
         }

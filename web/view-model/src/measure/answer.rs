@@ -10,7 +10,8 @@ use model::measure::row::Row;
 
 /// How often an answer may claim a difference that isn't there. Its comparisons share this (Bonferroni's correction).
 const ERROR_RATE: f64 = 0.05;
-const UNCLEAR: &str = "The trials can't tell these apart.";
+const UNCLEAR: &str = "The trials can't tell these two apart.";
+const TOO_FEW: &str = "Too few trials count to compare these two.";
 
 #[derive(Debug, Default)]
 pub struct Answer {
@@ -38,7 +39,8 @@ impl Answer {
             (Some(question), _) => {
                 if answer.question(question, &counted).is_none() {
                     answer.say(
-                        "Some rows have no trial that counts, so there is no answer.".to_owned(),
+                        "Not all rows of this question were measured, so there is no answer."
+                            .to_owned(),
                     );
                 }
             }
@@ -60,11 +62,9 @@ impl Answer {
                 }
             }
         }
-        let stuck = counted
-            .iter()
-            .filter(|row| row.counted().any(|trial| trial.until_repaired));
+
         answer.sentences.extend(
-            stuck
+            rows.iter()
                 .filter_map(|row| row.conditions.settings().0.slow_links(row.conditions.nodes))
                 .map(|links| links.sentence())
                 .next(),
@@ -94,7 +94,7 @@ impl Answer {
         let figure = Figure::of(pair[0]);
         self.say(sentence(amounts(pair, figure)));
         if !self.differ(figure, pair, comparisons) {
-            self.say(UNCLEAR.to_owned());
+            self.say(unclear(pair, comparisons));
         }
     }
 
@@ -204,7 +204,7 @@ impl Answer {
             }
             // Two trials without recovery end a row, and are too few for the test.
             else if [row, old].iter().all(|row| figure.of_row(row).is_finite()) {
-                self.say(UNCLEAR.to_owned());
+                self.say(unclear([row, old], 1));
             }
         }
         let unrecovered = row.counted().filter(|trial| trial.until_repaired).count();
@@ -212,7 +212,7 @@ impl Answer {
             self.say(format!("in {unrecovered} of {} trials of this run, writes stopped for as long as the fault lasted.", row.counted().count()));
         }
         let after = figure::wait_after_repair(row)
-            .filter(|ms| 2.0 * ms >= row.conditions.timeout_ms as f64 && !figure.is_latency());
+            .filter(|ms| 2.0 * ms >= row.conditions.timeout_ms as f64 && figure == Figure::Wait);
         self.sentences.extend(after.map(|ms| {
             format!(
                 "After this run's repairs, writes stopped for {}.",
@@ -222,13 +222,29 @@ impl Answer {
     }
 }
 
+/// Says whether any result of so many trials could have shown a difference.
+fn unclear([a, b]: [&Row; 2], comparisons: u32) -> String {
+    let least = p_value(
+        &vec![0.0; a.counted().count()],
+        &vec![1.0; b.counted().count()],
+    );
+    if least <= ERROR_RATE / f64::from(comparisons) {
+        UNCLEAR
+    } else {
+        TOO_FEW
+    }
+    .to_owned()
+}
+
 /// The newest row of the same failure that differs in the fewest conditions, with these.
 fn most_similar<'a>(row: &Row, earlier: &'a [Row]) -> Option<(&'a Row, Vec<String>)> {
     let is_alike = |old: &&Row| {
         (old.failure.who, old.failure.fault) == (row.failure.who, row.failure.fault)
-            && old
-                .counted()
-                .any(|trial| !Figure::of(row).is_latency() || trial.p50_ms.is_some())
+            && old.counted().any(|trial| match Figure::of(row) {
+                Figure::Wait => true,
+                Figure::AnyWait => trial.elections.is_some() && !old.by_hand,
+                Figure::P50 | Figure::P99 => trial.p50_ms.is_some(),
+            })
     };
     earlier
         .iter()
@@ -240,7 +256,8 @@ fn most_similar<'a>(row: &Row, earlier: &'a [Row]) -> Option<(&'a Row, Vec<Strin
 
 fn subject(figure: Figure) -> &'static str {
     match figure {
-        Figure::Wait | Figure::AnyWait => "writes stopped",
+        Figure::Wait => "writes stopped",
+        Figure::AnyWait => "during the fault or after its repair, writes stopped",
         Figure::P50 => "writes typically took",
         Figure::P99 => "the slowest writes (p99) took",
     }

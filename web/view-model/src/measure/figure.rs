@@ -15,7 +15,7 @@ pub enum Figure {
 
 impl Figure {
     pub fn of(row: &Row) -> Self {
-        // Rows of earlier builds have no latencies of single trials.
+        // Rows of earlier builds have only the waits of their trials.
         let has_latencies = row.trials.iter().any(|trial| trial.p50_ms.is_some());
         match (row.question, row.failure.fault) {
             (Some(Question::Rules), _) => Self::AnyWait,
@@ -23,6 +23,10 @@ impl Figure {
             (Some(Question::SlowDisk), _) => Self::P50,
             (Some(_), _) => Self::Wait,
             _ if !has_latencies => Self::Wait,
+            // Its cost comes with the follower's return.
+            (_, Fault::Cut | Fault::Link) if row.failure.needs_follower() && !row.by_hand => {
+                Self::AnyWait
+            }
             (_, Fault::SlowDisk) => Self::P50,
             (_, Fault::None) if row.conditions.loss_pct > 0.0 => Self::P99,
             (_, Fault::None) if row.conditions.link_delay_ms > 0.0 => Self::P50,
@@ -53,7 +57,12 @@ impl Figure {
 
     pub fn of_row(self, row: &Row) -> f64 {
         let value = match self {
-            Self::Wait | Self::AnyWait => median(self.sample(row)).map(f64::ceil),
+            Self::Wait => row.median_wait_ms.map(|ms| ms as f64),
+            Self::AnyWait => Some(
+                Self::Wait
+                    .of_row(row)
+                    .max(wait_after_repair(row).unwrap_or(0.0)),
+            ),
             Self::P50 => row.p50_ms,
             Self::P99 => row.p99_ms,
         };

@@ -50,7 +50,16 @@ impl Group {
 /// Says why it made fewer trials than planned.
 fn shortfall(rows: &[Row]) -> Option<String> {
     let row = rows.iter().rfind(|row| row.lacking() > 0)?;
-    let trials = format!("{} of {} trials", row.planned - row.lacking(), row.planned);
+    let each = if row.question.is_some() {
+        " per row"
+    } else {
+        ""
+    };
+    let trials = format!(
+        "{} of {} trials{each}",
+        row.planned - row.lacking(),
+        row.planned
+    );
     let why = match row.ended {
         // It runs in another cluster, or its tab has ended.
         None => return Some(format!("The run is unfinished, at {trials}.")),

@@ -93,7 +93,7 @@ impl Table {
             }
         };
         let dot = match figure {
-            Figure::Wait => "longest wait",
+            Figure::Wait => "longest wait during the fault",
             Figure::AnyWait => "longest wait, also after the repair",
             Figure::P50 => "median latency",
             Figure::P99 => "p99 latency",

@@ -6,7 +6,7 @@ use super::answer::Answer;
 use super::group::Group;
 use super::table::{HEADS, Table};
 use model::measure::conditions::Conditions;
-use model::measure::fault::{Failure, Fault};
+use model::measure::fault::{Failure, Fault, Who};
 use model::measure::plan::{Plan, Planned, Question};
 use model::measure::row::{Outcome, Row};
 use model::settings::address::Address;
@@ -179,4 +179,33 @@ fn a_run_says_why_writes_did_not_recover_and_why_it_is_short() {
     ] {
         assert!(group.answer.contains(part), "{}", group.answer);
     }
+}
+
+#[test]
+fn a_follower_is_compared_by_the_cost_of_its_return() {
+    let plan = Plan {
+        rows: vec![Planned::new(Failure::new(Who::Follower, Fault::Cut, 0), 5)],
+        question: None,
+    };
+    let returning = |query, ms| {
+        let mut rows = run(&plan, query, |_| Some(10));
+        for trial in &mut rows[0].trials {
+            (trial.wait_after_repair_ms, trial.elections) = (Some(ms), Some(0));
+        }
+        rows
+    };
+    let answer = Answer::new(&returning("?pre_vote=off", 900), &returning("?", 10));
+    assert!(
+        answer.has_difference && answer.sentences[0].ends_with("for 0.90 s."),
+        "{answer:?}"
+    );
+}
+
+#[test]
+fn too_few_trials_are_no_tie() {
+    let answer = Answer::new(
+        &crashes(2, "?", |_| Some(600)),
+        &crashes(5, "?tick_ms=99", |_| Some(1_200)),
+    );
+    assert!(answer.sentences[2].starts_with("Too few trials"));
 }

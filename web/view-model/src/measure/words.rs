@@ -292,7 +292,16 @@ pub fn discarded(why: Discarded) -> &'static str {
 
 /// `place` counts from 0.
 pub fn trial(place: usize, trial: &Outcome) -> String {
-    format!("Trial {}: {}", place + 1, trial_wait(trial))
+    let after = trial
+        .wait_after_repair_ms
+        .filter(|ms| trial.discarded.is_none() && trial.wait_ms.is_some_and(|during| *ms > during));
+    let after = after.map(|ms| format!(", then {}", seconds(ms as f64)));
+    format!(
+        "Trial {}: {}{}",
+        place + 1,
+        trial_wait(trial),
+        after.unwrap_or_default()
+    )
 }
 
 /// What a trial's figures don't say.
@@ -361,5 +370,14 @@ pub fn summary(rows: &[Row]) -> String {
         ),
         None => format!("All {} acknowledged writes were read back.", grouped(all)),
     };
-    format!("{}. {verdict}", count(trials, "trial", "trials"))
+    let noise = trials
+        - subjects(rows)
+            .map(|row| row.trials.len() as u64)
+            .sum::<u64>();
+    let noise = (noise > 0).then(|| format!(", {noise} of them without a fault"));
+    format!(
+        "{}{}. {verdict}",
+        count(trials, "trial", "trials"),
+        noise.unwrap_or_default()
+    )
 }

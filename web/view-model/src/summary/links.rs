@@ -17,6 +17,9 @@ impl Summary {
         }
         let (ms, percent) = (settings.all_links.delay_ms, settings.all_links.loss_pct);
         let slow = settings.slow_links(voters);
+        if slow.is_some() && self.badge == Badge::Healthy {
+            self.badge = Badge::Degraded;
+        }
         // The reason matters more than who campaigns just now.
         if slow.is_some() {
             self.claims.retain(|claim| {
@@ -61,7 +64,7 @@ fn a_round_trip_as_long_as_the_timeout_is_named() {
     let (text, help) = with_delay(50.0);
     assert_eq!(
         text,
-        "A round trip takes 100 ms, so no election can finish within the timeout of 100 ms."
+        "A round trip takes 100 ms, so no election can finish within the shortest timeout, 100 ms."
     );
     assert_eq!(help, Some(Help::ClearLinks));
 }

@@ -134,7 +134,7 @@ impl Trial {
         };
         fault.failure.fault.ends_node()
             && VIEWS_DRAW_MS.contains(&(self.tick_ms - fault.from_ms))
-            && self.roles.elections_since(fault.from_ms) > 0
+            && self.roles.victories_since(fault.from_ms) > 0
             && self.has_recovered()
             && self.writer.is_idle()
     }

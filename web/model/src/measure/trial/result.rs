@@ -1,6 +1,7 @@
 //! The figures of a trial.
 
 use super::{AfterRepair, Cause, End, Injected, Trial};
+use crate::Status;
 use crate::load::latencies::Latencies;
 use crate::measure::conditions::Conditions;
 use crate::measure::fault::{Failure, Fault};
@@ -69,7 +70,7 @@ impl Trial {
                 .wait_since(last.at_ms)
                 .filter(|_| fault.after_repair == AfterRepair::Recovered),
             outlasted_repair: wait_ms.is_none() && fault.after_repair == AfterRepair::NoWrites,
-            elections: Some(self.roles.elections_since(fault.from_ms)),
+            elections: Some(self.elections(fault)),
             p50_ms,
             p99_ms,
         };
@@ -108,6 +109,13 @@ impl Trial {
             .discarded
             .or(is_meddled.then_some(Discarded::Disturbed))
             .or(is_late.then_some(Discarded::LateTimer))
+    }
+
+    /// Each term begins with an election, which can fail. The news of a closed tab can come after the first.
+    fn elections(&self, fault: &Injected) -> u64 {
+        let term = |status: &Status| status.nodes.iter().map(|node| node.term).max().unwrap_or(0);
+        let terms = term(&self.cluster.status).saturating_sub(term(&fault.before.status));
+        terms.max(self.roles.victories_since(fault.from_ms))
     }
 
     /// The longest wait from this time on. `None` if the page was late.

@@ -62,7 +62,7 @@ impl Roles {
         }
     }
 
-    pub fn elections_since(&self, from_ms: f64) -> u64 {
+    pub fn victories_since(&self, from_ms: f64) -> u64 {
         self.victories
             .iter()
             .filter(|won| won.at_ms >= from_ms)
