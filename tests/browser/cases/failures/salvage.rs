@@ -24,6 +24,7 @@ pub async fn e4_e5_salvaged(case: &Case) -> Result<()> {
     let salvaged = tab.has_event("salvaged", None).await?;
     let node = tab.status().await?.leader;
     ensure!(has_numbers(&salvaged, &[node, 2]), "{salvaged}");
+    tab.claims("failover", "Succession").await?;
     tab.claims("differences", "Salvage").await?;
     for key in ["e4", "e5"] {
         let value = tab.get(key).await?;
