@@ -43,9 +43,9 @@ pub async fn starting_over_keeps_no_conditions(case: &Case) -> Result<()> {
     let own = tab.settings().await?;
     tab.press("question-0").await?;
     tab.press("restart-cluster").await?;
-    tab.until("!(await tabraft.settings()).succession && (window.isOld = true)")
-        .await?;
-    tab.press("confirm-cluster").await?;
+    tab.until("(await tabraft.scan('measure/')).length").await?;
+    // In the same turn, because the next row has other conditions.
+    tab.until("!(await tabraft.settings()).succession && (window.isOld = true) && !the('confirm-cluster').click()").await?;
     tab.until("!window.isOld && the('badge')").await?;
     tab.ready().await?;
     ensure!(tab.settings().await? == own);
