@@ -224,10 +224,9 @@ impl Answer {
 
 /// Says whether any result of so many trials could have shown a difference.
 fn unclear([a, b]: [&Row; 2], comparisons: u32) -> String {
-    let least = p_value(
-        &vec![0.0; a.counted().count()],
-        &vec![1.0; b.counted().count()],
-    );
+    let ranks = Vec::from_iter((0..a.counted().chain(b.counted()).count()).map(|rank| rank as f64));
+    let (lower, upper) = ranks.split_at(a.counted().count());
+    let least = p_value(lower, upper);
     if least <= ERROR_RATE / f64::from(comparisons) {
         UNCLEAR
     } else {

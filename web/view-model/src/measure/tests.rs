@@ -205,7 +205,7 @@ fn a_follower_is_compared_by_the_cost_of_its_return() {
 fn too_few_trials_are_no_tie() {
     let answer = Answer::new(
         &crashes(2, "?", |_| Some(600)),
-        &crashes(5, "?tick_ms=99", |_| Some(1_200)),
+        &crashes(4, "?tick_ms=99", |_| Some(1_200)),
     );
     assert!(answer.sentences[2].starts_with("Too few trials"));
 }
