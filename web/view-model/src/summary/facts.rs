@@ -3,7 +3,6 @@
 use tabraft::wire::Quorum;
 
 use super::{Absence, Faults};
-use crate::map::ways::Ways;
 use model::archive::ArchiveStatus;
 use model::point::Ending;
 use model::{Code, FaultyLink, NodeStatus, Role, State, Status};
@@ -54,7 +53,7 @@ impl<'a> Facts<'a> {
     }
 
     fn hears(&self, receiver: u64, sender: u64) -> bool {
-        receiver == sender || !Ways::new((sender, receiver), &self.links).there.is_cut()
+        receiver == sender || !FaultyLink::in_force(&self.links, sender, receiver).is_cut()
     }
 
     /// Raft doesn't relay messages, and responses need the way back.
