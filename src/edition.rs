@@ -9,7 +9,7 @@
 use std::cell::Cell;
 
 /// The edition of this build.
-pub const CURRENT: u8 = 5;
+pub const CURRENT: u8 = 6;
 
 /// What an edition has changed in this crate. Edition 5 also differs in the page's simulation, where
 /// messages survive their sender.
@@ -41,6 +41,8 @@ pub(crate) enum Change {
     NewVoterLearnsTerm,
     /// A node that starts leaves the entries that it had compacted on its disk.
     CompactsAtStart,
+    /// A node that is told to keep fewer entries compacts its log at once.
+    CompactsWhenConfigured,
 }
 
 thread_local! {
@@ -65,6 +67,7 @@ pub fn get() -> u8 {
 /// Whether this thread repeats a run from before a change.
 pub(crate) fn replays_without(change: Change) -> bool {
     match change {
+        Change::CompactsWhenConfigured => get() < 6,
         Change::CompactsAtStart => get() < 5,
         Change::LateNews
         | Change::IdleNodes

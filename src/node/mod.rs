@@ -352,7 +352,11 @@ impl Node {
             Input::Garbage(_) => self.dropped.garbage += 1,
             Input::Persisted(seq) => self.on_persisted(seq),
             Input::Configure(limits) => {
+                let keeps_fewer = limits.catchup_entries < self.config.limits.catchup_entries;
                 self.config.limits = limits;
+                if keeps_fewer && !edition::replays_without(Change::CompactsWhenConfigured) {
+                    self.compact();
+                }
                 self.take_snapshot_if_due();
             }
             // In the paper, only timeouts start elections, and only messages end a leadership.

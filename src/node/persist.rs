@@ -94,7 +94,13 @@ impl Node {
             self.disk.snapshot_membership = membership;
             match batch.installs {
                 Some(snapshot) => self.install(snapshot),
-                None => self.compact(at.0),
+                None => {
+                    self.compact();
+                    self.emit(Event::SnapshotTaken {
+                        index: at.0,
+                        first_index: self.raw.store().first(),
+                    });
+                }
             }
         }
         self.release_if_settled();
@@ -118,14 +124,10 @@ impl Node {
         });
     }
 
-    /// Discards log entries that a durable snapshot covers, except those kept for slow followers.
-    fn compact(&mut self, index: u64) {
-        let limits = self.config.limits;
+    /// Discards log entries that the durable snapshot covers, except those kept for slow followers.
+    pub(super) fn compact(&mut self) {
+        let (index, limits) = (self.disk.snapshot.0, self.config.limits);
         let log = self.raw.mut_store();
         log.compact(index, limits.catchup_entries, limits.snapshot_bytes);
-        self.emit(Event::SnapshotTaken {
-            index,
-            first_index: self.raw.store().first(),
-        });
     }
 }

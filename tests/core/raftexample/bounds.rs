@@ -276,3 +276,19 @@ fn compacted_entries_stay_on_the_disk_after_a_restart() {
     }
     assert!(cluster.node(3).log().first() > 10);
 }
+
+#[test]
+fn keeping_fewer_entries_compacts_at_once() {
+    let mut settings = often(3, 20);
+    settings.limits.catchup_entries = 1_000;
+    let mut cluster = Steered::led(settings, 3);
+    cluster.puts("key", 30);
+    cluster.run(1_000);
+    let first = |cluster: &Steered| cluster.world.node(1).unwrap().log().first();
+    assert_eq!(first(&cluster), 2);
+    settings.limits.catchup_entries = 0;
+    cluster.world.configure(settings.limits);
+    let snapshot = cluster.world.node(1).unwrap().snapshot().0;
+    assert!(snapshot > 2 && first(&cluster) == snapshot + 1);
+    cluster.all_is_there();
+}

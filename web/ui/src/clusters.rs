@@ -94,8 +94,7 @@ fn Menu(
     Effect::new(move |_| {
         asked.set(None);
         if is_open.get() {
-            action.forget_success();
-            action.forget_failure();
+            action.forget_result();
             list();
         }
     });

@@ -159,9 +159,6 @@ async fn hang_and_repair(tab: &Tab) -> Result<()> {
 pub async fn settings_as_typed(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "").await?;
     tab.put("k", "1").await?;
-    tab.press("snapshot-1").await?;
-    tab.press("told-next").await?;
-    tab.until_focused("settings-catchup-entries").await?;
 
     tab.set("settings-tick-ms", "1,000 ms").await?;
     tab.shows_numbers("settings-tick-ms-notes", &[100]).await?;

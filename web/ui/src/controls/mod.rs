@@ -8,7 +8,7 @@
 //!   a tab.
 //! - [`link_buttons`] and [`link_list`] change single links; [`sides`] separates
 //!   nodes. [`selected`] knows which of their menus is open.
-//! - [`archive`] lists, breaks and wipes the archive.
+//! - [`snapshot`] takes snapshots and compacts logs. [`archive`] lists, breaks and wipes the archive.
 //! - [`configure`] changes settings. [`stop_time`] leads to a simulated copy, and [`exercise`] has the forms for
 //!   logs and questions.
 //! - [`read_target`] chooses the node to ask, and [`simulation`] changes the single events of a
@@ -28,6 +28,7 @@ pub mod read_target;
 pub mod selected;
 pub mod sides;
 pub mod simulation;
+mod snapshot;
 pub mod stop_time;
 mod verb;
 pub mod verb_button;
@@ -158,7 +159,7 @@ impl Controls {
             action.advise(format!("If no tab opens, allow pop-ups or open {url}"));
         }
         let was_wiped = self.live.history.read_value().is_wiped(id, PRESENT);
-        let said = verb::run(verb, cluster, id).await?;
+        let said = verb::run(verb, self, id).await?;
         // Nothing of it is left to look at, so it leaves the list.
         if was_wiped && matches!(verb, Verb::Replace | Verb::Remove) {
             cluster.control()?.members.wipe(id).await?;

@@ -1,17 +1,16 @@
 //! Runs the actions on one node.
 
+use super::Controls;
 use crate::parts::action::Said;
 use crate::parts::save;
-use client::Cluster;
 use client::control::Control;
-use client::control::snapshots::TIMEOUT_MS;
 use model::membership::Goal;
 use model::{ApiError, NodeStatus, Place, Stored};
 use view_model::nodes::verb::Verb;
-use view_model::text::figures::count;
 
 /// Runs a verb. The sentence says what it did.
-pub async fn run(verb: Verb, cluster: Cluster, id: u64) -> Result<Said, ApiError> {
+pub async fn run(verb: Verb, controls: Controls, id: u64) -> Result<Said, ApiError> {
+    let cluster = controls.client.cluster();
     let Control {
         nodes,
         members,
@@ -32,7 +31,7 @@ pub async fn run(verb: Verb, cluster: Cluster, id: u64) -> Result<Said, ApiError
             let new = members.change(Goal::Replace(id)).await?;
             return Ok(format!("Node {new} has taken the place of node {id}.").into());
         }
-        Verb::Snapshot => return take_snapshot(cluster, id).await,
+        Verb::Snapshot => return controls.take_snapshot(id).await,
         Verb::Save => return save::save(cluster, Some(id)).await.map(Said::from),
         Verb::SlowDisk { .. }
         | Verb::HangDisk
@@ -60,40 +59,4 @@ pub async fn run(verb: Verb, cluster: Cluster, id: u64) -> Result<Said, ApiError
         }
     }
     Ok(verb.done(id).into())
-}
-
-/// Also says what has become of the log, because people expect a snapshot to shorten it.
-async fn take_snapshot(cluster: Cluster, id: u64) -> Result<Said, ApiError> {
-    let status = || {
-        cluster
-            .kind
-            .status()
-            .node(id)
-            .cloned()
-            .unwrap_or_else(|| NodeStatus::unknown(id))
-    };
-    let before = status();
-    let index = cluster.control()?.snapshots.take(id, TIMEOUT_MS).await?;
-    if index == before.snapshot_index {
-        return Ok(format!(
-            "Node {id} already has a snapshot at index {index}. Write a key first."
-        )
-        .into());
-    }
-    cluster.kind.refresh().await?;
-    let first = status().first_index;
-    if first > before.first_index {
-        return Ok(
-            format!("Snapshot at index {index}. Node {id}'s log now begins at {first}.").into(),
-        );
-    }
-    let kept = count(
-        cluster.page.settings().limits.catchup_entries,
-        "entry",
-        "entries",
-    );
-    Ok(Said {
-        next: Some(("Keep fewer", "[data-testid=settings-catchup-entries]")),
-        ..format!("Snapshot at index {index}. Nothing was compacted: logs keep {kept}.").into()
-    })
 }

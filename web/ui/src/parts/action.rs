@@ -1,28 +1,34 @@
 //! Actions: what a button asks of the cluster, and where the result is shown.
 
 use std::future::Future;
+use std::sync::Arc;
 use std::time::Duration;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
 use super::linked_text::linked;
-use super::reveal::go_to_later;
 use super::visible_text;
 use model::{ApiError, Code};
 
 /// The result of an action as a sentence, with an optional link.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone)]
 pub struct Said {
     pub sentence: String,
     /// The link's text and address.
     pub link: Option<(String, String)>,
-    /// A button that leads to a control: its label, and that control's selector.
-    pub next: Option<(&'static str, &'static str)>,
+    pub next: Option<FollowUp>,
     /// The index of the log entry that the action has written.
     pub entry: Option<u64>,
     /// Whether that entry changed nothing, as a refused compare-and-swap.
     pub is_unchanged: bool,
+}
+
+/// A button after a result. Its action shows its own result in the same place.
+#[derive(Clone)]
+pub struct FollowUp {
+    pub label: &'static str,
+    pub run: Arc<dyn Fn(ActionStatus) + Send + Sync>,
 }
 
 impl From<String> for Said {
@@ -57,8 +63,9 @@ pub struct Situation(pub Memo<(u64, u64, usize)>);
 
 /// How long a passing place shows that an action succeeded.
 const TOLD_FOR: Duration = Duration::from_secs(8);
+const OUTDATED_AFTER: Duration = Duration::from_secs(60);
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone)]
 enum Outcome {
     Nothing,
     /// With what to do if nothing happens. That may be empty.
@@ -118,6 +125,24 @@ impl ActionStatus {
         Effect::new(move |_| {
             self.viewing.inspect(|viewing| viewing.acted.track());
             self.forget_failure();
+        });
+        self
+    }
+
+    /// Also clears a result some time after the cluster has changed.
+    pub fn until_outdated(self) -> Self {
+        let situation = use_context::<Situation>();
+        Effect::new(move |_| {
+            situation.inspect(|situation| situation.0.with(|_| ()));
+            let action = self.taken.try_get_value();
+            set_timeout(
+                move || {
+                    if self.taken.try_get_value() == action {
+                        self.forget_result()
+                    }
+                },
+                OUTDATED_AFTER,
+            );
         });
         self
     }
@@ -190,7 +215,7 @@ impl ActionStatus {
 
     /// When the shown action got its result, or began to wait for one.
     pub fn since_ms(self) -> Option<f64> {
-        (*self.outcome.read() != Outcome::Nothing).then(|| self.since_ms.get_value())
+        (!matches!(*self.outcome.read(), Outcome::Nothing)).then(|| self.since_ms.get_value())
     }
 
     /// Says what to do if the running action has no effect.
@@ -233,6 +258,12 @@ impl ActionStatus {
         }
     }
 
+    /// Clears a success or a failure. An action that still runs keeps its place.
+    pub fn forget_result(self) {
+        self.forget_success();
+        self.forget_failure();
+    }
+
     pub fn forget_failure(self) {
         if matches!(*self.outcome.read_untracked(), Outcome::Failed(_)) {
             self.clear();
@@ -267,7 +298,7 @@ impl ActionStatus {
 
     /// Whether the result is from the live cluster, while a saved run is shown.
     fn is_from_elsewhere(self) -> bool {
-        self.outcome.with(|outcome| *outcome != Outcome::Nothing)
+        !matches!(*self.outcome.read(), Outcome::Nothing)
             && self.is_refused()
             && self.last_live.get_value() == Some(self.taken.get_value())
     }
@@ -331,8 +362,8 @@ pub fn ActionMessage(action: ActionStatus, #[prop(optional)] hook: &'static str)
                     let link = link.map(|(words, to)| {
                         view! { " " <a href=to target="_blank" rel="noopener">{words}</a> }
                     });
-                    let next = next.map(|(label, selector)| {
-                        view! { " " <button class="link" type="button" data-testid="told-next" on:click=move |_| go_to_later(selector)>{label}</button> }
+                    let next = next.map(|FollowUp { label, run }| {
+                        view! { " " <button class="link" type="button" data-testid="told-next" on:click=move |_| run(action)>{label}</button> }
                     });
                     view! { {visible_text::sentence(&sentence)} {link} {next} }.into_any()
                 }

@@ -29,6 +29,17 @@ pub fn Answer(
             action.forget_success();
         });
     }
+    // The nodes that could still commit an unanswered write may all have been replaced.
+    Effect::new(move |before: Option<Vec<u64>>| {
+        let (before, members) = (before.unwrap_or_default(), shown.members.get());
+        if members.is_empty() || untrack(|| shown.is_past()) {
+            return before;
+        }
+        if before.iter().any(|id| !members.contains(id)) {
+            action.forget_result();
+        }
+        members
+    });
     // Whether the moment that is shown comes before the answer.
     let is_early = Memo::new(move |_| {
         let is_before_answer = |at_ms| match action.entry().filter(|_| shown.capabilities.logs) {

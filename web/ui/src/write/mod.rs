@@ -46,7 +46,7 @@ pub fn Write(
     let key = RwSignal::new(a_key.texts[0].to_owned());
     let value = RwSignal::new(a_value.texts[0].to_owned());
     let choice = Choice::new();
-    let action = ActionStatus::keeping();
+    let action = ActionStatus::keeping().until_outdated();
     let more = RwSignal::new(false);
     let form = Form {
         client,

@@ -39,6 +39,19 @@ impl Requests {
             is_counting.with(|_| ());
             own.set(None);
         });
+        // After an election, the line would point at an old leader.
+        let leader =
+            Memo::new(
+                move |last: Option<&u64>| match shown.status(|status| status.leader) {
+                    leader if leader != 0 && !shown.is_past() => leader,
+                    _ => last.copied().unwrap_or_default(),
+                },
+            );
+        Effect::new(move |_| {
+            let leader = leader.get();
+            own.write()
+                .take_if(|request| request.outcome != Outcome::Waiting && request.node != leader);
+        });
         window_event_listener_untyped(READ, move |event| {
             let detail = js_sys::Reflect::get(&event, &"detail".into()).unwrap_or_default();
             if let Ok((key, node)) = serde_wasm_bindgen::from_value::<(String, Option<u64>)>(detail)
