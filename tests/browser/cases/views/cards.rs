@@ -63,7 +63,7 @@ pub async fn cards_open_the_inside(case: &Case) -> Result<()> {
     tab.until("!document.querySelector('.ring .wall')").await
 }
 
-/// From the flipped bit on, a log has no entries: before the node notices, and after its removal.
+/// From the flipped bit on, a log has no entries, even before the node notices. A removed node has no row.
 pub async fn a_damaged_log_is_not_drawn(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "").await?;
     let id = tab.healthy(3).await? % 3 + 1;
@@ -79,6 +79,5 @@ pub async fn a_damaged_log_is_not_drawn(case: &Case) -> Result<()> {
     tab.until(&is_damaged).await?;
     tab.refuses("start", json!([id]), "DAMAGED").await?;
     tab.call("removeNode", json!([id])).await?;
-    tab.until(&format!("!the('map-open-{id}') && {is_damaged}"))
-        .await
+    tab.until(&format!("!the('map-open-{id}') && !{row}")).await
 }

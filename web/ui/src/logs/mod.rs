@@ -6,8 +6,8 @@
 
 mod choosers;
 mod cursor;
+mod drawn;
 pub mod entry;
-mod first_entry;
 mod indices;
 mod overview;
 mod row;
@@ -20,6 +20,7 @@ use leptos::web_sys::WheelEvent;
 
 use self::choosers::Choosers;
 use self::cursor::Cursor;
+use self::drawn::has_row;
 use self::indices::Indices;
 use self::overview::Overview;
 use self::row::Row;
@@ -109,6 +110,11 @@ pub fn Logs(
                     .all(|node| node.terms.iter().all(|(_, term)| *term == status.term))
             })
     };
+    let ids = Memo::new(move |_| {
+        let mut ids = shown.ids.get();
+        shown.status(|status| ids.retain(|id| status.node(*id).is_some_and(has_row)));
+        ids
+    });
     let action = ActionStatus::passing();
     let ends = move || {
         let Window { from, to } = window.get();
@@ -140,7 +146,7 @@ pub fn Logs(
                 <div class="columns" node_ref=track><Indices scroll size named /></div>
                 <div class="rows">
                     <ol data-testid="logs">
-                        <For each=move || shown.ids.get() key=|id| *id let:id>
+                        <For each=move || ids.get() key=|id| *id let:id>
                             <Row shown id labels scroll follows marked />
                         </For>
                     </ol>

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use leptos::prelude::*;
 
-use super::first_entry::add_first_entry;
+use super::drawn::add_first_entry;
 use super::scroll::Scroll;
 use crate::shown::Shown;
 use crate::shown::marked::Marked;
@@ -108,8 +108,6 @@ pub fn Row(
     let why_unknown = move || {
         if shown.is_wiped(id) {
             "its disk is wiped"
-        } else if node.read().was_removed() {
-            "removed from the cluster"
         } else if shown.status(|status| status.nodes.iter().all(is_log_unknown)) {
             // The nodes may be starting.
             "not read yet"

@@ -55,7 +55,7 @@ pub fn warning(verb: Verb, of: &AllowedVerbs) -> Option<String> {
 
 /// What remains after a removal.
 fn losing(of: &AllowedVerbs) -> String {
-    let stays = "It stays listed until you wipe it.";
+    let stays = "Its disk stays under Inspect until you wipe it.";
     if of.learner {
         return format!("It is a learner and will no longer get the log. {stays}");
     }

@@ -68,9 +68,6 @@ pub enum Claim {
     CatchingUp {
         ids: Vec<u64>,
     },
-    Removed {
-        ids: Vec<u64>,
-    },
     Page(Observation),
 }
 
@@ -146,7 +143,6 @@ pub enum Hint {
     HealSlowLinks,
     CatchUp(u64),
 
-    Wipe(u64),
     Promote(u64),
 }
 
@@ -224,7 +220,6 @@ Self::MajorityLost { newest: Some(id) } => format!(
             Self::ImpairedLinks(1) => "A link is slow or unreliable.".to_owned(),
             Self::ImpairedLinks(count) => format!("{count} links are slow or unreliable."),
             Self::CatchingUp { ids } => are(ids, "catching up."),
-            Self::Removed { ids } => with_verb(ids, "was", "were") + " removed.",
             Self::Page(observation) => observation.sentence(),
         }
     }
@@ -305,11 +300,6 @@ impl Hint {
                 format!("Write a key. Then bring node {id} back, and watch its log.")
             }
 
-            Self::Wipe(id) => {
-                format!(
-                    "Open node {id}'s menu under Inspect, and press Wipe to take it off the list."
-                )
-            }
             Self::Promote(id) => format!("Click node {id} and press Promote to let it vote."),
         }
     }

@@ -183,7 +183,7 @@ impl Facts<'_> {
         Summary::new(Badge::Degraded, claims).with(help, hint)
     }
 
-    /// Adds the nodes that join or have left.
+    /// Adds the nodes that join.
     fn healthy(&self, leader: &NodeStatus, mut claims: Vec<Claim>) -> Summary {
         let learners = self.running_ids(|node| leader.learners.contains(&node.id));
         let (behind, ready): (Vec<u64>, Vec<u64>) = learners.into_iter().partition(|id| {
@@ -193,14 +193,8 @@ impl Facts<'_> {
                 .map_or(0, |learner| learner.last_index);
             last == 0 || leader.last_index.saturating_sub(last) > FAR_BEHIND
         });
-        let removed = self.status.ids(NodeStatus::was_removed);
-        let hint = removed
-            .first()
-            .copied()
-            .map(Hint::Wipe)
-            .or(ready.first().copied().map(Hint::Promote));
+        let hint = ready.first().copied().map(Hint::Promote);
         claims.extend(about(behind, |ids| Claim::CatchingUp { ids }));
-        claims.extend(about(removed, |ids| Claim::Removed { ids }));
         Summary::new(Badge::Healthy, claims).with(None, hint)
     }
 

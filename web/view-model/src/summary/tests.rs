@@ -377,7 +377,7 @@ fn a_stopped_node_outside_the_cluster_does_not_count() {
 }
 
 #[test]
-fn a_removed_node_is_named_until_it_is_wiped() {
+fn a_removed_node_leaves_the_status() {
     let mut status = cluster(3);
     let mut removed = NodeStatus::unknown(4);
     (removed.epoch, removed.member) = (2, false);
@@ -385,9 +385,9 @@ fn a_removed_node_is_named_until_it_is_wiped() {
     // Without a log, it has yet to join.
     check(&status, &[], Badge::Healthy, "Node 2 is the leader.", None);
     status.nodes[3].last_index = 7;
-    let text = "Node 2 leads in term 5. Node 4 was removed.";
+    let text = "Node 2 is the leader.";
     check(&status, &[], Badge::Healthy, text, None);
-    assert_eq!(summary(&status, &[]).hint, Some(Hint::Wipe(4)));
+    assert_eq!(summary(&status, &[]).hint, None);
     check(
         &status,
         &[crate::history::tests::cut(2, 4)],

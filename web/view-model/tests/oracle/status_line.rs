@@ -224,12 +224,6 @@ impl Moment<'_> {
             Claim::CatchingUp { ids } => ids.iter().all(|id| self.running().any(|leader| {
                 leader.membership.learners.contains(id) && self.runs(*id, |learner| learner.last_index < leader.last_index)
             })),
-            Claim::Removed { ids } => ids.iter().all(|id| {
-                let applied = self.status.nodes.iter().map(|node| node.applied).max();
-                let mut earlier = self.truth.facts.values().flatten().filter(|fact| Some(fact.node.applied) <= applied);
-                let has_left = earlier.clone().any(|fact| Some(fact.node.applied) == applied && !fact.node.membership.has(*id));
-                has_left && earlier.any(|fact| fact.node.membership.has(*id))
-            }),
             Claim::Page(_) => self.status.nodes.iter().any(|node| node.term == 0),
         })
     }
