@@ -58,8 +58,8 @@ export const bothDisks = {
     {
       title: "Wipe both nodes",
       needs: [archiveWorks],
-      ask: "Press Wipe both nodes.",
-      at: "wipe-disks",
+      ask: "Press Wipe both nodes, and confirm.",
+      at: "wipe-disks confirm-wipe-disks",
       why: "The crash destroyed their memory, and the wipe their disks. They have forgotten their votes, so they must never run again.",
       act: async (lab) => {
         await lab.until("the archive isn't complete", async () => (await tabraft.archive())?.state === "complete");

@@ -17,6 +17,8 @@ pub struct ApiError {
     pub node: Option<u64>,
     /// What to say instead of `message` once the cluster has changed. It gives no advice.
     pub past: Option<String>,
+    /// The console call that does what `message` advises, such as `addNode(4)`. Only scripts are told of it.
+    pub remedy: Option<Box<str>>,
     /// The record that a disk has refused with this error.
     pub record: Option<Box<RecordRow>>,
 }
@@ -28,6 +30,7 @@ impl ApiError {
             message: message.into(),
             node: None,
             past: None,
+            remedy: None,
             record: None,
         }
     }

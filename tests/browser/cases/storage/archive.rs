@@ -54,6 +54,7 @@ pub async fn archive_brings_both_nodes_back(case: &Case) -> Result<()> {
         .await?;
 
     front.press("wipe-disks").await?;
+    front.press("confirm-wipe-disks").await?;
     front.shows_absent(&[1, 2], Absence::LostData).await?;
     front.claims("help", "Restore").await?;
     second
@@ -237,6 +238,7 @@ pub async fn pictures_of_the_archive(case: &Case) -> Result<()> {
     show(&tab, 0).await?;
     waits(&tab, 1).await?;
     tab.press("wipe-disks").await?;
+    tab.press("confirm-wipe-disks").await?;
     done(&tab, 1).await?;
     show(&tab, 2).await?;
     announces(&tab, 3).await?;

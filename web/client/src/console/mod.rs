@@ -97,7 +97,10 @@ fn variadic(call: impl Fn(Array) -> Promise + 'static) -> JsValue {
 
 /// The `Error` that a promise rejects with.
 fn thrown(error: &ApiError) -> JsValue {
-    let thrown = js_sys::Error::new(&error.message);
+    let thrown = js_sys::Error::new(&match &error.remedy {
+        Some(call) => format!("{} In a script, call tabraft.{call}.", error.message),
+        None => error.message.clone(),
+    });
     set(&thrown, "code", &error.code.name().into());
     if let Some(node) = error.node {
         set(&thrown, "node", &results::number(node));

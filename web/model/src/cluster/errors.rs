@@ -42,17 +42,17 @@ impl ClusterState {
         if missing == 0 {
             return Ok(());
         }
+        let mut remedy = None;
         let cause = if let Some(id) = self.asleep.iter().find(|id| self.is_running(**id)) {
             format!(". {}", self.asleep_sentence(*id))
-        } else if self.survivors().is_some() {
-            let call = if self.record.archive.is_some() {
-                "restoreFromArchive"
-            } else {
-                "continueWithRest"
+        } else if let Some(survivors) = self.survivors() {
+            let (button, call) = match (self.record.archive.is_some(), survivors.is_empty()) {
+                (true, _) => ("Restore from the archive", "restoreFromArchive()"),
+                (false, false) => ("Continue anyway", "continueWithRest()"),
+                (false, true) => ("Begin anew", "continueWithRest()"),
             };
-            format!(
-                ", but fewer still have their data. Press the button beside the status, or call tabraft.{call}()."
-            )
+            remedy = Some(call.into());
+            format!(", but fewer still have their data. Press “{button}”.")
         } else if let Some((id, failure)) = voters(State::Failed).into_iter().find_map(|id| {
             Some((
                 id,
@@ -88,7 +88,10 @@ impl ClusterState {
             running + missing,
             quorum.voters().len()
         );
-        Err(ApiError::new(Code::NoQuorum, sentence).with_past("Too few voters were running."))
+        Err(ApiError {
+            remedy,
+            ..ApiError::new(Code::NoQuorum, sentence).with_past("Too few voters were running.")
+        })
     }
 
     /// What a running node says if its replies wait for the archive.
@@ -138,6 +141,7 @@ impl ClusterState {
         let unreached = node.and_then(|id| self.check_responds(id).err());
         let cause =
             if let Some(unreached) = unreached.or_else(|| self.check_quorum("to answer").err()) {
+                explained.remedy = unreached.remedy;
                 unreached.message
             } else if let Some(problem) = self.archive_problem() {
                 problem

@@ -128,7 +128,8 @@ fn a_learner_without_the_log_gets_no_vote() {
     tab.world.network.partition(&[1, 2, 3], &[4]);
     let error = tab.change(ADD, TIMEOUT_MS).unwrap_err();
     assert_eq!((error.code, error.node), (Code::LearnerBehind, Some(4)));
-    assert!(error.message.ends_with("call addNode(4)."), "{error:?}");
+    assert_eq!(error.remedy.as_deref(), Some("addNode(4)"));
+    assert!(!error.message.contains("addNode"), "{error:?}");
     assert_eq!(tab.world.replicas.membership().learners, [4]);
     tab.world.network.heal();
     assert_eq!(tab.change(ADD, TIMEOUT_MS), Ok(4));

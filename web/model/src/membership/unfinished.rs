@@ -60,11 +60,8 @@ impl Unfinished {
         }
         self.0.push((now_ms, begun));
         ApiError {
-            message: format!(
-                "{} To continue, try again; in a script, call {}.",
-                error.message,
-                begun.call()
-            ),
+            message: format!("{} To continue, try again.", error.message),
+            remedy: Some(begun.call().into()),
             node: Some(begun.node()),
             past: error.past.map(|past| past + " To continue, try again."),
             ..error

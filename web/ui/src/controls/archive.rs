@@ -9,6 +9,7 @@ use model::{ApiError, Place, Stored};
 use view_model::text::figures::{bytes, count, grouped};
 
 use super::Controls;
+use super::question::Question;
 use crate::live::archive::RECORDS;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus::focus_first;
@@ -56,7 +57,7 @@ pub fn BreakButton(controls: Controls, action: ActionStatus, hook: &'static str)
     }
 }
 
-/// It needs no question, because it only acts while the archive has everything.
+/// It only acts while the archive has everything.
 #[component]
 pub fn WipeDisksButton(controls: Controls, action: ActionStatus) -> impl IntoView {
     let members = controls.live.members;
@@ -78,9 +79,19 @@ pub fn WipeDisksButton(controls: Controls, action: ActionStatus) -> impl IntoVie
                 .map(|()| String::new())
         })
     };
+    let is_asking = RwSignal::new(false);
+    let answer = Callback::new(move |is_confirmed| {
+        is_asking.set(false);
+        focus_first("[data-testid=archive-inside]");
+        if is_confirmed {
+            wipe();
+        }
+    });
+    let text = "Crash the nodes and wipe their disks? They can never run again. Writes stop until you restore new nodes from the archive.";
     view! {
-        <button type="button" data-testid="wipe-disks" class:idle=move || controls.needs_restore() title="Crashes the nodes and wipes their disks. The archive stays" on:click=once_per_click(wipe)>
-            {move || if members.read().len() == 2 { "Wipe both nodes" } else { "Wipe all nodes" }}
+        <Show when=move || is_asking.get() && !controls.needs_restore()><Question text verb="Wipe" hook="wipe-disks" answer /></Show>
+        <button class="danger" type="button" data-testid="wipe-disks" class:idle=move || controls.needs_restore() title="Crashes the nodes and wipes their disks. The archive stays" on:click=move |_| is_asking.set(true)>
+            {move || if members.read().len() == 2 { "Wipe both nodes…" } else { "Wipe all nodes…" }}
         </button>
     }
 }
@@ -202,18 +213,7 @@ enum Harm {
 #[component]
 fn Destroy(controls: Controls, action: ActionStatus) -> impl IntoView {
     let asked = RwSignal::new(None::<Harm>);
-    let ask = move |harm: Option<Harm>| {
-        asked.set(harm);
-        request_animation_frame(move || {
-            _ = focus_first(if harm.is_some() {
-                "[data-testid=keep-archive]"
-            } else {
-                "[data-testid=map-menu-close]"
-            })
-        });
-    };
-    let confirm = move |harm| {
-        ask(None);
+    let destroy = move |harm| {
         action.run(async move {
             let control = controls.client.cluster().control()?;
             match harm {
@@ -247,21 +247,20 @@ fn Destroy(controls: Controls, action: ActionStatus) -> impl IntoView {
                 "When a leader notices, it fills the archive with a new snapshot."
             }
         };
-        view! {
-            <div class="question" role="group" aria-labelledby="ask-archive">
-                <p id="ask-archive">{what}" "{then}</p>
-                <div class="acts">
-                    <button class="danger" type="button" data-testid="confirm-archive" on:click=move |_| confirm(harm)>{verb}</button>
-                    <button type="button" data-testid="keep-archive" aria-describedby="ask-archive" on:click=move |_| ask(None)>"Keep"</button>
-                </div>
-            </div>
-        }
+        let answer = Callback::new(move |is_confirmed| {
+            asked.set(None);
+            focus_first("[data-testid=map-menu-close]");
+            if is_confirmed {
+                destroy(harm);
+            }
+        });
+        view! { <Question text=Signal::derive(move || format!("{what} {}", then())) verb hook="archive" answer /> }
     };
     view! {
         <div class="acts">
             <BreakButton controls action hook="menu-break-archive" />
-            <button type="button" data-testid="damage-archive" on:click=move |_| ask(Some(Harm::Damage))>"Damage"</button>
-            <button type="button" data-testid="wipe-archive" on:click=move |_| ask(Some(Harm::Wipe))>"Wipe"</button>
+            <button type="button" data-testid="damage-archive" on:click=move |_| asked.set(Some(Harm::Damage))>"Damage…"</button>
+            <button type="button" data-testid="wipe-archive" on:click=move |_| asked.set(Some(Harm::Wipe))>"Wipe…"</button>
         </div>
         {move || asked.get().map(question)}
     }

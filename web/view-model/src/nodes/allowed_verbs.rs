@@ -23,6 +23,8 @@ pub struct AllowedVerbs {
     pub leader: u64,
     /// The number of voters in the cluster.
     pub voters: usize,
+    /// Whether the other voters that have their disks are too few for a majority.
+    pub is_disk_needed: bool,
     access: Access,
     state: State,
     has_snapshot: bool,
@@ -38,12 +40,15 @@ impl AllowedVerbs {
     pub fn new(status: &Status, id: u64, access: Access) -> Self {
         let unknown = NodeStatus::unknown(id);
         let (node, newest) = (status.node(id).unwrap_or(&unknown), status.newest());
+        let quorum = status.newest_quorum();
+        let other_disks = status.ids(|other| other.id != id && !other.has_lost_its_disk());
         Self {
             id,
             member: node.member,
             learner: newest.is_some_and(|node| node.learners.contains(&id)),
             leader: status.leader,
             voters: newest.map_or(status.nodes.len(), |node| node.voters.len()),
+            is_disk_needed: quorum.contains(id) && !quorum.is_majority(&other_disks),
             access,
             state: node.state,
             has_snapshot: node.snapshot_index > 0,

@@ -50,7 +50,14 @@ pub fn warning(verb: Verb, of: &AllowedVerbs) -> Option<String> {
         | Verb::FailNextWrite
         | Verb::RepairDisk => return None,
     };
-    Some(text)
+    let destroys_disk = !matches!(verb, Verb::Remove | Verb::Replace);
+    Some(if destroys_disk && of.is_disk_needed {
+        format!(
+            "{text} Without its disk, the majority is lost for good, and only new nodes can continue."
+        )
+    } else {
+        text
+    })
 }
 
 /// What remains after a removal.
