@@ -226,7 +226,7 @@ export const twoNodes = {
       { revive: "manual" },
       {
         title: "Turn revival off",
-        ask: "In Settings, under Single rules, set Revive to manual.",
+        ask: "In Settings, under Single rules, set “Restart crashed nodes” to manual.",
         why: "A crashed node now stays down.",
       },
     ),
@@ -250,7 +250,7 @@ export const twoNodes = {
       { revive: "auto" },
       {
         title: "Turn revival on",
-        ask: "In Settings, under Single rules, set Revive to auto.",
+        ask: "In Settings, under Single rules, set “Restart crashed nodes” to auto.",
         why: "A tab now restarts a crashed node from its disk.",
       },
     ),

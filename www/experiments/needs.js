@@ -96,9 +96,9 @@ export const fits = ({ nodes, orMore }) => (_, status) => {
 const LABELS = {
   snapshotEntries: "“Take a snapshot every”",
   catchupEntries: "“Keep for slow followers”",
-  salvage: "Salvage",
-  succession: "Succession",
-  revive: "Revive",
+  salvage: "“Read a dead leader's log”",
+  succession: "“Elect at once after a crash”",
+  revive: "“Restart crashed nodes”",
   rules: "Rules",
   preVote: "Pre-vote",
   checkQuorum: "Check quorum",
@@ -109,7 +109,7 @@ const LABELS = {
 /** The settings of an experiment that is about something which the paper's rules lack. @type {Partial<Tabraft.LiveSettings>} */
 export const PRODUCTION = { rules: "production", preVote: "auto", checkQuorum: "auto" };
 
-/** "Salvage to off and Revive to manual"; empty if all are as wanted. @param {object} wanted @param {Record<string, unknown>} now */
+/** "Pre-vote to off and Rules to paper"; empty if all are as wanted. @param {object} wanted @param {Record<string, unknown>} now */
 export const wrongSettings = (wanted, now) => {
   /** @param {unknown} value */
   const switched = (value) => (value === true ? "on" : value === false ? "off" : value);

@@ -143,10 +143,12 @@ fn Menu(
     };
     let others = move |mut all: Vec<(String, usize)>| {
         all.retain(|(name, _)| !is_own(name));
+        let is_alone = all.is_empty();
         view! {
             <p class="new">{if can.time { "New simulation" } else { "New cluster" }}<span>{[2, 3, 5].map(|nodes| view! { <NewCluster client shown guide stored taken nodes /> })}</span></p>
             <a href="?engine=sim&rules=paper&logs=1-1-1-1-1" target="_blank" rel="noopener" data-testid="first-election">"Simulate a first election"<small>"new tab"</small></a>
-            <ul aria-label="Other clusters in this browser">{all.into_iter().map(row).collect_view()}</ul>
+            <p class="new" id="other-clusters" hidden=is_alone>"Other clusters in this browser"</p>
+            <ul aria-labelledby="other-clusters">{all.into_iter().map(row).collect_view()}</ul>
         }
     };
     let entry = move |panel| view! { <PanelButton panel open on:click=move |_| actions.selected.leave()>"…"</PanelButton> };

@@ -64,6 +64,19 @@ pub fn format(setting: &Setting, settings: &Settings) -> String {
     }
 }
 
+/// The words for a choice. "auto" also says what it comes to in a cluster with this many voters.
+pub fn choice_label(choice: &str, setting: &Setting, settings: &Settings, voters: usize) -> String {
+    let mut auto = settings.clone();
+    if choice != "auto" || setting.set(&mut auto, choice).is_err() {
+        return choice.to_owned();
+    }
+    let is_on = match setting.values {
+        Values::Revive(_) => auto.revives(voters),
+        _ => !auto.is_paper,
+    };
+    format!("auto ({})", if is_on { "on" } else { "off" })
+}
+
 /// The typed value as in the URL.
 pub fn parse(typed: &str, setting: &Setting, settings: &Settings) -> Result<String, String> {
     let bounds = match &setting.values {

@@ -128,14 +128,14 @@ pub static ALL: [Setting; 19] = [
     },
     Setting {
         name: "salvage",
-        label: "Salvage",
+        label: "Read a dead leader's log",
         description: "When a leader dies, its successor reads the log from its disk. Only with production rules.",
         is_live: true,
         values: Values::Switch((|s| &s.salvage, |s| &mut s.salvage)),
     },
     Setting {
         name: "succession",
-        label: "Succession",
+        label: "Elect at once after a crash",
         description: "When a leader dies, a follower starts an election without waiting for its timeout. Only \
          with production rules.",
         is_live: true,
@@ -143,7 +143,7 @@ pub static ALL: [Setting; 19] = [
     },
     Setting {
         name: "revive",
-        label: "Revive",
+        label: "Restart crashed nodes",
         description: "Who restarts a crashed node. auto: the page, if there are two voters. all: the page, in \
              any cluster. manual: only you. A stopped node stays stopped. Only with production rules.",
         is_live: true,
@@ -151,8 +151,8 @@ pub static ALL: [Setting; 19] = [
     },
     Setting {
         name: "sit_out_ticks",
-        label: "Sit out after sleeping",
-        description: "A follower then starts no election on waking. Only with production rules.",
+        label: "Delay elections after a pause of",
+        description: "A follower that was paused this long starts no election on waking. Only with production rules.",
         is_live: true,
         values: Values::Number(
             PAUSE_TICKS,
@@ -161,8 +161,8 @@ pub static ALL: [Setting; 19] = [
     },
     Setting {
         name: "step_down_ticks",
-        label: "Step down after sleeping",
-        description: "A leader then gives up the lead. Only with production rules.",
+        label: "Step down after a pause of",
+        description: "A leader that was paused this long gives up the lead. Only with production rules.",
         is_live: true,
         values: Values::Number(
             PAUSE_TICKS,
@@ -174,8 +174,8 @@ pub static ALL: [Setting; 19] = [
     },
     Setting {
         name: "reopen_ticks",
-        label: "Restart after sleeping",
-        description: "A node then starts again from its disk.",
+        label: "Restart after a pause of",
+        description: "A node that was paused this long starts again from its disk.",
         is_live: true,
         values: Values::Number(PAUSE_TICKS, (|s| &s.reopen_ticks, |s| &mut s.reopen_ticks)),
     },

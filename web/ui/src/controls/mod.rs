@@ -200,10 +200,13 @@ impl Controls {
                 .is_none_or(|room| room.is_teacher)
     }
 
+    pub fn voters(self) -> usize {
+        self.live.status.read().newest_quorum().voters().len()
+    }
+
     /// Whether pages restart crashed nodes by themselves.
     pub fn revives(self) -> bool {
-        let voters = self.live.status.read().newest_quorum().voters().len();
-        self.client.capabilities().disks && self.settings.read().revives(voters)
+        self.client.capabilities().disks && self.settings.read().revives(self.voters())
     }
 
     /// From now on, says at `action` why a crashed node is back. That is over before anybody can see it.

@@ -110,7 +110,12 @@ pub fn SettingField(controls: Controls, setting: &'static Setting, form: &'stati
             .into_any();
     }
     let (action, notes) = (ActionStatus::keeping(), format!("{hook}-notes"));
-    let option = move |choice| view! { <option value=choice prop:selected=move || setting.get(&all.read()) == choice>{choice}</option> };
+    let option = move |choice| {
+        let label = Memo::new(move |_| {
+            settings::choice_label(choice, setting, &all.read(), controls.voters())
+        });
+        view! { <option value=choice prop:selected=move || setting.get(&all.read()) == choice>{label}</option> }
+    };
     view! {
         <div class="setting">
             <label>

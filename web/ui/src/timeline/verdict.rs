@@ -104,7 +104,7 @@ fn view(
         .map(|it| format!("{it}."))
         .collect();
     view! {
-        <h2 data-testid="trace-headline">{headline}</h2>
+        <h2 data-testid="trace-headline">{move || with_code(&headline())}</h2>
         <div class="page" role="region" tabindex="0" aria-label="Findings">
             {why}
             {began.map(|it| view! { <h3>"It began here"</h3><ol data-testid="trace-began">{it}</ol> })}
@@ -142,7 +142,7 @@ fn line(
     };
     view! {
         <li>
-            <button type="button" title="Show this moment" on:click=go>{what}</button>
+            <button type="button" title="Show this moment" on:click=go>{with_code(&what)}</button>
         </li>
     }
 }
@@ -157,6 +157,21 @@ fn headline(verdict: &Verdict) -> String {
             format!("No broken promise in the elections: {size}. The file has no log entries.")
         }
     }
+}
+
+/// The checks put commands between backticks, for terminals.
+fn with_code(sentence: &str) -> AnyView {
+    if sentence.matches('`').count() % 2 == 1 {
+        return sentence.to_owned().into_any();
+    }
+    let parts = sentence.split('`').map(str::to_owned).enumerate();
+    parts
+        .map(|(place, part)| match place % 2 {
+            0 => part.into_any(),
+            _ => view! { <span class="data">{part}</span> }.into_any(),
+        })
+        .collect_view()
+        .into_any()
 }
 
 fn capital(sentence: &str) -> String {

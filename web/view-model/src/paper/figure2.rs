@@ -4,8 +4,8 @@ use model::message::{Fields, Message, MessageKind};
 use model::{NodeStatus, Role};
 use tabraft::node::{Reason, Refused};
 
-/// The most entries whose terms are listed.
-const LISTED_MAX: u64 = 16;
+/// The most terms of a log that are listed.
+const LISTED_MAX: usize = 3;
 
 pub type Field = (&'static str, String);
 
@@ -123,25 +123,11 @@ pub fn node_fields(node: &NodeStatus) -> Vec<Field> {
     if node.term == 0 {
         return Vec::new();
     }
-    let term_at = |index| {
-        node.term_at(index)
-            .or((index == node.snapshot_index).then_some(node.snapshot_term))
-    };
-    let terms = Vec::from_iter(
-        (node.last_index.saturating_sub(LISTED_MAX) + 1..=node.last_index)
-            .filter_map(term_at)
-            .map(|term| term.to_string()),
-    );
-    let earlier = if (terms.len() as u64) < node.last_index {
-        "… "
-    } else {
-        ""
-    };
     let vote = (node.vote != 0).then(|| node.vote.to_string());
     let mut fields = vec![
         ("currentTerm", node.term.to_string()),
         ("votedFor", vote.unwrap_or("null".to_owned())),
-        ("log[].term", format!("{earlier}{}", terms.join(" "))),
+        ("log[].term", log_terms(node)),
     ];
     if node.is_hosted() {
         fields.extend([
@@ -160,4 +146,40 @@ pub fn node_fields(node: &NodeStatus) -> Vec<Field> {
         ]);
     }
     fields
+}
+
+/// "2 in entries 2–6, 3 in entry 7".
+fn log_terms(node: &NodeStatus) -> String {
+    if node.terms.is_empty() {
+        return format!("{} at the snapshot's end", node.snapshot_term);
+    }
+    let ends = node
+        .terms
+        .iter()
+        .skip(1)
+        .map(|(next, _)| next.saturating_sub(1))
+        .chain([node.last_index]);
+    let spans = node.terms.iter().zip(ends).map(|(&(first, term), last)| {
+        if first == last {
+            format!("{term} in entry {first}")
+        } else {
+            format!("{term} in entries {first}–{last}")
+        }
+    });
+    let skipped = node.terms.len().saturating_sub(LISTED_MAX);
+    let earlier = (skipped > 0).then(|| "…".to_owned());
+    Vec::from_iter(earlier.into_iter().chain(spans.skip(skipped))).join(", ")
+}
+
+#[test]
+fn each_term_of_a_log_names_its_entries() {
+    let node = NodeStatus {
+        terms: vec![(2, 2), (3, 5), (4, 6), (9, 307)],
+        last_index: 40,
+        ..NodeStatus::unknown(1)
+    };
+    assert_eq!(
+        log_terms(&node),
+        "…, 5 in entry 3, 6 in entries 4–8, 307 in entries 9–40"
+    );
 }
