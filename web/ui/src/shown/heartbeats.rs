@@ -18,9 +18,8 @@ use view_model::map::heartbeats::fits;
 /// In each round, the nodes get time to answer, and then the stylesheet to animate.
 const ANSWER_MS: u32 = 250;
 const MOTION_MS: u32 = 1_100;
-/// How many rounds follow the opening of the page, and each use of a pointer or a key.
-const ROUNDS_AT_FIRST: u32 = 2;
-const ROUNDS_AFTER_INPUT: u32 = 22;
+/// A minute of rounds follows the page's appearance, and each use of a pointer or a key.
+const ROUNDS: u32 = 60_000_u32.div_ceil(ANSWER_MS + MOTION_MS);
 
 impl Shown {
     /// The heartbeats of this round.
@@ -69,13 +68,17 @@ pub fn sample(client: Client, shown: Shown) {
             *rounds_left.write_value() -= 1;
         }
     };
-    let wake = move |rounds: u32| {
-        if std::mem::replace(&mut *rounds_left.write_value(), rounds) == 0 {
+    let wake = move || {
+        if std::mem::replace(&mut *rounds_left.write_value(), ROUNDS) == 0 {
             spawn_local(run());
         }
     };
-    wake(ROUNDS_AT_FIRST);
+    Effect::new(move |_| {
+        if shown.is_visible.get() {
+            wake()
+        }
+    });
     for event in ["pointermove", "pointerdown", "keydown"] {
-        window_event_listener_untyped(event, move |_| wake(ROUNDS_AFTER_INPUT));
+        window_event_listener_untyped(event, move |_| wake());
     }
 }
