@@ -284,11 +284,11 @@ fn keeping_fewer_entries_compacts_at_once() {
     let mut cluster = Steered::led(settings, 3);
     cluster.puts("key", 30);
     cluster.run(1_000);
-    let first = |cluster: &Steered| cluster.world.node(1).unwrap().log().first();
+    let first = |cluster: &Steered| cluster.world.hosts[&1].node().unwrap().log().first();
     assert_eq!(first(&cluster), 2);
     settings.limits.catchup_entries = 0;
     cluster.world.configure(settings.limits);
-    let snapshot = cluster.world.node(1).unwrap().snapshot().0;
+    let snapshot = cluster.world.hosts[&1].node().unwrap().snapshot().0;
     assert!(snapshot > 2 && first(&cluster) == snapshot + 1);
     cluster.all_is_there();
 }
