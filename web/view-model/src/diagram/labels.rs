@@ -1,6 +1,8 @@
 //! Places texts so that none covers another, or seems to belong to another arrow. A text without a
 //! place is left out.
 
+use crate::map::ring::{Area, Link, Point};
+
 /// The width of a letter and the height of a line, in pixels. Few fonts are wider.
 const LETTER: f64 = 7.3;
 const LINE: f64 = 13.0;
@@ -37,6 +39,27 @@ pub fn is_clear(lines: &[Line], text: &str, place: (f64, f64)) -> bool {
             .fold(f64::INFINITY, f64::min)
     };
     nearest(true) + NEARER < nearest(false)
+}
+
+/// How many arrows with other texts a label at this place would cover.
+pub fn covered(lines: &[Line], text: &str, (x, y): (f64, f64)) -> usize {
+    let area = Area::around(
+        Point { x, y },
+        2.0 * (Labels::half_width(text) - SPACE),
+        LINE,
+    );
+    let crosses = |line: &&Line| {
+        let [from, to] = [line.from, line.to].map(|(x, y)| Point { x, y });
+        line.text != text
+            && Link {
+                a: 0,
+                b: 0,
+                from,
+                to,
+            }
+            .crosses(area)
+    };
+    lines.iter().filter(crosses).count()
 }
 
 pub struct Labels {

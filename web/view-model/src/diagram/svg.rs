@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use super::arrows::{Arrow, Fate, arrows};
 use super::columns::{Columns, FOLD, Placed};
-use super::labels::{Labels, Line, is_clear};
+use super::labels::{Labels, Line, covered, is_clear};
 use super::{Drawing, LISTED_MAX, NAMES, View, words};
 use crate::text::figures::{duration, short_id};
 use crate::text::markup::escaped;
@@ -753,8 +753,12 @@ impl<'a> Painter<'a> {
             } in self.labels.iter().filter(|label| label.rank == rank)
             {
                 let rounded = places.iter().map(|(x, y)| (x.round(), y.round()));
-                let clear =
-                    rounded.filter(|place| !is_of_arrow || is_clear(&self.lines, text, *place));
+                let covers = |place: &Place| covered(&self.lines, text, *place);
+                let mut clear = Vec::from_iter(rounded.filter(|place| {
+                    !is_of_arrow
+                        || is_clear(&self.lines, text, *place) && (rank < 2 || covers(place) == 0)
+                }));
+                clear.sort_by_cached_key(covers);
                 if let Some((x, y)) = self.room.place(text, clear) {
                     let class = class.replace("lost", "dropped");
                     self.svg += &format!(

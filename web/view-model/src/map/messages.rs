@@ -107,8 +107,9 @@ pub fn place(ring: &Ring, flights: &[Flight<'_>]) -> Vec<Option<MessageLabel>> {
         labels
             .iter()
             .zip(flights)
-            .all(|(label, Flight { message, .. })| {
+            .all(|(label, Flight { message, reach, .. })| {
                 label.is_some()
+                    || *reach < 1.0
                     || message.is_heartbeat()
                     || ring.way(message.from, message.to).is_none()
             })
@@ -172,7 +173,13 @@ fn place_all(ring: &Ring, flights: &[Flight<'_>], has_words: bool) -> Vec<Option
         // Without a link, a label may leave its line to avoid a node.
         let detour = (DETOUR + ring.card.strip).copysign(ring.height / 2.0 - way.from.y);
         let detours = if meets_wall { &[detour][..] } else { &[] };
-        labels[n] = [(lifts, &cards[..]), (detours, &cards), (lifts, &[])]
+        // Only a sign that will arrive may touch a card, on a link that is too short for it.
+        let on_cards = if has_words && !text.is_empty() || flight.reach < 1.0 {
+            &[][..]
+        } else {
+            lifts
+        };
+        labels[n] = [(lifts, &cards[..]), (detours, &cards), (on_cards, &[])]
             .into_iter()
             .find_map(|(lifts, avoided)| {
                 place_one(*flight, way, &text, lifts, avoided, &mut taken)
@@ -205,9 +212,13 @@ fn place_one(
                         .zip(trail)
                         .any(|(theirs, own)| theirs.touches(own))
                 };
-                if !taken.iter().any(meets)
-                    && !avoided.iter().any(|card| card.touches(area(text, at(4))))
-                {
+                // A lost message stays near its sender, and would cover it all the way.
+                let covered = if flight.reach < 1.0 {
+                    trail[0].with(trail[3])
+                } else {
+                    area(text, at(4))
+                };
+                if !taken.iter().any(meets) && !avoided.iter().any(|card| card.touches(covered)) {
                     taken.push(trail);
                     return Some(MessageLabel {
                         text: text.to_owned(),
@@ -337,9 +348,10 @@ fn a_label_at_a_wall_covers_no_node() {
         };
         let label = place(&ring, &[flight]).remove(0).unwrap();
         assert!(label.text.starts_with(&format!("{from}→2")));
-        let covered = ring
-            .ids()
-            .find(|id| ring.body(*id).touches(area(&label.text, label.to)));
+        let covered = ring.ids().find(|id| {
+            ring.body(*id)
+                .touches(area(&label.text, label.from).with(area(&label.text, label.to)))
+        });
         assert_eq!(covered, None, "{label:?}");
     }
 }
