@@ -76,7 +76,13 @@
       add(parent, "polygon", { points: points.join(" "), fill: style.backgroundColor });
       return;
     }
-    if (style.backgroundColor !== "rgba(0, 0, 0, 0)") add(parent, "rect", { ...box, rx, fill: style.backgroundColor });
+    const inset = style.backgroundClip === "padding-box" ? parseFloat(style.borderLeftWidth) : 0;
+    const filled = { ...box, x: box.x + inset, width: Math.max(0, box.width - 2 * inset), fill: style.backgroundColor };
+    if (style.backgroundColor !== "rgba(0, 0, 0, 0)") {
+      add(parent, "rect", { ...filled, rx });
+      // Only the upper corners of a role's band and of a tab are round.
+      if (rx && !parseFloat(style.borderBottomLeftRadius)) add(parent, "rect", { ...filled, y: box.y + rx, height: box.height - rx });
+    }
     const shadow = /^(.+\)) 0px (\S+)px 0px (\S+)px( inset)?$/.exec(style.boxShadow);
     if (shadow) {
       const [color, down, spread, isInset] = [shadow[1], Number(shadow[2]), Number(shadow[3]), shadow[4]];

@@ -62,7 +62,7 @@ pub fn Clusters(
                 aria-expanded=move || is_open.get().to_string() on:click=move |_| selected.toggle(Selection::Clusters)>
                 <span translate="no">{name}</span><span>{move || Some(size(shown.members.read().len())).filter(|size| !size.is_empty()).map(|size| format!(" · {size}"))}</span>
             </button>
-            <div class="menu over-map" id="cluster-menu" role="dialog" aria-label="Cluster" hidden=move || !is_open.get() on:click:capture=guard_double_clicks()>
+            <div class="card raised menu over-map" id="cluster-menu" role="dialog" aria-label="Cluster" hidden=move || !is_open.get() on:click:capture=guard_double_clicks()>
                 <Later or=is_open><Menu client shown controls guide actions open is_open /></Later>
             </div>
         </div>
@@ -229,7 +229,7 @@ fn NewCluster(
         ""
     };
     view! {
-        <a data-testid=format!("new-cluster-{nodes}") href=new_link(client, &free_name(), nodes) target="_blank" rel="noopener" on:click=follow
+        <a class="button" data-testid=format!("new-cluster-{nodes}") href=new_link(client, &free_name(), nodes) target="_blank" rel="noopener" on:click=follow
             on:auxclick=move |event| _ = prepare(&event) on:contextmenu=move |event| _ = prepare(&event)>{format!("{nodes} nodes{archive}")}</a>
     }
 }

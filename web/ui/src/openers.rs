@@ -1,4 +1,4 @@
-//! The buttons below the logs, which open the diagram of messages and the inside of a node.
+//! The buttons in the heading of the logs, which open the diagram of messages and the inside of a node.
 
 use leptos::prelude::*;
 
@@ -127,10 +127,8 @@ pub fn Openers(shown: Shown, diagram: DiagramSwitch, selected: Selected) -> impl
         }
     };
     view! {
-        <div class="openers">
-            <button type="button" data-testid="show-diagram" aria-controls="diagram"
-                aria-expanded=move || diagram.is_open.get().to_string() on:click=move |_| diagram.toggle()>"Messages"</button>
-            <button type="button" data-testid="show-inside" hidden=move || !shown.has_inside() on:click=look_inside>"Inside a node"</button>
-        </div>
+        <button type="button" data-testid="show-diagram" aria-controls="diagram"
+            aria-expanded=move || diagram.is_open.get().to_string() on:click=move |_| diagram.toggle()>"Messages"</button>
+        <button type="button" data-testid="show-inside" hidden=move || !shown.has_inside() on:click=look_inside>"Inside a node"</button>
     }
 }

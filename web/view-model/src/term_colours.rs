@@ -5,7 +5,7 @@
 
 use model::NodeStatus;
 
-/// As many as `logs.css` has classes `term-0`, `term-1` and so on.
+/// As many as `parts.css` has classes `term-0`, `term-1` and so on.
 const COLOURS: u64 = 6;
 /// How far a term moves on in the colours, best first. The nearest ones belong to the terms before and after it.
 const SHIFTS: [u64; COLOURS as usize] = [0, 3, 2, 4, 1, 5];

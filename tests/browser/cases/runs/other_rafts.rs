@@ -33,7 +33,7 @@ pub async fn run_of_another_raft(case: &Case) -> Result<()> {
     tab.shows_numbers("trace-headline", &[1, 6, 9]).await?;
     tab.shows_claims(|all| led_terms(all) == [1, 1]).await?;
     tab.says("past-moment", "0.600 s").await?;
-    let cells = "return [...document.querySelectorAll('tbody.card')]\
+    let cells = "return [...document.querySelectorAll('.nodes tbody[id]')]\
                  .map((it) => ['.id', '.term', '.vote', '.commit'].map((at) => it.querySelector(at).textContent).join())";
     let rows: Vec<String> = tab.query(cells).await?;
     ensure!(

@@ -33,7 +33,10 @@ pub async fn data_on_the_cards(case: &Case) -> Result<()> {
         shows_data(&tab, leader, &new).await?;
         shows_data(&tab, other, &old).await?;
         tab.call("crash", json!([other])).await?;
-        shows_data(&tab, other, &[]).await?;
+        tab.until(&format!(
+            "the('map-data-{other}').closest('.stopped .none')"
+        ))
+        .await?;
         tab.call("heal", json!([])).await?;
         tab.call("start", json!([other])).await?;
         shows_data(&tab, other, &new).await?;

@@ -12,7 +12,7 @@ const WATCH: &str = "
     harness.hadDots = false;
     new MutationObserver(() => {
         harness.hadDots ||= stage.querySelector('.heartbeats b') !== null;
-        for (const { className, textContent } of stage.querySelectorAll('.flights.sampled > b')) harness.labels.push(`${textContent} ${className}`.trim());
+        for (const { className, textContent } of stage.querySelectorAll('.flights.sampled > b')) harness.labels.push(`${textContent} ${className.replace(/pill ?/, '')}`.trim());
     }).observe(stage, { childList: true, subtree: true });";
 
 /// The map shows the entries of a write with their labels, and which are lost. Recorded heartbeats appear only on request. A

@@ -32,7 +32,7 @@ pub fn Entries(
     let differs = Memo::new(move |_| !controls.differences.read().nodes.is_empty());
     let remark = move || match behaviour.get() {
         _ if differs.get() => " differ".to_owned(),
-        Some(behaviour) => format!(" like {}", behaviour.name()),
+        Some(behaviour) => format!(" {}", behaviour.name()),
         None => " custom".to_owned(),
     };
     // The past may have had other settings. A cluster's own are read with its members.
@@ -46,7 +46,7 @@ pub fn Entries(
         <div id="bar-entries" class:menu=is_open on:click=move |_| selected.close()>
             <PanelButton panel=Panel::Measure open />
             {shown.capabilities.control.then(|| view! {
-                <PanelButton panel=Panel::Settings open><small hidden=move || !is_unusual() data-claims=remark>{remark}</small></PanelButton>
+                <PanelButton panel=Panel::Settings open><small class="pill" hidden=move || !is_unusual() data-claims=remark>{remark}</small></PanelButton>
             })}
             <PanelButton panel=Panel::Inspect open />
             {opener("help-open", "Help", "help-entries")}

@@ -99,7 +99,7 @@ pub fn Bar(
             </h1>
             {clusters}
             <div class="state">
-                <span class=move || format!("badge {}", class(badge.get())) data-testid="badge"
+                <span class=move || format!("pill badge {}", class(badge.get())) data-testid="badge"
                     data-claims=move || format!("{:?}", badge.get())>
                     <svg viewBox="-8 -8 16 16" aria-hidden="true">
                         <path d=move || mark(badge.get())></path>
@@ -151,7 +151,7 @@ fn Remedy(
     let claims = move || help.get().map(|help| format!("{help:?}"));
     let label = move || help.get().map(Help::label).unwrap_or_default();
     view! {
-        <button type="button" data-testid="help" data-claims=claims node_ref=button on:click=once_per_click(act)>
+        <button class="primary" type="button" data-testid="help" data-claims=claims node_ref=button on:click=once_per_click(act)>
             {label}
         </button>
     }
@@ -192,8 +192,7 @@ fn json(claims: &[Claim]) -> Option<String> {
 fn class(badge: Badge) -> &'static str {
     match badge {
         Badge::Healthy => "good",
-        Badge::Degraded => "",
-        Badge::Electing | Badge::Waiting | Badge::Restoring => "warn",
+        Badge::Degraded | Badge::Electing | Badge::Waiting | Badge::Restoring => "warn",
         Badge::NoQuorum | Badge::Broken => "bad",
         Badge::Starting | Badge::Recorded | Badge::Offline => "off",
     }

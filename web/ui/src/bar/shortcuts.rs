@@ -271,7 +271,7 @@ pub fn ShortcutsDialog(shortcuts: Shortcuts) -> impl IntoView {
         }
     });
     view! {
-        <dialog class="shortcuts" aria-labelledby="shortcuts-title" data-testid="keys-dialog"
+        <dialog class="card raised shortcuts" aria-labelledby="shortcuts-title" data-testid="keys-dialog"
             node_ref=shortcuts.dialog on:close=closed>
             <div class="head">
                 <h2 id="shortcuts-title">"Keyboard"</h2>

@@ -114,7 +114,7 @@ pub fn CardButtons(
         };
         view! {
             <button type="button" hidden=move || words().is_none() data-testid=move || words().map(|(_, hook)| format!("card-{hook}-{id}"))
-                class:primary=move || matches!(buttons.get()[place], Some(Button::Reopen | Button::Verb(Verb::Start | Verb::Resume)))
+                class:danger=move || buttons.get()[place] == Some(Button::Verb(Verb::Crash))
                 aria-label=move || words().map(|(label, _)| format!("{label}: node {id}"))
                 aria-disabled=move || is_spent().then_some("true") on:click=click on:pointerleave=move |_| held.set(None)>
                 {move || words().map(|(label, _)| label)}

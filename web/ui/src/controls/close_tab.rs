@@ -22,7 +22,7 @@ pub fn CloseTab(
         });
     };
     view! {
-        <button type="button" data-testid=format!("close-tab-{id}") aria-label=format!("Close {name}")
+        <button class="quiet" type="button" data-testid=format!("close-tab-{id}") aria-label=format!("Close {name}")
             title="Closes this browser tab" hidden=viewing on:click=close>"×"</button>
     }
 }

@@ -93,7 +93,7 @@ fn LinkButton(
         }
     };
     view! {
-        <button type="button" title=format!("Link {}–{}", link.a, link.b) aria-label=words
+        <button class="bare" type="button" title=format!("Link {}–{}", link.a, link.b) aria-label=words
             data-cut=move || ways.get().is_cut()
             style:left=rem(middle.x) style:top=rem(middle.y)
             style:width=rem(link.length()) style=("--turn", format!("{turn:.1}deg"))

@@ -14,7 +14,7 @@ pub(super) fn VerbButton(node: NodeControls, verb: Verb, press: Callback<Verb>) 
     let asks = warning(verb, &node.allowed.read_untracked()).is_some();
     view! {
         <Show when=move || node.allows(verb)>
-            <button type="button" data-testid=format!("{}-{}", verb.hook(), node.id) title=verb.meaning()
+            <button class:danger=asks || verb == Verb::Crash type="button" data-testid=format!("{}-{}", verb.hook(), node.id) title=verb.meaning()
                 on:click=once_per_click(move || press.run(verb))>{verb.label()}{asks.then_some("…")}</button>
         </Show>
     }
@@ -30,7 +30,7 @@ pub fn InsideVerbs(node: NodeControls, action: ActionStatus) -> impl IntoView {
             }
         };
         view! {
-            <button type="button" data-testid=format!("{}-{}", verb.hook(), node.id) title=verb.meaning() on:click=press
+            <button class:danger=verb == Verb::Crash type="button" data-testid=format!("{}-{}", verb.hook(), node.id) title=verb.meaning() on:click=press
                 aria-disabled=move || action.disabled().or((!node.allows(verb)).then_some("true"))>{verb.label()}</button>
         }
     })

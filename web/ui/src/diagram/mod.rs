@@ -108,7 +108,7 @@ pub fn Diagram(
             coming.with(|all| all.iter().find(|it| it.0 == id).and_then(|it| it.2))
         });
         view! {
-            <button type="button" class:unseen=move || place.get().is_none() data-testid=format!("coming-{id}") title=what.clone()
+            <button class="bare" type="button" class:unseen=move || place.get().is_none() data-testid=format!("coming-{id}") title=what.clone()
                 aria-label=format!("Coming: {what}") aria-haspopup="dialog"
                 style:left=move || place.get().map(|at| rem(at.0)) style:top=move || place.get().map(|at| rem(at.1))
                 on:click=move |_| selected.toggle(Selection::Event(id))></button>

@@ -103,7 +103,7 @@ pub fn ResetScreen(reset: RwSignal<Option<Stage>>) -> impl IntoView {
         }
     };
     view! {
-        <dialog class="reset" aria-labelledby="reset-said" data-testid="reset-screen" node_ref=dialog
+        <dialog class="card raised reset" aria-labelledby="reset-said" data-testid="reset-screen" node_ref=dialog
             on:cancel=stay>
             <h2 id="reset-said" data-testid="reset-said" data-claims=claims>
                 <span role="status">{move || reset.get().map(|stage| head(&stage))}</span>

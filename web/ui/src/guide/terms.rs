@@ -23,7 +23,7 @@ impl Terms {
             match term {
             None => text.to_owned().into_any(),
             Some(term) => view! {
-                <button class="defined" type="button" aria-expanded=move || (self.0.get() == Some(term)).to_string()
+                <button class="bare defined" type="button" aria-expanded=move || (self.0.get() == Some(term)).to_string()
                     on:click=move |_| self.0.update(|open| *open = (*open != Some(term)).then_some(term))>
                     {text.to_owned()}
                 </button>

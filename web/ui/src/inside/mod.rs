@@ -207,7 +207,7 @@ fn Panel(
     };
     let is_replay = move || step.get().is_some() && position.is_replay();
     view! {
-        <section class="inside" aria-labelledby="inside-title" data-testid="inside" data-id=open hidden=move || open.get().is_none()
+        <section class="card inside" aria-labelledby="inside-title" data-testid="inside" data-id=open hidden=move || open.get().is_none()
             class:simulated=shown.capabilities.time class:replay=is_replay data-step=move || step.get().map(|step| format!("{step:?}")) on:keydown=on_escape(close)>
             <div class="head">
                 <h2 id="inside-title" tabindex="-1">

@@ -49,7 +49,7 @@ fn cell(cell: Cell) -> AnyView {
         state => state,
     };
     let (mut class, mut about) = (
-        format!("cell {}", cell.class),
+        format!("log-entry cell {}", cell.class),
         format!("Entry {}", grouped(index)),
     );
     if let Some(entry) = &cell.entry {
@@ -68,12 +68,12 @@ fn cell(cell: Cell) -> AnyView {
             key: Some(key),
             value: Some(value),
             ..
-        } => view! { <span class="key">{data(&key)}</span>" = "<span>{data(&value)}</span> }
+        } => view! { <span class="key">{data(&key)}</span><span>" = "{data(&value)}</span> }
             .into_any(),
         Entry { text, .. } if text.is_empty() => "…".into_any(),
         Entry { text, .. } => view! { <span>{data(&text)}</span> }.into_any(),
     };
-    view! { <b class=class style:grid-column=place data-index=index title=title><span class="unseen">{about}</span><span translate="no">{text}</span></b> }.into_any()
+    view! { <b class=class style:grid-column=place data-index=index title=title><span class="unseen">{about}</span><span class="command" translate="no">{text}</span></b> }.into_any()
 }
 
 pub fn pair(pair: &Pair, source: Option<Source>) -> AnyView {

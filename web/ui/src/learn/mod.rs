@@ -113,7 +113,7 @@ fn Dialog(guide: GuideState, client: Client, shown: Shown) -> impl IntoView {
             <link rel="stylesheet" href=files::address("learn.css") on:load=move |_| has_styles.set(true) on:error=move |_| has_styles.set(true) />
         })}
         // The page's shortcuts lead to what the dialog covers.
-        <dialog class="learn" id="learn" data-testid="learn" aria-labelledby="learn-title" node_ref=dialog
+        <dialog class="card raised learn" id="learn" data-testid="learn" aria-labelledby="learn-title" node_ref=dialog
             on:close=closed on:click=click on:keydown=|event| event.stop_propagation()>
             <div class="head">
                 <h2 id="learn-title">"Learn Raft"</h2>

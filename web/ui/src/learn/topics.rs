@@ -62,7 +62,7 @@ pub fn Topics(
         view! {
             <li class:done=lesson.is_done>
                 <a class:next=is_next data-testid=format!("course-{}", lesson.name.replacen('=', "-", 1)) href=lesson.link.clone() target="_blank" rel="noopener" on:click=move |event| follow.run(event)>
-                    <i>{verb}</i>{words(&lesson)}{is_next.then(|| view! { <b data-testid="learn-continue">{offer}</b> })}
+                    <i>{verb}</i>{words(&lesson)}{is_next.then(|| view! { <b class="button primary" data-testid="learn-continue">{offer}</b> })}
                 </a>
             </li>
         }

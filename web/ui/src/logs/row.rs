@@ -200,7 +200,7 @@ fn draw(
             let end = format!("up to {}", grouped(index));
             let covered = format!("{:.3}%", (kept.end - kept.start).max(0.0));
             return view! {
-                <b class={if index > 1 { "folded" } else { "folded minor" }} title=format!("Snapshot {end}") style:left=left style:width=width style:padding-right=covered>
+                <b class={if index > 1 { "log-entry folded" } else { "log-entry folded minor" }} title=format!("Snapshot {end}") style:left=left style:width=width style:padding-right=covered>
                     <span>"snapshot"</span><span>{end.clone()}</span>
                 </b>
             }.into_any();
@@ -221,11 +221,18 @@ fn draw(
         ))
     );
     view! {
-    <b class=format!("{class}{classes} term-{}", colours.of(term)) title=title style:left=left style:width=width>
-        {command.map(|it| view! { <span class="command">{isolated(&cell_text(it))}</span> })}
+    <b class=format!("log-entry {class}{classes} term-{}", colours.of(term)) title=title style:left=left style:width=width>
+        {command.map(command_text)}
         <i><span>"t"</span>{term}</i>
     </b>
 }.into_any()
+}
+
+/// The key is an element of its own, because it gives way before the value does.
+pub fn command_text(command: Command) -> impl IntoView {
+    let text = cell_text(command);
+    let (key, rest) = text.split_at(text.find(" = ").unwrap_or(0));
+    view! { <span class="command"><span class="key">{isolated(key)}</span><span>{isolated(rest)}</span></span> }
 }
 
 fn claims(node: &NodeStatus) -> Option<String> {

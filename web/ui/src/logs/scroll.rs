@@ -13,7 +13,7 @@ use view_model::logs::window::{Kept, View, Window};
 /// The width of an entry in pixels: with only its term, and with its command.
 const ENTRY: [f64; 2] = [NARROW, 136.0];
 /// With the paper's rules, entries shrink within these widths so that the whole log fits.
-const PAPER_ENTRY: [f64; 2] = [25.0, 108.0];
+const PAPER_ENTRY: [f64; 2] = [25.0, 132.0];
 /// The fewest entries in view.
 const ENTRIES_MIN: u64 = 3;
 /// Narrower entries have no room for their commands.

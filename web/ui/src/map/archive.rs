@@ -62,10 +62,10 @@ pub fn Archive(
     let cell = move |entry: Option<&Entry>| {
         match entry {
         Some(entry) => view! {
-            <b class=format!("term-{}", shown.term_colours.read().of(entry.term)) class:minor=entry.key.is_none() translate="no"
+            <b class=format!("log-entry committed term-{}", shown.term_colours.read().of(entry.term)) class:minor=entry.key.is_none() translate="no"
                 title=format!("Entry {} of term {}", entry.index, entry.term)>{data(&entry.text)}</b>
         }.into_any(),
-        None => view! { <b class="bad">"damaged"</b> }.into_any(),
+        None => view! { <b class="log-entry bad">"damaged"</b> }.into_any(),
     }
     };
     let wal = move || {
@@ -75,7 +75,7 @@ pub fn Archive(
     };
     view! {
         {move || restore.get().filter(|restore| restore.step < RestoreStep::Start).map(|restore| view! { <NewNodes shown restore /> })}
-        <section class="archive" class:fails=move || state.get().is_some_and(|state| state != ArchiveState::Complete) aria-labelledby="archive-title"
+        <section class="card archive" class:fails=move || state.get().is_some_and(|state| state != ArchiveState::Complete) aria-labelledby="archive-title"
             data-testid="archive" data-claims=move || format!("{:?} step={:?}", state.get().unwrap_or_default(), step())>
             <div class="head">
                 <h3 id="archive-title">"Archive"</h3>
@@ -100,7 +100,7 @@ pub fn Archive(
 fn NewNodes(shown: Shown, restore: RestoreStatus) -> impl IntoView {
     let card = |id, class: &'static str, word: &'static str, below: String, pairs: String| {
         view! {
-            <li class=class data-testid=format!("restore-node-{id}")>
+            <li class=format!("card {class}") data-testid=format!("restore-node-{id}")>
                 <i>{short_id(id)}</i><b>{word}</b><small>{below}</small><p class="data" translate="no">{isolated(&pairs)}</p>
             </li>
         }

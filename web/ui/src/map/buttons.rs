@@ -85,14 +85,14 @@ pub fn NodeButtons(
                 style:width=rem(body.right - body.left) style:height=rem(body.bottom - body.top)
                 style=("--strip", rem(strip)) style=("--below", rem(below)) style=("--buttons", rem(room_for_buttons))
                 on:pointerdown=grab on:pointermove=move |event| drag.follow(&event) on:pointerup=release on:pointercancel=move |_| drag.end()>
-                <button type="button" aria-label=move || words(switches()) aria-haspopup=move || (!switches()).then_some("dialog")
+                <button class="bare" type="button" aria-label=move || words(switches()) aria-haspopup=move || (!switches()).then_some("dialog")
                     aria-expanded=move || selected.is(Selection::Node(id)).to_string()
                     hidden=move || shown.viewing.get() && !switches() data-node=id data-testid=format!("map-open-{id}")
                     class:dragged=move || drag.offset().is_some() style:translate=move || drag.offset()
                     data-drop=move || target().map(|(_, change)| drop_label(&change))
                     on:click=move |event| press(event, untrack(switches))></button>
                 {(strip > 0.0).then(|| view! {
-                    <button class="look" type="button" aria-label=move || words(!is_open()) aria-describedby=format!("map-data-{id}")
+                    <button class="bare look" type="button" aria-label=move || words(!is_open()) aria-describedby=format!("map-data-{id}")
                         data-testid=format!("inside-{id}") on:click=move |event| press(event, !untrack(is_open))></button>
                 })}
                 {(room_for_buttons > 0.0).then(|| view! { <CardButtons controls id action is_tab_closed is_wiped /> })}

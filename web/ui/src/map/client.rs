@@ -46,7 +46,7 @@ pub fn ClientLabel(request: Memo<Option<Request>>) -> impl IntoView {
             .map(|request| format!("{:?} node={}", request.outcome, request.node))
     };
     view! {
-        <p class="map-client" data-testid="client" data-claims=claims title="Cut links don't affect the client: it reaches every node that runs">
+        <p class="card map-client" data-testid="client" data-claims=claims title="Cut links don't affect the client: it reaches every node that runs">
             <b>"client"</b>
             {move || request.get().map(|Request { text, outcome, .. }| view! {
                 <span class="data" translate="no">{text}</span><b class=outcome.look().1>{outcome.look().0}</b>

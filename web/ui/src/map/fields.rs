@@ -41,7 +41,7 @@ pub fn NodeFields(fields: Memo<Vec<Field>>) -> impl IntoView {
         };
         let term = match figure2::field_remark(name) {
             Some(_) => view! {
-                <button type="button" data-testid=format!("field-{name}") title="Differs from the paper"
+                <button class="bare defined" type="button" data-testid=format!("field-{name}") title="Differs from the paper"
                     aria-expanded=move || (opened.get() == name).to_string() on:click=toggle>{name}</button>
             }.into_any(),
             None => name.into_any(),

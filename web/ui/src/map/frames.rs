@@ -1,4 +1,4 @@
-//! A frame around the nodes of each tab or device. That of a closed tab is dashed.
+//! Shows which nodes share a tab or a device, and its name.
 
 use leptos::prelude::*;
 
@@ -10,42 +10,66 @@ use crate::shown::Shown;
 use view_model::map::frames::Frame;
 use view_model::map::ring::Area;
 
-/// The room between the cards of several nodes and their frame.
-const AROUND: f64 = 5.0;
+/// Whether a frame has several nodes, and the cluster has no others.
+fn has_all(shown: Shown, frame: &Frame) -> bool {
+    frame.nodes.len() > 1 && frame.nodes.len() == shown.members.read().len()
+}
+
+/// A patch below the cards and links of each tab that has some of the nodes.
+#[component]
+pub fn FramePatches(shown: Shown, all: Memo<Vec<Frame>>) -> impl IntoView {
+    let draw = move |frame: Frame| {
+        let corners = String::from_iter(
+            frame
+                .hull
+                .0
+                .iter()
+                .map(|at| format!("{:.0},{:.0} ", at.x, at.y)),
+        );
+        (frame.nodes.len() > 1 && !has_all(shown, &frame))
+            .then(|| view! { <polygon class="frame-patch" points=corners></polygon> })
+    };
+    move || all.get().into_iter().filter_map(draw).collect_view()
+}
 
 #[component]
 pub fn Frames(
     shown: Shown,
     controls: Controls,
     all: Memo<Vec<Frame>>,
-    /// The size of the map, if a frame with all nodes should fill it.
-    filled: Option<(f64, f64)>,
+    /// The size of the map. A frame with all nodes fills it.
+    size: (f64, f64),
     action: ActionStatus,
 ) -> impl IntoView {
-    let draw = move |Frame { home, nodes, area }: Frame, all: &[Frame]| {
-        let is_alone = all.len() == 1;
-        let has_all = nodes.len() == shown.members.read().len();
-        let (area, around) = match (nodes.len(), filled) {
-            (1, _) => (area, 0.0),
-            (_, Some(size)) if has_all => (
-                Area {
-                    right: size.0,
-                    bottom: size.1,
-                    ..Area::default()
-                },
-                0.0,
-            ),
-            _ => (area, AROUND),
+    let draw = move |frame: Frame| {
+        let (is_alone, has_all) = (all.read().len() == 1, has_all(shown, &frame));
+        let Frame {
+            home,
+            nodes,
+            named_card,
+            is_continued,
+            ..
+        } = frame;
+        let area = if has_all {
+            Area {
+                right: size.0,
+                bottom: size.1,
+                ..Area::default()
+            }
+        } else {
+            named_card
         };
         // The last tab would take the page with it.
-        let can_close = shown.capabilities.disks && !home.is_closed() && !is_alone;
-        let first = nodes[0];
-        let name = home.title(is_alone);
-        let state = (home.is_here && !is_alone).then_some(" (this)");
+        let can_close = shown.capabilities.disks && !home.is_closed() && !is_alone && !is_continued;
+        let (first, name) = (nodes[0], home.title(is_alone));
+        let state = if is_continued {
+            Some(", too")
+        } else {
+            (home.is_here && !is_alone).then_some(" (this)")
+        };
         view! {
-            <div class="frame" class:closed=home.is_closed() class:shared={nodes.len() > 1} data-testid=format!("frame-{first}")
-                style:left=rem(area.left - around) style:top=rem(area.top - around)
-                style:width=rem(area.right - area.left + 2.0 * around) style:height=rem(area.bottom - area.top + 2.0 * around)>
+            <div class="frame" class:closed=home.is_closed() class:whole=has_all class:continued=is_continued data-testid=format!("frame-{first}")
+                style:left=rem(area.left) style:top=rem(area.top) style:width=rem(area.right - area.left) style:height=rem(area.bottom - area.top)>
                 <p class="tab" translate="no">
                     <span>{name.clone()}<span class="state">{state}</span></span>
                     {can_close.then(|| view! { <CloseTab controls id=first name action viewing=shown.viewing /> })}
@@ -53,10 +77,5 @@ pub fn Frames(
             </div>
         }
     };
-    move || {
-        let all = all.get();
-        all.iter()
-            .map(|frame| draw(frame.clone(), &all))
-            .collect_view()
-    }
+    move || all.get().into_iter().map(draw).collect_view()
 }

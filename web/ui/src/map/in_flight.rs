@@ -57,10 +57,10 @@ pub fn InFlight(shown: Shown, ring: StoredValue<Ring>, selected: Selected) -> im
         });
         let middle = move || label.get().map(|label| label.to).unwrap_or_default();
         Some(view! {
-            <button type="button" title=title.clone() aria-label=title data-testid=format!("message-{id}")
+            <button class="bare" type="button" title=title.clone() aria-label=title data-testid=format!("message-{id}")
                 hidden=move || label.read().is_none() style:left=move || rem(middle().x) style:top=move || rem(middle().y)
                 on:click=move |_| selected.toggle(Selection::Event(id))>
-                <b class:reply=message.agrees.is_some() class:no={message.agrees == Some(false)}>{move || label.get().map(|label| label.text).unwrap_or_default()}</b>
+                <b class="pill" class:reply=message.agrees.is_some() class:no={message.agrees == Some(false)}>{move || label.get().map(|label| label.text).unwrap_or_default()}</b>
             </button>
         })
     };

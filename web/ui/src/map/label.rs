@@ -8,7 +8,6 @@ use crate::parts::size::rem;
 use crate::shown::Shown;
 use crate::shown::marked::Marked;
 use model::State;
-use view_model::map::frames::Frame;
 use view_model::map::ring::Ring;
 use view_model::map::strip::Strip;
 use view_model::nodes::look::{Look, disk_fault, failure, is_deposed};
@@ -21,7 +20,6 @@ pub fn NodeLabel(
     shown: Shown,
     id: u64,
     ring: StoredValue<Ring>,
-    frames: Memo<Vec<Frame>>,
     follows: Memo<bool>,
     marked: Marked,
     details: RwSignal<bool>,
@@ -29,8 +27,7 @@ pub fn NodeLabel(
     let node = shown.node(id, follows);
     let look = Memo::new(move |_| shown.look(&node.read()));
     let card = ring.read_value().card;
-    // Then its card is a part of its tab's frame.
-    let is_alone = Memo::new(move |_| frames.read().iter().any(|it| it.nodes == [id]));
+
     let reason = Memo::new(move |_| marked.of(id).map(|refused| refused.reason));
     let vote_decided = move || matches!(reason.get(), Some(Reason::VotedFor(_)));
     // Until the sender has caught up, unless its message is still to come.
@@ -90,14 +87,13 @@ pub fn NodeLabel(
         let (strip, word) = (strip.get(), short_word(shown, id, look.get()));
         CardText {
             class: format!(
-                "{}{}{}",
+                "{}{}",
                 look.get().class(),
                 if shown.status(|status| is_deposed(status, id)) {
                     " deposed"
                 } else {
                     ""
                 },
-                if is_alone.get() { " alone" } else { "" }
             ),
             word: word.to_owned(),
             term: node.read().term,
@@ -109,6 +105,9 @@ pub fn NodeLabel(
             data: match &strip {
                 Some(strip) if strip.text.is_empty() => "no keys".to_owned(),
                 Some(strip) => isolated(&strip.text),
+                None if look.get() == Look::Stopped && node.read().term > 0 => {
+                    "memory is lost".to_owned()
+                }
                 None => String::new(),
             },
             has_data: strip.as_ref().is_some_and(|strip| !strip.text.is_empty()),
@@ -144,13 +143,14 @@ pub struct CardText {
 pub fn NodeCard(id: u64, ring: StoredValue<Ring>, text: Memo<CardText>) -> impl IntoView {
     let (body, card) = ring.with_value(|it| (it.body(id), it.card));
     view! {
-        <div class=move || text.read().class.clone() data-node=id data-term=move || text.read().term style:left=rem(body.left) style:top=rem(body.top)
+        <div class=move || format!("card {}", text.read().class) data-node=id data-term=move || text.read().term style:left=rem(body.left) style:top=rem(body.top)
             style:width=rem(body.right - body.left) style:height=rem(body.bottom - body.top) style=("--radius-of-node", rem(card.radius))
             style=("--strip", rem(card.strip)) style=("--buttons", rem(card.buttons))>
+            <div class="role-band"></div>
             <p class="word" data-testid=format!("map-role-{id}")>{move || text.read().word.clone()}</p>
             <p class="term" data-testid=format!("map-term-{id}") class:decided=move || text.read().term_decided>{move || text.read().below.clone()}</p>
             <p class="voted" class:decided=move || text.read().vote_decided data-testid=format!("map-vote-{id}")>{move || text.read().vote.clone()}</p>
-            {move || text.read().fault.clone().map(|fault| view! { <p class="fault" data-testid=format!("map-fault-{id}")>{fault}</p> })}
+            {move || text.read().fault.clone().map(|fault| view! { <p class="pill warn fault" data-testid=format!("map-fault-{id}")>{fault}</p> })}
             <p class="strip" class:none=move || !text.read().has_data hidden=card.strip == 0.0 id=format!("map-data-{id}")>
                 <span data-testid=format!("map-data-{id}")>{move || text.read().data.clone()}</span>
                 <span data-testid=format!("map-more-{id}")>{move || text.read().more.clone()}</span>

@@ -181,7 +181,7 @@ fn Popover(
     };
     let escape = on_escape(move || selected.close());
     view! {
-        <div class="menu over-map" class:beside=move || place.read().is_none() class:anchored=move || place.read().is_some()
+        <div class="card raised menu over-map" class:beside=move || place.read().is_none() class:anchored=move || place.read().is_some()
             role="dialog" aria-label=label data-testid="map-menu" on:keydown=escape on:click:capture=guard_double_clicks()
             style=("--x", length(|(pressed, _)| pressed.left)) style=("--y", length(|(pressed, _)| pressed.top))
             style=("--left", length(|(_, room)| room.left)) style=("--top", length(|(_, room)| room.top))
@@ -189,7 +189,7 @@ fn Popover(
             <div class="head">
                 <h2>{title}</h2>
                 {look_inside}
-                <button type="button" aria-label="Close" data-testid="map-menu-close" node_ref=close
+                <button class="quiet close" type="button" aria-label="Close" data-testid="map-menu-close" node_ref=close
                     on:click=move |_| selected.close()>"×"</button>
             </div>
             {children()}

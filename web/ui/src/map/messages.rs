@@ -117,7 +117,7 @@ fn draw(
         let MessageLabel { text, from, to } = label?;
         let pressed = message.clone();
         Some(view! {
-            <b class:reply=message.agrees.is_some() class:no=message.agrees == Some(false) class:lost=*delivery == Delivery::Lost
+            <b class="pill" class:reply=message.agrees.is_some() class:no=message.agrees == Some(false) class:lost=*delivery == Delivery::Lost
                 on:pointerdown:target=move |event| {
                     // The label moves on, but the click must still be its own.
                     _ = event.target().set_pointer_capture(event.pointer_id());

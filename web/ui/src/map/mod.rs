@@ -27,7 +27,7 @@ use leptos::prelude::*;
 use self::archive::{Archive, ArchiveLine};
 use self::buttons::NodeButtons;
 use self::client::{ClientLabel, ClientLine, Request};
-use self::frames::Frames;
+use self::frames::{FramePatches, Frames};
 use self::heartbeats::Heartbeats;
 use self::in_flight::InFlight;
 use self::label::NodeLabel;
@@ -68,6 +68,8 @@ pub fn Map(
     details: RwSignal<bool>,
     marked: Marked,
     request: Memo<Option<Request>>,
+    /// Whether something else is the subject of the screen.
+    is_strip: Memo<bool>,
     /// The line below the map.
     action: ActionStatus,
 ) -> impl IntoView {
@@ -95,7 +97,7 @@ pub fn Map(
                     .filter(|_| !sides.read().is_empty()),
             })
     });
-    let is_row = Memo::new(move |_| selected.inside.get().is_some() && shown.has_inside());
+    let is_row = Memo::new(move |_| is_strip.get() && shown.has_inside());
     let redrawn = Trigger::new();
     // The geometry depends only on the membership, the partition and the size. Everything else updates by itself.
     let ring = move || {
@@ -142,13 +144,15 @@ pub fn Map(
         let view_box = format!("0 0 {} {}", size.0, size.1);
         Some(view! {
             <div class=class>
-                <svg viewBox=view_box.clone() translate="no" aria-hidden="true">{is_split.then(|| view! { <Walls shown ring has_words=has_links /> })}{has_links.then(|| view! { <Links shown ring /> })}
+                <svg viewBox=view_box.clone() translate="no" aria-hidden="true">{is_split.then(|| view! { <Walls shown ring has_words=has_links /> })}
+                    <FramePatches shown all=frames />
+                    {has_links.then(|| view! { <Links shown ring /> })}
                     {has_links.then(|| view! { <ClientLine shown ring request /> })}
                     {(has_links && shown.has_archive.get()).then(|| view! { <ArchiveLine shown ring /> }.into_any())}
                 </svg>
-                <Frames shown controls all=frames filled=has_links.then_some(size) action />
+                <Frames shown controls all=frames size action />
                 <div class="labels" aria-hidden="true" translate="no">
-                    {ids.iter().map(|&id| view! { <NodeLabel shown id ring frames follows marked details /> }).collect_view()}
+                    {ids.iter().map(|&id| view! { <NodeLabel shown id ring follows marked details /> }).collect_view()}
                 </div>
                 <svg viewBox=view_box translate="no" aria-hidden="true">
                     {ids.iter().map(|&id| view! { <MapNode shown id ring follows /> }).collect_view()}
@@ -171,7 +175,7 @@ pub fn Map(
         action.forget_success();
     });
     view! {
-        <section class="map" class:wide=move || { size.get().0 >= CENTRED_FROM } aria-labelledby="map-title">
+        <section class="map" class:in-row=is_row class:wide=move || { size.get().0 >= CENTRED_FROM } aria-labelledby="map-title">
             <h2 class="unseen" id="map-title">"Cluster"</h2>
             <div class="stage" node_ref=stage>{ring}</div>
             <Show when=move || shown.has_inside() && !is_row.get() && !shown.viewing.get()><ClientLabel request /></Show>

@@ -115,7 +115,7 @@ fn Run(
     view! {
         <article class="measured" data-testid="group">
             <div class="head">
-                <h3><button class="quiet disclose" type="button" data-testid="group-title" aria-expanded=move || is_open.get().to_string()
+                <h3><button class="bare disclose" type="button" data-testid="group-title" aria-expanded=move || is_open.get().to_string()
                     on:click=move |_| is_open.update(|is_open| *is_open = !*is_open)>{move || group.read().title.clone()}</button></h3>
                 <span class="count">{move || group.read().conditions.join(", ")}</span>
             </div>

@@ -95,7 +95,7 @@ fn Line(
     let figure = move |column: usize| move || line.read().figures[column].clone();
     view! {
         <tr class:chosen=move || own.get().is_some() on:click=move |_| chosen.set(Some((id, usize::MAX)))>
-            <th scope="row"><button type="button" aria-label=move || line.read().label() aria-pressed=move || own.get().is_some().to_string()><b>{move || line.read().title.clone()}</b>" "<small>{move || line.read().details.clone()}</small></button></th>
+            <th scope="row"><button class="bare" type="button" aria-label=move || line.read().label() aria-pressed=move || own.get().is_some().to_string()><b>{move || line.read().title.clone()}</b>" "<small>{move || line.read().details.clone()}</small></button></th>
             <td class="trials">
                 <span class="unseen">{move || line.read().trials}</span>
                 <div aria-hidden="true">

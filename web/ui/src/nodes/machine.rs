@@ -37,7 +37,7 @@ pub fn Machine(shown: Shown, id: u64) -> impl IntoView {
     let own = Memo::new(move |_| shown.facts(id));
     let plain = |n: u64| n.to_string();
     view! {
-        <article class=move || format!("card {}", look.get().class()) id=format!("card-{id}") tabindex="-1"
+        <article class=move || look.get().class() id=format!("card-{id}") tabindex="-1"
             aria-label=move || format!("Node {id}, {}", look.get().word()) data-testid=format!("node-{id}")>
             <div class="who">
                 <h3>"Node " {id}</h3>

@@ -54,7 +54,7 @@ pub fn Row(shown: Shown, selected: Selected, id: u64) -> impl IntoView {
     let look = Memo::new(move |_| shown.look(&node.read()));
     let open = RwSignal::new(false);
     view! {
-        <tbody class=move || format!("card {}", look.get().class()) node_ref=row
+        <tbody class=move || look.get().class() node_ref=row
             id=format!("card-{id}") tabindex="-1"
             aria-label=move || format!("Node {}, {}", name(id), word(shown, id, look.get()))
             aria-describedby=format!("problem-{id}")

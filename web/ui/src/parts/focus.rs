@@ -115,7 +115,7 @@ pub fn keep(status: RwSignal<Status>) {
         held.set_value(element.map(|element| {
             let around = |selector| element.closest(selector).ok().flatten();
             Held {
-                card: around(".menu, .card"),
+                card: around(".menu, [id^=card-]"),
                 section: around("section"),
                 seen_at: None,
                 element,

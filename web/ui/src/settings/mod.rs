@@ -58,7 +58,7 @@ pub fn SettingsForm(controls: Controls, viewing: Memo<bool>, children: Children)
         <fieldset class="settings" disabled=viewing>
             <Unequal controls />
             <div class="part" role="radiogroup" aria-labelledby="behaviour-title">
-                <h3 id="behaviour-title">"Nodes behave like"<span class="as-of" data-testid="behave-custom" hidden=move || current.get().is_some()>"Custom"</span></h3>
+                <h3 id="behaviour-title">"Nodes behave like"<span class="pill warn" data-testid="behave-custom" hidden=move || current.get().is_some()>"Custom"</span></h3>
                 {Behaviour::ALL.map(behaviour)}
                 <ActionMessage action hook="settings-told" />
             </div>

@@ -10,7 +10,9 @@ use crate::parts::time::time_of_day;
 pub fn AsOf(shown: Shown) -> impl IntoView {
     let as_of = move || {
         let at_ms = shown.past_ms()?;
-        Some(view! { <span class="as-of">{format!("as of {}", time_of_day(at_ms))}</span> })
+        Some(
+            view! { <span class="pill warn as-of">{format!("as of {}", time_of_day(at_ms))}</span> },
+        )
     };
     view! { {as_of} }
 }

@@ -61,7 +61,7 @@ pub fn Choices(reader: Reader, id: u64) -> impl IntoView {
     };
     let label = move || word!("node {id}", id = id);
     view! {
-        <button type="button" aria-label=label aria-expanded=move || is_open().to_string() data-testid=format!("story-node-{id}") on:click=toggle></button>
-        <Show when=is_open><div role="group" aria-label=label>{choices}</div></Show>
+        <button class="bare" type="button" aria-label=label aria-expanded=move || is_open().to_string() data-testid=format!("story-node-{id}") on:click=toggle></button>
+        <Show when=is_open><div class="card raised" role="group" aria-label=label>{choices}</div></Show>
     }
 }

@@ -174,7 +174,7 @@ fn Chapters(reader: Reader, topic: Signal<Option<String>>) -> impl IntoView {
             )
         };
         view! {
-            <button type="button" style=("--done", done) data-testid=format!("story-chapter-{}", start + 1) aria-current=move || (start..end).contains(&reader.place.get()).then_some("step")
+            <button class="bare" type="button" style=("--done", done) data-testid=format!("story-chapter-{}", start + 1) aria-current=move || (start..end).contains(&reader.place.get()).then_some("step")
                 on:click=move |_| reader.open(start, None, true)><span>{steps[start].chapter.clone()}</span></button>
         }
     };

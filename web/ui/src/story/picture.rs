@@ -143,13 +143,17 @@ pub fn look(node: &NodeView) -> Look {
     node.role.map_or(Look::Stopped, Look::from_role)
 }
 
+pub fn role_class(node: &NodeView) -> String {
+    format!(
+        "{}{}",
+        look(node).class(),
+        if node.is_deposed { " deposed" } else { "" }
+    )
+}
+
 fn card_text(node: NodeView) -> CardText {
     CardText {
-        class: format!(
-            "{}{}",
-            look(&node).class(),
-            if node.is_deposed { " deposed" } else { "" }
-        ),
+        class: role_class(&node),
         word: node.word,
         below: node.lines.first().cloned().unwrap_or_default(),
         vote: node.lines.get(1).cloned(),
@@ -217,16 +221,16 @@ fn Log(id: u64, node: Memo<NodeView>, ring: StoredValue<Ring>) -> impl IntoView 
                 .iter()
                 .any(|it| it.index == index && it.is_committed)
         };
-        view! { <b class=format!("term-{colour}") data-committed=is_committed data-index=index>{text}</b> }
+        view! { <b class=format!("log-entry term-{colour}") class:committed=is_committed class:open=move || !is_committed() data-committed=is_committed data-index=index>{text}</b> }
     };
     view! {
         <div class="story-log" data-testid=format!("story-log-{id}") style:left=rem(body.left) style:top=rem(body.bottom) style:width=rem(body.right - body.left)>
             <div translate="no">
-                {move || node.get().snapshot.map(|text| view! { <b class="snapshot" data-committed>{text}</b> })}
+                {move || node.get().snapshot.map(|text| view! { <b class="log-entry committed snapshot" data-committed>{text}</b> })}
                 <i hidden=move || skipped.get() == 0 >{move || format!("+{}", skipped.get())}</i>
                 <For each=move || node.get().log.into_iter().skip(skipped.get()) key=|it| (it.index, it.term, it.colour, it.text.clone()) children=entry />
             </div>
-            {move || node.get().count.map(|(count, is_committed)| view! { <strong class:good=is_committed style:top=rem(body.top - body.bottom)>{count}</strong> })}
+            {move || node.get().count.map(|(count, is_committed)| view! { <strong class="pill" class:good=is_committed style:top=rem(body.top - body.bottom)>{count}</strong> })}
             {move || node.get().notes.into_iter().map(|note| view! { <p>{note}</p> }).collect_view()}
         </div>
     }
@@ -244,7 +248,7 @@ pub fn tone_class(tone: Tone) -> &'static str {
 fn client(layout: &Layout, client: ClientView) -> impl IntoView + use<> {
     let area = layout.area(Address::Client(client.id));
     view! {
-        <div class="story-client" data-testid=format!("story-client-{}", client.id)
+        <div class="card story-client" data-testid=format!("story-client-{}", client.id)
             style:left=rem(area.left) style:top=rem(area.top) style:width=rem(area.right - area.left) style:height=rem(area.bottom - area.top)>
             <b>{word!("client")}</b>
             <span class=tone_class(client.tone)>{format!("{} {}", client.request, client.outcome)}</span>
@@ -262,7 +266,7 @@ fn message(layout: &Layout, frame: &Frame, message: &MessageView) -> impl IntoVi
         Fate::IsLost => "is-lost",
     };
     view! {
-        <b class=format!("{} {fate}", tone_class(message.tone)) class:has-waited=message.has_waited class:dot=message.label.is_empty()
+        <b class=format!("pill {} {fate}", tone_class(message.tone)) class:has-waited=message.has_waited class:dot=message.label.is_empty()
             style=("--begin", begin) style=("--slow", slow) style=("--fast", fast) style=("--end", end)>{message.label.clone()}</b>
     }
 }

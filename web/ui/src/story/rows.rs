@@ -4,11 +4,11 @@ use leptos::prelude::*;
 use tabraft::wire::Address;
 
 use super::menu::Choices;
-use super::picture::tone_class;
+use super::picture::{role_class, tone_class};
 use super::reader::Reader;
 use model::story::question::{Mark, Pick};
 use model::story::scene::{Fate, Frame, MessageView, Tone};
-use model::{Role, word};
+use model::word;
 
 /// Longer logs show their end.
 const COLUMNS: u64 = 6;
@@ -51,7 +51,7 @@ fn Row(reader: Reader, frame: Memo<Frame>, indexes: Memo<Vec<u64>>, id: u64) -> 
             .filter(|entry| indexes.read().contains(&entry.index));
         entries.map(|entry| {
             let label = word!("node {id}, entry {index} of term {term}", id = id, index = entry.index, term = entry.term);
-            view! { <b class=format!("term-{}", entry.colour) data-committed=entry.is_committed>{entry.text}{checkbox(reader, Pick { node: id, index: Some(entry.index) }, label)}</b> }
+            view! { <b class=format!("log-entry term-{}", entry.colour) class:committed=entry.is_committed data-committed=entry.is_committed>{entry.text}{checkbox(reader, Pick { node: id, index: Some(entry.index) }, label)}</b> }
         }).collect_view()
     };
     // A request and its reply both stand in the row of the node that is asked.
@@ -83,7 +83,7 @@ fn Row(reader: Reader, frame: Memo<Frame>, indexes: Memo<Vec<u64>>, id: u64) -> 
             .all(|link| link.2)
     };
     view! {
-        <div class="story-row" class:down=move || node.read().role.is_none() class:leads=move || node.read().role == Some(Role::Leader) data-testid=format!("story-row-{id}")>
+        <div class=move || format!("card story-row {}", role_class(&node.read())) data-testid=format!("story-row-{id}")>
             <span><strong>{word!("node {id}", id = id)}</strong>
                 <small>{move || Vec::from_iter([node.get().word].into_iter().chain(node.get().lines)).join(", ")}</small></span>
             {cells}

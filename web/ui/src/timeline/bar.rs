@@ -23,6 +23,9 @@ use view_model::text::figures;
 use view_model::text::node_names::name;
 use view_model::timeline::bands::{Band, Phase};
 
+/// In percent of the bar. Where more than two crosses would meet, each becomes a tick.
+const CROSS_WIDTH: f64 = 1.5;
+
 #[component]
 pub fn TimeBar(
     player: Player,
@@ -83,11 +86,12 @@ pub fn TimeBar(
     let ends = move || {
         picture.with(|p| {
             let marks = p.rows.iter().flat_map(|row| &row.marks);
-            let ends = marks.filter(|it| it.kind.ends());
-            let drawn = ends.map(|it| {
+            let ends = Vec::from_iter(marks.filter(|it| it.kind.ends()));
+let drawn = ends.iter().map(|it| {
+let is_crowded = ends.iter().filter(|other| (other.left - it.left).abs() < CROSS_WIDTH).count() > 2;
                 view! {
                     <svg class=format!("ended {}", it.kind.class()) style:left=percent(it.left) viewBox="-7 -7 14 14" aria-hidden="true">
-                        <path d=it.kind.path()></path>
+                        <path class:tick=is_crowded d=if is_crowded { "M0-5V5" } else { it.kind.path() }></path>
                     </svg>
                 }
             });

@@ -124,7 +124,7 @@ fn Row(player: Player, client: Client, event: Arc<Event>, now: RwSignal<f64>) ->
     };
     view! {
         <li data-node=event.node data-kind=event.kind.name()>
-            <button type="button" title=format!("{}: show this moment", exact(at))
+            <button class="bare" type="button" title=format!("{}: show this moment", exact(at))
                 on:click=move |_| player.look_at_event(&chosen)>
                 <time>{when}</time>
             </button>

@@ -53,13 +53,13 @@ pub fn Answer(
         <div class="answer" translate="no" class:early=is_early class:stored=move || action.entry().is_some_and(|index| stored.get() == Some(index))>
             <p class="waits" hidden=move || !is_early.get()>"At this moment, your last request has no answer yet."</p>
             <ActionMessage action hook="result" />
-            <button class="quiet again" type="button" data-testid="send-again" title="Sends it to the leader, as a new command"
+            <button class="link again" type="button" data-testid="send-again" title="Sends it to the leader, as a new command"
                 hidden=move || !shown.is_paper.get() || unanswered.read().is_none()
                 on:click=move |_| _ = unanswered.get_untracked().map(|write| form.put(write, None))>
                 "Send again"
             </button>
             {client.capabilities().logs.then(|| view! {
-                <button class="quiet" type="button" data-testid="steps-open" hidden=move || action.entry().is_none()
+                <button class="link" type="button" data-testid="steps-open" hidden=move || action.entry().is_none()
                     title="Shows when each node received, stored and applied it"
                     on:click=move |_| {
                         if let Some(index) = untrack(|| action.entry()) {
@@ -68,7 +68,7 @@ pub fn Answer(
                     }>
                     "Show its messages"
                 </button>
-                <button class="quiet replays" type="button" data-testid="replay-write" title="Shows this write again, step by step"
+                <button class="link replays" type="button" data-testid="replay-write" title="Shows this write again, step by step"
                     hidden=move || action.entry().is_none() || replay.offered() != Some(What::Write) || replay.is_on()
                     on:click=move |_| replay.open()>
                     "Replay it"

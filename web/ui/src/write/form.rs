@@ -2,15 +2,19 @@
 
 use leptos::prelude::*;
 
+use super::fields::focused_textarea;
 use super::requests::{Requests, pair, with_verb};
 use super::result::{put_result, quoted, timed, written};
 use crate::controls::read_target::{Choice, word};
+use crate::keys::recent::KeyPress;
 use crate::live::Client;
 use crate::map::client::Outcome;
 use crate::parts::action::ActionStatus;
+use crate::parts::focus::focus_first;
 use crate::replay::Replay;
 use browser::clock;
 use model::{CallOptions, Code, Consistency};
+use view_model::keys::cells::whole_value;
 
 #[derive(Clone, Copy)]
 pub struct Form {
@@ -30,6 +34,25 @@ pub struct Form {
 }
 
 impl Form {
+    /// Fills the fields from the list of keys. After a deletion, *Write* brings the pair back.
+    pub fn take(self, press: &KeyPress) {
+        let (KeyPress::Edit(row) | KeyPress::Delete(row)) = press;
+        self.key.set(row.key.clone());
+        self.value
+            .set(whole_value(row).unwrap_or_default().to_owned());
+        match press {
+            KeyPress::Edit(_) => {
+                self.action.forget_result();
+                focus_first("[data-testid=value]");
+                request_animation_frame(|| _ = focused_textarea().map(|field| field.select()));
+            }
+            KeyPress::Delete(_) => {
+                focus_first("[data-testid=get]");
+                self.delete();
+            }
+        }
+    }
+
     pub fn put(self, write: (String, String), node: Option<u64>) {
         self.replay.begin_write();
         self.typed.set_value(write.0.clone());

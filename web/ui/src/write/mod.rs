@@ -19,6 +19,7 @@ use self::form::Form;
 use self::requests::Requests;
 use crate::controls::Controls;
 use crate::controls::read_target::{Choice, ReplicaChooser};
+use crate::keys::recent::KeyPress;
 use crate::live::Client;
 use crate::parts::action::ActionStatus;
 use crate::parts::program::Later;
@@ -38,6 +39,7 @@ pub fn Write(
     controls: Controls,
     /// Gets the key of each put.
     typed: StoredValue<String>,
+    pressed_key: RwSignal<Option<KeyPress>>,
     requests: Requests,
     replay: Replay,
     show_steps: impl Fn(u64) + Copy + Send + 'static,
@@ -94,6 +96,12 @@ pub fn Write(
     Effect::new(move |_| {
         if let Some(id) = controls.put_at.get() {
             untrack(|| send_typed(Some(id)));
+        }
+    });
+    Effect::new(move |_| {
+        if let Some(press) = pressed_key.get() {
+            a_value.at.set_value(None);
+            untrack(|| form.take(&press));
         }
     });
     // Browsers select the text of an `input` that Tab enters, but not that of a `textarea`.

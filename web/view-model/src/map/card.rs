@@ -31,8 +31,8 @@ const fn card(class: &'static str, size: [f64; 4], is_wide: bool) -> Card {
 }
 
 pub(super) const HUGE: Card =
-    card("large huge", [232.0, 100.0, 24.0, 26.0], true).with_strip(232.0, 42.0);
-const LARGE: Card = card("large", [168.0, 86.0, 24.0, 21.0], true);
+    card("large huge", [232.0, 90.0, 24.0, 24.0], true).with_strip(232.0, 42.0);
+const LARGE: Card = card("large", [168.0, 82.0, 24.0, 21.0], true);
 const MEDIUM: Card = card("medium", [124.0, 66.0, 24.0, 15.0], true);
 const LOW: Card = card("low", [112.0, 50.0, 16.0, 12.0], true);
 pub(super) const SMALL: Card = card("small", [66.0, 54.0, 14.0, 11.0], false);
@@ -53,9 +53,9 @@ pub const WITH_DATA: &[Card] = &[
 ];
 /// These are better still for nodes that people can crash.
 pub const WITH_BUTTONS: &[Card] = &[
-    WITH_DATA[0].with_buttons(34.0),
-    WITH_DATA[1].with_buttons(28.0),
-    WITH_DATA[2].with_buttons(26.0),
+    WITH_DATA[0].with_buttons(42.0),
+    WITH_DATA[1].with_buttons(32.0),
+    WITH_DATA[2].with_buttons(28.0),
 ];
 pub const WITHOUT_DATA: &[Card] = &[LARGE, MEDIUM, LOW, SMALL];
 
@@ -85,8 +85,8 @@ impl Card {
     /// How many letters fit into the strip, with the stylesheet's fonts and margins.
     pub fn letters(self) -> usize {
         let (margins, letter) = match self.class {
-            class if class == HUGE.class => (44.0, 10.25),
-            class if class == LARGE.class => (32.0, 8.45),
+            class if class == HUGE.class => (50.0, 9.65),
+            class if class == LARGE.class => (34.0, 8.45),
             _ => (23.0, 7.25),
         };
         ((self.width - margins) / letter) as usize

@@ -1,5 +1,6 @@
 //! The frames on the map: one around the nodes of each tab or device.
 
+use super::hull::Hull;
 use super::ring::{Area, Ring};
 use model::simulated::PLACE;
 
@@ -51,52 +52,54 @@ pub struct Frame {
     pub home: Home,
     /// The nodes in it.
     pub nodes: Vec<u64>,
-    pub area: Area,
+    pub hull: Hull,
+    /// The highest of its cards, which carries its name.
+    pub named_card: Area,
+    /// Whether an earlier frame has other nodes of the same tab.
+    pub is_continued: bool,
 }
 
-/// If a frame would enclose a node of another tab or cross a wall, each of its nodes gets one of its own.
+/// A tab gets further frames only where one would touch another tab or cross a wall.
 pub fn frames(ring: &Ring, home_of: impl Fn(u64) -> Home) -> Vec<Frame> {
-    let alone = |id| Frame {
-        home: home_of(id),
-        nodes: vec![id],
-        area: ring.area(id),
-    };
-    let singles: Vec<Frame> = ring.ids().map(alone).collect();
+    let homes = Vec::from_iter(ring.ids().map(|id| (id, home_of(id))));
     let mut frames = Vec::<Frame>::new();
     // If one open tab has all nodes, the sides say more.
     if !ring.sides.is_empty()
-        && singles
+        && homes
             .iter()
-            .all(|it| it.home == singles[0].home && !it.home.is_closed())
+            .all(|(_, home)| *home == homes[0].1 && !home.is_closed())
     {
         return frames;
     }
-    for single in singles.iter().filter(|it| !it.home.tab.is_empty()) {
-        if frames.iter().any(|it| it.nodes.contains(&single.nodes[0])) {
-            continue;
-        }
-        let (same, others): (Vec<&Frame>, Vec<&Frame>) =
-            singles.iter().partition(|it| it.home == single.home);
-        let area = same.iter().fold(single.area, |area, it| area.with(it.area));
-        let crosses_wall = ring
-            .sides
-            .iter()
-            .filter(|side| side.area.touches(area))
-            .count()
-            > 1;
-        if crosses_wall
-            || others
-                .into_iter()
-                .chain(&frames)
-                .any(|other| other.area.touches(area))
-        {
-            frames.extend(same.into_iter().cloned());
-        } else {
-            frames.push(Frame {
-                home: single.home.clone(),
-                nodes: same.iter().map(|it| it.nodes[0]).collect(),
-                area,
-            });
+    let side = |id| ring.sides.iter().position(|side| side.nodes.contains(&id));
+    for (id, home) in homes.iter().filter(|(_, home)| !home.tab.is_empty()) {
+        let (card, body) = (ring.area(*id), ring.body(*id));
+        let has_room = |frame: &Frame| {
+            let grown = frame.hull.with(body);
+            homes.iter().all(|(other, theirs)| {
+                theirs == home || !grown.overlaps(&Hull::of(ring.body(*other)))
+            }) && frames
+                .iter()
+                .all(|other| other.home == *home || !grown.overlaps(&other.hull))
+        };
+        match frames.iter().position(|frame| {
+            frame.home == *home && side(frame.nodes[0]) == side(*id) && has_room(frame)
+        }) {
+            Some(place) => {
+                let frame = &mut frames[place];
+                frame.nodes.push(*id);
+                frame.hull = frame.hull.with(body);
+                if card.top < frame.named_card.top {
+                    frame.named_card = card;
+                }
+            }
+            None => frames.push(Frame {
+                home: home.clone(),
+                nodes: vec![*id],
+                hull: Hull::of(body),
+                named_card: card,
+                is_continued: frames.iter().any(|frame| frame.home == *home),
+            }),
         }
     }
     frames
@@ -116,7 +119,9 @@ fn a_frame_encloses_only_the_nodes_of_its_tab() {
     assert_eq!(nodes("AAA"), [[1, 2, 3]]);
     assert_eq!(nodes("ABB"), [vec![1], vec![2, 3]]);
     assert_eq!(nodes("AB "), [[1], [2]]);
-    assert_eq!(nodes("BAABA"), [vec![1, 4], vec![2], vec![3], vec![5]]);
+    assert_eq!(nodes("ABA"), [vec![1, 3], vec![2]]);
+    assert_eq!(nodes("ABAAA"), [vec![1, 3, 4, 5], vec![2]]);
+    assert_eq!(nodes("BAABA"), [vec![1, 4], vec![2, 3], vec![5]]);
 }
 
 #[test]

@@ -4,6 +4,7 @@ pub mod card;
 pub mod client;
 pub mod frames;
 pub mod heartbeats;
+pub mod hull;
 pub mod impairment;
 pub mod labels;
 pub mod link_filter;

@@ -1,4 +1,4 @@
-//! Where the nodes are while the inside of one is open: in one row, side by side of a partition.
+//! Where the nodes are while something else is the subject of the screen: in one row, side by side of a partition.
 
 use super::card::{Card, TINY, WITH_DATA};
 use super::ring::{Area, MARGIN, Point, Ring, Side};

@@ -81,14 +81,22 @@ impl Failover {
         })
     }
 
-    pub fn headline(&self) -> String {
+    /// The time without a leader, if that is recorded, and the words that follow it.
+    pub fn headline(&self) -> (Option<String>, String) {
         let Self { winner, term, .. } = self;
         match &self.lost {
             Some((id, _, ms)) if id == winner => {
-                format!("Node {winner} led again after {}.", seconds(*ms))
+                (Some(seconds(*ms)), format!("until node {winner} led again"))
             }
-            Some((.., ms)) => format!("Node {winner} took over after {}.", seconds(*ms)),
-            None => format!("Node {winner} won term {term}."),
+            Some((.., ms)) => (Some(seconds(*ms)), format!("until node {winner} took over")),
+            None => (None, format!("Node {winner} won term {term}.")),
+        }
+    }
+
+    pub fn sentence(&self) -> String {
+        match self.headline() {
+            (Some(time), words) => format!("{time} {words}."),
+            (None, words) => words,
         }
     }
 
@@ -146,11 +154,11 @@ fn a_time_needs_the_recorded_loss_of_a_leader() {
     ];
     let words = |scenes| {
         Failover::new(scenes)
-            .map(|failover| format!("{} {}", failover.cause().unwrap(), failover.headline()))
+            .map(|failover| format!("{} {}", failover.cause().unwrap(), failover.sentence()))
     };
     assert_eq!(
         words(&scenes).unwrap(),
-        "Node 1 was paused. Node 3 took over after 0.64 s."
+        "Node 1 was paused. 0.64 s until node 3 took over."
     );
     assert_eq!(
         words(&scenes[1..]).unwrap(),

@@ -1,0 +1,71 @@
+//! The side column: the guide, and the data below it.
+
+use leptos::prelude::*;
+
+use super::state::AppState;
+use crate::guide::Guide;
+use crate::keys::recent::RecentKeys;
+use crate::last_result::LastResult;
+use crate::logs::entry::Entry;
+use crate::measure::Measuring;
+use crate::narrator::Narrator;
+use crate::openers::DiagramSwitch;
+use crate::parts::program;
+use crate::parts::program::Later;
+use crate::puzzle::PuzzlePanel;
+use crate::shown::entry::EntrySelection;
+use crate::shown::keys::KeySource;
+use crate::shown::marked::Marked;
+use crate::timeline::verdict::Findings;
+use crate::write::Write;
+use crate::write::counter::Counter;
+use crate::write::judge::Verdict;
+
+#[component]
+pub fn Column(
+    app: AppState,
+    marked: Marked,
+    keys: KeySource,
+    selection: EntrySelection,
+    measuring: Measuring,
+    diagram: DiagramSwitch,
+) -> impl IntoView {
+    let AppState {
+        client,
+        live,
+        reports,
+        shown,
+        player,
+        controls,
+        guide,
+        selected,
+        summary,
+        requests,
+        replay,
+        ..
+    } = app;
+    let (capabilities, virtual_time, ledger) = (shown.capabilities, live.virtual_time, live.ledger);
+    let (draws_all, pressed_key) = (program::whole(), RwSignal::new(None));
+    // Whether the visitor has begun to use the cluster.
+    let has_begun = Memo::new(move |had| {
+        had == Some(&true) || requests.shown.read().is_some() || summary.read().help.is_some()
+    });
+    view! {
+        <div class="column" class:begun=has_begun>
+            <Show when=move || shown.foreign.get()><Findings player selection /></Show>
+            <Show when=move || virtual_time.with(|moment| moment.game.is_some())><PuzzlePanel client virtual_time marked named=guide.entry /></Show>
+            {(capabilities.control && !shown.is_puzzle).then(|| view! {
+                <Guide guide client controls player virtual_time summary selected marked>
+                    <Later or=move || replay.is_on()><Narrator shown replay /><LastResult shown live replay selected measure=Callback::new(move |fault| measuring.repeat(fault)) /></Later>
+                </Guide>
+            })}
+            <div class="data-panel">
+                <Write client shown controls typed=keys.typed pressed_key requests replay show_steps=move |index| { diagram.need(); selection.ask(index); } />
+                {capabilities.disks.then(|| view! { <Counter client shown ledger summary is_guided=guide.runs /> })}
+                <RecentKeys shown source=keys pressed=pressed_key />
+                <Verdict shown verdict=reports.verdict />
+            </div>
+            <Show when=move || draws_all.get() && !shown.is_puzzle || selection.index().is_some()><Entry shown selection /></Show>
+        </div>
+    }
+}

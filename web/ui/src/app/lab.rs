@@ -1,0 +1,98 @@
+//! Everything below the bar.
+
+use leptos::prelude::*;
+
+use super::column::Column;
+use super::panels::Panels;
+use super::state::AppState;
+use crate::controls::stop_time::StopTime;
+use crate::details::DetailsButton;
+use crate::diagram::Diagram;
+use crate::endurance::Endurance;
+use crate::inside::Inside;
+use crate::logs::Logs;
+use crate::map::Map;
+use crate::measure::Measuring;
+use crate::openers::{DiagramSwitch, Openers};
+use crate::panel::Panel;
+use crate::parts::action::ActionStatus;
+use crate::parts::highlight::mark_node;
+use crate::parts::program;
+use crate::parts::program::Later;
+use crate::shown::entry::EntrySelection;
+use crate::shown::keys::KeySource;
+use crate::shown::marked::Marked;
+use crate::timeline::View;
+use crate::timeline::bar::TimeBar;
+
+#[component]
+pub fn Lab(app: AppState, below_map: ActionStatus) -> impl IntoView {
+    let AppState {
+        client,
+        live,
+        reports,
+        shown,
+        player,
+        controls,
+        guide,
+        open,
+        selected,
+        summary,
+        requests,
+        replay,
+        ..
+    } = app;
+    let (capabilities, virtual_time, settings) =
+        (shown.capabilities, live.virtual_time, reports.settings);
+    let (marked, keys) = (Marked::new(shown), KeySource::new(client, shown));
+    let selection = EntrySelection::new(client, shown);
+    let time = View::new(player, live);
+    let measuring = Measuring::new(client, controls, open, live.measuring);
+    let details = RwSignal::new(false);
+    let diagram = DiagramSwitch::new(shown);
+    if !shown.is_puzzle {
+        diagram.open_when_needed(shown, settings, virtual_time, replay);
+    }
+    // The paper's rules enlarge the map. It stays large, so that nothing moves while people compare the rules.
+    let is_for_projector = Memo::new(move |was| was == Some(&true) || shown.is_paper.get());
+    // The inside of a node needs the same room.
+    Effect::new(move |_| {
+        if selected.inside.get().is_some() {
+            open.write().take_if(|panel| panel.is_below_map());
+        }
+    });
+    let draws_all = program::whole();
+    let is_strip = Memo::new(move |_| {
+        selected.inside.get().is_some()
+            || open.get() == Some(Panel::Measure)
+            || live.endurance.read().is_some() && !shown.is_past()
+    });
+    view! {
+        <main class="lab" class:machines=!capabilities.control class:foreign=shown.foreign class:saved=shown.viewing class:puzzle=shown.is_puzzle class:paper-rules=shown.is_paper class:projector=is_for_projector class:messages=diagram.is_open class:panel-below=move || open.get().is_some_and(Panel::is_below_map)
+            class:measure-open=move || open.get() == Some(Panel::Measure) class:inside-open=move || selected.inside.get().is_some()
+            on:pointerover=move |event| {
+                if program::is_whole() {
+                    mark_node(&event);
+                }
+            }>
+            <Map shown controls replay selected details marked is_strip request=requests.shown action=below_map />
+            <Inside client shown controls open=selected.inside guide_step=guide.step />
+            {capabilities.logs.then(|| view! {
+                <Logs shown selection named=guide.entry labels=guide.labels details marked>
+                    <div class="openers"><Openers shown diagram selected /><DetailsButton details /></div>
+                </Logs>
+            })}
+            <Later or=move || capabilities.time || shown.viewing.get() || details.get()>
+                <Diagram player client selection selected details is_open=diagram.is_open />
+            </Later>
+            <Endurance client board=live.endurance guide />
+            <Column app marked keys selection measuring diagram />
+            <TimeBar player client virtual_time time summary replay>
+                {capabilities.disks.then(|| view! { <StopTime controls /> })}
+            </TimeBar>
+            <Show when=move || draws_all.get() && !shown.is_puzzle>
+                <Panels app keys measuring time />
+            </Show>
+        </main>
+    }
+}

@@ -1,0 +1,88 @@
+//! Puts the page together: the bar, and below it the [`lab`] with its side [`column`](mod@column) and its [`panels`].
+
+mod column;
+mod lab;
+mod panels;
+mod state;
+
+use leptos::prelude::*;
+
+use self::lab::Lab;
+use self::state::AppState;
+use crate::bar::Bar;
+use crate::bar::entries::Entries;
+use crate::bar::notices::Notices;
+use crate::bar::shortcuts::{Shortcuts, ShortcutsDialog};
+use crate::clusters::Clusters;
+use crate::files::open::open_dropped;
+use crate::files::reset::ResetScreen;
+use crate::guide::pointer;
+use crate::learn::{Learn, LearnButton};
+use crate::live::Client;
+use crate::parts::action::ActionStatus;
+use crate::parts::program;
+use crate::parts::program::Later;
+use crate::puzzle::PuzzleBar;
+use crate::room::RoomBar;
+use crate::timeline::run_bar::RunBar;
+use crate::{parts, shown};
+use wasm_bindgen_futures::spawn_local;
+
+#[component]
+pub fn App(client: Client) -> impl IntoView {
+    view! { <ClusterPage app=AppState::new(client) /> }
+}
+
+#[component]
+fn ClusterPage(app: AppState) -> impl IntoView {
+    let AppState {
+        client,
+        live,
+        reports,
+        shown,
+        player,
+        controls,
+        guide,
+        open,
+        selected,
+        room,
+        summary,
+        tab_name,
+        ..
+    } = app;
+    let (cluster, capabilities) = (client.cluster(), client.capabilities());
+    // Whether hidden views are drawn, too. Their code is in the part of the program that is loaded
+    // later.
+    let draws_all = program::whole();
+    pointer::follow(guide.pointed, live.status, open, selected);
+    open_dropped(client);
+    let linked = cluster.page.settings().open;
+    if !linked.is_empty() {
+        spawn_local(player.open_linked(linked));
+    }
+    let shortcuts = Shortcuts::new(shown, open, draws_all);
+    Effect::new(move |_| {
+        if room.is_some() || open.get().is_some() || reports.reset.with(Option::is_some) {
+            draws_all.set(true);
+        }
+    });
+    let below_map = ActionStatus::passing().until_any_action();
+    let all = move || draws_all.get() && !shown.is_puzzle;
+    view! {
+        <Show when=move || !shown.is_puzzle fallback=PuzzleBar>
+            <Bar shown controls summary tab_name is_guided=guide.runs
+                clusters=view! { <Clusters client shown controls guide selected open below=below_map /> }.into_any()>
+                {capabilities.control.then(|| view! { <LearnButton guide /> })}
+                <Entries shown open selected shortcuts controls />
+            </Bar>
+        </Show>
+        <Notices client notices=reports.notices />
+        {room.map(|room| view! { <RoomBar shown room panel=open /> })}
+        <RunBar player />
+        <Later>{untrack(|| shown::heartbeats::sample(client, shown))}{parts::input::guard_behind_dialogs()}</Later>
+        <Lab app below_map />
+        {(capabilities.control && !shown.is_puzzle).then(|| view! { <Learn guide client shown /> })}
+        <Show when=all><ShortcutsDialog shortcuts /></Show>
+        <Show when=all><ResetScreen reset=reports.reset /></Show>
+    }
+}

@@ -1,0 +1,82 @@
+//! The handles that the parts of the page share.
+
+use leptos::prelude::*;
+
+use crate::bar::{summary, title};
+use crate::controls::Controls;
+use crate::controls::selected::Selected;
+use crate::guide::GuideState;
+use crate::live::{Client, Live, Reports, updates};
+use crate::panel::OpenPanel;
+use crate::parts::action::{Situation, Viewing};
+use crate::parts::{focus, program};
+use crate::replay::Replay;
+use crate::shown::Shown;
+use crate::shown::player::Player;
+use crate::write::requests::Requests;
+use crate::{escape, live, room};
+use client::kinds::room::server::Room;
+use view_model::summary::Summary;
+
+/// What follows the cluster for the lifetime of the page. Cheap to copy.
+#[derive(Clone, Copy)]
+pub struct AppState {
+    pub client: Client,
+    pub live: Live,
+    pub reports: Reports,
+    pub shown: Shown,
+    pub player: Player,
+    pub controls: Controls,
+    pub guide: GuideState,
+    pub open: OpenPanel,
+    pub selected: Selected,
+    pub room: Option<Memo<Room>>,
+    pub summary: Memo<Summary>,
+    pub requests: Requests,
+    pub replay: Replay,
+    pub tab_name: Memo<String>,
+}
+
+impl AppState {
+    pub fn new(client: Client) -> Self {
+        let (cluster, open, selected) = (client.cluster(), OpenPanel::new(None), Selected::new());
+        let (live, reports) = (Live::new(&cluster), Reports::new(&cluster));
+        let shown = Shown::new(live, client.capabilities(), reports.settings);
+        let player = Player::new(client, shown, open);
+        let controls = Controls::new(client, live, reports);
+        let guide = GuideState::default();
+        guide.experiment.set(cluster.page.settings().experiment);
+        updates::subscribe(cluster, live, reports, move || player.forget_past());
+        let is_informed = live::recent::share(client, live, program::whole());
+        provide_context(Viewing {
+            is_saved_run: shown.viewing,
+            is_past: Memo::new(move |_| shown.is_past()),
+            show_present: Callback::new(move |()| player.back_to_now()),
+            acted: Trigger::new(),
+        });
+        provide_context(Situation(Memo::new(move |_| live.situation())));
+
+        let room = cluster.room().map(|_| room::follow(client));
+        focus::keep(live.status);
+        live::commands::follow(client, live);
+        live::archive::follow(client, live);
+        let replay = Replay::new(client, live, player, guide, open, selected);
+        escape::listen(selected, open, replay);
+        Self {
+            client,
+            live,
+            reports,
+            shown,
+            player,
+            controls,
+            guide,
+            open,
+            selected,
+            room,
+            replay,
+            summary: summary::follow(shown, room, is_informed, reports.settings),
+            requests: Requests::new(client, shown, live.ledger),
+            tab_name: title::follow(client, live.status),
+        }
+    }
+}
