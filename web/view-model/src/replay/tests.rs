@@ -623,11 +623,11 @@ fn an_outage_is_timed_from_its_cause() {
     assert_eq!(
         results.map(failover_after),
         [
-            "Node 1 crashed. Node 2 took over after 11.01 s. It waited for a majority.",
-            "Node 1 lost its majority. Node 2 took over after 31.01 s. It waited for a majority.",
-            "Node 1 was cut off from nodes 2 and 3. Node 2 took over after 21.01 s. It waited for a majority.",
-            "Node 1 was paused. Node 2 took over after 11.01 s. It waited for its election timeout.",
-            "Node 1 was cut off from nodes 2 and 3. Node 2 took over after 1.01 s. It waited for its election timeout.",
+            "Node 1 crashed. 11.01 s until node 2 took over. It waited for a majority.",
+            "Node 1 lost its majority. 31.01 s until node 2 took over. It waited for a majority.",
+            "Node 1 was cut off from nodes 2 and 3. 21.01 s until node 2 took over. It waited for a majority.",
+            "Node 1 was paused. 11.01 s until node 2 took over. It waited for its election timeout.",
+            "Node 1 was cut off from nodes 2 and 3. 1.01 s until node 2 took over. It waited for its election timeout.",
             "Node 2 heard from no leader. Node 2 won term 3. It waited for its election timeout.",
         ]
     );
