@@ -36,10 +36,11 @@ pub fn LastResult(
         let event = events
             .iter()
             .find(|event| event.code == Some(EventCode::SnapshotInstalled))?;
-        let is_current = shown.status(|status| {
-            status.term == event.term
-                && status.node(event.node).is_some_and(|node| node.is_hosted())
-        });
+        // An election is a newer result.
+        let mut newer = events.iter().take_while(|other| other.seq > event.seq);
+        let is_current = !newer
+            .any(|other| other.code == Some(EventCode::Role) && other.node != event.node)
+            && shown.status(|status| status.node(event.node).is_some_and(|node| node.is_hosted()));
         (is_current && !shown.is_past() && closed.get() != Some(event.seq)).then(|| event.clone())
     });
     let result = move || match installed.get() {

@@ -222,7 +222,8 @@ pub async fn picture_of_the_screen(case: &Case) -> Result<()> {
     tab.open_messages().await?;
     tab.put("גיל", "42").await?;
     tab.put("<a>", "&").await?;
-    tab.says_all("logs", &["42", "<a> = &"]).await?;
+    tab.until("['= 42', '<a> = &'].every((text) => the('logs').textContent.includes(text))")
+        .await?;
     tab.says("recent-keys", "42").await?;
     let is_key_first = "const left = (letter) => {
             const texts = document.createTreeWalker(document.querySelector(args), NodeFilter.SHOW_TEXT);
