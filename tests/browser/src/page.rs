@@ -138,7 +138,8 @@ impl Tab {
         if element.class_name().await?.is_some_and(|it| it == "unseen") {
             return Ok(element.prop("textContent").await?.unwrap_or_default());
         }
-        Ok(element.text().await?)
+        // An entry's key and value are boxes on one line, but the driver gives each box a line.
+        Ok(element.text().await?.replace("\n = ", " = "))
     }
 
     /// Waits until an element can be clicked, then clicks it once. If the element moves, this finds it again.

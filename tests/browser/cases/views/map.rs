@@ -243,7 +243,7 @@ pub async fn picture_of_the_screen(case: &Case) -> Result<()> {
         );
     }
     tab.says("diagram-list", "<a>").await?;
-    let texts = saved_picture(&tab).await?.concat();
+    let texts = saved_picture(&tab).await?.concat().replace('\u{a0}', " ");
     for wanted in [
         tab.shows("frame-1", "its name", |it| !it.is_empty())
             .await?
