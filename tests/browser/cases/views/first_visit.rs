@@ -37,7 +37,7 @@ pub async fn first_visit(case: &Case) -> Result<()> {
     tab.press("help").await?;
     tab.agreement(3).await?;
     let crash = began.elapsed();
-    // On a phone, the result of the failover takes the place of the guide.
+    // The result of the failover takes the place of the guide.
     tab.press("failover-close").await?;
 
     // The button starts the experiment, wherever that is on the page.
