@@ -24,8 +24,8 @@ const LOOK: &str = "
     for (const it of document.querySelectorAll('button, input, select')) {
         // These come and go with problems, messages and words.
         if (!it.checkVisibility() || it.closest('.problems, .in-flight, .coming, .defined')) continue;
-        // These belong to the rows of a disk, which come and go.
-        if (it.closest('.inside .disk')) continue;
+        // These belong to rows of data, which come and go. The last written key is first.
+        if (it.closest('.inside .disk, .recent li')) continue;
         // The results take the room of the keys.
         if (it.closest('.column:has(.findings)') && !it.closest('.guide :is(.acts, .head)')) continue;
         const { x, y } = it.getBoundingClientRect();
