@@ -9,7 +9,6 @@ use super::peers::Peers;
 use crate::page::{reload, window};
 use crate::workers::{Phase, Workers};
 use browser::clock::{wall_ms, within};
-use browser::deadline::Deadline;
 use model::event::Occurrence;
 use model::notice::Cause;
 use model::point::Ending;
@@ -21,9 +20,8 @@ const RELEASE_MS: u32 = 500;
 /// How often to query them once its death has been noticed, or after how long if it hasn't.
 const RELEASE_QUERIES: usize = 3;
 const RELEASE_POLL_MS: u32 = 5;
-/// How long a node that is starting may delay a call, and how often to check, in milliseconds.
-const STARTING_MS: f64 = 1_000.0;
-const STARTING_POLL_MS: u32 = 10;
+/// How long a node that is starting may delay a call, in milliseconds.
+const STARTING_MS: u32 = 1_000;
 
 pub(crate) struct LocalNodes {
     peers: &'static Peers,
@@ -106,10 +104,12 @@ impl LocalNodes {
     /// Whether this tab hosts a node, and isn't just waiting for it. If the node is starting,
     /// another tab may turn out to host it.
     pub(super) async fn is_host(&self, id: u64) -> bool {
-        let deadline = Deadline::after(STARTING_MS);
-        while self.workers.phase(id) == Some(Phase::Starting)
-            && deadline.pause(STARTING_POLL_MS).await
-        {}
+        let is_decided = || self.workers.phase(id) != Some(Phase::Starting);
+        self.peers
+            .page
+            .updates
+            .wait_until(STARTING_MS, is_decided)
+            .await;
         self.workers
             .phase(id)
             .is_some_and(|phase| phase != Phase::Waiting)

@@ -1,6 +1,12 @@
-//! Events of the window, and loading the page again.
+//! Events of the window, and opening, reloading and closing tabs.
 
+use futures_channel::oneshot;
+use gloo_timers::callback::Timeout;
 use wasm_bindgen::prelude::*;
+use web_sys::Window;
+
+use crate::error::browser_error;
+use model::ApiError;
 
 /// Calls `f` at each event of this name, for as long as the page exists.
 pub fn on_event(name: &str, f: impl Fn(JsValue) + 'static) {
@@ -48,4 +54,29 @@ pub fn close() {
         ))
     };
     crate::error::warn_if_failed("close this tab", leave());
+}
+
+/// Opens a tab or a window, or finds the one with this name. Returns `None` if the browser blocks it.
+///
+/// Firefox runs its event loop while a window opens. So the window is opened from its own timer,
+/// when nothing that could be re-entered is on the stack.
+pub(crate) async fn open(
+    url: &str,
+    name: &str,
+    features: &str,
+) -> Result<Option<Window>, ApiError> {
+    let (sender, receiver) = oneshot::channel();
+    let [url, name, features] = [url, name, features].map(str::to_owned);
+    let open = move || {
+        let opened = web_sys::window().map_or(Ok(None), |window| {
+            window.open_with_url_and_target_and_features(&url, &name, &features)
+        });
+        // The caller may have given up.
+        drop(sender.send(opened));
+    };
+    Timeout::new(0, open).forget();
+    receiver
+        .await
+        .unwrap_or(Ok(None))
+        .map_err(browser_error("The tab could not be opened"))
 }

@@ -1,12 +1,13 @@
 //! Starts, stops and pauses nodes, whichever tab hosts them.
 //!
 //! `calls.rs` takes a call to the node's host, `entries.rs` reads logs, `open_tab.rs` moves a
-//! node to a tab of its own, and `close_tab.rs` ends that.
+//! node to a tab of its own, and `close_tab.rs` ends that. `take_over.rs` moves a node to this tab.
 
 mod calls;
 mod close_tab;
 mod entries;
 mod open_tab;
+mod take_over;
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;
@@ -16,7 +17,6 @@ use futures_util::future::join_all;
 use super::local::LocalNodes;
 use super::peers::Peers;
 use browser::clock::{wall_ms, within};
-use browser::deadline::Deadline;
 use gloo_timers::future::TimeoutFuture;
 use model::protocol::{Action, TabMessage};
 use model::simulated::ToSimulation;
@@ -29,7 +29,7 @@ const STOPPING_MS: f64 = 1_000.0;
 const STOPPING_POLL_MS: u32 = 10;
 
 /// How long another tab may take to restart its node, in milliseconds.
-const RESTART_MS: f64 = 4_000.0;
+const RESTART_MS: u32 = 4_000;
 
 /// Its calls fail with `NO_SUCH_NODE`, `NOT_RUNNING`, `TIMEOUT`, or the node's own error.
 pub struct Nodes {
@@ -87,7 +87,7 @@ impl Nodes {
     }
 
     /// Lists a node as starting while another tab starts it.
-    async fn while_starting<T>(&self, id: u64, start: impl Future<Output = T>) -> T {
+    pub(super) async fn while_starting<T>(&self, id: u64, start: impl Future<Output = T>) -> T {
         self.starting_elsewhere.borrow_mut().insert(id);
         self.peers.page.updates.publish(Update::Status);
         let result = start.await;
@@ -99,15 +99,13 @@ impl Nodes {
     /// Asks another tab to start a node, and returns whether it did.
     async fn start_in(&self, tab: String, id: u64) -> Result<bool, ApiError> {
         let peers = self.peers;
-        let (epoch, deadline) = (peers.state().node(id).epoch, Deadline::after(RESTART_MS));
+        let epoch = peers.state().node(id).epoch;
         peers.state.borrow_mut().forget_failure(id);
         peers.send(TabMessage::Restart { tab, node: id });
-        while peers.state().node(id).epoch <= epoch && deadline.pause(STOPPING_POLL_MS).await {
-            if let Some(failure) = peers.state().failure(id) {
-                return Err(failure.clone());
-            }
-        }
-        Ok(peers.state().is_running(id))
+        let failure = || peers.state().failure(id).cloned();
+        let is_over = || peers.state().node(id).epoch > epoch || failure().is_some();
+        peers.page.updates.wait_until(RESTART_MS, is_over).await;
+        failure().map_or_else(|| Ok(peers.state().is_running(id)), Err)
     }
 
     /// Moves this tab's nodes to a tab that runs others, one at a time. Returns whether none is left here.

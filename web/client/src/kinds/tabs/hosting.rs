@@ -7,12 +7,10 @@ use wasm_bindgen_futures::spawn_local;
 use crate::control::Control;
 use crate::control::peers::Peers;
 use crate::page::reload;
-use crate::workers::Phase;
 use browser::clock::{wall_ms, within};
 use browser::lock::{self, Mode};
 use model::cluster::ClusterRecord;
 use model::notice::Cause;
-use model::protocol::Action;
 use model::settings::Hosting;
 use model::{ApiError, Code, names};
 use storage::disk;
@@ -140,43 +138,17 @@ fn notify_of_healed_links(peers: &Peers) {
     }
 }
 
-/// Hosts a node here as soon as its lock is free, and asks its current host to hand it over.
 fn take_over(control: &'static Control, id: u64, pinned: bool) {
     let (peers, local) = (control.peers, control.local);
-    let was_stopped = peers.state().record.stopped.contains(&id);
     spawn_local(async move {
-        let start = async {
-            let mut assignment = local.assignment(id)?;
-            assignment.wait = true;
-            local.workers.start(assignment, pinned).await?;
-            if peers
-                .state()
-                .running()
-                .all(|other| local.workers.has(other))
-            {
-                notify_of_healed_links(peers);
-            }
-            // Otherwise it would not be revived after a crash.
-            if was_stopped {
-                control.nodes.set_stopped(id, false).await?;
-            }
-            Ok::<(), ApiError>(())
-        };
-        if let Err(error) = start.await {
+        if let Err(error) = control.nodes.take_over(id, pinned).await {
             local.show_start_error(id, &error);
-        }
-    });
-    spawn_local(async move {
-        while local.workers.phase(id) == Some(Phase::Starting) {
-            TimeoutFuture::new(10).await;
-        }
-        // Once the worker waits, it is in the lock's queue.
-        let is_waiting = || local.workers.phase(id) == Some(Phase::Waiting);
-        if let Some(connection) = peers.connection().filter(|_| is_waiting())
-            && let Err(error) = connection.tabs.call(id, Action::HandOver).await
-            && is_waiting()
+        } else if peers
+            .state()
+            .running()
+            .all(|other| local.workers.has(other))
         {
-            local.set_waiting(id, &error.message);
+            notify_of_healed_links(peers);
         }
     });
 }
