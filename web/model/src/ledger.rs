@@ -176,6 +176,20 @@ impl Ledger {
         self.is_on && (self.writer == tab || (now_ms - self.tick_ms).abs() > LEASE_MS)
     }
 
+    /// The tab that wrote last.
+    pub fn writer(&self) -> &TabId {
+        &self.writer
+    }
+
+    /// Makes `tab` the writer without waiting for the lease, if the writer's tab has `ended`.
+    pub fn take_over(&mut self, ended: &str, tab: &str) {
+        if self.writer == ended {
+            tab.clone_into(&mut self.writer);
+            // An answer that went to that tab is no wait of the cluster.
+            self.is_pending &= self.is_waiting();
+        }
+    }
+
     pub fn is_stalled(&self, now_ms: f64) -> bool {
         self.tick_ms > 0.0 && now_ms - self.tick_ms >= GAP_MAX_MS
     }
@@ -415,5 +429,21 @@ mod tests {
                 (Outcome::Saved, 1)
             ]
         );
+    }
+
+    #[test]
+    fn one_tab_takes_over_at_once_from_a_writer_that_has_ended() {
+        let mut ledger = Ledger::default();
+        ledger.switch(true);
+        ledger.tick("A", 5_000.0, Outcome::NoAnswer);
+        ledger.take_over("D", "C");
+        ledger.take_over("A", "B");
+        ledger.take_over("A", "C");
+        assert_eq!(
+            ["B", "C"].map(|tab| ledger.is_due(tab, 5_600.0)),
+            [true, false]
+        );
+        ledger.tick("B", 5_600.0, Outcome::NoAnswer);
+        assert!(ledger.step_for("B").is_some() && ledger.periods.is_empty());
     }
 }

@@ -2,6 +2,7 @@
 
 use crate::Status;
 use crate::event::Event;
+use crate::names::TabId;
 use crate::point::Point;
 use crate::speed::{Figures, Load};
 use crate::telemetry::{Heartbeat, Timer};
@@ -13,6 +14,8 @@ pub enum Update {
     Status,
     /// A host has died. Views should wait a moment, because the successor needs the processor more.
     Died,
+    /// Another tab was closed, reloaded or left.
+    TabEnded(TabId),
     Event(Event),
     /// A node's election timer.
     Timer(u64, Timer),

@@ -1,6 +1,9 @@
 //! Keeps a cluster's [`Ledger`] beside its record, so that it outlives the nodes' disks. The notes of what to undo are
 //! there too, because a killed browser loses its last changes to `localStorage`.
 
+use std::cell::RefCell;
+use std::rc::Rc;
+
 use indexed_db_futures::prelude::*;
 use indexed_db_futures::transaction::TransactionRef;
 use wasm_bindgen::JsValue;
@@ -65,6 +68,43 @@ pub async fn change<T: Row>(
     change: &dyn Fn(&mut T),
 ) -> Result<T, RegistryError> {
     let connection = Connection::open(&database_name(cluster), STORES).await?;
+    change_in(&connection, identity, change).await
+}
+
+/// Keeps the database open between frequent changes.
+#[derive(Default)]
+pub struct Writer(RefCell<Option<Rc<Connection>>>);
+
+impl Writer {
+    /// # Errors
+    /// As [`change`].
+    pub async fn change<T: Row>(
+        &self,
+        cluster: &str,
+        identity: u64,
+        change: &dyn Fn(&mut T),
+    ) -> Result<T, RegistryError> {
+        let open = self.0.borrow().clone();
+        let connection = match open.filter(|connection| connection.ended().is_none()) {
+            Some(connection) => connection,
+            None => Rc::new(Connection::open(&database_name(cluster), STORES).await?),
+        };
+        self.0.replace(Some(connection.clone()));
+        change_in(&connection, identity, change)
+            .await
+            .inspect_err(|_| self.close())
+    }
+
+    pub fn close(&self) {
+        self.0.take();
+    }
+}
+
+async fn change_in<T: Row>(
+    connection: &Connection,
+    identity: u64,
+    change: &dyn Fn(&mut T),
+) -> Result<T, RegistryError> {
     let transaction = connection.write(&[META], Durability::Strict)?;
     if record::get(&transaction)
         .await?

@@ -18,6 +18,7 @@ use crate::error::browser_error;
 
 use browser::clock::wall_ms;
 use model::ledger::{Ledger, Outcome, Step, TICK_MS};
+use model::names::TabId;
 use model::notice::Cause;
 use model::protocol::TabMessage;
 use model::{ApiError, CallOptions, Update};
@@ -27,6 +28,7 @@ pub struct Counter {
     peers: &'static Peers,
     data: Cell<Option<&'static Data>>,
     ledger: RefCell<Ledger>,
+    database: storage::ledger::Writer,
     /// Only exists while the counter is on.
     timer: RefCell<Option<Timer>>,
     is_ticking: Cell<bool>,
@@ -39,6 +41,7 @@ impl Counter {
             peers,
             data: Cell::default(),
             ledger: RefCell::default(),
+            database: Default::default(),
             timer: RefCell::default(),
             is_ticking: Cell::default(),
             is_writing: Cell::default(),
@@ -57,6 +60,12 @@ impl Counter {
         // A failover can be shorter than the second between two writes, so one begins with each fault.
         self.peers.page.updates.subscribe(Rc::new(|update| {
             use model::event::EventCode::{Crashed, Disk, Links, Paused, TabClosed};
+            if let Update::TabEnded(tab) = update
+                && self.is_on()
+                && self.ledger.borrow().writer() == tab
+            {
+                spawn_local(self.take_over(tab.clone()));
+            }
             let Update::Event(event) = update else { return };
             let is_fault = matches!(
                 event.code,
@@ -91,7 +100,10 @@ impl Counter {
         let identity = self.peers.connected().await?.identity;
         let known = self.ledger();
         let revise = |ledger: &mut Ledger| ledger.revise(&known, change);
-        let ledger = storage::ledger::change(&self.peers.page.name, identity, &revise).await?;
+        let ledger = self
+            .database
+            .change(&self.peers.page.name, identity, &revise)
+            .await?;
         self.peers.send(TabMessage::Ledger(ledger.clone()));
         self.on_ledger(ledger);
         Ok(())
@@ -120,7 +132,11 @@ impl Counter {
         if ledger.revision <= self.ledger.borrow().revision {
             return;
         }
+        if ledger.is_on && !ledger.writer().is_empty() {
+            self.peers.watch_tab(ledger.writer());
+        }
         if !ledger.is_on {
+            self.database.close();
             self.timer.take();
         } else if self.timer.borrow().is_none() {
             let timer = Timer::start(TICK_MS, |_| spawn_local(self.tick()))
@@ -140,6 +156,16 @@ impl Counter {
         }
         self.ledger.replace(ledger);
         self.peers.page.updates.publish(Update::Ledger);
+    }
+
+    async fn take_over(&'static self, ended: TabId) {
+        if let Ok(connection) = self.peers.connected().await {
+            self.report(
+                self.change(&|ledger| ledger.take_over(&ended, &connection.tabs.tab))
+                    .await,
+            );
+            self.tick().await;
+        }
     }
 
     async fn tick(&'static self) {

@@ -27,7 +27,7 @@ impl Peers {
         }
     }
 
-    /// Waits for the end of a tab that has hosted a node, unless this page does so already.
+    /// Waits for the end of a tab that holds its lock, unless this page does so already.
     pub(super) fn watch_tab(&'static self, tab: &TabId) {
         let is_own = self.connection().is_none_or(|it| it.tabs.tab == *tab);
         if is_own || !self.page.capabilities.disks || self.watched_tabs.borrow().contains(tab) {
@@ -40,6 +40,7 @@ impl Peers {
             if lock::acquire(&name, Mode::Shared).await.is_ok() {
                 self.watched_tabs.borrow_mut().retain(|it| *it != tab);
                 self.record_tab_end(&tab);
+                self.page.updates.publish(Update::TabEnded(tab));
             }
         });
     }
