@@ -47,7 +47,7 @@ export const isSimulated = () => document.documentElement.dataset.engine === "si
 export const hasTabs = () => !isSimulated() && !parameter("room");
 
 /** Whether portable experiments can move to and from this page. */
-export const canMove = () => hasTabs() && parameter("view") !== "none";
+export const canMove = () => hasTabs() && !["none", "node"].includes(parameter("view") ?? "");
 
 /** Calls `then` as soon as `tabraft` exists. @param {() => unknown} then */
 export const whenLoaded = (then) => (globalThis.tabraft ? then() : addEventListener("tabraft", then, { once: true }));

@@ -43,6 +43,7 @@ const addressOf = (id) => {
   const url = new URL(location.href);
   url.searchParams.set("host", `${id}`);
   url.searchParams.delete("experiment");
+  if (url.searchParams.get("view") === "node") url.searchParams.delete("view");
   return url.href;
 };
 

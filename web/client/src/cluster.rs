@@ -13,7 +13,7 @@ use crate::leak;
 use crate::load::LoadGenerator;
 use crate::measure::Measure;
 use crate::moving::Moving;
-use crate::page::{address, lost_cluster, window};
+use crate::page::{address, lost_cluster, popup, window};
 use crate::reset::Reset;
 use crate::runs::Runs;
 use crate::state::PageState;
@@ -42,6 +42,10 @@ impl Cluster {
         let address = address::mend();
         let (mut settings, notices) = address.settings();
         settings.cluster = without_full_stop(settings.cluster);
+        // A node's window may have gone on to another page.
+        if settings.own_node().is_none() {
+            popup::rename("");
+        }
         let capabilities = kinds::prepare(&mut settings);
         window::announce_engine(settings.engine.name());
         let page = leak(PageState::new(

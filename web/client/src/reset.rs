@@ -23,8 +23,7 @@ use wasm_bindgen_futures::spawn_local;
 use crate::error::warn_if_failed;
 use crate::kinds::ClusterKind;
 use crate::load::LoadGenerator;
-use crate::page::address;
-use crate::page::stored_data;
+use crate::page::{address, popup, stored_data, window};
 use crate::state::PageState;
 use browser::channel::Channel;
 use browser::deadline::Deadline;
@@ -147,6 +146,10 @@ impl Reset {
             Message::Begin => {
                 self.end_for_reset();
                 spawn_local(self.await_reset());
+                // Its node is about to be deleted.
+                if popup::is_ours() {
+                    window::try_close();
+                }
             }
             Message::Over(deleted) => self.set_stage(Stage::Over(deleted)),
             Message::GivenUp(why) => self.set_stage(Stage::GivenUp(why)),

@@ -83,6 +83,7 @@ pub mod story;
 pub mod telemetry;
 pub mod turn;
 pub mod update;
+pub mod windows;
 
 pub use self::calls::{CallOptions, Consistency, Written};
 pub use self::change::Change;

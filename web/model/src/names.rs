@@ -112,6 +112,14 @@ pub fn alive_lock_of_tab(cluster: &str, tab: &str) -> String {
     format!("tabraft:{cluster}:page:{tab}")
 }
 
+/// How the names of nodes' windows begin.
+pub const OUR_WINDOWS: &str = "tabraft-window:";
+
+/// The name by which other windows raise that of a node.
+pub fn window(cluster: &str, node: u64) -> String {
+    format!("{OUR_WINDOWS}{cluster}:{node}")
+}
+
 /// Held while an activity runs. Other tabs wait for it, to learn of its end.
 pub fn activity_lock(cluster: &str, (began_ms, tab): &ActivityId) -> String {
     format!("tabraft:{cluster}:activity:{began_ms}:{tab}")

@@ -213,6 +213,12 @@ pub enum TabMessage {
     Close { tab: TabId },
     /// This tab should start a node that ran there last.
     Restart { tab: TabId, node: u64 },
+    /// The sender is this node's window, or no longer any node's.
+    Window { node: Option<u64> },
+    /// Asks all nodes' windows to close.
+    CloseWindows,
+    /// This tab should hand a node over on request, even if it was opened for it.
+    Release { tab: TabId, node: u64 },
     /// New nodes are about to take the place of all.
     Replacing,
     /// A restore from the archive has taken a step.

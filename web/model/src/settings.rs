@@ -49,6 +49,16 @@ pub enum Hosting {
     Nodes(Vec<u64>),
 }
 
+/// What the page shows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum View {
+    All,
+    /// Only its [own node](Settings::own_node).
+    Node,
+    /// It is only a client and a host.
+    None,
+}
+
 /// Which dead nodes are revived by other tabs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
@@ -167,8 +177,7 @@ pub struct Settings {
     pub measure: Option<SetUp>,
     /// Files on the page's own server, with the run that the page shows first.
     pub open: Vec<String>,
-    /// Whether the page has views. If not, it is only a client and a host.
-    pub views: bool,
+    pub view: View,
 }
 
 impl Default for Settings {
@@ -197,7 +206,7 @@ impl Default for Settings {
             experiment: None,
             measure: None,
             open: Vec::new(),
-            views: true,
+            view: View::All,
         }
     }
 }
@@ -291,6 +300,10 @@ impl Settings {
                 "The address says archive=on. It was ignored, because {reason}."
             ));
         }
+        if settings.view == View::Node && settings.own_node().is_none() {
+            settings.view = View::All;
+            notices.push("The address says view=node. It was ignored, because it needs one node in a tab, such as host=2.".to_owned());
+        }
         if settings.engine == Engine::Etcd {
             settings.cluster = "etcd".into();
         }
@@ -310,6 +323,14 @@ impl Settings {
             (Engine::Room, _) => Some("the devices of a room share no storage"),
             (Engine::Etcd, _) => Some("etcd has its own storage"),
             (Engine::Simulated, _) => Some("a simulation stores nothing"),
+        }
+    }
+
+    /// The node that this tab was opened for, if it is only one.
+    pub fn own_node(&self) -> Option<u64> {
+        match (&self.host, self.engine) {
+            (Hosting::Nodes(ids), Engine::Tabs) if ids.len() == 1 => Some(ids[0]),
+            _ => None,
         }
     }
 
@@ -389,7 +410,16 @@ impl Settings {
                 self.measure = Some(set_up);
             }
             "open" => self.open = own_files(value)?,
-            "view" => self.views = choice(value, &[("all", true), ("none", false)])?,
+            "view" => {
+                self.view = choice(
+                    value,
+                    &[
+                        ("all", View::All),
+                        ("node", View::Node),
+                        ("none", View::None),
+                    ],
+                )?
+            }
             _ => {
                 let setting = Setting::named(name).ok_or(BadParameter::Unknown)?;
                 setting.set(self, value)?;

@@ -23,6 +23,8 @@ pub enum Update {
     Points(Vec<Point>),
     /// The settings have changed, in any layer or on any node, or an activity has begun or ended.
     Settings,
+    /// A node's window has opened or closed, or this page has switched its view.
+    Windows,
     /// The faulty links have changed.
     Faults,
     /// One successful call of this tab's clients, for the rates in the bar.

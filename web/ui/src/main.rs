@@ -12,7 +12,7 @@
 //! [`write`](mod@write) and [`keys`], and below them the bar of [`timeline`]. The bar opens one [`panel`] at a time:
 //! [`settings`], [`inspect`] with the [`nodes`], [`measure`] with the [`load`], [`files`], [`help`] or the [`room`]. [`parts`] has what
 //! several panels use.
-//! A [`story`] has a page of its own, and the [`endurance`] run a board.
+//! A [`story`] and a [`node_view`] have pages of their own, and the [`endurance`] run a board.
 //! What needs no browser is in [`view_model`].
 //!
 //! `tests/core/imports.rs` checks that modules don't import each other in a circle, and that those
@@ -41,6 +41,7 @@ mod logs;
 mod map;
 mod measure;
 mod narrator;
+mod node_view;
 mod nodes;
 mod openers;
 mod panel;
@@ -62,6 +63,7 @@ use self::app::App;
 use self::live::Client;
 use self::story::StoryPage;
 use client::Cluster;
+use model::settings::View;
 use model::story::StoryLink;
 
 /// What a page without views says.
@@ -85,7 +87,7 @@ fn main() {
 /// Replaces the loading text of `index.html` by the page, which then follows `cluster`. If views
 /// are switched off, shows only a sentence.
 fn mount(cluster: Cluster) {
-    if !cluster.page.settings().views {
+    if cluster.page.settings().view == View::None {
         if let Some(text) = document().get_element_by_id("loading-text") {
             text.set_text_content(Some(PLAIN));
             // The page did start, so `loading.js` must not report here that it didn't.

@@ -21,6 +21,7 @@ pub mod load;
 pub mod logs;
 pub mod map;
 pub mod measure;
+pub mod node_view;
 pub mod nodes;
 pub mod paper;
 pub mod prediction;

@@ -184,6 +184,7 @@ impl Due {
             | Update::Kept
             | Update::Settings
             | Update::Ledger
+            | Update::Windows
             | Update::TabEnded(_)
             | Update::Archive
             | Update::Rows

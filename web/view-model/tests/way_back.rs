@@ -174,7 +174,7 @@ impl Run {
             };
             let archive = self.archive.as_ref().map(|archive| archive.state);
             match summary.help {
-                Some(Help::Start(id) | Help::Reopen(id)) => self.start(id),
+                Some(Help::Start(id) | Help::Reopen(id) | Help::OpenWindow(id)) => self.start(id),
                 Some(Help::StartAll) => self
                     .tab
                     .cluster

@@ -6,13 +6,14 @@ use wasm_bindgen_futures::spawn_local;
 
 use super::deaths::{Death, Deaths};
 use super::peers::Peers;
-use crate::page::{reload, window};
+use crate::page::{address, reload, window};
 use crate::workers::{Phase, Workers};
 use browser::clock::{wall_ms, within};
 use model::event::Occurrence;
 use model::notice::Cause;
 use model::point::Ending;
 use model::protocol::{Action, Assignment, CommandResult, Reply, TabMessage, WorkerCall};
+use model::settings::Hosting;
 use model::{ApiError, Code};
 
 /// How long to wait for the locks of a node that has ended, in milliseconds.
@@ -122,6 +123,33 @@ impl LocalNodes {
         if let Some(id) = self.workers.running().into_iter().max_by_key(last_index) {
             // The call is sent at once. If it fails, the timeout remains.
             drop(self.workers.call(id, WorkerCall::Campaign));
+        }
+    }
+
+    /// The nodes that this tab's address names.
+    pub(super) fn pinned(&self) -> Vec<u64> {
+        match self.peers.page.settings().host {
+            Hosting::Nodes(ids) => ids,
+            Hosting::Auto | Hosting::None => Vec::new(),
+        }
+    }
+
+    /// Changes them. The tab hands all other nodes over on request.
+    pub(super) fn set_pinned(&self, ids: &[u64]) {
+        if ids == self.pinned() {
+            return;
+        }
+        address::set_host(ids);
+        self.peers.page.settings.borrow_mut().overrule(|settings| {
+            settings.host = if ids.is_empty() {
+                Hosting::Auto
+            } else {
+                Hosting::Nodes(ids.to_vec())
+            };
+        });
+        for worker in self.workers.list() {
+            self.workers
+                .set_pinned(worker.node, ids.contains(&worker.node));
         }
     }
 

@@ -21,6 +21,7 @@ impl Control {
             TabMessage::Hello => {
                 self.links.send();
                 self.settings.greet();
+                self.windows.greet();
                 // Otherwise the new tab would offer to start these nodes.
                 let lost = peers.state().lost_disks();
                 for (node, problem) in lost {
@@ -113,7 +114,15 @@ impl Control {
                 }
             }
             // Devices of a room share no storage.
-            TabMessage::Replacing | TabMessage::Ledger(_) if !peers.page.capabilities.disks => {}
+            TabMessage::Replacing
+            | TabMessage::Ledger(_)
+            | TabMessage::Window { .. }
+            | TabMessage::CloseWindows
+            | TabMessage::Release { .. }
+                if !peers.page.capabilities.disks => {}
+            TabMessage::Window { node } => self.windows.on_window(from, node),
+            TabMessage::CloseWindows => self.windows.close_own(),
+            TabMessage::Release { tab, node } => self.windows.on_release(&tab, node),
             TabMessage::Replacing => self.on_replacing(),
             TabMessage::Ledger(ledger) => self.counter.on_ledger(ledger),
             TabMessage::Restore(status) => self.archive.on_progress(status),

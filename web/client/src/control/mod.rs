@@ -31,6 +31,7 @@ pub mod snapshots;
 mod store;
 mod tab_ends;
 pub(crate) mod timer;
+pub mod windows;
 
 use std::rc::Rc;
 
@@ -51,6 +52,7 @@ use self::revival::Reviver;
 use self::settings::LiveSettings;
 use self::snapshots::Snapshots;
 use self::store::NodeStore;
+use self::windows::Windows;
 use crate::data::Data;
 use crate::data::checker::Checker;
 use crate::error::no_channel;
@@ -75,6 +77,7 @@ pub struct Control {
     pub nodes: &'static Nodes,
     pub members: &'static Members,
     pub links: Links,
+    pub windows: &'static Windows,
     pub counter: &'static Counter,
     pub endurance: &'static Endurance,
     pub archive: &'static Archive,
@@ -101,13 +104,15 @@ impl Control {
         });
         let members = leak(Members::new(peers, local, nodes));
         let archive = leak(Archive::new(peers, nodes));
+        let counter = leak(Counter::new(peers));
         let control = leak(Self {
             archive,
             endurance: Endurance::new(peers),
             nodes,
             members,
             links: Links { peers, nodes },
-            counter: leak(Counter::new(peers)),
+            counter,
+            windows: leak(Windows::new(peers, local, nodes, counter)),
             disks: Disks {
                 peers,
                 nodes,

@@ -33,11 +33,22 @@ pub fn remove(names: &[String]) {
 pub fn set_host(ids: &[u64]) {
     let mut address = current();
     address.remove(&["host"]);
-    if !ids.is_empty() {
+    if ids.is_empty() {
+        address = address.without_node_view();
+    } else {
         address.set(
             "host",
             &Vec::from_iter(ids.iter().map(u64::to_string)).join(","),
         );
+    }
+    replace(&address.write());
+}
+
+/// Changes whether a reload shows only this tab's node.
+pub(crate) fn set_node_view(is_on: bool) {
+    let mut address = current().without_node_view();
+    if is_on {
+        address.set("view", "node");
     }
     replace(&address.write());
 }
@@ -108,6 +119,14 @@ pub fn for_host(cluster: &str, id: u64) -> Result<String, ApiError> {
     url(&for_tab(cluster, &id.to_string()))
 }
 
+/// The same with that node's view.
+pub(crate) fn for_window(cluster: &str, id: u64) -> Result<String, ApiError> {
+    let mut address = Address::read(&for_host(cluster, id)?);
+    address.remove(&["open", "measure"]);
+    address.set("view", "node");
+    url(&address)
+}
+
 /// The URL that opens another cluster and hosts it.
 pub fn for_cluster(cluster: &str) -> Result<String, ApiError> {
     let mut address = for_tab(cluster, "auto");
@@ -116,7 +135,10 @@ pub fn for_cluster(cluster: &str) -> Result<String, ApiError> {
 }
 
 fn for_tab(cluster: &str, host: &str) -> Address {
-    let mut address = current().without_anchor().without_live_settings();
+    let mut address = current()
+        .without_anchor()
+        .without_node_view()
+        .without_live_settings();
     address.remove(&["experiment", RUN]);
     address.set("cluster", cluster);
     address.set("host", host);

@@ -4,7 +4,7 @@
 //! - [`saved_file`]: a file that the user chose; [`linked_file`]: one that the URL names
 //! - [`stored_data`]: everything that tabraft stores in this browser, and its deletion
 //! - `lost_cluster`, `reload`: what it remembers of clusters and of the nodes that it hosted
-//! - [`download`]: a file to save; [`window`]: its events, and loading the page again
+//! - [`download`]: a file to save; [`window`]: its events, and loading the page again; `popup`: small windows
 
 pub mod address;
 pub mod clusters;
@@ -14,6 +14,7 @@ pub mod home;
 pub(crate) mod json;
 pub mod linked_file;
 pub(crate) mod lost_cluster;
+pub(crate) mod popup;
 pub mod reload;
 pub mod saved_file;
 pub mod stored_data;

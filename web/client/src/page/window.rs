@@ -37,6 +37,11 @@ pub fn is_closed() -> bool {
     web_sys::window().is_some_and(|window| window.closed().unwrap_or(false))
 }
 
+/// Closes this tab, and returns whether the browser allows that.
+pub fn try_close() -> bool {
+    web_sys::window().is_some_and(|window| window.close().is_ok()) && is_closed()
+}
+
 /// Closes this tab. Browsers allow that only if it has shown no other page. Otherwise, this leaves the page, which ends
 /// its workers just the same. `www/start.js` then offers the way back.
 pub fn close() {
@@ -44,7 +49,7 @@ pub fn close() {
         return;
     };
     let leave = || {
-        if window.close().is_ok() && is_closed() {
+        if try_close() {
             return Ok(());
         }
         let location = window.location();

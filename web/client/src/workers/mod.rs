@@ -135,6 +135,10 @@ impl Workers {
         self.with_host(id, |host| host.pinned) == Some(true)
     }
 
+    pub fn set_pinned(&self, id: u64, pinned: bool) {
+        self.with_host(id, |host| host.pinned = pinned);
+    }
+
     pub fn list(&self) -> Vec<Worker> {
         let worker = |(node, host): (&u64, &Host)| Worker {
             node: *node,

@@ -67,6 +67,14 @@ impl Address {
             .retain(|(name, _)| !names.contains(&name.as_str()));
     }
 
+    /// The address of the whole page.
+    pub fn without_node_view(mut self) -> Self {
+        if self.get("view") == Some("node") {
+            self.remove(&["view"]);
+        }
+        self
+    }
+
     pub fn without_anchor(mut self) -> Self {
         self.anchor.clear();
         self

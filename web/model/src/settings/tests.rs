@@ -70,7 +70,7 @@ fn good_parameters_are_taken() {
         measure: None,
         experiment: Some("leader-crash".into()),
         open: vec!["runs/a.txt".into(), "b.txt".into()],
-        views: false,
+        view: View::None,
     };
     assert_eq!(settings, wanted);
 }
@@ -359,5 +359,17 @@ fn only_durable_tabs_have_an_archive() {
             (is_kept, is_kept),
             "{other:?}"
         );
+    }
+}
+
+#[test]
+fn the_view_of_a_node_needs_one_node_in_a_tab() {
+    let read = |query: &str| {
+        let (settings, notices) = address::Address::read(&format!("?view=node{query}")).settings();
+        (settings.view, notices.len())
+    };
+    assert_eq!(read("&host=2"), (View::Node, 0));
+    for query in ["", "&host=1,2", "&host=2&engine=sim"] {
+        assert_eq!(read(query), (View::All, 1), "{query}");
     }
 }

@@ -14,11 +14,14 @@ use crate::bar::entries::Entries;
 use crate::bar::notices::Notices;
 use crate::bar::shortcuts::{Shortcuts, ShortcutsDialog};
 use crate::clusters::Clusters;
+use crate::controls::selected::Selected;
+use crate::controls::windows::WindowBar;
 use crate::files::open::open_dropped;
 use crate::files::reset::ResetScreen;
 use crate::guide::pointer;
 use crate::learn::{Learn, LearnButton};
 use crate::live::Client;
+use crate::node_view::NodeView;
 use crate::parts::action::ActionStatus;
 use crate::parts::program;
 use crate::parts::program::Later;
@@ -30,7 +33,24 @@ use wasm_bindgen_futures::spawn_local;
 
 #[component]
 pub fn App(client: Client) -> impl IntoView {
-    view! { <ClusterPage app=AppState::new(client) /> }
+    let app = AppState::new(client);
+    let AppState {
+        live,
+        reports,
+        shown,
+        controls,
+        summary,
+        replay,
+        ..
+    } = app;
+    let (viewed, selected) = (shown.viewed_node, Selected::new());
+    // Once it is built, the style sheet hides it behind a node's view.
+    let has_cluster_page = Memo::new(move |had| had == Some(&true) || viewed.get().is_none());
+    view! {
+        {move || viewed.get().map(|id| view! { <NodeView id client live shown controls selected summary notices=reports.notices failover=replay.failover /> }.into_any())}
+        <Show when=move || has_cluster_page.get()><ClusterPage app /></Show>
+        <Later or=move || reports.reset.read().is_some()><ResetScreen reset=reports.reset /></Later>
+    }
 }
 
 #[component]
@@ -62,7 +82,7 @@ fn ClusterPage(app: AppState) -> impl IntoView {
     }
     let shortcuts = Shortcuts::new(shown, open, draws_all);
     Effect::new(move |_| {
-        if room.is_some() || open.get().is_some() || reports.reset.with(Option::is_some) {
+        if room.is_some() || open.get().is_some() {
             draws_all.set(true);
         }
     });
@@ -78,11 +98,11 @@ fn ClusterPage(app: AppState) -> impl IntoView {
         </Show>
         <Notices client notices=reports.notices />
         {room.map(|room| view! { <RoomBar shown room panel=open /> })}
+        <WindowBar controls />
         <RunBar player />
         <Later>{untrack(|| shown::heartbeats::sample(client, shown))}{parts::input::guard_behind_dialogs()}</Later>
         <Lab app below_map />
         {(capabilities.control && !shown.is_puzzle).then(|| view! { <Learn guide client shown /> })}
         <Show when=all><ShortcutsDialog shortcuts /></Show>
-        <Show when=all><ResetScreen reset=reports.reset /></Show>
     }
 }

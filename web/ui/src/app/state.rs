@@ -76,7 +76,7 @@ impl AppState {
             replay,
             summary: summary::follow(shown, room, is_informed, reports.settings),
             requests: Requests::new(client, shown, live.ledger),
-            tab_name: title::follow(client, live.status),
+            tab_name: title::follow(client, live),
         }
     }
 }

@@ -18,7 +18,6 @@ use crate::parts::input::once_per_click;
 use crate::parts::time::time_of_day;
 use crate::shown::Shown;
 use crate::shown::as_of::AsOf;
-use model::activity::Kind;
 use view_model::summary::{Badge, Claim, Help, Summary};
 
 /// A sentence is announced only after it has stayed the same for this long. Otherwise one election
@@ -39,14 +38,7 @@ pub fn Bar(
     /// The entries at its end.
     children: Children,
 ) -> impl IntoView {
-    // Whether a measurement in any tab causes the faults, and repairs them.
-    let is_measuring = Memo::new(move |_| {
-        controls
-            .activities
-            .read()
-            .iter()
-            .any(|activity| activity.kind == Kind::Measurement { by_hand: false })
-    });
+    let is_measuring = Memo::new(move |_| controls.is_measuring());
     let what_runs = Memo::new(move |_| {
         controls
             .what_runs(is_guided.get())
@@ -99,13 +91,7 @@ pub fn Bar(
             </h1>
             {clusters}
             <div class="state">
-                <span class=move || format!("pill badge {}", class(badge.get())) data-testid="badge"
-                    data-claims=move || format!("{:?}", badge.get())>
-                    <svg viewBox="-8 -8 16 16" aria-hidden="true">
-                        <path d=move || mark(badge.get())></path>
-                    </svg>
-                    <span>{move || if is_measuring.get() && !shown.is_past() { "Measuring" } else { badge.get().word() }}</span>
-                </span>
+                <StatusBadge badge is_measuring=move || is_measuring.get() && !shown.is_past() />
                 <p class="sentence" data-testid="sentence" data-claims=move || json(&summary.read().claims) tabindex="-1" node_ref=words>
                     // Sighted users see the badge; for screen readers its word begins the sentence.
                     <span class="unseen">{move || format!("{}. ", badge.get().word())}</span>
@@ -122,10 +108,22 @@ pub fn Bar(
     }
 }
 
+#[component]
+pub fn StatusBadge(badge: Memo<Badge>, #[prop(into)] is_measuring: Signal<bool>) -> impl IntoView {
+    view! {
+        <span class=move || format!("pill badge {}", class(badge.get())) data-testid="badge" data-claims=move || format!("{:?}", badge.get())>
+            <svg viewBox="-8 -8 16 16" aria-hidden="true">
+                <path d=move || mark(badge.get())></path>
+            </svg>
+            <span>{move || if is_measuring.get() { "Measuring" } else { badge.get().word() }}</span>
+        </span>
+    }
+}
+
 /// The button that helps. It is always the same element, whatever it does, so that it keeps the
 /// focus.
 #[component]
-fn Remedy(
+pub fn Remedy(
     controls: Controls,
     help: Memo<Option<Help>>,
     action: ActionStatus,
@@ -159,7 +157,7 @@ fn Remedy(
 
 /// Announces each settled sentence to screen readers.
 #[component]
-fn Announcement(shown: Shown, summary: Memo<Summary>) -> impl IntoView {
+pub fn Announcement(shown: Shown, summary: Memo<Summary>) -> impl IntoView {
     let settled = RwSignal::new(String::new());
     let line = Memo::new(move |_| {
         let then = shown.past_ms().map(time_of_day);

@@ -161,7 +161,7 @@ impl Shortcuts {
         let held = event.meta_key() || !graph && (event.ctrl_key() || event.alt_key());
         let composing = crate::parts::input::is_composing(event);
         let taken = event.default_prevented() || composing || event.repeat();
-        if held || taken || self.is_open() {
+        if held || taken || self.is_open() || shown.viewed_node.get_untracked().is_some() {
             return;
         }
         if is_typing(event) {

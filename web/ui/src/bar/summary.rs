@@ -53,6 +53,11 @@ pub fn follow(
         {
             summary.help = None;
         }
+        if let Some(Help::Reopen(id)) = summary.help
+            && shown.windows().reopens_as_window(id)
+        {
+            summary.help = Some(Help::OpenWindow(id));
+        }
         summary
     })
 }

@@ -5,7 +5,7 @@
 //!
 //! - [`verb`] runs the actions on a node. [`card_buttons`], [`verb_button`] and [`node_menu`] have their buttons, and
 //!   [`question`] asks before destructive ones. [`add_nodes`] adds nodes, and [`close_tab`] ends
-//!   a tab.
+//!   a tab. [`windows`] opens and closes the nodes' windows.
 //! - [`link_buttons`] and [`link_list`] change single links; [`sides`] separates
 //!   nodes. [`selected`] knows which of their menus is open.
 //! - [`snapshot`] takes snapshots and compacts logs. [`archive`] lists, breaks and wipes the archive.
@@ -32,6 +32,7 @@ mod snapshot;
 pub mod stop_time;
 mod verb;
 pub mod verb_button;
+pub mod windows;
 
 use leptos::prelude::*;
 
@@ -117,6 +118,7 @@ impl Controls {
             let done = match help {
                 Help::Start(id) => control.nodes.restart_each(&[id]).await.map(|()| ""),
                 Help::Reopen(id) => self.run(Verb::OpenTab, id, action).await.map(|_| ""),
+                Help::OpenWindow(id) => control.windows.show(id).await.map(|()| ""),
                 Help::CrashAndStart(id) => {
                     control.nodes.crash(id).await?;
                     control.nodes.restart_each(&[id]).await.map(|()| "")
@@ -185,6 +187,24 @@ impl Controls {
                 .find(|activity| !is_shown(activity))?
                 .sentence(&tab),
         )
+    }
+
+    /// Whether a measurement in any tab causes the faults, and repairs them.
+    pub fn is_measuring(self) -> bool {
+        self.activities
+            .read()
+            .iter()
+            .any(|activity| activity.kind == Kind::Measurement { by_hand: false })
+    }
+
+    /// From now on, passes each node in [`Self::put_at`] to `put`, while that form `is_shown`.
+    pub fn on_put_at(self, is_shown: impl Fn() -> bool + 'static, put: impl Fn(u64) + 'static) {
+        Effect::new(move |_| {
+            if let Some(id) = self.put_at.get().filter(|_| is_shown()) {
+                self.put_at.write_untracked().take();
+                untrack(|| put(id));
+            }
+        });
     }
 
     pub fn stop_load(self) {
@@ -265,6 +285,8 @@ impl NodeControls {
     }
 
     fn allows(self, verb: Verb) -> bool {
-        self.allowed.read().contains(verb)
+        // A window keeps its node.
+        let has_window = || self.controls.live.windows.read().open.contains(&self.id);
+        self.allowed.read().contains(verb) && !(verb == Verb::OpenTab && has_window())
     }
 }

@@ -138,7 +138,7 @@ pub fn Guide(
                     let next = library.with_untracked(|all| after(all, &it.id));
                     view! { <Lesson guide client controls player virtual_time it next begins /> }.into_any()
                 }
-                (None, _) => view! { <Welcome client guide has_opened_link shown=player.shown summary settings=client.cluster().page.settings() selected marked /> }.into_any(),
+                (None, _) => view! { <Welcome client controls guide has_opened_link shown=player.shown summary settings=client.cluster().page.settings() selected marked /> }.into_any(),
             }}
             {player.shown.capabilities.time.then(|| view! { <Simulated player /> }.into_any())}
         </aside>

@@ -5,8 +5,11 @@ use leptos::task::spawn_local;
 
 use super::leave::follow_link;
 use super::{GuideState, exercises};
+use crate::controls::Controls;
 use crate::controls::selected::{Selected, Selection};
+use crate::controls::windows::SideBySide;
 use crate::live::Client;
+use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::input::is_touch_screen;
 use crate::parts::program::Later;
 use crate::shown::Shown;
@@ -27,6 +30,7 @@ const REFUSALS_MAX: usize = 3;
 #[component]
 pub fn Welcome(
     client: Client,
+    controls: Controls,
     guide: GuideState,
     shown: Shown,
     summary: Memo<Summary>,
@@ -38,6 +42,7 @@ pub fn Welcome(
 ) -> impl IntoView {
     // Phones and tablets freeze hidden tabs, and with them their nodes.
     let (first, label) = FIRST[usize::from(!shown.capabilities.disks || is_touch_screen())];
+    let action = ActionStatus::passing().until_any_action();
     let has_question = !settings.question.is_empty();
     let is_exercise = move || has_question || shown.is_paper.get();
     let hint = Memo::new(move |_| {
@@ -80,6 +85,7 @@ pub fn Welcome(
                     <button class="primary main" type="button" data-testid="guide-me" on:click=move |_| guide.open(Some(first.to_owned()), true)>
                         {label}
                     </button>
+                    <SideBySide controls action hook="side-by-side" label="Side by side: a window for each node" />
                     <a class="button" data-testid="story" href="?story=raft" target="_blank" rel="noopener" on:click=move |event| follow_link(&event, client, guide, shown)>
                         "New to Raft? Start from zero"
                     </a>
@@ -87,6 +93,7 @@ pub fn Welcome(
                 <p class="intro advice" class:hint=has_question hidden=move || advice().is_empty()>{advice}</p>
                 <p class="hint" data-testid="reloaded" hidden=!has_started_over>"The simulation started over when this page was reloaded."</p>
                 <div class="asides">
+                    <ActionMessage action hook="welcome-told" />
                     <p class="hint" data-testid="hint">{hint}</p>
                     <Later><Remarks shown marked /></Later>
                 </div>

@@ -33,6 +33,7 @@ use model::settings::Settings;
 use model::settings::layers::Differences;
 use model::simulated::{Moment, ToSimulation};
 use model::speed::{Figures, Load};
+use model::windows::WindowStatus;
 use model::{Event, FaultyLink, NodeStatus, Status, Work};
 use view_model::history::moment::PRESENT;
 use view_model::history::pace::Pace;
@@ -89,6 +90,7 @@ pub struct Live {
     pub members: Memo<Vec<u64>>,
     /// The nodes that are being started.
     pub starting: RwSignal<Vec<u64>>,
+    pub windows: RwSignal<WindowStatus>,
     /// What is known of the nodes besides their status.
     pub facts: RwSignal<Vec<NodeFacts>>,
     pub faults: RwSignal<Vec<FaultyLink>>,
@@ -134,6 +136,7 @@ impl Live {
                 status.with(|status| sorted_ids(status, |node| node.member))
             }),
             starting: RwSignal::default(),
+            windows: RwSignal::new(window_status(cluster)),
             facts: RwSignal::default(),
             faults: RwSignal::new(cluster.kind.faults()),
             events: RwSignal::default(),
@@ -245,6 +248,16 @@ impl Reports {
             reset: RwSignal::new(cluster.reset.stage()),
         }
     }
+}
+
+fn window_status(cluster: &Cluster) -> WindowStatus {
+    let control = cluster
+        .kind
+        .control()
+        .filter(|_| cluster.page.capabilities.disks);
+    control
+        .map(|control| control.windows.status())
+        .unwrap_or_default()
 }
 
 /// Ids of the nodes that `wanted` selects, ascending.

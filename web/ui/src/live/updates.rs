@@ -16,7 +16,7 @@ use std::time::Duration;
 use leptos::prelude::*;
 use tabraft::check::journal::Standing;
 
-use super::{Live, Reports, sorted_ids};
+use super::{Live, Reports, sorted_ids, window_status};
 use crate::signal::set_if_changed;
 use browser::clock;
 use client::Cluster;
@@ -101,7 +101,8 @@ pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl F
                 updates.due.borrow_mut().set_measured(progress.is_some());
                 live.measuring.set(progress);
             }
-            model::Update::Settings => updates.set_settings(),
+            model::Update::Windows => set_if_changed(live.windows, window_status(&cluster)),
+model::Update::Settings => updates.set_settings(),
 model::Update::Moment => updates.set_moment(),
             model::Update::Measured(load, figures) => reports.measured.set(Some((*load, *figures))),
             model::Update::Jumped { keeps_ms, past } => {
@@ -353,6 +354,7 @@ impl Updates {
             if let Some(control) = cluster.kind.control() {
                 set_if_changed(live.starting, control.starting());
             }
+            set_if_changed(live.windows, window_status(cluster));
             set_if_changed(live.facts, cluster.kind.facts());
         }
         if faults {

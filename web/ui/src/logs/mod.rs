@@ -10,7 +10,7 @@ mod drawn;
 pub mod entry;
 mod indices;
 mod overview;
-mod row;
+pub mod row;
 mod scroll;
 mod tally;
 

@@ -229,7 +229,7 @@ fn draw(
 }
 
 /// The key is an element of its own, because it gives way before the value does.
-fn command_text(command: Command) -> impl IntoView {
+pub fn command_text(command: Command) -> impl IntoView {
     let text = cell_text(command);
     let (key, rest) = text.split_at(text.find(" = ").unwrap_or(0));
     view! { <span class="command"><span class="key">{isolated(key)}</span><span>{isolated(rest)}</span></span> }

@@ -4,6 +4,7 @@ use leptos::prelude::*;
 
 use crate::controls::Controls;
 use crate::controls::close_tab::CloseTab;
+use crate::controls::windows::ShowWindow;
 use crate::parts::action::ActionStatus;
 use crate::parts::size::rem;
 use crate::shown::Shown;
@@ -62,6 +63,14 @@ pub fn Frames(
         // The last tab would take the page with it.
         let can_close = shown.capabilities.disks && !home.is_closed() && !is_alone && !is_continued;
         let (first, name) = (nodes[0], home.title(is_alone));
+        let is_other = can_close && !home.is_here;
+        let window = Memo::new(move |_| {
+            shown
+                .windows()
+                .open
+                .into_iter()
+                .find(|id| is_other && nodes.contains(id))
+        });
         let state = if is_continued {
             Some(", too")
         } else {
@@ -72,6 +81,7 @@ pub fn Frames(
                 style:left=rem(area.left) style:top=rem(area.top) style:width=rem(area.right - area.left) style:height=rem(area.bottom - area.top)>
                 <p class="tab" translate="no">
                     <span>{name.clone()}<span class="state">{state}</span></span>
+                    {move || window.get().map(|id| view! { <ShowWindow controls id action hook="frame-window" label="Show" /> })}
                     {can_close.then(|| view! { <CloseTab controls id=first name action viewing=shown.viewing /> })}
                 </p>
             </div>

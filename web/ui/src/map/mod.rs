@@ -40,6 +40,7 @@ use self::walls::Walls;
 use crate::controls::Controls;
 use crate::controls::link_buttons::{Heal, LinkButtons};
 use crate::controls::selected::Selected;
+use crate::controls::windows::{ShowNode, SideBySide};
 use crate::details::MAP_DETAILS;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus;
@@ -183,6 +184,8 @@ pub fn Map(
             {shown.capabilities.control.then(|| view! {
                 <div class="corner">
                     <Heal controls action />
+                    <ShowNode controls action />
+                    <SideBySide controls action hook="map-side-by-side" label="Side by side" />
                     <div id=MAP_DETAILS hidden=move || !details.get()>
                         <Later or=details><SavePicture shown replay action /></Later>
                     </div>

@@ -7,7 +7,7 @@ use crate::parts::look::shape;
 use crate::shown::Shown;
 use model::{NodeStatus, Role, State};
 use view_model::map::heartbeats::time_left;
-use view_model::map::ring::Ring;
+use view_model::map::ring::{Point, Ring};
 use view_model::nodes::look::{Look, is_deposed};
 use view_model::text::figures::short_id;
 
@@ -48,20 +48,36 @@ pub fn MapNode(
     let votes = Memo::new(move |_| campaign.with(|it| it.votes));
     let timer = Memo::new(move |_| campaign.with(|it| it.timer));
     let deposed = Memo::new(move |_| shown.status(|status| is_deposed(status, id)));
-    view! { <NodeShape id ring look timer votes deposed /> }
+    view! { <NodeShape id circle=circle(ring, id) look timer votes deposed /> }
+}
+
+/// The same for a node's own view, around the origin.
+#[component]
+pub fn LoneNode(shown: Shown, node: Memo<NodeStatus>, look: Memo<Look>) -> impl IntoView {
+    let campaign = Memo::new(move |_| node.with(|node| node.here.then(|| campaign(shown, node))));
+    let (timer, votes) = (
+        Memo::new(move |_| campaign.get()?.timer),
+        Memo::new(move |_| campaign.get()?.votes),
+    );
+    view! { <NodeShape id=node.read_untracked().id circle=(Point { x: 0.0, y: 0.0 }, RADIUS) look timer votes /> }
+}
+
+/// A node's centre and radius.
+pub fn circle(ring: StoredValue<Ring>, id: u64) -> (Point, f64) {
+    ring.with_value(|ring| (ring.circle(id), ring.card.radius))
 }
 
 /// Draws a node from plain values. `timer` is from 0 to 1.
 #[component]
 pub fn NodeShape(
     id: u64,
-    ring: StoredValue<Ring>,
+    circle: (Point, f64),
     look: Memo<Look>,
     timer: Memo<Option<f64>>,
     votes: Memo<Option<Votes>>,
     #[prop(optional, into)] deposed: Signal<bool>,
 ) -> impl IntoView {
-    let (at, radius) = ring.with_value(|it| (it.circle(id), it.card.radius));
+    let (at, radius) = circle;
 
     // Shapes without a mark of their own have room for the number in the middle.
     let line = move || match look.get() {

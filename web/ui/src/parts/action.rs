@@ -218,6 +218,10 @@ impl ActionStatus {
         (!matches!(*self.outcome.read(), Outcome::Nothing)).then(|| self.since_ms.get_value())
     }
 
+    pub fn is_waiting(self) -> bool {
+        matches!(*self.outcome.read(), Outcome::Waiting(_))
+    }
+
     /// Says what to do if the running action has no effect.
     pub fn advise(self, advice: String) {
         self.tell(self.taken.try_get_value(), Outcome::Waiting(advice));

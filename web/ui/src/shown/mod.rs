@@ -30,6 +30,7 @@ use model::preview::Preview;
 use model::settings::Settings;
 use model::simulated::{Coming, Moment};
 use model::telemetry::Heartbeat;
+use model::windows::WindowStatus;
 use model::{FaultyLink, NodeStatus, Status};
 use view_model::history::History;
 use view_model::history::moment::PRESENT;
@@ -65,8 +66,10 @@ pub struct Shown {
     /// that run.
     run: RwSignal<Option<Arc<Run>>>,
     heartbeats: RwSignal<Vec<Heartbeat>>,
-    /// Whether anybody can see this tab.
-    pub is_visible: ReadSignal<bool>,
+    /// Whether anybody can see the views of the cluster.
+    pub is_visible: Memo<bool>,
+    /// The node whose view takes their place.
+    pub viewed_node: Memo<Option<u64>>,
     /// What this kind of cluster offers.
     pub capabilities: Capabilities,
     /// Ids of all known nodes, ascending. A removed node stays known until it is wiped.
@@ -98,12 +101,17 @@ impl Shown {
                 None => sorted_ids(&live.present.read(), wanted),
             })
         };
+        let (is_page_visible, viewed_node) = (
+            page_visible(),
+            Memo::new(move |_| live.windows.read().viewed),
+        );
         Self {
             live,
             past,
             run,
             heartbeats: RwSignal::default(),
-            is_visible: page_visible(),
+            is_visible: Memo::new(move |_| is_page_visible.get() && viewed_node.get().is_none()),
+            viewed_node,
             has_archive: Memo::new(move |_| settings.read().archive && run.with(Option::is_none)),
             capabilities,
             is_paper: Memo::new(move |_| settings.read().is_paper && run.with(Option::is_none)),
@@ -209,6 +217,15 @@ impl Shown {
             Vec::new()
         } else {
             self.live.starting.get()
+        }
+    }
+
+    /// The nodes' windows aren't recorded either.
+    pub fn windows(self) -> WindowStatus {
+        if self.is_past() {
+            WindowStatus::default()
+        } else {
+            self.live.windows.get()
         }
     }
 

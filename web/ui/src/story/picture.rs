@@ -10,7 +10,7 @@ use super::reader::Reader;
 use super::rows::Rows;
 use crate::map::label::{CardText, NodeCard};
 use crate::map::links::draw_link;
-use crate::map::node::NodeShape;
+use crate::map::node::{NodeShape, circle};
 use crate::parts::size::{rem, size_of};
 use model::story::scene::{ClientView, EntryView, Fate, Frame, MessageView, NodeView, Tone};
 use model::word;
@@ -98,7 +98,7 @@ fn Cluster(
     let shape = |&(id, node): &(u64, Memo<NodeView>)| {
         view! {
 
-                <NodeShape id ring look=Memo::new(move |_| look(&node.read())) timer=Memo::new(move |_| node.read().timer) votes=Memo::new(|_| None)
+                <NodeShape id circle=circle(ring, id) look=Memo::new(move |_| look(&node.read())) timer=Memo::new(move |_| node.read().timer) votes=Memo::new(|_| None)
                 deposed=Signal::derive(move || node.read().is_deposed) />
         }
     };

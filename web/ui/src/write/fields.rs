@@ -26,7 +26,7 @@ pub fn KeyField(shown: Shown, key: RwSignal<String>, example: Example) -> impl I
             return begun.unwrap_or_default();
         }
         request_animation_frame(move || {
-            if is_first(&field) {
+            if shown.viewed_node.get_untracked().is_none() && is_first(&field) {
                 focus(Some(&field));
                 field.select();
                 is_unchosen.set(true);

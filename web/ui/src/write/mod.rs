@@ -5,6 +5,7 @@ pub mod counter;
 mod example;
 mod fields;
 mod form;
+pub mod here;
 pub mod judge;
 pub mod requests;
 mod result;
@@ -93,11 +94,10 @@ pub fn Write(
         event.prevent_default();
         send_typed(choice.node.get_untracked());
     };
-    Effect::new(move |_| {
-        if let Some(id) = controls.put_at.get() {
-            untrack(|| send_typed(Some(id)));
-        }
-    });
+    controls.on_put_at(
+        move || shown.viewed_node.get().is_none(),
+        move |id| send_typed(Some(id)),
+    );
     Effect::new(move |_| {
         if let Some(press) = pressed_key.get() {
             a_value.at.set_value(None);

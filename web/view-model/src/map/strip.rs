@@ -47,7 +47,7 @@ fn more(keys: u64) -> String {
 }
 
 /// One pair must not look like two.
-fn quoted(text: &str) -> String {
+pub(crate) fn quoted(text: &str) -> String {
     let plain = invisible::plain(text);
     if text.is_empty() || text.contains('=') {
         format!("“{plain}”")

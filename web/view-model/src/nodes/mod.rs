@@ -1,6 +1,7 @@
 //! One node: how it is shown, and what can be done with it.
 
 pub mod allowed_verbs;
+pub mod icon;
 pub mod log_range;
 pub mod look;
 pub mod progress;

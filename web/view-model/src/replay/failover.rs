@@ -93,11 +93,12 @@ impl Failover {
         }
     }
 
-    pub fn sentence(&self) -> String {
-        match self.headline() {
-            (Some(time), words) => format!("{time} {words}."),
-            (None, words) => words,
-        }
+    /// The result in one sentence, until the old leader is back as a follower.
+    pub fn sentence(&self, is_back: impl Fn(u64) -> bool) -> Option<String> {
+        let (old, how, ms) = self.lost.as_ref()?;
+        let is_current =
+            *old != self.winner && *how != Loss::Ended(Ending::Stopped) && !is_back(*old);
+        is_current.then(|| format!("Node {} took over after {}.", self.winner, seconds(*ms)))
     }
 
     pub fn is_succession(&self) -> bool {
@@ -153,12 +154,19 @@ fn a_time_needs_the_recorded_loss_of_a_leader() {
         Scene::new(1_640.0, vec![Claim::Wins { node: 3, term: 4 }]),
     ];
     let words = |scenes| {
-        Failover::new(scenes)
-            .map(|failover| format!("{} {}", failover.cause().unwrap(), failover.sentence()))
+        Failover::new(scenes).map(|failover| {
+            format!(
+                "{} {}",
+                failover.cause().unwrap(),
+                failover
+                    .sentence(|_| false)
+                    .unwrap_or(failover.headline().1)
+            )
+        })
     };
     assert_eq!(
         words(&scenes).unwrap(),
-        "Node 1 was paused. 0.64 s until node 3 took over."
+        "Node 1 was paused. Node 3 took over after 0.64 s."
     );
     assert_eq!(
         words(&scenes[1..]).unwrap(),

@@ -593,7 +593,7 @@ fn failover_after(events: &[(u64, What)]) -> String {
     format!(
         "{} {} {}",
         result.cause().unwrap(),
-        result.sentence(),
+        result.headline().1,
         result.explanation().unwrap()
     )
 }

@@ -64,6 +64,7 @@ pub enum Help {
     StartAll,
     /// Opens a new tab for a node whose own has ended.
     Reopen(u64),
+    OpenWindow(u64),
     /// Makes a running node open and read its disk again.
     CrashAndStart(u64),
     /// Adds a new node in place of one that has lost its data.
@@ -87,6 +88,7 @@ impl Help {
         match self {
             Self::Start(id) | Self::CrashAndStart(id) => format!("Restart node {id}"),
             Self::Reopen(id) => format!("Reopen node {id}'s tab"),
+            Self::OpenWindow(id) => format!("Open node {id}"),
             Self::Replace(id) => format!("Replace node {id}"),
             Self::StartAll => "Restart them".to_owned(),
             Self::Resume(id) => format!("Resume node {id}"),

@@ -9,13 +9,11 @@ use model::names;
 use model::notice::Cause;
 use model::point::Ending;
 use model::protocol::TabMessage;
-use model::settings::Hosting;
 use model::{ApiError, Code, Update};
 use storage::{quota, registry};
 use wasm_bindgen_futures::spawn_local;
 
 use crate::control::Control;
-use crate::page::address;
 
 /// How long to wait for another tab's restore before overtaking it, in milliseconds. That tab may be frozen.
 const OTHER_TAB_MS: u32 = 15_000;
@@ -217,19 +215,12 @@ impl Control {
         for (old, _) in renamed {
             page.notices.remove_cause(Cause::Start(*old));
         }
-        if let Hosting::Nodes(ids) = page.settings().host
-            && ids.iter().any(|id| record.is_replaced(*id))
-        {
-            let ids = Vec::from_iter(ids.into_iter().filter_map(|id| record.current_id(id)));
-            address::set_host(&ids);
-            let host = if ids.is_empty() {
-                Hosting::Auto
-            } else {
-                Hosting::Nodes(ids)
-            };
-            page.settings
-                .borrow_mut()
-                .overrule(|settings| settings.host = host.clone());
+        let pinned = self.local.pinned();
+        if pinned.iter().any(|id| record.is_replaced(*id)) {
+            self.local.set_pinned(&Vec::from_iter(
+                pinned.into_iter().filter_map(|id| record.current_id(id)),
+            ));
+            self.windows.announce();
         }
         page.updates.publish(Update::Archive);
     }

@@ -13,7 +13,7 @@ use crate::control::Control;
 use crate::control::backend::Backend;
 use crate::data::Data;
 use crate::error::warn_if_failed;
-use crate::page::{address, lost_cluster, reload};
+use crate::page::{address, lost_cluster, popup, reload, stored_data};
 use crate::state::PageState;
 use crate::state::capabilities::{Capabilities, Words};
 use crate::tabs::tab_name;
@@ -61,6 +61,10 @@ struct TabBackend;
 impl Backend for TabBackend {}
 
 pub fn prepare(settings: &Settings) -> Capabilities {
+    // A new window has a copy of its opener's session storage.
+    if popup::is_ours() && reload::is_new_visit() {
+        stored_data::forget_session();
+    }
     if settings.host != Hosting::None {
         workers::load_program();
     }
@@ -134,6 +138,7 @@ impl TabCluster {
         control.watch_locks();
         peers.follow_nodes();
         join(peers.hold_tab_lock(), peers.query_locks()).await;
+        control.windows.join();
         join(
             hosting::decide(control, &record),
             control.counter.join(self.data),

@@ -1,0 +1,204 @@
+//! The nodes' windows. A page is one if it was opened as such, or while it shows a node's view. It tells the other tabs.
+//!
+//! `moves.rs` takes nodes into windows and back.
+
+mod moves;
+
+use std::cell::{Cell, RefCell};
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+use super::counter::Counter;
+use super::local::LocalNodes;
+use super::nodes::Nodes;
+use super::peers::Peers;
+use crate::page::{address, popup, reload, window};
+use model::Update;
+use model::names::{self, TabId};
+use model::protocol::TabMessage;
+use model::settings::View;
+use model::windows::{WindowStatus, place};
+
+/// The size of a window that shows the whole page, in CSS pixels.
+const PAGE_SIZE: (i32, i32) = (1280, 860);
+
+pub struct Windows {
+    peers: &'static Peers,
+    local: &'static LocalNodes,
+    nodes: &'static Nodes,
+    counter: &'static Counter,
+    /// The open windows, each with its node.
+    open: RefCell<BTreeMap<TabId, u64>>,
+    /// The last window of each node that was closed.
+    closed: RefCell<BTreeMap<u64, TabId>>,
+    /// The nodes in this tab's address before it switched to a node's view.
+    pinned_before: Cell<Option<Vec<u64>>>,
+}
+
+impl Windows {
+    pub(super) fn new(
+        peers: &'static Peers,
+        local: &'static LocalNodes,
+        nodes: &'static Nodes,
+        counter: &'static Counter,
+    ) -> Self {
+        Self {
+            peers,
+            local,
+            nodes,
+            counter,
+            open: RefCell::default(),
+            closed: RefCell::default(),
+            pinned_before: Cell::default(),
+        }
+    }
+
+    /// Call this once the tab holds its lock.
+    pub(crate) fn join(&'static self) {
+        self.peers.page.updates.subscribe(Rc::new(|update| {
+            if let Update::TabEnded(tab) = update
+                && let Some(id) = self.open.borrow_mut().remove(tab)
+            {
+                self.closed.borrow_mut().insert(id, tab.clone());
+                self.peers.page.updates.publish(Update::Windows);
+            }
+        }));
+        if self.own().is_some() {
+            self.announce();
+            if reload::is_new_visit() {
+                self.move_to_place();
+            }
+        }
+    }
+
+    pub fn status(&self) -> WindowStatus {
+        let (state, closed) = (self.peers.state(), self.closed.borrow());
+        let open: BTreeSet<u64> = self
+            .open
+            .borrow()
+            .values()
+            .copied()
+            .chain(self.own())
+            .collect();
+        let closed = closed
+            .iter()
+            .filter(|(id, tab)| state.tab_of(**id) == Some(tab));
+        let mut here = state.members();
+        here.retain(|id| state.tab_of(*id).is_some_and(|tab| self.is_this_tab(tab)));
+        WindowStatus {
+            open: Vec::from_iter(open),
+            closed: closed.map(|(id, _)| *id).collect(),
+            here,
+            viewed: self.viewed(),
+            own: self.own(),
+        }
+    }
+
+    fn viewed(&self) -> Option<u64> {
+        let layers = self.peers.page.layers();
+        layers
+            .get()
+            .own_node()
+            .filter(|_| layers.get().view == View::Node)
+    }
+
+    fn own(&self) -> Option<u64> {
+        self.viewed().or_else(|| {
+            self.peers
+                .page
+                .layers()
+                .get()
+                .own_node()
+                .filter(|_| popup::is_ours())
+        })
+    }
+
+    fn is_this_tab(&self, tab: &TabId) -> bool {
+        self.peers
+            .connection()
+            .is_some_and(|own| own.tabs.tab == *tab)
+    }
+
+    /// Switches this page to a node's view.
+    pub fn show_node(&'static self, id: u64) {
+        if self.own().is_none() {
+            self.pinned_before.set(Some(self.local.pinned()));
+            self.local.set_pinned(&[id]);
+        }
+        self.set_view(View::Node);
+        self.move_to_place();
+    }
+
+    /// Switches to the whole page. A small window grows for that.
+    pub fn show_cluster(&'static self) {
+        if let Some(ids) = self.pinned_before.take() {
+            self.local.set_pinned(&ids);
+        }
+        self.set_view(View::All);
+        popup::move_to(popup::screen().centre(PAGE_SIZE.0, PAGE_SIZE.1));
+    }
+
+    fn set_view(&'static self, view: View) {
+        self.peers
+            .page
+            .settings
+            .borrow_mut()
+            .overrule(|settings| settings.view = view);
+        address::set_node_view(view == View::Node);
+        self.announce();
+    }
+
+    /// Moves this window to its node's place among the members.
+    pub fn move_to_place(&self) {
+        let members = self.peers.state().members();
+        if let Some(id) = self.viewed() {
+            popup::move_to(place(id, &members, popup::screen()));
+        }
+    }
+
+    /// Names this window, and tells all tabs whose it is now.
+    pub(super) fn announce(&'static self) {
+        let node = self.own();
+        popup::rename(
+            &node
+                .map(|id| names::window(&self.peers.page.name, id))
+                .unwrap_or_default(),
+        );
+        self.peers.send(TabMessage::Window { node });
+        if let Some(own) = self.peers.connection() {
+            self.on_window(own.tabs.tab.clone(), node);
+        }
+    }
+
+    /// Tells a new tab what this one has announced.
+    pub(super) fn greet(&self) {
+        if self.open.borrow().keys().any(|tab| self.is_this_tab(tab)) {
+            self.peers.send(TabMessage::Window { node: self.own() });
+        }
+    }
+
+    pub(super) fn on_window(&'static self, tab: TabId, node: Option<u64>) {
+        self.peers.watch_tab(&tab);
+        match node {
+            Some(id) => self.open.borrow_mut().insert(tab, id),
+            None => self.open.borrow_mut().remove(&tab),
+        };
+        self.peers.page.updates.publish(Update::Windows);
+    }
+
+    /// Closes this page if it is a node's window. If the browser refuses, it becomes an ordinary page.
+    pub(super) fn close_own(&'static self) {
+        if self.own().is_some() && !window::try_close() {
+            self.become_ordinary();
+        }
+    }
+
+    /// From now on, this page shows the cluster, and hands any node over.
+    fn become_ordinary(&'static self) {
+        if self.viewed().is_some() {
+            self.show_cluster();
+        }
+        self.local.set_pinned(&[]);
+        self.announce();
+    }
+}

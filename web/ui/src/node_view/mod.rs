@@ -1,0 +1,104 @@
+//! A node's view: its [`own`] state, the buttons and the [`menu`] that act on it, and a strip with the cluster from [`outside`].
+
+mod menu;
+mod outside;
+mod own;
+
+use leptos::prelude::*;
+
+use self::menu::Menu;
+use self::outside::Outside;
+use self::own::{Data, Log, Role};
+use crate::bar::notices::Notices;
+use crate::controls::Controls;
+use crate::controls::card_buttons::NodeViewButtons;
+use crate::controls::selected::Selected;
+use crate::live::{Client, Live};
+use crate::map::node::LoneNode;
+use crate::parts::action::{ActionMessage, ActionStatus};
+use crate::parts::input::on_escape;
+use crate::shown::Shown;
+use crate::write::here::WriteHere;
+use model::NodeStatus;
+use model::notice::Notice;
+use view_model::node_view::outside::link_fault;
+use view_model::node_view::own::{Host, OwnState};
+use view_model::nodes::look::disk_fault;
+use view_model::replay::failover::Failover;
+use view_model::summary::Summary;
+
+#[component]
+pub fn NodeView(
+    id: u64,
+    client: Client,
+    live: Live,
+    shown: Shown,
+    controls: Controls,
+    selected: Selected,
+    summary: Memo<Summary>,
+    notices: RwSignal<Vec<Notice>>,
+    failover: RwSignal<Option<Failover>>,
+) -> impl IntoView {
+    // The record would add what the other nodes imply about this one.
+    let node = Memo::new(move |_| {
+        live.status
+            .read()
+            .node(id)
+            .cloned()
+            .unwrap_or_else(|| NodeStatus::unknown(id))
+    });
+    let own = Memo::new(move |_| {
+        let members = live.members.read();
+        let is_unknown = live.status.read().node(id).is_none() && !members.is_empty();
+        let host = Host {
+            is_starting: members.is_empty() || live.starting.read().contains(&id),
+            is_unknown,
+            is_wiped: shown.is_wiped(id),
+            ending: shown.ending(id),
+        };
+        OwnState::new(&node.read(), host, &live.history.read_value().commands)
+    });
+    Effect::new(move |_| {
+        let entries = &own.read().entries;
+        shown.want_commands(
+            entries
+                .first()
+                .zip(entries.last())
+                .map(|(first, last)| (first.index, last.index)),
+        );
+    });
+    // The windows make room for a new member.
+    Effect::new(move |had_members| {
+        if let (Some(true), Ok(control)) = (had_members, client.cluster().control())
+            && live.members.read().contains(&id)
+        {
+            control.windows.move_to_place();
+        }
+        !live.members.read().is_empty()
+    });
+    on_cleanup(move || selected.leave());
+    let faults = Memo::new(move |_| {
+        let of_links = link_fault(id, &live.members.read(), &live.faults.read()).map(str::to_owned);
+        Vec::from_iter(
+            of_links
+                .into_iter()
+                .chain(shown.status(|status| disk_fault(status.node(id)?))),
+        )
+    });
+    let (look, node_controls) = (Memo::new(move |_| own.read().look), controls.node(id));
+    let [written, action] = [(); 2].map(|()| ActionStatus::passing().until_any_action());
+    view! {
+        <main class="node-view" on:keydown=on_escape(move || selected.close())>
+            <Notices client notices />
+            <div class="own">
+                <Role id own faults><LoneNode shown node look /></Role>
+                <Data own />
+                <Log own />
+                <WriteHere client shown controls node action=written />
+                <div class="own-results"><ActionMessage action=written hook="result" /><ActionMessage action hook="node-told" /></div>
+                <div class="own-buttons"><NodeViewButtons node=node_controls action /><Menu node=node_controls selected below=action /></div>
+            </div>
+            <Outside id client shown controls summary failover ledger=live.ledger />
+        </main>
+    }
+}

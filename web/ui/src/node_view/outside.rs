@@ -1,0 +1,83 @@
+//! The dark strip: the cluster's status, the next step, *Keep writing*, and the way to the other windows.
+
+use leptos::html;
+use leptos::prelude::*;
+
+use crate::bar::{Announcement, Remedy, StatusBadge};
+use crate::controls::Controls;
+use crate::controls::windows::{ShowCluster, WindowNumbers};
+use crate::live::Client;
+use crate::parts::action::{ActionMessage, ActionStatus};
+use crate::parts::focus::{focus_shown, is_lost};
+use crate::shown::Shown;
+use crate::write::counter::Counter;
+use model::ledger::Ledger;
+use view_model::node_view::outside::{headline, next_step};
+use view_model::replay::failover::Failover;
+use view_model::summary::Summary;
+
+#[component]
+pub fn Outside(
+    id: u64,
+    client: Client,
+    shown: Shown,
+    controls: Controls,
+    summary: Memo<Summary>,
+    failover: RwSignal<Option<Failover>>,
+    ledger: RwSignal<Ledger>,
+) -> impl IntoView {
+    let (badge, opens_windows) = (
+        Memo::new(move |_| summary.read().badge),
+        controls.opens_windows(),
+    );
+    let headline = Memo::new(move |_| {
+        controls.what_runs(false).or_else(|| {
+            shown.status(|status| {
+                headline(
+                    id,
+                    status,
+                    badge.get(),
+                    &shown.windows(),
+                    failover.read().as_ref(),
+                )
+            })
+        })
+    });
+    let help = Memo::new(move |_| {
+        // If two nodes moved at once, the cluster could lose its majority.
+        if controls.is_measuring() || controls.is_in_lesson() || !shown.starting().is_empty() {
+            None
+        } else if opens_windows.get() {
+            shown.status(|status| next_step(status, &summary.read(), &shown.windows()))
+        } else {
+            summary.read().help
+        }
+    });
+    // Enter then opens one window after the other.
+    Effect::new(move |_| {
+        if help.get().is_some() {
+            request_animation_frame(|| _ = is_lost() && focus_shown(".outside .primary"));
+        }
+    });
+    let (action, words) = (
+        ActionStatus::passing().until_any_action(),
+        NodeRef::<html::P>::new(),
+    );
+    view! {
+        <section class="outside" aria-label="The cluster">
+            <div class="outside-status">
+                <StatusBadge badge is_measuring=move || controls.is_measuring() />
+                <p tabindex="-1" node_ref=words data-testid="outside">
+                    <b>{headline}</b>" "<span>{move || summary.read().text()}</span>
+                </p>
+                <Remedy controls help action words />
+            </div>
+            <ActionMessage action hook="outside-told" />
+            <div class="outside-buttons">
+                <Counter client shown ledger summary is_guided=RwSignal::new(false) />
+                <nav aria-label="Windows"><WindowNumbers controls action /><ShowCluster controls action /></nav>
+            </div>
+            <Announcement shown summary />
+        </section>
+    }
+}

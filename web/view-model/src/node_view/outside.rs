@@ -1,0 +1,81 @@
+//! The cluster from outside, and what to do next with the windows.
+
+use crate::replay::failover::Failover;
+use crate::summary::{Badge, Help, Summary};
+use crate::text::node_names::{nodes, with_verb};
+use model::windows::{NODES, WindowStatus};
+use model::{FaultyLink, State, Status};
+
+/// The node that gets the next window. Those that are down come first.
+pub fn next_window(status: &Status, windows: &WindowStatus) -> Option<u64> {
+    let members = || status.nodes.iter().filter(|node| node.member);
+    let without =
+        members().filter(|node| !windows.open.contains(&node.id) && node.state != State::Failed);
+    let next = without.min_by_key(|node| node.is_hosted())?;
+    NODES.contains(&members().count()).then_some(next.id)
+}
+
+/// What the main button does.
+pub fn next_step(status: &Status, summary: &Summary, windows: &WindowStatus) -> Option<Help> {
+    match summary.help {
+        Some(Help::Continue(_) | Help::Restore | Help::Replace(_)) => summary.help,
+        help => next_window(status, windows).map(Help::OpenWindow).or(help),
+    }
+}
+
+/// What the window of node `id` says in front of the status.
+pub fn headline(
+    id: u64,
+    status: &Status,
+    badge: Badge,
+    windows: &WindowStatus,
+    failover: Option<&Failover>,
+) -> Option<String> {
+    let members = status.ids(|node| node.member);
+    let guests = status.ids(|node| node.here && node.id != id);
+    let with_window = members
+        .iter()
+        .filter(|id| windows.open.contains(id))
+        .count();
+    let is_back = |old| {
+        status
+            .node(old)
+            .is_none_or(|old| old.state == State::Running && old.leader == status.leader)
+    };
+    match badge {
+        Badge::Degraded => failover
+            .filter(|failover| failover.winner == status.leader)?
+            .sentence(is_back),
+        Badge::Healthy if !guests.is_empty() && members.len() == 2 => Some(format!(
+            "{} restarted here.",
+            with_verb(&guests, "was", "were")
+        )),
+        Badge::Healthy if !guests.is_empty() => {
+            Some(format!("This window also runs {}.", nodes(&guests)))
+        }
+        Badge::Healthy if !NODES.contains(&members.len()) => None,
+        Badge::Healthy if with_window < members.len() => {
+            Some(format!("{with_window} of {} windows", members.len()))
+        }
+        Badge::Healthy => status
+            .node(id)?
+            .here
+            .then(|| "Close the leader's window.".to_owned()),
+        _ => None,
+    }
+}
+
+/// The label for the faults that were injected into a node's links.
+pub fn link_fault(id: u64, members: &[u64], faults: &[FaultyLink]) -> Option<&'static str> {
+    let own = || {
+        faults.iter().filter(|link| {
+            link.from == id && members.contains(&link.to)
+                || link.to == id && members.contains(&link.from)
+        })
+    };
+    match own().filter(|link| link.fault.is_cut()).count() {
+        0 => own().next().map(|_| "faulty link"),
+        cut if cut == 2 * (members.len() - 1) => Some("cut off"),
+        _ => Some("link cut"),
+    }
+}
