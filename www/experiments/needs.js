@@ -94,7 +94,7 @@ export const fits = ({ nodes, orMore }) => (_, status) => {
 
 /** The page's labels of the settings that experiments change. @type {Record<string, string>} */
 const LABELS = {
-  snapshotEntries: "“Take a snapshot every”",
+  snapshotEntries: "“Take a snapshot above”",
   catchupEntries: "“Keep for slow followers”",
   salvage: "“Read a dead leader's log”",
   succession: "“Elect at once after a crash”",

@@ -24,10 +24,13 @@ pub fn LastResult(
     selected: Selected,
     measure: Callback<Option<Fault>>,
 ) -> impl IntoView {
-    // It would contradict the map once its winner has lost the lead.
+    // It would contradict the map once its winner has lost the lead or its majority.
     let failover = Memo::new(move |_| {
         replay.failover.get().filter(|failover| {
-            !shown.is_past() && shown.status(|status| status.leader == failover.winner)
+            !shown.is_past()
+                && shown.status(|status| {
+                    status.leader == failover.winner && status.has_working_majority()
+                })
         })
     });
     let closed = RwSignal::new(None);

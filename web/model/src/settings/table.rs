@@ -89,8 +89,8 @@ pub static ALL: [Setting; 19] = [
     },
     Setting {
         name: "snapshot_entries",
-        label: "Take a snapshot every",
-        description: "At 10,000, a node with many keys stretches this up to 50,000.",
+        label: "Take a snapshot above",
+        description: "New entries since the last one. A node with many keys stretches the default up to 50,000.",
         is_live: true,
         values: Values::Number(
             1..=100_000_000,

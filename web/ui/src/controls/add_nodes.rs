@@ -1,9 +1,9 @@
-//! Adds a voter or a learner.
+//! Adds a voter or a learner, and leads to the removal of a node.
 
 use leptos::prelude::*;
 
 use super::Controls;
-use super::selected::Actions;
+use super::selected::{Actions, Selection};
 use crate::parts::input::once_per_click;
 use model::membership::Goal;
 use model::{ApiError, Code};
@@ -34,5 +34,10 @@ pub fn AddNodes(controls: Controls, actions: Actions) -> impl IntoView {
     view! {
         <button type="button" data-testid="add-node" title="It copies the data as a learner, then becomes a voter" on:click=once_per_click(move || add(false))>"Add a node"</button>
         <button type="button" data-testid="add-learner" on:click=once_per_click(move || add(true))>"Add a learner"<small>"it has no vote"</small></button>
+        <button type="button" data-testid="remove-node" hidden=move || controls.live.members.read().len() < 2 on:click=move |_| {
+            if let Some(id) = controls.live.members.read_untracked().last() {
+                actions.selected.open(Selection::Node(*id));
+            }
+        }>"Remove a node"<small>"in its menu"</small></button>
     }
 }

@@ -60,7 +60,8 @@ pub fn CardButtons(
         let shares_tab = status
             .nodes
             .iter()
-            .any(|other| other.id != id && other.is_hosted() && other.tab == node.tab);
+            .any(|other| other.id != id && other.is_hosted() && other.tab == node.tab)
+            || node.here && live.windows.read().here.len() > 1;
         let second = match all_sides() {
             all if all.contains(&vec![id]) => (all.len() > 1).then_some(Button::Reconnect),
             _ if has_tabs && shares_tab && !is_pinned() => Some(Button::Verb(Verb::OpenTab)),

@@ -67,7 +67,7 @@ pub fn SettingsForm(controls: Controls, viewing: Memo<bool>, children: Children)
             {children()}
             <div class="part ends">
                 <button class="quiet disclose" type="button" data-testid="settings-more" aria-controls="settings-more" aria-expanded=move || has_more.get().to_string()
-                    on:click=move |_| has_more.update(|has| *has = !*has)>"Single rules, and more"</button>
+                    on:click=move |_| has_more.update(|has| *has = !*has)>"Pre-vote, check quorum, more"</button>
                 <button class="link" type="button" data-testid="settings-defaults" on:click=reset>"Defaults"</button>
             </div>
             <div class="part" id="settings-more" hidden=move || !has_more.get()>

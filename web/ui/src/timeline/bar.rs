@@ -24,7 +24,7 @@ use view_model::text::node_names::name;
 use view_model::timeline::bands::{Band, Phase};
 
 /// In percent of the bar. Where more than two crosses would meet, each becomes a tick.
-const CROSS_WIDTH: f64 = 1.5;
+const CROSS_WIDTH: f64 = 2.5;
 
 #[component]
 pub fn TimeBar(

@@ -60,6 +60,9 @@ pub(crate) fn quoted(text: &str) -> String {
 fn squeezed(key: &str, value: &str, letters: usize) -> String {
     let room = letters.saturating_sub(" = ".len()).max(4);
     let [key_length, value_length] = [key, value].map(|text| text.chars().count());
+    if key_length + "=".len() + value_length <= letters {
+        return format!("{key}={value}");
+    }
     let for_key = key_length.min(room - value_length.min(room / 2));
     let key = key_end(key, for_key - usize::from(key_length > for_key));
     let for_value = room - for_key;
@@ -85,6 +88,7 @@ fn the_last_written_pairs_that_fit_are_shown_and_the_others_counted() {
         text + &more
     };
     assert_eq!(strip(&[], 0), "");
+    assert_eq!(strip(&[("greeting", "hola")], 2), "greeting=hola+1");
     assert_eq!(strip(&[("y", "4"), ("x", "5")], 2), "x = 5, y = 4");
     assert_eq!(
         strip(&[("z", "1"), ("y", "4"), ("x", "5")], 3),
