@@ -64,7 +64,7 @@ const LEAN_CHROMIUM: [&str; 6] = [
 
 pub struct Browser {
     pub kind: Kind,
-    purpose: Purpose,
+    pub(crate) purpose: Purpose,
     /// Contains the profile and the driver's log. The test deletes it.
     folder: PathBuf,
     session: Mutex<Option<Session>>,

@@ -24,6 +24,7 @@ pub(crate) fn selector(name: &str) -> String {
 /// `aria-controls`, or is that of a node's menu. Closes a panel first if it covers the element.
 const REVEAL: &str = "\
     const wanted = document.querySelector(arguments[0]);\
+    if (!wanted) dispatchEvent(new Event('tabraftpanels'));\
     const node = /^[^ ]*\"(?:crash|stop|start|pause|resume|open-tab|snapshot|transfer|promote|remove|replace|wipe|damage-wal|[a-z]+-disk)-([0-9]+)\"]$/.exec(arguments[0])?.[1];\
     if (!wanted && node && !document.querySelector(`.menu[aria-label='Node ${node}']`)) {\
       document.querySelector(`[data-testid=map-open-${node}], [data-testid=more-${node}]`)?.click();\

@@ -10,7 +10,7 @@ use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use thirtyfour::WindowHandle;
 
-use crate::browser::{Browser, Kind};
+use crate::browser::{Browser, Kind, Purpose};
 use crate::processes;
 use crate::status::{Agreement, Status, others};
 use crate::wait::{CALL_TIMEOUT_MS, SOON, eventually};
@@ -183,7 +183,13 @@ impl Tab {
             Ok(())
         })
         .await?;
-        let ready = self.execute(READY).await;
+        // Tests look into closed panels. A measurement gets what a visitor gets.
+        let panels = if self.browser.purpose == Purpose::Test {
+            "dispatchEvent(new Event('tabraftpanels'));"
+        } else {
+            ""
+        };
+        let ready = self.execute(&format!("{panels}{READY}")).await;
         ready.context("tabraft.ready").map(drop)
     }
 

@@ -5,6 +5,7 @@ use leptos::prelude::*;
 
 use crate::parts::focus::{focus, focus_shown};
 use crate::parts::input::on_escape;
+use crate::parts::reveal::all_panels;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Panel {
@@ -23,6 +24,18 @@ pub enum Panel {
 pub type OpenPanel = RwSignal<Option<Panel>>;
 
 impl Panel {
+    pub const ALL: [Self; 9] = [
+        Self::Inspect,
+        Self::Measure,
+        Self::Settings,
+        Self::Files,
+        Self::Etcd,
+        Self::Room,
+        Self::Reset,
+        Self::Glossary,
+        Self::About,
+    ];
+
     /// The id of its element, and its title.
     fn words(self) -> (&'static str, &'static str) {
         match self {
@@ -77,6 +90,15 @@ pub fn PanelButton(
         <button class="quiet" type="button" data-testid=format!("open-{id}") aria-controls=id aria-expanded=move || (open.get() == Some(panel)).to_string()
             on:click=move |_| open.update(|open| *open = (*open != Some(panel)).then_some(panel))>{title}{children.map(|children| children())}</button>
     }
+}
+
+/// Builds a panel when it is first opened.
+#[component]
+pub fn Lazy(panel: Panel, open: OpenPanel, children: ChildrenFn) -> impl IntoView {
+    let all_panels = all_panels();
+    let is_built =
+        Memo::new(move |was| was == Some(&true) || all_panels.get() || open.get() == Some(panel));
+    move || is_built.get().then(|| untrack(|| children()))
 }
 
 #[component]

@@ -10,7 +10,7 @@ use crate::help::About;
 use crate::help::glossary::Glossary;
 use crate::inspect::Inspect;
 use crate::measure::{Measure, Measuring};
-use crate::panel::{Panel, PanelFrame};
+use crate::panel::{Lazy, Panel, PanelFrame};
 use crate::room::{RoomPanel, RoomReset};
 use crate::settings::SettingsForm;
 use crate::settings::break_raft::BreakRaft;
@@ -40,26 +40,28 @@ pub fn Panels(app: AppState, keys: KeySource, measuring: Measuring, time: View) 
         shown.viewing,
         reports.work,
     );
-    view! {
-        <Inspect open client player controls selected keys />
-        <Measure measuring player time replay speed=reports.measured />
-        {capabilities.control.then(|| view! {
-            <PanelFrame panel=Panel::Settings open viewing>
+    let draw = move |panel| {
+        let content = match panel {
+            Panel::Inspect => return view! { <Inspect open client player controls selected keys /> }.into_any(),
+            Panel::Measure => return view! { <Measure measuring player time replay speed=reports.measured /> }.into_any(),
+            Panel::Settings if capabilities.control => view! {
                 <SettingsForm controls viewing>
                     {capabilities.time.then(|| view! { <BreakRaft client virtual_time replay close=move || Panel::Settings.close(open) /> })}
                 </SettingsForm>
-            </PanelFrame>
-        })}
-        <PanelFrame panel=Panel::Files open viewing>
-            {capabilities.disks.then(|| view! { <ClusterFiles client work /> })}
-            <Runs client history=live.history /><Link client experiment=guide.experiment /><History client />
-        </PanelFrame>
-        {(capabilities.disks || capabilities.users).then(|| view! { <PanelFrame panel=Panel::Etcd open viewing><Moving client work /></PanelFrame> })}
-        {room.map(|_| view! { <PanelFrame panel=Panel::Room open viewing><RoomPanel client shown /></PanelFrame> })}
-        <PanelFrame panel=Panel::Reset open viewing>
-            {if room.is_some() { view! { <RoomReset client /> }.into_any() } else { view! { <Reset client open /> }.into_any() }}
-        </PanelFrame>
-        <PanelFrame panel=Panel::Glossary open viewing><Glossary /></PanelFrame>
-        <PanelFrame panel=Panel::About open viewing><About /></PanelFrame>
-    }
+            }.into_any(),
+            Panel::Files => view! {
+                {capabilities.disks.then(|| view! { <ClusterFiles client work /> })}
+                <Runs client history=live.history /><Link client experiment=guide.experiment /><History client />
+            }.into_any(),
+            Panel::Etcd if capabilities.disks || capabilities.users => view! { <Moving client work /> }.into_any(),
+            Panel::Room if room.is_some() => view! { <RoomPanel client shown /> }.into_any(),
+            Panel::Reset if room.is_some() => view! { <RoomReset client /> }.into_any(),
+            Panel::Reset => view! { <Reset client open /> }.into_any(),
+            Panel::Glossary => view! { <Glossary /> }.into_any(),
+            Panel::About => view! { <About /> }.into_any(),
+            Panel::Settings | Panel::Etcd | Panel::Room => return ().into_any(),
+        };
+        view! { <PanelFrame panel open viewing>{content}</PanelFrame> }.into_any()
+    };
+    Panel::ALL.map(|panel| view! { <Lazy panel open>{draw(panel)}</Lazy> })
 }

@@ -9,7 +9,7 @@ use wasm_bindgen::JsCast;
 use crate::panel::OpenPanel;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus::{focus_shown, focus_still, is_lost};
-use crate::parts::reveal::go_to;
+use crate::parts::reveal::{all_panels, go_to};
 use crate::preference::SINGLE_KEYS;
 use crate::shown::Shown;
 use view_model::shortcuts::{SHORTCUTS, Target, letter};
@@ -130,6 +130,7 @@ pub struct Shortcuts {
     panel: OpenPanel,
     /// Whether hidden views are drawn, too.
     draws_all: RwSignal<bool>,
+    all_panels: RwSignal<bool>,
 }
 
 impl Shortcuts {
@@ -140,6 +141,7 @@ impl Shortcuts {
             on: RwSignal::new(true),
             panel,
             draws_all,
+            all_panels: all_panels(),
         };
         window_event_listener(ev::keydown, move |event| shortcuts.on_key(shown, &event));
         shortcuts
@@ -191,10 +193,11 @@ impl Shortcuts {
             Some((.., target)) => focus_target(shown, self.panel, target),
             None => self.show(),
         };
-        if self.draws_all.get_untracked() {
+        if self.draws_all.get_untracked() && self.all_panels.get_untracked() {
             return go();
         }
         self.draws_all.set(true);
+        self.all_panels.set(true);
         request_animation_frame(go);
     }
 

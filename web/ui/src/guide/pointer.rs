@@ -9,7 +9,8 @@ use crate::controls::selected::Selected;
 use crate::panel::{OpenPanel, Panel};
 use crate::parts::focus::{bring_into_view, is_shown};
 use crate::parts::highlight::all;
-use crate::parts::reveal::reveal;
+use crate::parts::reveal::{all_panels, reveal};
+use crate::signal::set_if_changed;
 use model::Status;
 
 const POINTED: &str = "data-pointed";
@@ -22,9 +23,11 @@ pub fn follow(
     panel: OpenPanel,
     selected: Selected,
 ) {
+    let all_panels = all_panels();
     Effect::new(move |before: Option<String>| {
         let at = pointed.get();
         if !at.is_empty() {
+            set_if_changed(all_panels, true);
             status.track();
             panel.track();
             selected.get();

@@ -46,9 +46,24 @@ pub fn go_to(selector: &str) -> bool {
     true
 }
 
-/// The same for an element that is only drawn with the [whole](super::program::whole) program.
+thread_local! {
+static ALL_PANELS: ArcRwSignal<bool> = {
+let is_wanted = ArcRwSignal::new(false);
+let set = is_wanted.clone();
+window_event_listener_untyped("tabraftpanels", move |_| set.set(true));
+is_wanted
+};
+}
+
+/// Whether closed panels are built, too, so that their elements can be found. Scripts send the event `tabraftpanels` for that.
+pub fn all_panels() -> RwSignal<bool> {
+    ALL_PANELS.with(|is_wanted| is_wanted.clone().into())
+}
+
+/// The same as [`go_to`] for an element of a panel that may not be built yet.
 pub fn go_to_later(selector: &'static str) {
     super::program::whole().set(true);
+    all_panels().set(true);
     request_animation_frame(move || _ = go_to(selector));
 }
 

@@ -108,6 +108,8 @@ pub struct KeySource {
     under_way: StoredValue<Option<Due>>,
     memory: StoredValue<Memory>,
     own: OwnKeys,
+    /// Whether *Keep writing* has gone on while the keys were hidden, and so not read.
+    has_old_count: StoredValue<bool>,
     /// The key that was typed for the last write.
     pub typed: StoredValue<String>,
 }
@@ -133,6 +135,7 @@ impl KeySource {
             under_way: StoredValue::new(None),
             memory: StoredValue::new(Memory::default()),
             own: OwnKeys::default(),
+            has_old_count: StoredValue::new(false),
             typed: StoredValue::default(),
         };
         Effect::new(move |_| {
@@ -224,6 +227,10 @@ impl KeySource {
     /// Does what is due and, after a pause, what has become due in the meantime.
     fn begin(self, due: Due) {
         let ask = self.ask.get_untracked();
+        // Now that it can't be read again, a far older count would look like a loss.
+        if ask.obstacle.is_some() && self.has_old_count.get_value() {
+            set_if_changed(self.latest, Rows::default());
+        }
         if ask.obstacle.is_some() && !self.is_comparing() {
             return self.under_way.set_value(None);
         }
@@ -260,8 +267,13 @@ impl KeySource {
     /// Reads the keys, then shows and records the answer. Returns whether that must be done again,
     /// because it failed or nobody can see the page.
     async fn read(self, ask: &Ask) -> bool {
-        // If the majority is gone when this tab is shown again, a far older count would look like a loss.
-        if document().hidden() && !self.shown.live.ledger.read_untracked().is_on {
+        let is_unseen = !self.shown.is_visible.get_untracked();
+        self.has_old_count.set_value(
+            is_unseen
+                && (self.has_old_count.get_value()
+                    || self.shown.live.ledger.read_untracked().is_on),
+        );
+        if is_unseen {
             return true;
         }
         let cluster = self.client.cluster();
@@ -357,7 +369,7 @@ impl KeySource {
     /// # Errors
     /// The first error of the requests to nodes. The rows of the others are shown anyway.
     async fn look(self, ask: &Ask, settled: bool) -> Result<bool, ApiError> {
-        if document().hidden() {
+        if !self.shown.is_visible.get_untracked() {
             return Ok(true);
         }
         let nodes = self.shown.live.status.with_untracked(|s| s.nodes.clone());
