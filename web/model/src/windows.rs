@@ -7,8 +7,8 @@ pub const NODES: RangeInclusive<usize> = 2..=6;
 
 /// Sizes of a window with its margin, in CSS pixels.
 const WIDTH: RangeInclusive<i32> = 330..=480;
-const HEIGHT_MAX: i32 = 640;
-const MARGIN: i32 = 4;
+const HEIGHT_MAX: i32 = 600;
+const MARGIN: i32 = 1;
 /// Some window managers add their title bar to the height that a page asks for.
 const TITLE_BAR: i32 = 24;
 

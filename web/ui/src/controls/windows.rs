@@ -47,12 +47,7 @@ impl Controls {
 
 /// Opens the first window.
 #[component]
-pub fn SideBySide(
-    controls: Controls,
-    action: ActionStatus,
-    hook: &'static str,
-    label: &'static str,
-) -> impl IntoView {
+pub fn SideBySide(controls: Controls, action: ActionStatus, hook: &'static str) -> impl IntoView {
     let (live, is_offered) = (controls.live, controls.opens_windows());
     let first = Memo::new(move |_| {
         let windows = live.windows.read();
@@ -62,7 +57,7 @@ pub fn SideBySide(
     move || {
         first.get().map(|id| view! {
         <button class="side-by-side" type="button" data-testid=hook title="Gives each node a small window of its own"
-            on:click=controls.with_windows(action, async move |windows| windows.begin(id).await)>{label}</button>
+            on:click=controls.with_windows(action, async move |windows| windows.begin(id).await)>"Side by side"</button>
     })
     }
 }

@@ -85,7 +85,7 @@ pub fn Welcome(
                     <button class="primary main" type="button" data-testid="guide-me" on:click=move |_| guide.open(Some(first.to_owned()), true)>
                         {label}
                     </button>
-                    <SideBySide controls action hook="side-by-side" label="Side by side: a window for each node" />
+                    <SideBySide controls action hook="side-by-side" />
                     <a class="button" data-testid="story" href="?story=raft" target="_blank" rel="noopener" on:click=move |event| follow_link(&event, client, guide, shown)>
                         "New to Raft? Start from zero"
                     </a>

@@ -185,7 +185,7 @@ pub fn Map(
                 <div class="corner">
                     <Heal controls action />
                     <ShowNode controls action />
-                    <SideBySide controls action hook="map-side-by-side" label="Side by side" />
+                    <SideBySide controls action hook="map-side-by-side" />
                     <div id=MAP_DETAILS hidden=move || !details.get()>
                         <Later or=details><SavePicture shown replay action /></Later>
                     </div>

@@ -23,7 +23,7 @@ pub fn Role(
     };
     view! {
         <div class=move || format!("own-role {}", own.read().look.class())>
-            <div class="ring"><svg viewBox="-32 -32 64 64" aria-hidden="true" translate="no">{children()}</svg></div>
+            <div class="ring large"><svg viewBox="-32 -32 64 64" aria-hidden="true" translate="no">{children()}</svg></div>
             <h1><span class="unseen">{format!("Node {id}: ")}</span><span data-testid="own-role">{move || own.read().word}</span></h1>
             <p class="own-term" data-testid="own-term">
                 {move || faults.get().into_iter().map(|fault| view! { <span class="pill bad">{fault}</span> }).collect_view()}

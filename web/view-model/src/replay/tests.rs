@@ -590,10 +590,11 @@ fn failover_after(events: &[(u64, What)]) -> String {
     script.detail = Some(Detail::Campaign(CampaignCause::Timeout));
     script.elect(3);
     let result = failover::Failover::new(&election::scenes(&script.history)).unwrap();
+    let (time, words) = result.headline();
     format!(
         "{} {} {}",
         result.cause().unwrap(),
-        result.headline().1,
+        time.map_or(words.clone(), |time| format!("{time} {words}.")),
         result.explanation().unwrap()
     )
 }

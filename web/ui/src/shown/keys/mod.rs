@@ -121,7 +121,7 @@ impl KeySource {
         if shown.capabilities.time {
             choice.consistency.set(Consistency::Stale);
         }
-        let seen = RwSignal::new(true);
+        let seen = RwSignal::new(false);
         let source = Self {
             client,
             shown,
