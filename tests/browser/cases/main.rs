@@ -20,6 +20,7 @@ mod runs;
 mod settings;
 mod storage;
 mod views;
+mod windows;
 
 use tabraft_browser_tests::entry;
 use tabraft_browser_tests::runner::{ALL, BOTH, CHROMIUM, Entry, run};
@@ -48,6 +49,7 @@ const GROUPS: &[&[Entry]] = &[
     storage::CASES,
     accessibility::CASES,
     failures::CASES,
+    windows::CASES,
     room::CASES,
     views::CASES,
     settings::CASES,

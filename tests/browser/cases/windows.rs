@@ -1,0 +1,198 @@
+//! A window for each node. WebDriver switches the pop-up blocker off, and doesn't show what covers what.
+
+use tabraft_browser_tests::entry;
+use tabraft_browser_tests::prelude::*;
+use tabraft_browser_tests::runner::{ALL, BOTH, CHROMIUM, Entry};
+
+pub const CASES: &[Entry] = &[
+    entry!(CHROMIUM of BOTH, self::side_by_side).quick(),
+    entry!(CHROMIUM of ALL, self::view_of_a_node),
+    entry!(CHROMIUM, self::windows_fail_at_random),
+    entry!(CHROMIUM, self::windows_of_a_pair),
+];
+
+async fn open_window(case: &Case, from: &Tab, button: &str) -> Result<Tab> {
+    let before = case.browser.windows().await?;
+    from.press(button).await?;
+    let window = case.opened_tab(&before).await?;
+    window
+        .until("/leader|follower/.test(the('own-role')?.textContent)")
+        .await?;
+    Ok(window)
+}
+
+/// One press for each node.
+async fn open_all(case: &Case, page: &Tab, nodes: usize) -> Result<Vec<Tab>> {
+    let mut windows = vec![open_window(case, page, "side-by-side").await?];
+    for id in 2..=nodes {
+        let last = &windows[id - 2];
+        last.claims("help", &format!("OpenWindow({id})")).await?;
+        windows.push(open_window(case, last, "help").await?);
+    }
+    Ok(windows)
+}
+
+async fn counts_on(window: &Tab) -> Result<()> {
+    let before = window.says("own-data", "count").await?;
+    window
+        .shows("own-data", "the next number", |text| text != before)
+        .await?;
+    window.claims("counter", "NoneLost").await.map(drop)
+}
+
+async fn are_closed(case: &Case, tabs: &[Tab]) -> Result<()> {
+    eventually("the tabs to close", SOON, async || {
+        let open = case.browser.windows().await?;
+        ensure!(!tabs.iter().any(|tab| open.contains(&tab.window)));
+        Ok(())
+    })
+    .await
+}
+
+/// The windows work without the first page, the leader's comes back with one press, and one of them takes all nodes back.
+pub async fn side_by_side(case: &Case) -> Result<()> {
+    let page = case.open_healthy(3, "&tick_ms=200").await?;
+    let mut windows = open_all(case, &page, 3).await?;
+    page.close().await?;
+    let leader = windows[0].healthy(3).await?;
+    windows.remove(leader as usize - 1).close().await?;
+    let last = windows.remove(0);
+    last.leader_other_than(&[leader]).await?;
+    counts_on(&last).await?;
+    last.claims("help", &format!("OpenWindow({leader})"))
+        .await?;
+    windows.push(open_window(case, &last, "help").await?);
+    counts_on(&windows[1]).await?;
+
+    last.call("crash", json!([leader])).await?;
+    last.force_click("show-cluster").await?;
+    last.press("bring-back").await?;
+    are_closed(case, &windows).await?;
+    last.sees("all nodes to run here", |status| {
+        Ok(status.nodes.iter().all(|node| node.here))
+    })
+    .await?;
+    last.claims("counter", "on=false").await?;
+    last.until("!/host=|view=/.test(location.search) && !window.name && !the('bring-back')")
+        .await
+}
+
+/// The view and the icon show what the node believes. Switching views doesn't reload, and a blocked window moves no node.
+pub async fn view_of_a_node(case: &Case) -> Result<()> {
+    let page = case.open_healthy(3, "&tick_ms=200").await?;
+    page.execute("window.open = () => null").await?;
+    page.press("side-by-side").await?;
+    page.fails("welcome-told", "POPUP_BLOCKED").await?;
+    ensure!(page.hosts(1).await?, "node 1 has left");
+
+    let view = case.open("main", "&tick_ms=200&host=3&view=node").await?;
+    let shows = async |word: &str, class: &str| {
+        view.says_exactly("own-role", word).await?;
+        view.until(&format!(
+            "document.querySelector('[rel=icon]').href.includes('{class}')"
+        ))
+        .await?;
+        view.picture(&format!("node-{}-{word}", case.kind().name()))
+            .await?;
+        if case.kind() == Kind::Chromium {
+            view.bring_axe().await?;
+            for screen in [Screen::new(450, 290, true), Screen::new(640, 520, false)] {
+                view.on_screen(screen).await?;
+                let violations = view.violations().await?;
+                ensure!(violations.is_empty(), "{word}: {violations:#?}");
+            }
+            view.on_own_screen().await?;
+        }
+        anyhow::Ok(())
+    };
+    shows("follower", "follower").await?;
+    ensure!(!view.has("guide").await?, "it has built the whole page");
+    view.press_put().await?;
+    view.says("own-data", "hello").await?;
+    view.press("card-cut-off-3").await?;
+    page.put("greeting", "later").await?;
+    shows("pre-vote", "precandidate").await?;
+    view.says("own-data", "hello").await?;
+    view.press("card-crash-3").await?;
+    shows("crashed", "stopped").await?;
+    view.says("own-log", "hello").await?;
+    view.press("card-start-3").await?;
+    view.press("card-reconnect-3").await?;
+    view.says("own-data", "later").await?;
+
+    view.execute("window.isSamePage = true").await?;
+    view.press("show-cluster").await?;
+    view.until("the('guide') && !location.search.includes('view')")
+        .await?;
+    view.press("show-node").await?;
+    view.until("window.isSamePage && the('own-role') && !the('guide').offsetWidth && location.search.includes('view=node')").await
+}
+
+/// Windows are closed, reopened, paused and cut off at random, and no acknowledged write is lost.
+pub async fn windows_fail_at_random(case: &Case) -> Result<()> {
+    let seed = case.seed.unwrap_or_else(|| fastrand::u64(..1_000_000));
+    println!("  {}: seed {seed}", case.name);
+    let mut random = fastrand::Rng::with_seed(seed);
+    let page = case.open_healthy(3, "&tick_ms=100").await?;
+    let mut windows = open_all(case, &page, 3).await?;
+    let load = Load::start(
+        &page,
+        "load",
+        Shape {
+            in_flight: 2,
+            pause_ms: 100,
+            ..Shape::default()
+        },
+    )
+    .await?;
+    let mut faults = [
+        None,
+        Some(("pause", "resume")),
+        Some(("cut-off", "reconnect")),
+    ]
+    .repeat(3);
+    random.shuffle(&mut faults);
+    for fault in faults {
+        let position = random.usize(..3);
+        let (id, window) = (position + 1, &windows[position]);
+        match fault {
+            Some((cause, _)) => window.force_click(&format!("card-{cause}-{id}")).await?,
+            None => window.close().await?,
+        }
+        load.goes_on(&case.server, 10).await?;
+        match fault {
+            Some((_, repair)) => {
+                window.until(&format!("the('card-{repair}-{id}')")).await?;
+                window.force_click(&format!("card-{repair}-{id}")).await?;
+            }
+            None => windows[position] = open_window(case, &windows[id % 3], "help").await?,
+        }
+        windows[position].shows_badge("healthy").await?;
+    }
+    load.stop().await?;
+    load::verify(&case.server, &page, "load").await?;
+    counts_on(&windows[0]).await
+}
+
+/// A tab that was opened for a node gives it up and closes. A closed window's node restarts in the other one, and windows outlast *Start over*.
+pub async fn windows_of_a_pair(case: &Case) -> Result<()> {
+    let page = case.open_healthy(2, "&tick_ms=200").await?;
+    let before = case.browser.windows().await?;
+    page.call("openTab", json!([2])).await?;
+    let tab = case.opened_tab(&before).await?;
+    let windows = open_all(case, &page, 2).await?;
+    are_closed(case, &[tab]).await?;
+    windows[0].close().await?;
+    windows[1].says("outside", "restarted here").await?;
+    let reopened = open_window(case, &windows[1], "help").await?;
+    counts_on(&reopened).await?;
+
+    page.press("restart-cluster").await?;
+    page.press("confirm-cluster").await?;
+    for window in [&reopened, &windows[1]] {
+        window.until("the('own-other-data')?.textContent === 'no keys' && /leader|follower/.test(the('own-role').textContent)").await?;
+    }
+    page.press("bring-back").await?;
+    are_closed(case, &[reopened, windows[1].clone()]).await?;
+    page.healthy(2).await.map(drop)
+}
