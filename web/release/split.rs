@@ -35,7 +35,7 @@ const FEATURES: [&str; 7] = [
 ];
 /// The query strings of the pages that are opened, one after the other. Together they have the usual ways to join a
 /// cluster.
-const VISITS: [&str; 7] = [
+const VISITS: [&str; 10] = [
     "",
     "",
     "?cluster=hosts&nodes=3&host=1",
@@ -43,6 +43,10 @@ const VISITS: [&str; 7] = [
     "?cluster=hosts&nodes=3&host=3",
     "?cluster=tab&nodes=3&host=auto&revive=manual",
     "?cluster=tab&host=none",
+    // These two take a node over.
+    "?cluster=tab&host=2",
+    "?cluster=tab&host=3&view=node",
+    "?cluster=lesson&experiment=leader-crash",
 ];
 /// Some work is done only once per origin, and what it calls depends on the order of events. So this many more visits
 /// each get a new origin.
