@@ -15,7 +15,7 @@ use crate::turns;
 
 /// The nodes that get a tab. Node 1 leads.
 const MOVED: [u64; 2] = [2, 3];
-const IS_WHOLE: &str = "'whole' in document.documentElement.dataset";
+pub const IS_WHOLE: &str = "'whole' in document.documentElement.dataset";
 
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -39,8 +39,10 @@ pub async fn measure(options: &Options, progress: &Progress) -> Result<(Vec<Roun
         let (puts, check) =
             play_with(build, async |case| turns::of_tabraft(case, options).await).await?;
         checks.push(check);
-        let (puts_per_second, new_tab_ms) =
-            (puts.busy.per_second, play_with(build, new_tab_ms).await?);
+        let (puts_per_second, new_tab_ms) = (
+            puts.busy.per_second,
+            play_with(build, async |case| new_tab_ms(case, build).await).await?,
+        );
         progress.say(&format!(
             "{}: {puts_per_second:.0}/s, a new tab {new_tab_ms:.0} ms",
             build.display()
@@ -64,7 +66,9 @@ pub async fn measure(options: &Options, progress: &Progress) -> Result<(Vec<Roun
 }
 
 /// The mean time to move a follower into a new tab, once the tabs before it have loaded.
-async fn new_tab_ms(case: &Case) -> Result<f64> {
+async fn new_tab_ms(case: &Case, build: &Path) -> Result<f64> {
+    // With its number, a release has its service worker, as for a visitor.
+    case.server.serve_build(build);
     let first = Stage::one_tab(case, 3, Durability::Strict).await?.client;
     first.put("key", "value").await?;
     first.until(IS_WHOLE).await?;

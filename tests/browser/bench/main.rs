@@ -3,7 +3,7 @@
 //!
 //! - [`tabraft`], [`limit`], [`etcd`], [`databases`]: the same load for each of them
 //! - [`turns`]: runs the first three in turns; [`builds`]: does that with several builds of tabraft
-//! - [`failover`], [`faults`], [`pair`], [`archive`], [`idle`], [`restart`], [`long`], [`hidden`], [`front`], [`frames`], [`work`], [`download`]: everything else
+//! - [`failover`], [`faults`], [`pair`], [`archive`], [`idle`], [`restart`], [`long`], [`hidden`], [`front`], [`frames`], [`windows`], [`work`], [`download`]: everything else
 //! - [`cell`], [`results`], [`summary`]: the figures; [`report`]: prints them
 //! - [`stage`]: opens browsers and tabs, and checks the benchmark against the cluster
 
@@ -32,6 +32,7 @@ mod stage;
 mod summary;
 mod tabraft;
 mod turns;
+mod windows;
 mod work;
 
 use std::path::Path;
@@ -108,6 +109,10 @@ impl Bench {
             "restart" => self.restart().await,
             "load" => self.load().await,
             "builds" => self.builds().await,
+            "windows" => {
+                self.all.windows = windows::measure(&self.options, &self.progress).await?;
+                Ok(())
+            }
             "long" => self.long().await,
             "hidden" => self.hidden().await,
             "front" => self.front().await,

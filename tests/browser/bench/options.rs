@@ -30,7 +30,7 @@ pub struct Options {
 }
 
 /// The names of the parts, with descriptions.
-pub const PARTS: [(&str, &str); 20] = [
+pub const PARTS: [(&str, &str); 21] = [
     (
         "limit",
         "the limit of this browser, tabraft and etcd, in turns",
@@ -66,6 +66,10 @@ pub const PARTS: [(&str, &str); 20] = [
     (
         "builds",
         "the build of `make serve` and the release, in turns",
+    ),
+    (
+        "windows",
+        "nodes in tabs and in windows, and the cost of Keep writing",
     ),
     ("long", "a long run"),
     ("hidden", "all tabs hidden"),

@@ -203,6 +203,10 @@ pub fn markdown(all: &Results) -> String {
         text.push_str(line);
         text.push('\n');
     };
+    if !all.windows.is_empty() {
+        say("");
+        say(&crate::windows::table(&all.windows));
+    }
     if let Some(long) = &all.long {
         say("");
         say(&format!(

@@ -16,7 +16,7 @@ use crate::restart::Restart;
 use crate::stage::Check;
 use crate::turns::Round;
 use crate::work::Work;
-use crate::{archive, builds, idle, pair};
+use crate::{archive, builds, idle, pair, windows};
 
 /// What wasn't measured is `None` or missing.
 #[derive(Serialize, Deserialize)]
@@ -39,6 +39,8 @@ pub struct Results {
     pub archive: Vec<archive::Round>,
     #[serde(default)]
     pub idle: Vec<idle::Round>,
+    #[serde(default)]
+    pub windows: Vec<windows::Row>,
     pub restart: Option<Restart>,
     pub long: Option<Long>,
     pub hidden: Option<Hidden>,
@@ -68,6 +70,7 @@ impl Results {
             pair: vec![],
             archive: vec![],
             idle: vec![],
+            windows: vec![],
             restart: None,
             long: None,
             hidden: None,

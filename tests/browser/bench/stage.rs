@@ -34,7 +34,7 @@ pub async fn play_traced<T>(body: impl AsyncFnOnce(&Case) -> Result<T>) -> Resul
     play_for(Purpose::Trace, &dist(), body).await
 }
 
-async fn play_for<T>(
+pub async fn play_for<T>(
     purpose: Purpose,
     build: &Path,
     body: impl AsyncFnOnce(&Case) -> Result<T>,

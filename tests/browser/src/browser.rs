@@ -45,7 +45,9 @@ pub enum Purpose {
     Test,
     /// It works as it does for visitors.
     Measurement,
-    /// The same, with animations and [`crate::trace`].
+    /// The same, with animations.
+    Animated,
+    /// The same, with [`crate::trace`] too.
     Trace,
 }
 
@@ -266,7 +268,9 @@ impl Browser {
             match self.purpose {
                 Purpose::Test => arguments.extend(LEAN_CHROMIUM.map(Value::from)),
                 Purpose::Measurement => {}
-                Purpose::Trace => arguments.retain(|it| it != "--force-prefers-reduced-motion"),
+                Purpose::Animated | Purpose::Trace => {
+                    arguments.retain(|it| it != "--force-prefers-reduced-motion")
+                }
             }
         }
         let Value::Object(map) = capabilities else {

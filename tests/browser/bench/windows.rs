@@ -1,0 +1,170 @@
+//! Gives each node a tab or a window, as a visitor does. Measures the wait for one, the cost of *Keep writing*, and the
+//! failover when the leader's is closed. A build in `BENCH_BASELINE` takes turns with the release.
+
+use std::path::{Path, PathBuf};
+
+use serde::Serialize;
+use tabraft_browser_tests::browser::Purpose;
+use tabraft_browser_tests::case::dist;
+use tabraft_browser_tests::prelude::*;
+use tabraft_browser_tests::processes::processor_time;
+
+use crate::builds::IS_WHOLE;
+use crate::cell::median;
+use crate::options::Options;
+use crate::report::Progress;
+use crate::stage::play_for;
+
+const SAMPLE: Duration = Duration::from_secs(5);
+
+/// Presses a button, and returns the time until the node has reported from its new host.
+const OPEN: &str = "
+    const { cluster, nodes } = await tabraft.status();
+    const { epoch } = nodes.find((node) => node.id === args.id);
+    const [channel, began] = [new BroadcastChannel(`tabraft:${cluster}:tabs`), performance.now()];
+    if (args.button) document.querySelector(`[data-testid=${args.button}]`).click();
+    else tabraft.openTab(args.id);
+    await new Promise((runs) => (channel.onmessage = ({ data }) => {
+        const status = data.word?.Status?.[0];
+        if (status?.id === args.id && status.epoch > epoch) runs();
+    }));
+    channel.close();
+    return performance.now() - began";
+
+/// Writes until a later term answers, and keeps the longest wait.
+const WRITE: &str = "
+    const first = await tabraft.put('key', '');
+    window.longestWait = (async () => {
+        for (let longest = 0; ; ) {
+            const began = performance.now();
+            const { term } = await tabraft.put('key', '', { timeoutMs: 30000 });
+            longest = Math.max(longest, performance.now() - began);
+            if (term > first.term) return longest;
+        }
+    })()";
+
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Turn {
+    open_ms: f64,
+    failover_ms: f64,
+    /// Processor time for each second, with animations.
+    idle_ms: f64,
+    writing_ms: f64,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Row {
+    name: String,
+    turns: Vec<Turn>,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Place {
+    Tabs,
+    Windows,
+}
+
+pub async fn measure(options: &Options, progress: &Progress) -> Result<Vec<Row>> {
+    let mut plans = vec![("3 windows".to_owned(), dist(), 3, Place::Windows)];
+    for &nodes in if options.quick { &[3][..] } else { &[3, 9] } {
+        plans.push((format!("{nodes} tabs"), dist(), nodes, Place::Tabs));
+        let baseline = std::env::var_os("BENCH_BASELINE").map(PathBuf::from);
+        plans.extend(
+            baseline.map(|build| (format!("{nodes} tabs, baseline"), build, nodes, Place::Tabs)),
+        );
+    }
+    let mut rows = Vec::from_iter(plans.iter().map(|(name, ..)| Row {
+        name: name.clone(),
+        turns: vec![],
+    }));
+    for _ in 0..options.runs {
+        for ((name, build, nodes, place), row) in plans.iter().zip(&mut rows) {
+            let turn = play_for(Purpose::Animated, build, async |case| {
+                turn(case, build, *nodes, *place).await
+            })
+            .await?;
+            progress.say(&format!("{name}: {turn:.0?}"));
+            row.turns.push(turn);
+        }
+    }
+    Ok(rows)
+}
+
+async fn turn(case: &Case, build: &Path, nodes: usize, place: Place) -> Result<Turn> {
+    case.server.serve_build(build);
+    let mut tabs = vec![case.open_healthy(nodes, "").await?];
+    // Only a release has a service worker.
+    tabs[0].until("navigator.serviceWorker.controller || !document.querySelector('meta[name=build]').content").await?;
+    let mut waits = vec![];
+    for id in 1..=nodes {
+        let before = case.browser.windows().await?;
+        let button =
+            (place == Place::Windows).then_some(if id == 1 { "side-by-side" } else { "help" });
+        waits.push(
+            tabs[id - 1]
+                .eval(OPEN, json!({ "id": id, "button": button }))
+                .await?,
+        );
+        tabs.push(case.opened_tab(&before).await?);
+        tabs[id].until(IS_WHOLE).await?;
+        tabs[id].shows_badge("healthy").await?;
+    }
+    tabs.remove(0).close().await?;
+    let front = &tabs[nodes - 1];
+    let writing_ms = cost_ms(case, front, true).await?;
+    let idle_ms = cost_ms(case, front, false).await?;
+    let leader = tabs.remove(front.healthy(nodes).await? as usize - 1);
+    tabs[0].execute(WRITE).await?;
+    leader.close().await?;
+    Ok(Turn {
+        open_ms: median(waits).context("no tab was opened")?,
+        failover_ms: tabs[0].query("return window.longestWait").await?,
+        idle_ms,
+        writing_ms,
+    })
+}
+
+async fn cost_ms(case: &Case, front: &Tab, keeps_writing: bool) -> Result<f64> {
+    let switch =
+        "document.querySelector(`[data-testid=keep-writing][aria-checked=${!args}]`)?.click()";
+    front.run(switch, json!(keeps_writing)).await?;
+    front
+        .claims(
+            "counter",
+            if keeps_writing {
+                "NoneLost"
+            } else {
+                "on=false"
+            },
+        )
+        .await?;
+    let pids = case.browser.pids().await?;
+    let before = processor_time(&pids);
+    tokio::time::sleep(SAMPLE).await;
+    Ok(1e3
+        * processor_time(&pids)
+            .saturating_sub(before)
+            .div_duration_f64(SAMPLE))
+}
+
+/// The medians, in Markdown.
+pub fn table(rows: &[Row]) -> String {
+    let columns: [fn(&Turn) -> f64; 4] = [
+        |turn| turn.open_ms,
+        |turn| turn.failover_ms,
+        |turn| turn.idle_ms,
+        |turn| turn.writing_ms,
+    ];
+    let mut text = "| nodes in | opening one | closing the leader's | an idle second | a second of Keep writing |\n|---|---|---|---|---|".to_owned();
+    for row in rows {
+        let cells = columns.map(|column| {
+            format!(
+                "{:.0} ms",
+                median(row.turns.iter().map(column)).unwrap_or(f64::NAN)
+            )
+        });
+        text += &format!("\n| {} | {} |", row.name, cells.join(" | "));
+    }
+    text
+}
