@@ -8,6 +8,7 @@ pub const NODES: RangeInclusive<usize> = 2..=6;
 /// Sizes of a window with its margin, in CSS pixels.
 const WIDTH: RangeInclusive<i32> = 330..=480;
 const HEIGHT_MAX: i32 = 600;
+const PAGE_SIZE: (i32, i32) = (1280, 880);
 const MARGIN: i32 = 1;
 /// Some window managers add their title bar to the height that a page asks for.
 const TITLE_BAR: i32 = 24;
@@ -51,7 +52,7 @@ pub struct Rect {
 
 impl Rect {
     /// The middle of this area, at most as large as given.
-    pub fn centre(self, width: i32, height: i32) -> Self {
+    fn centre(self, width: i32, height: i32) -> Self {
         let (width, height) = (width.min(self.width), height.min(self.height));
         Self {
             left: self.left + (self.width - width) / 2,
@@ -79,6 +80,15 @@ pub fn place(id: u64, members: &[u64], screen: Rect) -> Rect {
         top: grid.top + position / columns * height,
         width: width - 2 * MARGIN,
         height: height - TITLE_BAR,
+    }
+}
+
+/// The place of a window that shows the whole page.
+pub fn place_of_page(screen: Rect) -> Rect {
+    let place = screen.centre(PAGE_SIZE.0, PAGE_SIZE.1);
+    Rect {
+        height: place.height - TITLE_BAR,
+        ..place
     }
 }
 

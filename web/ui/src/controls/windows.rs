@@ -114,6 +114,7 @@ pub fn WindowBar(controls: Controls) -> impl IntoView {
                 <p>{move || with_verb(&open.read(), "has its own window.", "have their own windows.")}" Show:"</p>
                 <WindowNumbers controls action />
                 <ActionMessage action hook="windows-told" />
+                <span class="hint">"To close them:"</span>
                 <button type="button" data-testid="bring-back" title="Runs all nodes in this page, and closes their windows"
                     on:click=controls.with_windows(action, bring_back)>"Bring the nodes back"</button>
             </section>

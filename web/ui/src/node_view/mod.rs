@@ -78,7 +78,7 @@ pub fn NodeView(
     });
     on_cleanup(move || selected.leave());
     let faults = Memo::new(move |_| {
-        let of_links = link_fault(id, &live.members.read(), &live.faults.read()).map(str::to_owned);
+        let of_links = link_fault(id, &live.members.read(), &live.faults.read());
         Vec::from_iter(
             of_links
                 .into_iter()

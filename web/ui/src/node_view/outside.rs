@@ -75,7 +75,7 @@ pub fn Outside(
             <ActionMessage action hook="outside-told" />
             <div class="outside-buttons">
                 <Counter client shown ledger summary is_guided=RwSignal::new(false) />
-                <nav aria-label="Windows"><WindowNumbers controls action /><ShowCluster controls action /></nav>
+                <nav aria-label="Windows"><span class="hint">"Show"</span><WindowNumbers controls action /><ShowCluster controls action /></nav>
             </div>
             <Announcement shown summary />
         </section>

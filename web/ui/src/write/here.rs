@@ -5,13 +5,14 @@ use leptos::prelude::*;
 use super::EXAMPLE_VALUES;
 use super::example::Example;
 use super::fields::{KeyField, ValueField};
-use super::result::put_result;
+use super::result::quoted;
 use crate::controls::Controls;
 use crate::live::Client;
-use crate::parts::action::ActionStatus;
+use crate::parts::action::{ActionStatus, Said};
 use crate::shown::Shown;
 use browser::clock::ticking_ms;
 use model::{CallOptions, NodeStatus, State};
+use view_model::text::figures::duration;
 
 #[component]
 pub fn WriteHere(
@@ -22,7 +23,12 @@ pub fn WriteHere(
     action: ActionStatus,
 ) -> impl IntoView {
     let (a_key, a_value) = (Example::new(&["greeting"]), Example::new(EXAMPLE_VALUES));
-    let [key, value] = [a_key, a_value].map(|example| RwSignal::new(example.texts[0].to_owned()));
+    // Each window begins with another value, so that its write shows.
+    a_value.at.set_value(Some(
+        (node.read_untracked().id - 1) as usize % EXAMPLE_VALUES.len(),
+    ));
+    let [key, value] = [a_key, a_value]
+        .map(|example| RwSignal::new(example.text().unwrap_or_default().to_owned()));
     let put = move |id| {
         let (cluster, pair) = (
             client.cluster(),
@@ -36,12 +42,26 @@ pub fn WriteHere(
                     ..CallOptions::default()
                 },
             );
-            let written = cluster.data.put(&pair.0, pair.1.into(), options).await?;
-            Ok(put_result(client, written, start_ms))
+            let written = cluster
+                .data
+                .put(&pair.0, pair.1.clone().into(), options)
+                .await?;
+            // The view may be gone by now.
+            if !value.is_disposed()
+                && let Some(next) = a_value.advance()
+            {
+                value.set(next.to_owned());
+            }
+            let sentence = format!(
+                "A majority saved {} in {}.",
+                quoted(pair.1.as_bytes()),
+                duration(ticking_ms() - start_ms)
+            );
+            Ok(Said {
+                entry: Some(written.index),
+                ..sentence.into()
+            })
         });
-        if let Some(next) = a_value.advance() {
-            value.set(next.to_owned());
-        }
     };
     controls.on_put_at(|| true, put);
     let reason = Memo::new(move |_| action.is_waiting().then(|| node.with(reason_to_wait)));

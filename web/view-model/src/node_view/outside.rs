@@ -66,16 +66,23 @@ pub fn headline(
 }
 
 /// The label for the faults that were injected into a node's links.
-pub fn link_fault(id: u64, members: &[u64], faults: &[FaultyLink]) -> Option<&'static str> {
+pub fn link_fault(id: u64, members: &[u64], faults: &[FaultyLink]) -> Option<String> {
     let own = || {
         faults.iter().filter(|link| {
             link.from == id && members.contains(&link.to)
                 || link.to == id && members.contains(&link.from)
         })
     };
-    match own().filter(|link| link.fault.is_cut()).count() {
-        0 => own().next().map(|_| "faulty link"),
-        cut if cut == 2 * (members.len() - 1) => Some("cut off"),
-        _ => Some("link cut"),
-    }
+    let cut = || own().filter(|link| link.fault.is_cut());
+    let other = |link: &FaultyLink| if link.from == id { link.to } else { link.from };
+    let Some(first) = cut().map(other).next() else {
+        return own().next().map(|_| "faulty link".to_owned());
+    };
+    Some(if cut().count() == 2 * (members.len() - 1) {
+        "cut off".to_owned()
+    } else if cut().all(|link| other(link) == first) {
+        format!("cut from {first}")
+    } else {
+        "links cut".to_owned()
+    })
 }

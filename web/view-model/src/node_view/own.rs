@@ -153,7 +153,10 @@ fn followers(leader: &NodeStatus) -> String {
             .push(progress.id);
     }
     let sentences = by_match.iter().rev().map(|(matched, ids)| match matched {
-        0 => format!("{} confirmed nothing.", with_verb(ids, "has", "have")),
+        0 => format!(
+            "{} confirmed no entry in this term.",
+            with_verb(ids, "has", "have")
+        ),
         _ => format!(
             "{} entry {}.",
             with_verb(ids, "has", "have"),

@@ -17,10 +17,7 @@ use model::Update;
 use model::names::{self, TabId};
 use model::protocol::TabMessage;
 use model::settings::View;
-use model::windows::{WindowStatus, place};
-
-/// The size of a window that shows the whole page, in CSS pixels.
-const PAGE_SIZE: (i32, i32) = (1280, 860);
+use model::windows::{WindowStatus, place, place_of_page};
 
 pub struct Windows {
     peers: &'static Peers,
@@ -135,7 +132,7 @@ impl Windows {
             self.local.set_pinned(&ids);
         }
         self.set_view(View::All);
-        popup::move_to(popup::screen().centre(PAGE_SIZE.0, PAGE_SIZE.1));
+        popup::move_to(place_of_page(popup::screen()));
     }
 
     fn set_view(&'static self, view: View) {
