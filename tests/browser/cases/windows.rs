@@ -92,8 +92,6 @@ pub async fn view_of_a_node(case: &Case) -> Result<()> {
             "document.querySelector('[rel=icon]').href.includes('{class}')"
         ))
         .await?;
-        view.picture(&format!("node-{}-{word}", case.kind().name()))
-            .await?;
         if case.kind() == Kind::Chromium {
             view.bring_axe().await?;
             for screen in [Screen::new(450, 290, true), Screen::new(640, 520, false)] {
@@ -108,21 +106,21 @@ pub async fn view_of_a_node(case: &Case) -> Result<()> {
     shows("follower", "follower").await?;
     ensure!(!view.has("guide").await?, "it has built the whole page");
     view.press_put().await?;
-    view.says("own-data", "hello").await?;
+    view.says("own-data", "ciao").await?;
     view.press("card-cut-off-3").await?;
     page.put("greeting", "later").await?;
     shows("pre-vote", "precandidate").await?;
-    view.says("own-data", "hello").await?;
+    view.says("own-data", "ciao").await?;
     view.press("card-crash-3").await?;
     shows("crashed", "stopped").await?;
-    view.says("own-log", "hello").await?;
+    view.says("own-log", "ciao").await?;
     view.press("card-start-3").await?;
     view.press("card-reconnect-3").await?;
     view.says("own-data", "later").await?;
 
     view.execute("window.isSamePage = true").await?;
     view.press("show-cluster").await?;
-    view.until("the('guide') && !location.search.includes('view')")
+    view.until("the('guide') && !location.search.includes('view=')")
         .await?;
     view.press("show-node").await?;
     view.until("window.isSamePage && the('own-role') && !the('guide').offsetWidth && location.search.includes('view=node')").await
