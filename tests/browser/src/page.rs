@@ -307,7 +307,8 @@ impl Tab {
     /// Waits until a JavaScript expression is true. In it, `the(id)` is the element with this test id.
     pub async fn until(&self, expression: &str) -> Result<()> {
         let look = format!(
-            "const the = (id) => document.querySelector(`[data-testid='${{id}}']`); return !!({expression})"
+            "const buildPanels = () => (dispatchEvent(new Event('tabraftpanels')), null);\
+             const the = (id) => document.querySelector(`[data-testid='${{id}}']`) ?? buildPanels(); return !!({expression})"
         );
         eventually(expression, SOON, async || {
             ensure!(self.query::<bool>(&look).await?, "it is false");
