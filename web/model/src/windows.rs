@@ -10,7 +10,7 @@ const WIDTH: RangeInclusive<i32> = 330..=480;
 const HEIGHT_MAX: i32 = 600;
 const PAGE_SIZE: (i32, i32) = (1280, 880);
 const MARGIN: i32 = 1;
-/// Some window managers add their title bar to the height that a page asks for.
+/// Some window managers put their title bar above the place that a page asks for.
 const TITLE_BAR: i32 = 24;
 
 /// What a page knows about the windows. The lists have ids of nodes, ascending.
@@ -77,7 +77,7 @@ pub fn place(id: u64, members: &[u64], screen: Rect) -> Rect {
     let (width, height) = (grid.width / columns, grid.height / rows);
     Rect {
         left: grid.left + position % columns * width + MARGIN,
-        top: grid.top + position / columns * height,
+        top: grid.top + position / columns * height + TITLE_BAR,
         width: width - 2 * MARGIN,
         height: height - TITLE_BAR,
     }
@@ -87,6 +87,7 @@ pub fn place(id: u64, members: &[u64], screen: Rect) -> Rect {
 pub fn place_of_page(screen: Rect) -> Rect {
     let place = screen.centre(PAGE_SIZE.0, PAGE_SIZE.1);
     Rect {
+        top: place.top + TITLE_BAR,
         height: place.height - TITLE_BAR,
         ..place
     }
@@ -111,7 +112,7 @@ fn windows_are_on_the_screen_in_order_and_never_overlap() {
                     "{one:?}"
                 );
                 assert!(
-                    one.top >= screen.top && bottom <= screen.top + height,
+                    one.top >= screen.top + TITLE_BAR && bottom <= screen.top + height,
                     "{one:?}"
                 );
                 assert!(one.width >= 320, "{one:?}");

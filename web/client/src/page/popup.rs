@@ -1,5 +1,6 @@
 //! Small windows that can raise each other. For that, each needs an opener and a name.
 
+use gloo_timers::callback::Timeout;
 use js_sys::Reflect;
 use serde::Deserialize;
 
@@ -8,6 +9,9 @@ use crate::error::warn_if_failed;
 use model::ApiError;
 use model::names::OUR_WINDOWS;
 use model::windows::Rect;
+
+/// How long a window manager takes to resize a window, in milliseconds.
+const RESIZE_MS: u32 = 400;
 
 #[derive(Default, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
@@ -87,11 +91,16 @@ pub fn move_to(
     }: Rect,
 ) {
     if let Some(window) = web_sys::window().filter(|_| is_ours()) {
-        // Browsers keep a window on the screen, so one that grows must move first, and one that shrinks last.
-        let moved = window
-            .move_to(left, top)
-            .and(window.resize_to(width, height))
-            .and(window.move_to(left, top));
-        warn_if_failed("move this window", moved);
+        warn_if_failed(
+            "move this window",
+            window
+                .move_to(left, top)
+                .and(window.resize_to(width, height)),
+        );
+        // Browsers keep a window on the screen, so one that shrinks can only reach its place afterwards.
+        Timeout::new(RESIZE_MS, move || {
+            warn_if_failed("move this window", window.move_to(left, top))
+        })
+        .forget();
     }
 }
