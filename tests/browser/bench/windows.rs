@@ -129,15 +129,16 @@ async fn cost_ms(case: &Case, front: &Tab, keeps_writing: bool) -> Result<f64> {
     let switch =
         "document.querySelector(`[data-testid=keep-writing][aria-checked=${!args}]`)?.click()";
     front.run(switch, json!(keeps_writing)).await?;
+    // A small window hides the counter.
+    let claim = if keeps_writing {
+        "NoneLost"
+    } else {
+        "on=false"
+    };
     front
-        .claims(
-            "counter",
-            if keeps_writing {
-                "NoneLost"
-            } else {
-                "on=false"
-            },
-        )
+        .until(&format!(
+            "the('counter').dataset.claims.includes('{claim}')"
+        ))
         .await?;
     let pids = case.browser.pids().await?;
     let before = processor_time(&pids);
