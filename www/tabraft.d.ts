@@ -1,4 +1,4 @@
-// The types of `window.tabraft` and `window.tabraftExperiments`. docs/reference.md says how to use this file, and has the
+// The types of `window.tabraft` and `window.tabraftExperiments`. docs/console.md says how to use this file, and has the
 // defaults, limits and error codes. Calls marked with ° fail with `UNSUPPORTED` on a page of etcd.
 
 declare var tabraft: Tabraft.Api;

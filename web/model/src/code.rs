@@ -1,4 +1,4 @@
-//! The codes of all errors, which programs compare. The manual lists them in `docs/reference.md`.
+//! The codes of all errors, which programs compare. The manual lists them in `docs/console.md`.
 
 use std::fmt;
 

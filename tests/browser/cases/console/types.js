@@ -1,4 +1,4 @@
-// Uses the page as docs/reference.md does. `make lint` checks this against www/tabraft.d.ts, and types.rs runs it, to
+// Uses the page as docs/console.md does. `make lint` checks this against www/tabraft.d.ts, and types.rs runs it, to
 // compare that file with the real calls and their results.
 
 /** Calls what returns something on a page of tabs. @param {string} endpoints */

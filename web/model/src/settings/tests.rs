@@ -325,7 +325,7 @@ fn what_the_address_says_already_is_no_change() {
 
 #[test]
 fn the_manual_has_each_setting_with_its_default() {
-    let manual = include_str!("../../../../docs/reference.md");
+    let manual = include_str!("../../../../docs/parameters.md");
     let defaults = Settings::default();
     for setting in &ALL {
         let beginning = format!("| `{}` |", setting.name);
