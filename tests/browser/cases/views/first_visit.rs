@@ -143,3 +143,55 @@ async fn in_force(tab: &Tab) -> Result<Value> {
         return [it.snapshotEntries, it.catchupEntries, it.salvage]";
     tab.execute(look).await
 }
+
+/// A new tab explains a failover even if a busy machine gave it no frame before.
+pub async fn failover_before_the_first_frame(case: &Case) -> Result<()> {
+    let host = case.open_healthy(3, "&revive=manual").await?;
+    let leader = host.healthy(3).await?;
+    let tab = Tab::open_blank(&case.browser).await?;
+    case.keep(&tab);
+    let hold_frames = "{
+        const [request, held] = [requestAnimationFrame, []];
+        window.requestAnimationFrame = (draw) => -held.push(draw);
+        window.releaseFrames = () => held.forEach((draw) => (window.requestAnimationFrame = request)(draw));
+    }";
+    tab.cdp(
+        "Page.addScriptToEvaluateOnNewDocument",
+        json!({ "source": hold_frames }),
+    )
+    .await?;
+    tab.go_to(&case.url("main", "&host=none&revive=manual"))
+        .await?;
+    tab.healthy(3).await?;
+    tab.call("crash", json!([leader])).await?;
+    tab.put("key", "value").await?;
+    tab.agreement(2).await?;
+    tab.execute("releaseFrames()").await?;
+    tab.until("the('failover')").await
+}
+
+/// A panel is built when it is opened, and keeps its elements afterwards. The harness would build all panels if it missed an element.
+pub async fn panels_are_built_when_opened(case: &Case) -> Result<()> {
+    let tab = Tab::open_blank(&case.browser).await?;
+    case.keep(&tab);
+    tab.navigate(&case.url("main", "")).await?;
+    tab.execute(
+        "addEventListener('tabraftpanels', (event) => event.stopImmediatePropagation(), true)",
+    )
+    .await?;
+    tab.until("'whole' in document.documentElement.dataset")
+        .await?;
+    for id in ["settings", "inspect", "measure"] {
+        ensure!(
+            tab.query::<bool>(&format!("return !document.getElementById('{id}')"))
+                .await?,
+            "{id} was built early"
+        );
+        tab.press(&format!("open-{id}")).await?;
+        tab.until_focused(&format!("close-{id}")).await?;
+        tab.press(&format!("close-{id}")).await?;
+        tab.until(&format!("document.getElementById('{id}').hidden"))
+            .await?;
+    }
+    Ok(())
+}

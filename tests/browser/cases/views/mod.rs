@@ -48,6 +48,8 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, links::link_faults_by_hand),
     entry!(CHROMIUM, links::many_links),
     entry!(CHROMIUM, first_visit::first_visit),
+    entry!(CHROMIUM, first_visit::failover_before_the_first_frame),
+    entry!(CHROMIUM, first_visit::panels_are_built_when_opened),
     entry!(CHROMIUM of BOTH, first_visit::settings_kept),
     entry!(CHROMIUM, network_split::walls),
     entry!(CHROMIUM of BOTH, timeline::look_back_at_keys),

@@ -46,7 +46,8 @@ struct Updates {
     due: RefCell<Due>,
     /// What has been sent since the last frame.
     sent: RefCell<BTreeMap<(u64, u64), (Message, bool)>>,
-    has_seen_leader: Cell<bool>,
+    /// The term of the first leader that this page has seen. Its election is no failover.
+    first_term: Cell<Option<u64>>,
     /// When [`Self::update_if_hidden`] may run again.
     next_hidden_update_ms: Cell<f64>,
 }
@@ -60,9 +61,10 @@ pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl F
         reports,
         due: RefCell::default(),
         sent: RefCell::default(),
-        has_seen_leader: Cell::new(false),
+        first_term: Cell::default(),
         next_hidden_update_ms: Cell::new(0.0),
     });
+    updates.note_first_leader();
     // Also records while nothing is drawn: in hidden tabs, and what was skipped because it came too
     // early.
     live.record();
@@ -102,8 +104,8 @@ pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl F
                 live.measuring.set(progress);
             }
             model::Update::Windows => set_if_changed(live.windows, window_status(&cluster)),
-model::Update::Settings => updates.set_settings(),
-model::Update::Moment => updates.set_moment(),
+            model::Update::Settings => updates.set_settings(),
+            model::Update::Moment => updates.set_moment(),
             model::Update::Measured(load, figures) => reports.measured.set(Some((*load, *figures))),
             model::Update::Jumped { keeps_ms, past } => {
                 updates.jump(*keeps_ms, past);
@@ -116,7 +118,10 @@ model::Update::Moment => updates.set_moment(),
                 }
                 // The first election of new nodes is no failover.
                 if matches!(update, model::Update::Event(event) if event.code == Some(EventCode::Restored)) {
-                    updates.has_seen_leader.set(false);
+                    updates.first_term.set(None);
+                }
+                if matches!(update, model::Update::Status) {
+                    updates.note_first_leader();
                 }
                 let now = clock::ticking_ms();
                 let needs_frame = updates.due.borrow_mut().note(update, now);
@@ -225,13 +230,24 @@ impl Updates {
                 .points
                 .keep_newest(POINTS_WHILE_DYING);
         }
-        if points
+        if let Some(won) = points
             .iter()
-            .any(|point| point.became(Role::Leader).is_some())
+            .rev()
+            .find_map(|point| point.became(Role::Leader))
         {
+            self.first_term.update(|first| first.or(Some(won.term)));
             self.live
                 .elected
-                .set(Some(self.has_seen_leader.replace(true)));
+                .set(Some(self.first_term.get() != Some(won.term)));
+        }
+    }
+
+    /// This can't wait for a frame: on a slow machine, the leader can be gone before a new tab draws one.
+    fn note_first_leader(&self) {
+        if self.first_term.get().is_none() {
+            let status = self.cluster.kind.status();
+            self.first_term
+                .set(status.node(status.leader).map(|leader| leader.term));
         }
     }
 
@@ -347,7 +363,6 @@ impl Updates {
         if let Some(next) = next {
             self.due.borrow_mut().effort.look(now, &next);
             let busy = self.due.borrow().effort.busy || self.due.borrow().effort.is_measured;
-            self.has_seen_leader.update(|has| has || next.leader != 0);
             set_if_changed(live.busy, busy);
             set_if_changed(live.status, next);
             live.update_present();

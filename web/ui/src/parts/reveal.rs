@@ -47,12 +47,12 @@ pub fn go_to(selector: &str) -> bool {
 }
 
 thread_local! {
-static ALL_PANELS: ArcRwSignal<bool> = {
-let is_wanted = ArcRwSignal::new(false);
-let set = is_wanted.clone();
-window_event_listener_untyped("tabraftpanels", move |_| set.set(true));
-is_wanted
-};
+    static ALL_PANELS: ArcRwSignal<bool> = {
+        let is_wanted = ArcRwSignal::new(false);
+        let set = is_wanted.clone();
+        window_event_listener_untyped("tabraftpanels", move |_| set.set(true));
+        is_wanted
+    };
 }
 
 /// Whether closed panels are built, too, so that their elements can be found. Scripts send the event `tabraftpanels` for that.
