@@ -55,8 +55,18 @@ pub fn sample(client: Client, shown: Shown) {
     let run = move || async move {
         // Other pages may have asked for these long ago.
         received.write_value().clear();
+        let mut last_commit = None;
         while rounds_left.get_value() > 0 {
-            let is_wanted = untrack(|| shown.wants_heartbeats()) && !prefers_reduced_motion();
+            // The messages of writes hide the heartbeats, whose animation would still cost its time.
+            let commit = shown
+                .live
+                .status
+                .with_untracked(|status| status.nodes.iter().map(|node| node.commit).max());
+            let is_quiet = last_commit
+                .replace(commit)
+                .is_none_or(|last| last == commit);
+            let is_wanted =
+                is_quiet && untrack(|| shown.wants_heartbeats()) && !prefers_reduced_motion();
             if is_wanted {
                 control.nodes.sample_heartbeats();
             }
