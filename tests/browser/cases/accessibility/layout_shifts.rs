@@ -22,7 +22,7 @@ pub async fn nothing_jumps(case: &Case) -> Result<()> {
         tab.put("first", "1").await?;
         tab.says("keys", "first").await?;
         let watch = "harness.shifts = [];
-            let hasWall = false;
+            let shown = 0;
             const name = ({ node }) => {
               const of = node?.nodeType === 1 ? node : node?.parentElement;
               return `${of?.closest('section')?.className}: ${of?.dataset?.testid ?? of?.className}`;
@@ -30,10 +30,10 @@ pub async fn nothing_jumps(case: &Case) -> Result<()> {
             const place = ({ previousRect: from, currentRect: to }) => `${from.x},${from.y} to ${to.x},${to.y}`;
             new PerformanceObserver((list) => {
               for (const { value, sources } of list.getEntries()) {
-                // Nodes move on purpose when a wall comes or goes.
-                const hadWall = hasWall;
-                hasWall = !!document.querySelector('.wall');
-                if (hasWall !== hadWall) continue;
+                // Nodes move on purpose when a wall comes or goes, and the guide makes room for a failover's result.
+                const before = shown;
+                shown = !!document.querySelector('.wall') + 2 * !!document.querySelector('.last-result');
+                if (shown !== before) continue;
                 const of = sources.map((it) => `${name(it)} from ${place(it)}`);
                 harness.shifts.push({ value, of });
               }
