@@ -98,12 +98,25 @@ fn size(bytes: u64) -> String {
 /// Writes the results of a run between the marks in the documents: its summary into `docs/speed.md`, and
 /// some figures into the project's `README.md`. A table for which the run has no rows stays as it is.
 pub fn publish(path: &Path) -> Result<()> {
-    let all: Results = serde_json::from_slice(&std::fs::read(path)?)
+    let mut all: Results = serde_json::from_slice(&std::fs::read(path)?)
         .with_context(|| format!("{} isn't a run of this benchmark", path.display()))?;
+
+    // The manual describes only this build.
+    all.builds
+        .iter_mut()
+        .for_each(|round| round.baseline = None);
+    all.windows.retain(|row| !row.is_baseline());
 
     let project = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..");
     if let Some(table) = headlines(&all) {
         put(&project.join("README.md"), "figures", &table)?;
+    }
+    if !all.windows.is_empty() {
+        put(
+            &project.join("docs/speed.md"),
+            "windows",
+            &(crate::windows::table(&all.windows) + "\n"),
+        )?;
     }
     // The first table has the date and the machine. Another one only has them if it is from another run.
     let has_main_table = !rows(&all).is_empty();

@@ -411,7 +411,8 @@ pub fn headlines(all: &Results) -> Option<String> {
     ];
     let lines = rows.map(|(what, ours, etcd)| format!("| {what} | {ours} | {etcd} |\n"));
     Some(format!(
-        "| | tabraft | etcd |\n|---|---|---|\n{}",
+        "| | tabraft | etcd {} |\n|---|---|---|\n{}",
+        all.machine.etcd.as_deref()?,
         lines.concat()
     ))
 }

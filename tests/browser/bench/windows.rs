@@ -59,6 +59,12 @@ pub struct Row {
     turns: Vec<Turn>,
 }
 
+impl Row {
+    pub fn is_baseline(&self) -> bool {
+        self.name.ends_with("baseline")
+    }
+}
+
 #[derive(Clone, Copy, PartialEq)]
 enum Place {
     Tabs,
