@@ -183,7 +183,8 @@ puzzles: setup-rust ## Play random games of each puzzle, and search all short on
 	@PUZZLE_GAMES=$${PUZZLE_GAMES:-10000} PUZZLE_DEPTH=$${PUZZLE_DEPTH:-7} cargo test --profile measure -p simulation --lib puzzle -- --nocapture
 
 .PHONY: animation
-animation: setup-browsers build ## Make the README's animation and the manual's pictures from the real page
+animation: setup-browsers build ## Make the README's animation and the manual's pictures from the real page; needs Linux
+	@web/setup.sh pictures
 	@$(BROWSER_TESTS) -- chromium/animation chromium/pictures_
 
 .PHONY: nemesis

@@ -11,6 +11,7 @@
 #   web/setup.sh test      what `make test` needs: as for `serve`, and Chromium with its driver
 #   web/setup.sh test-all  everything: also axe-core and etcd
 #   web/setup.sh licences  cargo-about, for `make licences`
+#   web/setup.sh pictures  a virtual desktop, ffmpeg and the font Inter, for `make animation`
 #   web/setup.sh bench     also Dexie, which the benchmark compares with tabraft
 #
 # `--no-wasm-bindgen` after the part leaves out the only tool that may take minutes.
@@ -309,6 +310,11 @@ get_languages() {
   have g++ || from_apt "the manual's tests" g++
 }
 
+get_desktop() {
+  { have Xvfb && have openbox && have xdotool && have ffmpeg && fc-list -q Inter; } ||
+    from_apt "the manual's pictures" xvfb openbox xdotool ffmpeg fonts-inter
+}
+
 get_cargo_about() {
   [ "$(version cargo-about)" != "$CARGO_ABOUT" ] || return 0
   local crate optimized=()
@@ -374,7 +380,8 @@ case $goal in
   test) for_test ;;
   test-all) for_all ;;
   licences) get_rust; get_cargo_about ;;
+  pictures) get_desktop || die "the pictures need Linux with Xvfb, Openbox, xdotool, ffmpeg and the font Inter." ;;
   bench) for_all; optional Dexie from_npm dexie "$DEXIE" ;;
-  *) die "unknown part '$1': use rust, lint, serve, build, browsers, test, test-all, licences or bench" ;;
+  *) die "unknown part '$1': use rust, lint, serve, build, browsers, test, test-all, licences, pictures or bench" ;;
 esac
 link_missing

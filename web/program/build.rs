@@ -56,6 +56,11 @@ fn embed() -> Result<()> {
     let mut files = Vec::new();
     if let Some(folder) = folder {
         list(&folder, "", &mut files)?;
+        // A change of the manual leaves index.html as it is.
+        let manual = folder.join("manual");
+        if manual.is_dir() {
+            println!("cargo::rerun-if-changed={}", manual.display());
+        }
     }
     files.sort();
     let packed = out.join("packed");

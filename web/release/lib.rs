@@ -1,5 +1,6 @@
-//! What turns Trunk's output into a release build.
+//! What adds the manual to Trunk's output, and turns that into a release build.
 
+pub mod manual;
 mod number;
 mod program;
 

@@ -1,4 +1,4 @@
-//! Gives a build its number, which is a digest of all its files. `index.html` gets the number, and `sw.js` also gets the
+//! Gives a build its number, which is a digest of all its files except the manual. `index.html` gets the number, and `sw.js` also gets the
 //! files that it stores.
 
 use std::fs;
@@ -16,7 +16,7 @@ const NOT_STORED: [&str; 3] = ["room/", "tabraft.d.ts", "licences.txt"];
 pub fn number(folder: &Path) -> Result<String> {
     let mut names = Vec::new();
     list(folder, "", &mut names)?;
-    names.retain(|it| it != SERVICE_WORKER);
+    names.retain(|it| it != SERVICE_WORKER && !it.starts_with(crate::manual::FOLDER));
     names.sort();
     write_number(folder, &names, "")?;
     write_list(folder, "", "")?;
@@ -121,7 +121,7 @@ mod tests {
         let folder = tempfile::tempdir()?;
         let (folder, www) = (folder.path(), Path::new("../../www"));
         let read = |name| fs::read_to_string(folder.join(name));
-        for name in ["experiments", "room"] {
+        for name in ["experiments", "manual", "room"] {
             fs::create_dir(folder.join(name))?;
         }
         for name in [PAGE, SERVICE_WORKER, "experiments/index.js", "room/page.js"] {
@@ -136,6 +136,7 @@ mod tests {
         assert!(worker.contains(&first) && !worker.contains("room/page.js"));
 
         fs::write(folder.join(".DS_Store"), "")?;
+        fs::write(folder.join("manual/index.html"), "")?;
         assert_eq!(number(folder)?, first);
         assert_eq!(read(SERVICE_WORKER)?, worker);
         fs::write(folder.join("room/page.js"), "")?;

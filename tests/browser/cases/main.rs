@@ -15,6 +15,7 @@ mod header;
 mod hosting;
 mod lessons;
 mod load;
+mod manual;
 mod room;
 mod runs;
 mod settings;
@@ -54,6 +55,7 @@ const GROUPS: &[&[Entry]] = &[
     views::CASES,
     settings::CASES,
     hosting::CASES,
+    manual::CASES,
     runs::CASES,
     etcd::CASES,
     load::CASES,

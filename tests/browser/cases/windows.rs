@@ -22,7 +22,7 @@ async fn open_window(case: &Case, from: &Tab, button: &str) -> Result<Tab> {
 }
 
 /// One press for each node.
-async fn open_all(case: &Case, page: &Tab, nodes: usize) -> Result<Vec<Tab>> {
+pub async fn open_all(case: &Case, page: &Tab, nodes: usize) -> Result<Vec<Tab>> {
     let mut windows = vec![open_window(case, page, "side-by-side").await?];
     for id in 2..=nodes {
         let last = &windows[id - 2];
@@ -32,7 +32,7 @@ async fn open_all(case: &Case, page: &Tab, nodes: usize) -> Result<Vec<Tab>> {
     Ok(windows)
 }
 
-async fn counts_on(window: &Tab) -> Result<()> {
+pub async fn counts_on(window: &Tab) -> Result<()> {
     let before = window.says("own-data", "count").await?;
     window
         .shows("own-data", "the next number", |text| text != before)

@@ -258,6 +258,9 @@ async fn visit(server: &mut Child, scratch: &Path) -> Result<()> {
         ),
         ("GET /../Cargo.toml", &[], 404),
         ("POST /", &[], 405),
+        ("GET /manual", &[], 307),
+        ("GET /manual/", &[], 200),
+        ("GET /manual/pictures/page.png", &[], 200),
     ] {
         let found = send(line, headers).await?.status();
         ensure!(found == status, "{line} with {headers:?}: {found}");
@@ -293,6 +296,13 @@ async fn visit(server: &mut Child, scratch: &Path) -> Result<()> {
         driver.goto(format!("http://{address}")).await?;
     }
     let index: u64 = tab.eval(WRITE, Value::Null).await?;
+    tab.until("document.querySelector('a[href^=manual]')")
+        .await?;
+    let manual: String = tab
+        .query("return document.querySelector('a[href^=manual]').href")
+        .await?;
+    tab.navigate(&manual).await?;
+    tab.until("document.querySelector('article h1')").await?;
     browser.kill().await?;
     ensure!(index > 0, "the write has no index");
     Ok(())

@@ -20,6 +20,7 @@ use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::process::{Child, Command};
 use tokio::sync::{MappedMutexGuard, Mutex, MutexGuard};
 
+use crate::display::Display;
 pub use crate::kind::Kind;
 use crate::processes;
 use crate::trace;
@@ -30,8 +31,8 @@ struct Session {
     driver: WebDriver,
     process: Child,
     driver_pid: u32,
-    /// The virtual screen, for a browser without a headless mode.
-    _display: Option<webkit::Display>,
+    /// The virtual screen, for a browser that isn't headless.
+    display: Option<Display>,
     /// The window that the browser opened on startup, until a tab uses it.
     first: Option<WindowHandle>,
     /// The window that the driver was last switched to.
@@ -49,6 +50,8 @@ pub enum Purpose {
     Animated,
     /// The same, with [`crate::trace`] too.
     Trace,
+    /// Chromium with animations and real windows, on a virtual desktop.
+    Desktop,
 }
 
 /// What Chromium leaves out for [`Purpose::Test`]. Hidden tabs are still throttled.
@@ -62,6 +65,13 @@ const LEAN_CHROMIUM: [&str; 6] = [
     "--disable-renderer-backgrounding",
     // Only the busiest functions are optimized. Most pages are closed before that would pay off.
     "--js-flags=--wasm-tiering-budget=200000000",
+];
+
+/// The size would also apply to the windows that a page opens.
+const NOT_ON_DESKTOP: [&str; 3] = [
+    "--headless",
+    "--window-size=1320,1000",
+    "--force-prefers-reduced-motion",
 ];
 
 pub struct Browser {
@@ -104,6 +114,20 @@ impl Browser {
         self.folder.join("driver.log")
     }
 
+    /// The value of `DISPLAY` for its virtual screen.
+    pub async fn display(&self) -> Option<String> {
+        Some(
+            self.session
+                .lock()
+                .await
+                .as_ref()?
+                .display
+                .as_ref()?
+                .name
+                .clone(),
+        )
+    }
+
     /// Restarts a killed browser with the same profile.
     pub async fn restart(&self) -> Result<()> {
         let mut session = self.session.lock().await;
@@ -116,7 +140,8 @@ impl Browser {
 
     async fn launch(&self) -> Result<Session> {
         let display = match self.kind {
-            Kind::WebKit => Some(webkit::Display::start().await?),
+            Kind::WebKit => Some(Display::start("1400x1000x24").await?),
+            _ if self.purpose == Purpose::Desktop => Some(Display::start_desktop().await?),
             _ => None,
         };
         let (mut process, port) = self.start_driver(display.as_ref()).await?;
@@ -142,7 +167,7 @@ impl Browser {
             driver,
             process,
             driver_pid,
-            _display: display,
+            display,
             first,
             current: None,
         })
@@ -150,22 +175,22 @@ impl Browser {
 
     /// Starts the driver, with up to three attempts. The port that it chooses may be free for IPv4 but taken
     /// for IPv6, or the other way round, and then the driver exits.
-    async fn start_driver(&self, display: Option<&webkit::Display>) -> Result<(Child, u16)> {
-        if let Some(display) = display {
+    async fn start_driver(&self, display: Option<&Display>) -> Result<(Child, u16)> {
+        if let (Kind::WebKit, Some(display)) = (self.kind, display) {
             return webkit::start_driver(&self.kind.driver()?, display, &self.driver_log()).await;
         }
-        let mut started = self.try_driver().await;
+        let mut started = self.try_driver(display).await;
         for _ in 0..2 {
             if started.is_ok() {
                 break;
             }
-            started = self.try_driver().await;
+            started = self.try_driver(display).await;
         }
         started
     }
 
     /// Starts the driver on a port that it chooses, and reads the port from its output.
-    async fn try_driver(&self) -> Result<(Child, u16)> {
+    async fn try_driver(&self, display: Option<&Display>) -> Result<(Child, u16)> {
         let (arguments, marker): (&[&str], &str) = match self.kind {
             Kind::Chromium => (&["--port=0"], "started successfully on port "),
             // `firefox_renderer_of` needs system access to ask Firefox for process ids.
@@ -181,6 +206,7 @@ impl Browser {
             .open(self.driver_log())?;
         let mut process = Command::new(self.kind.driver()?)
             .args(arguments)
+            .envs(display.map(|display| ("DISPLAY", &display.name)))
             .stdout(Stdio::piped())
             .stderr(log.try_clone()?)
             .kill_on_drop(true)
@@ -263,11 +289,18 @@ impl Browser {
         if self.purpose == Purpose::Trace {
             trace::add_to(&mut capabilities);
         }
+        if self.purpose == Purpose::Desktop {
+            // Without the bar that says that a test controls the browser.
+            capabilities["goog:chromeOptions"]["excludeSwitches"] = json!(["enable-automation"]);
+        }
         let arguments = capabilities.pointer_mut("/goog:chromeOptions/args");
         if let Some(Value::Array(arguments)) = arguments {
             match self.purpose {
                 Purpose::Test => arguments.extend(LEAN_CHROMIUM.map(Value::from)),
                 Purpose::Measurement => {}
+                Purpose::Desktop => {
+                    arguments.retain(|it| !NOT_ON_DESKTOP.iter().any(|other| it == other))
+                }
                 Purpose::Animated | Purpose::Trace => {
                     arguments.retain(|it| it != "--force-prefers-reduced-motion")
                 }

@@ -50,7 +50,7 @@ impl Kind {
         self.driver()?;
         self.binary()?;
         match self {
-            Kind::WebKit => webkit::server().map(drop),
+            Kind::WebKit => crate::display::server().map(drop),
             Kind::Chromium | Kind::Firefox => Ok(()),
         }
     }

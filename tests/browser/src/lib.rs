@@ -6,7 +6,7 @@
 //! - [`port`]: gives each server a port of its own
 //! - [`build`]: copies builds, and finds their numbers
 //! - [`browser`]: starts a browser with its own profile and driver, and kills it or parts of it
-//! - `kind`: finds the installed browsers; `webkit`: what only WebKit needs
+//! - `kind`: finds the installed browsers; `webkit`: what only WebKit needs; `display`: a virtual screen
 //! - [`processes`]: finds and kills a browser's processes
 //! - [`tab`]: one tab and its `window.tabraft`
 //! - [`page`]: clicks, types and reads text like a user
@@ -27,12 +27,12 @@
 //! - [`trace`]: records what a browser's threads do
 //! - [`wait`]: waits for conditions, with a timeout
 
-pub mod animation;
 pub mod axe;
 pub mod browser;
 pub mod build;
 pub mod case;
 mod cores;
+mod display;
 pub mod etcd;
 pub mod facts;
 pub mod http;

@@ -1,54 +1,18 @@
-//! What only WebKitGTK needs: a display, because it has no headless mode, and a port for its driver, which
-//! doesn't print the port that it uses.
+//! What only WebKitGTK needs: its program, and a port for its driver, which doesn't print the port that it uses.
 
 use std::path::{Path, PathBuf};
-use std::process::Stdio;
 use std::time::Duration;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Result, ensure};
 use serde_json::{Value, json};
-use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::net::TcpStream;
 use tokio::process::{Child, Command};
 
-use crate::kind::program;
+use crate::display::Display;
 use crate::runner::Missing;
 use crate::wait::eventually;
 
 const STARTED: Duration = Duration::from_secs(20);
-
-/// A virtual screen. Dropping it ends it.
-pub struct Display {
-    name: String,
-    _process: Child,
-}
-
-impl Display {
-    pub async fn start() -> Result<Self> {
-        let mut process = Command::new(server()?)
-            .args(["-displayfd", "1", "-screen", "0", "1400x1000x24"])
-            .args(["-nolisten", "tcp"])
-            .stdout(Stdio::piped())
-            .stderr(Stdio::null())
-            .kill_on_drop(true)
-            .spawn()
-            .context("starting a display")?;
-        let mut lines =
-            BufReader::new(process.stdout.take().context("the display has no stdout")?).lines();
-        let line = tokio::time::timeout(STARTED, lines.next_line()).await;
-        let number = line.context("the display didn't start")??;
-        let number = number.context("the display exited at once")?;
-        Ok(Self {
-            name: format!(":{}", number.trim()),
-            _process: process,
-        })
-    }
-}
-
-/// The program that provides a virtual screen.
-pub fn server() -> Result<PathBuf> {
-    program("XVFB", &["Xvfb"])
-}
 
 /// MiniBrowser isn't on PATH, but in the same folder as WebKit's libraries.
 pub fn mini_browser() -> Result<PathBuf> {

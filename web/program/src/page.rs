@@ -73,6 +73,7 @@ pub fn type_of(path: &str) -> &'static str {
         "webmanifest" => "application/manifest+json",
         "svg" => "image/svg+xml",
         "png" => "image/png",
+        "gif" => "image/gif",
         _ => "application/octet-stream",
     }
 }

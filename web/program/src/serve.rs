@@ -199,6 +199,8 @@ pub fn answer(request: &Request) -> Response {
     }
     let path = match request.uri().path().trim_start_matches('/') {
         "" => "index.html",
+        "manual/" => "manual/index.html",
+        "manual" => return axum::response::Redirect::temporary("manual/").into_response(),
         path => path,
     };
     if let Some(content) = page::in_folder(path) {

@@ -51,6 +51,20 @@ impl Panel {
         }
     }
 
+    /// Where the manual describes it.
+    fn chapter(self) -> Option<&'static str> {
+        Some(match self {
+            Self::Measure => "manual/measure.html",
+            Self::Settings => "manual/page.html#settings",
+            Self::Inspect => "manual/page.html#inspect",
+            Self::Files => "manual/page.html#save-open-and-share",
+            Self::Etcd => "manual/etcd.html",
+            Self::Reset => "manual/page.html#delete-everything",
+            Self::Room => "manual/room.html",
+            Self::Glossary | Self::About => return None,
+        })
+    }
+
     /// Whether it takes the place of the logs. The others cover the side column.
     pub fn is_below_map(self) -> bool {
         matches!(
@@ -132,6 +146,9 @@ pub fn PanelFrame(
         <section class="panel" class:below=panel.is_below_map() id=id aria-label=title hidden=move || !is_open.get() on:keydown=on_escape(move || panel.close(open))>
             <div class="head">
                 <h2 class:unseen=has_tabs>{title}</h2>
+                {panel.chapter().map(|address| view! {
+                    <a class="chapter" href=address target="_blank" rel="noopener" title="Manual" aria-label=format!("Manual: {title}")>"?"</a>
+                })}
                 <button class="quiet close" type="button" aria-label="Close" data-testid=format!("close-{id}") node_ref=close on:click=move |_| panel.close(open)>"×"</button>
                 {tabs}
             </div>

@@ -249,6 +249,9 @@ pub async fn pictures_of_endurance(case: &Case) -> Result<()> {
     }
     holds(&tab).await?;
     tab.shows_numbers("endurance-missing", &[0]).await?;
+    tab.agreement(2).await?;
+    tab.until("the('inside-1').textContent === the('inside-2').textContent")
+        .await?;
     tab.screenshot(&workspace().join("docs/pictures/endurance.png"))
         .await
 }

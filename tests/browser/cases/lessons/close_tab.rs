@@ -1,7 +1,5 @@
 //! The first experiment, as a new user takes it: each node gets a tab, and the leader's is closed.
 
-use tabraft_browser_tests::animation::Animation;
-use tabraft_browser_tests::case::workspace;
 use tabraft_browser_tests::prelude::*;
 
 use super::guided::holds;
@@ -204,77 +202,4 @@ pub async fn open_tab(case: &Case, tab: &Tab) -> Result<Tab> {
     let before = case.browser.windows().await?;
     tab.press("next-it").await?;
     case.opened_tab(&before).await
-}
-
-/// Makes the animation of the README from the real page. `make animation` runs this.
-pub async fn animation(case: &Case) -> Result<()> {
-    const SCREEN: Screen = Screen::new(1180, 720, false);
-    let mut film = Animation::default();
-    let mut tab = case.open_at(&case.server.page("")).await?;
-    tab.on_screen(SCREEN).await?;
-    tab.claims("log-1", "commit=2").await?;
-    tab.until("the('diagram')?.hidden").await?;
-    film.add(&tab, 2_000).await?;
-    tab.press("guide-me").await?;
-    tab.until(ASKS_FOR_PUT).await?;
-    tab.allow_replays().await?;
-    tab.press("put").await?;
-    add_scenes(&mut film, &tab, 1..4).await?;
-    tab.press("next-it").await?;
-    for step in [OFFERS_TAB, ASKS_TO_CLOSE] {
-        tab = open_tab(case, &tab).await?;
-        tab.on_screen(SCREEN).await?;
-        tab.healthy(3).await?;
-        tab.until(step).await?;
-        tab.says("logs", "greeting = hello").await?;
-        film.add(&tab, 2_000).await?;
-    }
-    tab.allow_replays().await?;
-    tab.press(&format!("close-tab-{}", tab.status().await?.leader))
-        .await?;
-    add_scenes(&mut film, &tab, 0..9).await?;
-    tab.until(EXPLAINS).await?;
-    film.add(&tab, 5_000).await?;
-    film.save(&workspace().join("docs/pictures/close-a-tab.png"))
-}
-
-/// Makes the manual's pictures of the first write and of a failover.
-pub async fn pictures_of_the_tour(case: &Case) -> Result<()> {
-    let path = |name| workspace().join(format!("docs/pictures/{name}.png"));
-    let tab = case.open_at(&case.server.page("")).await?;
-    tab.on_screen(Screen::new(1280, 800, false)).await?;
-    let leader = tab.healthy(3).await?;
-    tab.press("put").await?;
-    tab.shows_write().await?;
-    tab.agreement(3).await?;
-    for log in ["log-1", "log-2", "log-3"] {
-        tab.claims(log, "commit=4").await?;
-    }
-    tab.screenshot(&path("tour")).await?;
-
-    tab.open_messages().await?;
-    tab.call("crash", json!([leader])).await?;
-    let (next, _) = tab.leader_other_than(&[leader]).await?;
-    tab.claims(&format!("log-{next}"), "commit=5").await?;
-    tab.claims("diagram-list", "Leader term=3").await?;
-    tab.screenshot(&path("failover")).await
-}
-
-/// Goes through a replay, and adds these of its scenes.
-async fn add_scenes(film: &mut Animation, tab: &Tab, wanted: std::ops::Range<usize>) -> Result<()> {
-    crate::views::same_moment::replay_waits(tab).await?;
-    for scene in 0.. {
-        if tab
-            .property::<String>("replay", "textContent")
-            .await?
-            .is_empty()
-        {
-            break;
-        }
-        if wanted.contains(&scene) {
-            film.add(tab, 2_200).await?;
-        }
-        tab.press("replay-next").await?;
-    }
-    Ok(())
 }

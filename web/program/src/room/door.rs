@@ -165,7 +165,7 @@ fn page_or_reason(room: &Room, is_teacher: bool, request: &mut Request) -> Respo
     if room.invitation.has_code(path) || is_bare && is_teacher {
         return Redirect::temporary(&room.invitation.page()).into_response();
     }
-    if !is_bare && (path.is_empty() || path.contains('.')) {
+    if !is_bare && (matches!(path, "" | "manual") || path.contains('.')) {
         return answer(request);
     }
     let code = Query::<Code>::try_from_uri(request.uri());

@@ -7,17 +7,13 @@ use leptos::prelude::*;
 use crate::panel::{OpenPanel, Panel, PanelButton};
 use client::page::files;
 
+const MANUAL: &str = "manual/index.html";
 const PAPER: &str = "https://raft.github.io/raft.pdf";
 const THESIS: &str = "https://github.com/ongardie/dissertation";
 
 /// The address of the repository, if the build was told it.
 fn repository() -> Option<&'static str> {
     option_env!("TABRAFT_REPOSITORY").filter(|address| !address.is_empty())
-}
-
-/// The README lists the manual's pages.
-fn manual() -> Option<String> {
-    repository().map(|address| format!("{address}#documentation"))
 }
 
 /// Leaving this tab would end its nodes.
@@ -29,10 +25,7 @@ fn link(text: &'static str, address: &str) -> impl IntoView + use<> {
 #[component]
 pub fn HelpEntries(open: OpenPanel, children: Children) -> impl IntoView {
     view! {
-        {match manual() {
-            Some(address) => link("Manual ↗", &address).into_any(),
-            None => view! { <button class="quiet" type="button" on:click=move |_| open.set(Some(Panel::About))>"Manual"</button> }.into_any(),
-        }}
+        {link("Manual ↗", MANUAL)}
         <PanelButton panel=Panel::Glossary open />
         {children()}
         {link("The Raft paper ↗", PAPER)}
@@ -49,10 +42,7 @@ pub fn About() -> impl IntoView {
         <div class="part">
             <p data-testid="about-version">"tabraft "{env!("CARGO_PKG_VERSION")}{build}</p>
             <h3>"Manual"</h3>
-            <p>{match repository().zip(manual()) {
-                Some((source, manual)) => view! { "Read "{link("the manual", &manual)}" or "{link("the source", source)}"." }.into_any(),
-                None => view! { "It is in the folder "<code>"docs"</code>" of tabraft's source." }.into_any(),
-            }}</p>
+            <p>"Read "{link("the manual", MANUAL)}{repository().map(|source| view! { " or "{link("the source", source)} })}"."</p>
         </div>
         <div class="part">
             <h3>"Raft"</h3>

@@ -1,0 +1,16 @@
+//! The manual that is served with the page, and its pictures.
+
+pub mod animation;
+pub mod pages;
+pub mod pictures;
+
+use tabraft_browser_tests::entry;
+use tabraft_browser_tests::runner::{CHROMIUM, Entry, NONE};
+
+pub const CASES: &[Entry] = &[
+    entry!(CHROMIUM, pages::manual_opens_from_the_page).quick(),
+    entry!(CHROMIUM, pages::manual_fits_a_phone),
+    entry!(NONE of CHROMIUM, animation::animation).alone(),
+    entry!(NONE of CHROMIUM, pictures::pictures_of_the_tour),
+    entry!(NONE of CHROMIUM, pictures::pictures_with_marks),
+];
