@@ -53,7 +53,7 @@ fn every_link_and_anchor_of_the_manual_exists() {
             } else if link.contains("://") {
                 !link.contains("127.0.0.1")
             } else if let Some((_, anchor)) = link.split_once('#') {
-                ids.get(if file.is_empty() { name } else { file })
+                ids.get(if file.is_empty() { name.as_str() } else { file })
                     .is_some_and(|ids| ids.contains(&anchor))
             } else {
                 build.path().join(FOLDER).join(file).is_file()

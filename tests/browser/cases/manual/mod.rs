@@ -11,6 +11,6 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, pages::manual_opens_from_the_page).quick(),
     entry!(CHROMIUM, pages::manual_fits_a_phone),
     entry!(NONE of CHROMIUM, animation::animation).alone(),
-    entry!(NONE of CHROMIUM, pictures::pictures_of_the_tour),
-    entry!(NONE of CHROMIUM, pictures::pictures_with_marks),
+    entry!(NONE of CHROMIUM, pictures::pictures_of_the_tour).alone(),
+    entry!(NONE of CHROMIUM, pictures::pictures_with_marks).alone(),
 ];

@@ -17,12 +17,13 @@ const MARK: &str = "
         const { left, top } = box(selector);
         const mark = document.body.appendChild(document.createElement('mark'));
         mark.textContent = index + 1;
-        mark.style.cssText = `position: fixed; z-index: 99; left: ${Math.max(0, left - 16)}px; top: ${Math.max(0, top - 12)}px;
+        mark.style.cssText = `position: fixed; z-index: 99; left: ${Math.max(0, left - 8)}px; top: ${Math.max(0, top - 19)}px;
             width: 22px; border-radius: 50%; background: #c2188f; color: white; font: bold 15px/22px var(--sans); text-align: center`;
         return mark.getBoundingClientRect();
     }).concat(box(args.crop));
     const [x, y] = ['left', 'top'].map((side) => Math.min(...boxes.map((box) => box[side])));
     const [right, bottom] = ['right', 'bottom'].map((side) => Math.max(...boxes.map((box) => box[side])));
+    await new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(drawn))));
     return { x, y, width: right - x, height: bottom - y, scale: 1 }";
 
 fn path(name: &str) -> std::path::PathBuf {
@@ -112,7 +113,7 @@ pub async fn pictures_with_marks(case: &Case) -> Result<()> {
         "section.logs",
         &[
             "[data-testid=log-1] .name",
-            "[data-testid=logs-indices] span",
+            "[data-testid=logs-indices] span:last-of-type",
             ".log-entry.folded:not(.minor)",
             ".log-entry.committed:not(.kept, .minor, .folded)",
             ".log-entry.open",
