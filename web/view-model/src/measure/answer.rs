@@ -188,7 +188,11 @@ impl Answer {
         let figure = Figure::of(row);
         let similar = most_similar(row, earlier);
         let [now, then] = amounts([row, similar.as_ref().map_or(row, |(old, _)| old)], figure);
-        self.say(format!("{} {now}.", subject(figure)));
+        self.say(format!(
+            "{} {now}{}.",
+            subject(figure),
+            few_trials(row, figure)
+        ));
         if let Some((old, contrast)) = similar {
             let verb = if figure.is_latency() {
                 "took"
@@ -196,8 +200,9 @@ impl Answer {
                 "stopped"
             };
             self.say(format!(
-                "in an earlier run ({}), they {verb} {then}.",
-                contrast.join(", ")
+                "in an earlier run ({}), they {verb} {then}{}.",
+                contrast.join(", "),
+                few_trials(old, figure)
             ));
             if self.differ(figure, [row, old], 1) {
                 self.say("the difference is more than chance.".to_owned());
@@ -233,6 +238,15 @@ fn unclear([a, b]: [&Row; 2], comparisons: u32) -> String {
         TOO_FEW
     }
     .to_owned()
+}
+
+/// Marks a figure that rests on one or two trials.
+fn few_trials(row: &Row, figure: Figure) -> &'static str {
+    match (row.counted().count(), figure.of_row(row).is_finite()) {
+        (1, true) => " (only one trial counts)",
+        (2, true) => " (only two trials count)",
+        _ => "",
+    }
 }
 
 /// The newest row of the same failure that differs in the fewest conditions, with these.

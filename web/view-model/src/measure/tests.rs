@@ -209,3 +209,13 @@ fn too_few_trials_are_no_tie() {
     );
     assert!(answer.sentences[2].starts_with("Too few trials"));
 }
+
+#[test]
+fn a_figure_of_one_or_two_trials_says_so() {
+    let answer = Answer::new(
+        &crashes(2, "?", |_| Some(600)),
+        &crashes(1, "?tick_ms=99", |_| Some(1_200)),
+    );
+    assert!(answer.sentences[0].ends_with("0.60 s (only two trials count)."));
+    assert!(answer.sentences[1].ends_with("1.20 s (only one trial counts)."));
+}
