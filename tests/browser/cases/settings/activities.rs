@@ -28,7 +28,7 @@ pub async fn conditions_reach_all_nodes_and_end(case: &Case) -> Result<()> {
     host.until("(await tabraft.settings()).tickMs === 60")
         .await?;
     host.says("activity", "tab B").await?;
-    host.until("the('sentence').dataset.claims.includes('Absent') && the('help').hidden")
+    host.until("the('sentence').dataset.claims.includes('Absent') && the('help').hidden && !the('hint').textContent")
         .await?;
     host.refuses("bench", json!([]), "BUSY").await?;
     other.close().await?;

@@ -49,7 +49,7 @@ pub fn Welcome(
         let hint = summary
             .read()
             .hint
-            .filter(|_| !shown.is_past() && !is_exercise())?;
+            .filter(|_| !shown.is_past() && !is_exercise() && !controls.is_measuring())?;
         Some(format!("Try this: {}", hint.sentence()))
     });
     let title = move || {
