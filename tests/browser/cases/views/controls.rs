@@ -188,6 +188,15 @@ pub async fn settings_as_typed(case: &Case) -> Result<()> {
         .await
 }
 
+/// On a low screen, the button would otherwise seem to do nothing.
+pub async fn further_settings_come_into_view(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "").await?;
+    tab.on_screen(Screen::new(1366, 680, false)).await?;
+    tab.press("open-settings").await?;
+    tab.press("settings-more").await?;
+    tab.until("[the('settings-pre-vote'), the('settings-check-quorum')].every((it) => it.offsetWidth && it.getBoundingClientRect().bottom < the('settings-more').closest('.panel').getBoundingClientRect().bottom)").await
+}
+
 /// A key's row fills the form and deletes the key. The client's line goes with the leader that it points at.
 pub async fn keys_are_edited_in_their_rows(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "").await?;

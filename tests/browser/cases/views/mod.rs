@@ -27,6 +27,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of ALL, replica_differences::replicas_differ),
     entry!(CHROMIUM of BOTH, logs::logs_scroll),
     entry!(CHROMIUM, controls::from_the_page),
+    entry!(CHROMIUM, controls::further_settings_come_into_view),
     entry!(CHROMIUM, controls::keys_are_edited_in_their_rows),
     entry!(CHROMIUM, controls::a_follower_needs_a_snapshot),
     // WebKit's driver doesn't show its second tab, which then draws no map.

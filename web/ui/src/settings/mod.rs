@@ -15,6 +15,8 @@ use model::settings::{ALL, Behaviour, Setting, Settings};
 const FORM: &str = "settings";
 
 const SNAPSHOTS: &[&str] = &["snapshot_entries", "catchup_entries"];
+/// The first of the further settings, because their button names them.
+const RULES: &[&str] = &["rules", "pre_vote", "check_quorum"];
 
 /// Its children are what only this kind of cluster has.
 #[component]
@@ -49,6 +51,13 @@ pub fn SettingsForm(controls: Controls, viewing: Memo<bool>, children: Children)
         resets.0.notify();
         action.run(controls.configure(settings.get_untracked().change_to_defaults()));
     };
+    let toggle_more = move |event: leptos::ev::MouseEvent| {
+        has_more.update(|has| *has = !*has);
+        if has_more.get_untracked() {
+            let button = event_target::<web_sys::Element>(&event);
+            request_animation_frame(move || button.scroll_into_view());
+        }
+    };
     let switch_replays = move |event| {
         if !REPLAYS.switch(event_target_checked(&event)) {
             action.refuse("The browser cannot store this choice.");
@@ -67,11 +76,12 @@ pub fn SettingsForm(controls: Controls, viewing: Memo<bool>, children: Children)
             {children()}
             <div class="part ends">
                 <button class="quiet disclose" type="button" data-testid="settings-more" aria-controls="settings-more" aria-expanded=move || has_more.get().to_string()
-                    on:click=move |_| has_more.update(|has| *has = !*has)>"Pre-vote, check quorum, more"</button>
+                    on:click=toggle_more>"Pre-vote, check quorum, more"</button>
                 <button class="link" type="button" data-testid="settings-defaults" on:click=reset>"Defaults"</button>
             </div>
             <div class="part" id="settings-more" hidden=move || !has_more.get()>
-                {fields(|setting| !setting.values.choices().is_empty())}
+                {fields(|setting| RULES.contains(&setting.name))}
+                {fields(|setting| !setting.values.choices().is_empty() && !RULES.contains(&setting.name))}
                 {fields(|setting| setting.values.choices().is_empty() && ![TIMING, SNAPSHOTS].concat().contains(&setting.name))}
                 <h3>"In this browser"</h3>
                 <label class="check">
