@@ -9,6 +9,8 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of ALL, self::view_of_a_node),
     entry!(CHROMIUM, self::windows_fail_at_random),
     entry!(CHROMIUM, self::windows_of_a_pair),
+    entry!(CHROMIUM of BOTH, self::nodes_return_to_the_first_page),
+    entry!(CHROMIUM, self::a_loading_window_is_closed_too),
 ];
 
 async fn open_window(case: &Case, from: &Tab, button: &str) -> Result<Tab> {
@@ -75,6 +77,48 @@ pub async fn side_by_side(case: &Case) -> Result<()> {
     last.claims("counter", "on=false").await?;
     last.until("!/host=|view=/.test(location.search) && !window.name && !the('bring-back')")
         .await
+}
+
+/// Otherwise two whole pages would remain, and closing the wrong one would crash all nodes.
+pub async fn nodes_return_to_the_first_page(case: &Case) -> Result<()> {
+    for (name, reloads) in [("main", false), ("reloaded", true)] {
+        let page = case.open(name, "&tick_ms=200").await?;
+        page.healthy(3).await?;
+        let windows = open_all(case, &page, 3).await?;
+        if reloads {
+            page.reload().await?;
+            page.until("the('bring-back')").await?;
+        }
+        windows[1].press("outside-bring-back").await?;
+        are_closed(case, &windows).await?;
+        page.sees("all nodes to run here", |status| {
+            Ok(status.nodes.iter().all(|node| node.here))
+        })
+        .await?;
+        page.claims("counter", "on=false").await?;
+        page.healthy(3).await?;
+    }
+    Ok(())
+}
+
+/// An empty window stands in for one that hasn't loaded yet.
+pub async fn a_loading_window_is_closed_too(case: &Case) -> Result<()> {
+    let page = case.open_healthy(3, "&tick_ms=200").await?;
+    let first = open_window(case, &page, "side-by-side").await?;
+    first.claims("help", "OpenWindow(2)").await?;
+    first
+        .execute("const { open } = window; window.open = (_, ...rest) => (window.loading = open('', ...rest))")
+        .await?;
+    let before = case.browser.windows().await?;
+    first.press("help").await?;
+    first.until("window.loading").await?;
+    page.press("bring-back").await?;
+    eventually("both windows to close", SOON, async || {
+        ensure!(case.browser.windows().await?.len() == before.len() - 1);
+        Ok(())
+    })
+    .await?;
+    page.healthy(3).await.map(drop)
 }
 
 /// The view and the icon show what the node believes. Switching views doesn't reload, and a blocked window moves no node.

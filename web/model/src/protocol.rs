@@ -213,8 +213,10 @@ pub enum TabMessage {
     Close { tab: TabId },
     /// This tab should start a node that ran there last.
     Restart { tab: TabId, node: u64 },
-    /// The sender is this node's window, or no longer any node's.
+    /// The sender is this node's window, or else an ordinary page.
     Window { node: Option<u64> },
+    /// The nodes return from their windows: to this tab, or else to the sender.
+    BringBack { tab: Option<TabId> },
     /// Asks all nodes' windows to close.
     CloseWindows,
     /// This tab should hand a node over on request, even if it was opened for it.

@@ -117,10 +117,12 @@ impl Control {
             TabMessage::Replacing
             | TabMessage::Ledger(_)
             | TabMessage::Window { .. }
+            | TabMessage::BringBack { .. }
             | TabMessage::CloseWindows
             | TabMessage::Release { .. }
                 if !peers.page.capabilities.disks => {}
             TabMessage::Window { node } => self.windows.on_window(from, node),
+            TabMessage::BringBack { tab } => self.windows.on_bring_back(tab),
             TabMessage::CloseWindows => self.windows.close_own(),
             TabMessage::Release { tab, node } => self.windows.on_release(&tab, node),
             TabMessage::Replacing => self.on_replacing(),

@@ -103,11 +103,6 @@ pub fn WindowBar(controls: Controls) -> impl IntoView {
         Memo::new(move |_| controls.live.windows.read().open.clone()),
         ActionStatus::passing().until_any_action(),
     );
-    let bring_back = async |windows: &'static Windows| {
-        windows.bring_back().await?;
-        focus_shown("[data-testid=key]");
-        Ok(())
-    };
     view! {
         <Show when=move || !open.read().is_empty()>
             <section class="window-bar" aria-label="Windows">
@@ -115,10 +110,23 @@ pub fn WindowBar(controls: Controls) -> impl IntoView {
                 <WindowNumbers controls action />
                 <ActionMessage action hook="windows-told" />
                 <span class="hint">"To close them:"</span>
-                <button type="button" data-testid="bring-back" title="Runs all nodes in this page, and closes their windows"
-                    on:click=controls.with_windows(action, bring_back)>"Bring the nodes back"</button>
+                <BringBack controls action hook="bring-back" />
             </section>
         </Show>
+    }
+}
+
+/// Closes the nodes' windows.
+#[component]
+pub fn BringBack(controls: Controls, action: ActionStatus, hook: &'static str) -> impl IntoView {
+    let bring_back = async |windows: &'static Windows| {
+        windows.bring_back().await?;
+        focus_shown("[data-testid=key]");
+        Ok(())
+    };
+    view! {
+        <button class="bring-back" type="button" data-testid=hook title="Runs all nodes in one page, and closes their windows"
+            on:click=controls.with_windows(action, bring_back)>"Bring the nodes back"</button>
     }
 }
 

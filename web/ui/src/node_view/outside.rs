@@ -5,7 +5,7 @@ use leptos::prelude::*;
 
 use crate::bar::{Announcement, Remedy, StatusBadge};
 use crate::controls::Controls;
-use crate::controls::windows::{ShowCluster, WindowNumbers};
+use crate::controls::windows::{BringBack, ShowCluster, WindowNumbers};
 use crate::live::Client;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus::{focus_shown, is_lost};
@@ -14,7 +14,7 @@ use crate::write::counter::Counter;
 use model::ledger::Ledger;
 use view_model::node_view::outside::{headline, next_step};
 use view_model::replay::failover::Failover;
-use view_model::summary::Summary;
+use view_model::summary::{Badge, Summary};
 
 #[component]
 pub fn Outside(
@@ -53,6 +53,11 @@ pub fn Outside(
             summary.read().help
         }
     });
+    // The windows cover the first page's button.
+    let offers_way_back = move || {
+        let is_idle = help.read().is_none() && shown.starting().is_empty();
+        is_idle && opens_windows.get() && badge.get() == Badge::Healthy
+    };
     // Enter then opens one window after the other.
     Effect::new(move |_| {
         if help.get().is_some() {
@@ -71,6 +76,7 @@ pub fn Outside(
                     <b>{headline}</b>" "<span>{move || summary.read().text()}</span>
                 </p>
                 <Remedy controls help action words />
+                <Show when=offers_way_back><BringBack controls action hook="outside-bring-back" /></Show>
             </div>
             <ActionMessage action hook="outside-told" />
             <div class="outside-buttons">

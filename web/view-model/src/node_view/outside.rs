@@ -47,7 +47,7 @@ pub fn headline(
             .filter(|failover| failover.winner == status.leader)?
             .sentence(is_back),
         Badge::Healthy if !guests.is_empty() && members.len() == 2 => Some(format!(
-            "{} restarted here: one of two is no majority.",
+            "{} restarted here, because a majority needs both nodes.",
             with_verb(&guests, "was", "were")
         )),
         Badge::Healthy if !guests.is_empty() => {

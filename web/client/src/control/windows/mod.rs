@@ -16,7 +16,7 @@ use crate::page::{address, popup, reload, window};
 use model::Update;
 use model::names::{self, TabId};
 use model::protocol::TabMessage;
-use model::settings::View;
+use model::settings::{Hosting, View};
 use model::windows::{WindowStatus, place, place_of_page};
 
 pub struct Windows {
@@ -28,6 +28,11 @@ pub struct Windows {
     open: RefCell<BTreeMap<TabId, u64>>,
     /// The last window of each node that was closed.
     closed: RefCell<BTreeMap<u64, TabId>>,
+    /// The ordinary pages that can take the nodes back. Only small windows keep this list.
+    pages: RefCell<BTreeSet<TabId>>,
+    /// The windows that this page has opened, and that don't have their node yet.
+    loading: RefCell<BTreeMap<u64, web_sys::Window>>,
+    has_announced: Cell<bool>,
     /// The nodes in this tab's address before it switched to a node's view.
     pinned_before: Cell<Option<Vec<u64>>>,
 }
@@ -46,6 +51,9 @@ impl Windows {
             counter,
             open: RefCell::default(),
             closed: RefCell::default(),
+            pages: RefCell::default(),
+            loading: RefCell::default(),
+            has_announced: Cell::default(),
             pinned_before: Cell::default(),
         }
     }
@@ -53,18 +61,25 @@ impl Windows {
     /// Call this once the tab holds its lock.
     pub(crate) fn join(&'static self) {
         self.peers.page.updates.subscribe(Rc::new(|update| {
-            if let Update::TabEnded(tab) = update
-                && let Some(id) = self.open.borrow_mut().remove(tab)
-            {
+            let Update::TabEnded(tab) = update else {
+                return;
+            };
+            self.pages.borrow_mut().remove(tab);
+            let node = self.open.borrow_mut().remove(tab);
+            if let Some(id) = node {
                 self.closed.borrow_mut().insert(id, tab.clone());
                 self.peers.page.updates.publish(Update::Windows);
             }
         }));
-        if self.own().is_some() {
+        let settings = self.peers.page.settings();
+        if self.peers.page.capabilities.disks
+            && settings.view != View::None
+            && settings.host != Hosting::None
+        {
             self.announce();
-            if reload::is_new_visit() {
-                self.move_to_place();
-            }
+        }
+        if reload::is_new_visit() {
+            self.move_to_place();
         }
     }
 
@@ -162,6 +177,7 @@ impl Windows {
                 .unwrap_or_default(),
         );
         self.peers.send(TabMessage::Window { node });
+        self.has_announced.set(true);
         if let Some(own) = self.peers.connection() {
             self.on_window(own.tabs.tab.clone(), node);
         }
@@ -169,13 +185,19 @@ impl Windows {
 
     /// Tells a new tab what this one has announced.
     pub(super) fn greet(&self) {
-        if self.open.borrow().keys().any(|tab| self.is_this_tab(tab)) {
+        if self.has_announced.get() {
             self.peers.send(TabMessage::Window { node: self.own() });
         }
     }
 
     pub(super) fn on_window(&'static self, tab: TabId, node: Option<u64>) {
-        self.peers.watch_tab(&tab);
+        self.pages.borrow_mut().remove(&tab);
+        if node.is_some() {
+            self.peers.watch_tab(&tab);
+        } else if popup::is_ours() {
+            self.peers.watch_tab(&tab);
+            self.pages.borrow_mut().insert(tab.clone());
+        }
         match node {
             Some(id) => self.open.borrow_mut().insert(tab, id),
             None => self.open.borrow_mut().remove(&tab),
@@ -197,5 +219,6 @@ impl Windows {
         }
         self.local.set_pinned(&[]);
         self.announce();
+        self.pages.borrow_mut().clear();
     }
 }

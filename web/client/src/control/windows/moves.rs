@@ -3,6 +3,7 @@
 use wasm_bindgen_futures::spawn_local;
 
 use super::Windows;
+use crate::error::warn_if_failed;
 use crate::page::{address, popup, window};
 use browser::clock::within;
 use model::names::{self, TabId};
@@ -71,6 +72,18 @@ impl Windows {
             self.local.set_pinned(&[]);
         }
         self.release(id);
+        self.loading.borrow_mut().insert(id, opened.clone());
+        let moved = self.await_window(id, before, &opened).await;
+        self.loading.borrow_mut().remove(&id);
+        moved
+    }
+
+    async fn await_window(
+        &self,
+        id: u64,
+        before: Option<TabId>,
+        opened: &web_sys::Window,
+    ) -> Result<(), ApiError> {
         // A window that is closed while it loads sends no message.
         for _ in 0..MOVE_MS / CLOSED_POLL_MS {
             if self
@@ -85,8 +98,45 @@ impl Windows {
         Err(not_moved(id))
     }
 
-    /// *Bring the nodes back*: takes all into this page, closes their windows, and switches *Keep writing* off.
+    /// *Bring the nodes back*. A small window leaves that to an ordinary page if there is one, so that only that page remains.
     pub async fn bring_back(&'static self) -> Result<(), ApiError> {
+        let page = self.pages.borrow().first().cloned();
+        self.close_loading();
+        self.peers.send(TabMessage::BringBack { tab: page.clone() });
+        let Some(page) = page else {
+            return self.take_all().await;
+        };
+        let updates = &self.peers.page.updates;
+        if updates.wait_until(MOVE_MS, || self.own().is_none()).await {
+            return Ok(());
+        }
+        let sentence = format!(
+            "Tab {} has not taken the nodes yet. Show that tab, or close it and press again.",
+            names::tab_name(&page)
+        );
+        Err(ApiError::new(Code::Timeout, sentence))
+    }
+
+    pub(in crate::control) fn on_bring_back(&'static self, tab: Option<TabId>) {
+        self.close_loading();
+        if tab.is_some_and(|tab| self.is_this_tab(&tab)) {
+            spawn_local(async {
+                if let Err(error) = self.take_all().await {
+                    self.peers.page.notices.add_error(&error);
+                }
+            });
+        }
+    }
+
+    /// They hear no message yet, and would take their nodes away again.
+    fn close_loading(&self) {
+        for window in self.loading.take().into_values() {
+            warn_if_failed("close a window", window.close());
+        }
+    }
+
+    /// Takes all nodes into this page, closes their windows, and switches *Keep writing* off.
+    async fn take_all(&'static self) -> Result<(), ApiError> {
         self.counter.switch(false).await?;
         self.become_ordinary();
         // Nodes that are down come first, so that a majority runs. The leader is last, so that it hands over only once.
