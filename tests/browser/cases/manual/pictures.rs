@@ -7,7 +7,6 @@ use tabraft_browser_tests::prelude::*;
 
 /// Puts a number at each selector's first visible element, and returns the box around `args.crop` and these numbers.
 const MARK: &str = "
-    for (const old of document.querySelectorAll('body > mark')) old.remove();
     const box = (selector) => {
         const found = [...document.querySelectorAll(selector)].find((element) => element.checkVisibility());
         if (!found) throw new Error(`nothing shows ${selector}`);
@@ -41,9 +40,7 @@ async fn save_marked(tab: &Tab, name: &str, crop: &str, marks: &[&str]) -> Resul
     Ok(std::fs::write(path(name), bytes)?)
 }
 
-/// The numbers are those of the lists in docs/page.md.
-pub async fn pictures_with_marks(case: &Case) -> Result<()> {
-    let tab = case.open_at(&case.server.page("")).await?;
+async fn write_three_keys(tab: &Tab) -> Result<()> {
     tab.on_screen(Screen::new(1280, 800, false)).await?;
     tab.healthy(3).await?;
     tab.call("transferLeader", json!([1])).await?;
@@ -53,6 +50,13 @@ pub async fn pictures_with_marks(case: &Case) -> Result<()> {
     for log in ["log-1", "log-2", "log-3"] {
         tab.says(log, "z = 3").await?;
     }
+    Ok(())
+}
+
+/// The numbers are those of the lists in docs/page.md. Each picture has its own tab: a second one would show the first one's marks.
+pub async fn pictures_with_marks(case: &Case) -> Result<()> {
+    let tab = case.open_at(&case.server.page("")).await?;
+    write_three_keys(&tab).await?;
     save_marked(
         &tab,
         "page",
@@ -70,6 +74,8 @@ pub async fn pictures_with_marks(case: &Case) -> Result<()> {
     )
     .await?;
 
+    let tab = case.open("map", "").await?;
+    write_three_keys(&tab).await?;
     tab.call("crash", json!([3])).await?;
     for (from, to) in [(2, 3), (3, 2)] {
         tab.call("link", json!([from, to, { "lossPct": 100 }]))
