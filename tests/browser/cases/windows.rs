@@ -23,9 +23,17 @@ async fn open_window(case: &Case, from: &Tab, button: &str) -> Result<Tab> {
     Ok(window)
 }
 
+/// After an election or a hand-over, the button is on the map.
+async fn open_first(case: &Case, page: &Tab) -> Result<Tab> {
+    let shown = "[...document.querySelectorAll('.side-by-side')].find((it) => it.offsetWidth)?.dataset.testid";
+    page.until(shown).await?;
+    let button: String = page.query(&format!("return {shown}")).await?;
+    open_window(case, page, &button).await
+}
+
 /// One press for each node.
 pub async fn open_all(case: &Case, page: &Tab, nodes: usize) -> Result<Vec<Tab>> {
-    let mut windows = vec![open_window(case, page, "side-by-side").await?];
+    let mut windows = vec![open_first(case, page).await?];
     for id in 2..=nodes {
         let last = &windows[id - 2];
         last.claims("help", &format!("OpenWindow({id})")).await?;
@@ -104,7 +112,7 @@ pub async fn nodes_return_to_the_first_page(case: &Case) -> Result<()> {
 /// An empty window stands in for one that hasn't loaded yet.
 pub async fn a_loading_window_is_closed_too(case: &Case) -> Result<()> {
     let page = case.open_healthy(3, "&tick_ms=200").await?;
-    let first = open_window(case, &page, "side-by-side").await?;
+    let first = open_first(case, &page).await?;
     first.claims("help", "OpenWindow(2)").await?;
     first
         .execute("const { open } = window; window.open = (_, ...rest) => (window.loading = open('', ...rest))")
@@ -228,6 +236,9 @@ pub async fn windows_of_a_pair(case: &Case) -> Result<()> {
     let tab = case.opened_tab(&before).await?;
     let windows = open_all(case, &page, 2).await?;
     are_closed(case, &[tab]).await?;
+    // Until the first page knows that node 2 runs again, it would restart node 1 itself.
+    page.healthy(2).await?;
+    counts_on(&windows[1]).await?;
     windows[0].close().await?;
     windows[1].says("outside", "restarted here").await?;
     let reopened = open_window(case, &windows[1], "help").await?;
