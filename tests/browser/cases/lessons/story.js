@@ -22,7 +22,7 @@ function check(step) {
     if (it.scrollWidth > it.clientWidth + 1) fail(`too wide: ${it.textContent.slice(0, 40)}`);
   }
   if (all(".story").some((it) => it.scrollHeight > it.clientHeight)) fail("the page scrolls");
-  const things = all(".labels > div, .story-log :is(b, p), .story-client, .flights b, .story-text p, .story-row :is(small, b, em), .story-status > :not(button)");
+  const things = all(".story h1:not(.cover, .unseen), .labels > div, .story-log :is(b, p), .story-client, .flights b, .story-text p, .story-row :is(small, b, em), .story-status > :not(button)");
   const boxes = things.map((it) => it.getBoundingClientRect());
   boxes.forEach((box, place) => {
     const other = boxes.slice(0, place).findIndex((it) => overlap(it, box));
