@@ -136,6 +136,12 @@ pub async fn view_of_a_node(case: &Case) -> Result<()> {
     page.press("side-by-side").await?;
     page.fails("welcome-told", "POPUP_BLOCKED").await?;
     ensure!(page.hosts(1).await?, "node 1 has left");
+    // The error outlasts a change of the cluster.
+    for (call, badge) in [("pause", "degraded"), ("resume", "healthy")] {
+        page.call(call, json!([2])).await?;
+        page.shows_badge(badge).await?;
+    }
+    page.fails("welcome-told", "POPUP_BLOCKED").await?;
 
     let view = case.open("main", "&tick_ms=200&host=3&view=node").await?;
     let shows = async |word: &str, class: &str| {

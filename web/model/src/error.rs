@@ -113,9 +113,22 @@ impl ApiError {
         .with_past(format!("Node {id} was paused."))
     }
 
+    pub fn window_blocked() -> Self {
+        Self::new(
+            Code::PopupBlocked,
+            "The browser blocked the window. Allow pop-ups for this page, then press again.",
+        )
+        .with_past("The browser blocked the window.")
+    }
+
     /// A call of the browser's API has failed. `what` is the beginning of the sentence.
     pub fn browser(what: &str, reason: String) -> Self {
         Self::new(Code::Browser, format!("{what}: {reason}"))
+    }
+
+    /// Whether the call only stopped waiting. The browser reports a blocked window, but a blocked tab looks like a slow one.
+    pub fn is_timeout(&self) -> bool {
+        matches!(self.code, Code::Timeout | Code::PopupBlocked) && *self != Self::window_blocked()
     }
 
     /// Whether a write that failed with this error had no effect and never will.

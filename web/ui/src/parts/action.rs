@@ -117,7 +117,7 @@ impl ActionStatus {
         // A tab that was only slow has done it by now.
         Effect::new(move |_| {
             situation.inspect(|situation| situation.0.with(|_| ()));
-            if matches!(&*self.outcome.read_untracked(), Outcome::Failed(error) if matches!(error.code, Code::PopupBlocked | Code::Timeout))
+            if matches!(&*self.outcome.read_untracked(), Outcome::Failed(error) if error.is_timeout())
             {
                 self.clear();
             }

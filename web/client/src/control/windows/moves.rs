@@ -63,9 +63,7 @@ impl Windows {
         let url = address::for_window(&self.peers.page.name, id)?;
         let place = place(id, &self.peers.state().members(), popup::screen());
         let Some(opened) = popup::open(&url, name, place).await? else {
-            let sentence =
-                "The browser blocked the window. Allow pop-ups for this page, then press again.";
-            return Err(ApiError::new(Code::PopupBlocked, sentence));
+            return Err(ApiError::window_blocked());
         };
         // Otherwise this tab would close when its own node gets a window.
         if self.own().is_none() {
