@@ -87,6 +87,16 @@ impl Tab {
         self.claims("result", "Done entry").await.map(drop)
     }
 
+    /// Waits until nodes 1 to `count` agree, and their logs show it. `status()` asks the nodes, but the logs get their
+    /// reports once per tick, and a crash loses the last one.
+    pub async fn shows_agreement(&self, count: usize) -> Result<()> {
+        let applied = format!("applied up to {}.", self.agreement(count).await?.applied);
+        for id in 1..=count {
+            self.says(&format!("log-{id}"), &applied).await?;
+        }
+        Ok(())
+    }
+
     /// Waits until the badge shows this variant of `Badge`, in any case.
     pub async fn shows_badge(&self, state: &str) -> Result<String> {
         self.claims_that("badge", state, |it| it.eq_ignore_ascii_case(state))

@@ -107,7 +107,7 @@ pub async fn pictures_with_marks(case: &Case) -> Result<()> {
     tab.put("x", "1").await?;
     tab.call("snapshot", json!([1])).await?;
     tab.put("y", "2").await?;
-    tab.agreement(3).await?;
+    tab.shows_agreement(3).await?;
     for id in [2, 3] {
         tab.call("crash", json!([id])).await?;
     }

@@ -91,7 +91,7 @@ pub async fn a_new_tab_shows_what_was_before(case: &Case) -> Result<()> {
     let first = case.open_healthy(3, "&revive=manual&tick_ms=100").await?;
     let follower = others(first.healthy(3).await?, 3)[0];
     first.put("early", "1").await?;
-    first.agreement(3).await?;
+    first.shows_agreement(3).await?;
     first.call("crash", json!([follower])).await?;
     first.call("get", json!(["early"])).await?;
     let read = format!("Received Read node={}", first.status().await?.leader);
