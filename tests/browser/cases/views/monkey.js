@@ -32,8 +32,10 @@
     ".clusters a",
   ].join(",");
 
+  /** Other sites and files, such as the manual, have no cluster. @param {HTMLAnchorElement | null} link */
+  const leavesPage = (link) => !!link && !link.download && (link.origin !== origin || link.pathname !== location.pathname);
   /** @param {Element} element */
-  const isOffLimits = (element) => !!element.closest(OFF_LIMITS) || (element.closest("a")?.origin ?? origin) !== origin;
+  const isOffLimits = (element) => !!element.closest(OFF_LIMITS) || leavesPage(element.closest("a"));
   // Writes may be lost only after the header has warned of it.
   addEventListener("click", ({ target }) => {
     if (target === the("help") && claims("help").startsWith("Continue")) localStorage.setItem("was-warned", "yes");
