@@ -542,6 +542,26 @@ fn moving_a_node_is_no_failure() {
 }
 
 #[test]
+fn a_host_that_only_seemed_to_end_does_not_date_its_later_failure() {
+    for has_late_status in [false, true] {
+        let world = World::new(None, 80).run(|world, now, _| match now {
+            500 => world.change(now, 2, |node| node.state = State::Stopped),
+            520 => world.change(now, 2, |node| node.state = State::Running),
+            600 => world.change(now, 2, |node| (node.role, node.term) = (Role::Leader, 3)),
+            1_000 | 1_020 => world.end(now, 2),
+            1_010 if has_late_status => world.change(now, 2, |node| node.state = State::Running),
+            1_030 => world.trial.on_end(now as f64, 2, Fault::ClosedTab),
+            _ => {}
+        });
+        let result = world.trial.result().unwrap();
+        assert_eq!(
+            (result.failure, result.outcome.wait_ms),
+            (Failure::of_leader(Fault::ClosedTab), Some(80))
+        );
+    }
+}
+
+#[test]
 fn links_that_are_cut_by_hand_become_trials() {
     let failure = |pairs: &[(u64, u64)]| {
         let world = World::new(None, 0).run(|world, now, _| {

@@ -44,6 +44,7 @@ impl Trial {
         mut new: BTreeMap<u64, Fault>,
         status: &Status,
     ) -> bool {
+        self.drop_mistaken_end(status);
         new.retain(|id, fault| !fault.ends_node() || !self.is_excused(*id, status));
         // People cut a node off link by link.
         let isolates = new
@@ -81,6 +82,23 @@ impl Trial {
             }
             _ => id == fault.node,
         })
+    }
+
+    /// Late news of an old host's lock makes a node that has moved seem stopped, until its new host reports again.
+    fn drop_mistaken_end(&mut self, status: &Status) {
+        let mistaken = self.fault.take_if(|fault| {
+            let (before, now) = (
+                fault.before.status.node(fault.node),
+                status.node(fault.node),
+            );
+            let has_same_host = before
+                .zip(now)
+                .is_some_and(|(before, now)| now.is_hosted() && now.epoch == before.epoch);
+            fault.is_unconfirmed && has_same_host
+        });
+        if mistaken.is_some() {
+            self.phase = Phase::Healthy;
+        }
     }
 
     /// The news of a closed tab can come after the failover. A leader that has never heard of its successor had failed by the first campaign.
