@@ -26,6 +26,8 @@ async fn open_window(case: &Case, from: &Tab, button: &str) -> Result<Tab> {
 /// After an election or a hand-over, the button is on the map.
 async fn open_first(case: &Case, page: &Tab) -> Result<Tab> {
     let shown = "[...document.querySelectorAll('.side-by-side')].find((it) => it.offsetWidth)?.dataset.testid";
+    // A node that is still drawn as down would get the first window.
+    page.shows_badge("healthy").await?;
     page.until(shown).await?;
     let button: String = page.query(&format!("return {shown}")).await?;
     open_window(case, page, &button).await
