@@ -50,7 +50,7 @@ async fn write_three_keys(tab: &Tab) -> Result<()> {
     for log in ["log-1", "log-2", "log-3"] {
         tab.says(log, "z = 3").await?;
     }
-    Ok(())
+    tab.says("recent-keys", "z = 3").await.map(drop)
 }
 
 /// The numbers are those of the lists in docs/page.md. Each picture has its own tab: a second one would show the first one's marks.
