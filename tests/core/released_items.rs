@@ -41,7 +41,8 @@ macro_rules! builds {
 }
 
 builds!(
-    "7ddb2b2", "f323a4e", "b642cb9", "da49d11", "a052a21", "5f1023e", "5eae2e7", "75f1750"
+    "7ddb2b2", "f323a4e", "b642cb9", "da49d11", "a052a21", "5f1023e", "5eae2e7", "75f1750",
+    "7d3f1b4"
 );
 
 #[test]

@@ -55,9 +55,8 @@ pub async fn released_data(case: &Case) -> Result<()> {
         let server = Server::start(&dist(), MOUNT).await?;
         let blank = Tab::open_blank(&case.browser).await?;
         blank.navigate(&server.blank()).await?;
-        blank
-            .run(FILL, json_of(&folder.join("origin.json"))?)
-            .await?;
+        let origin = json_of(&folder.join("origin.json"))?;
+        blank.run(FILL, origin.clone()).await?;
 
         // All nodes had been stopped.
         let tab = open_all(case, &server, "kept", 3).await?;
@@ -99,6 +98,13 @@ pub async fn released_data(case: &Case) -> Result<()> {
             .await?;
         if let Ok(Value::Array(rows)) = json_of(&folder.join("measured.json")) {
             pair.press("open-measure").await?;
+            // Only the newest result shows its table at first.
+            pair.until(&format!(
+                "document.querySelectorAll('.measured').length === {}",
+                rows.len()
+            ))
+            .await?;
+            pair.execute("document.querySelectorAll('[data-testid=group-title][aria-expanded=false]').forEach((title) => title.click())").await?;
             for row in rows {
                 let seconds = row["medianWaitMs"].as_f64().context("no median")? / 1_000.0;
                 pair.until(&format!(
@@ -110,6 +116,9 @@ pub async fn released_data(case: &Case) -> Result<()> {
         pair.close().await?;
         if expected["archived"].is_object() {
             archive_and_ledger(case, &server, &expected["archived"]).await?;
+        }
+        if origin["databases"]["tabraft:measured"].is_object() {
+            undo_note(case, &server).await?;
         }
         if let Ok(progress) = json_of(&folder.join("progress.json")) {
             blank
@@ -144,6 +153,14 @@ async fn archive_and_ledger(case: &Case, server: &Server, expected: &Value) -> R
     tab.until(&format!("await tabraft.get('count') > {count}"))
         .await?;
     tab.claims("counter", "lost=0").await?;
+    tab.close().await
+}
+
+/// A cluster that was measured has a note of what to undo. A new measurement can only begin if it can read that note.
+async fn undo_note(case: &Case, server: &Server) -> Result<()> {
+    let tab = open_all(case, server, "measured", 3).await?;
+    tab.call("measure", json!([{ "fault": "none", "trials": 1 }]))
+        .await?;
     tab.close().await
 }
 

@@ -1,0 +1,3 @@
+// Made by ../list_items.rs.
+{
+}
