@@ -13,6 +13,7 @@
   var SCRIPT_TYPE = /^(text|application)\/(x-)?(java|ecma)script$/;
   /// The errors of a wasm module and a script from different builds: an import or an export is missing.
   var MIXED_BUILDS = /LinkError|Import #\d|bindgen\w* is not a function/;
+  var DIFFERENT_BUILDS = "Its files are from different builds. Reload the page.";
   var hasFailed = false;
   /// Whether the text of index.html was replaced. A browser may have translated it.
   var hasTold = false;
@@ -120,7 +121,7 @@
   function whyRefused(names, error) {
     var what = names.map(nameOf).join(" and ");
     var said = String((error && error.message) || error || "");
-    if (MIXED_BUILDS.test(String(error))) return Promise.resolve("Its files are from different builds. Reload the page.");
+    if (MIXED_BUILDS.test(String(error))) return Promise.resolve(DIFFERENT_BUILDS);
     var advice = "The server's Content-Security-Policy forbids it. It must allow " + POLICY + ".";
     if (refused || /Content.Security.Policy|\bCSP\b|unsafe-eval/i.test(said)) {
       return Promise.resolve("The browser does not run " + (refused || what) + ". " + advice);
@@ -164,6 +165,7 @@
       why(names, e.message).then(function (cause) {
         var explained = new Event("error");
         explained.message = "its program could not be loaded. " + cause;
+        explained.isOfOtherBuild = cause === DIFFERENT_BUILDS;
         worker.dispatchEvent(explained);
       });
     });

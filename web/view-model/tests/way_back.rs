@@ -192,6 +192,7 @@ impl Run {
                         .change(Goal::Replace(id), TIMEOUT_MS)
                         .map_err(|error| error.message)?
                 }
+                Some(Help::Reload) => check(false, "all nodes are of this build")?,
                 Some(Help::ClearLinks) => check(false, "no link is slow")?,
                 Some(Help::RepairArchive) => {
                     check(archive == Some(ArchiveState::Broken), "it isn't broken")?;

@@ -417,7 +417,8 @@ pub async fn worker_missing(case: &Case) -> Result<()> {
     case.forget_errors().await
 }
 
-/// The page keeps the workers' wasm module, but each new worker loads its script from the server.
+/// The page keeps the workers' wasm module, but each new worker loads its script from the server. If that is from
+/// another build, the page says so and offers a reload.
 pub async fn rebuilt_under_an_open_page(case: &Case) -> Result<()> {
     let build = Build::first(&case.folder().join("first"))?;
     let folder = build.for_development(&case.folder().join("development"))?;
@@ -434,7 +435,19 @@ pub async fn rebuilt_under_an_open_page(case: &Case) -> Result<()> {
         std::fs::write(folder.join("worker.js"), changed)?;
         let error = error_of(tab.call("start", json!([1])).await)?;
         ensure!(error.message.contains("Reload the page"), "{error}");
+        // The status line and the node's menu give the same cause and advice.
+        tab.says("sentence", &error.message).await?;
+        tab.claims("help", "Reload").await?;
     }
+    tab.press("map-open-1").await?;
+    tab.says("menu-problem", "Reload the page").await?;
+
+    std::fs::write(folder.join("worker.js"), script)?;
+    tab.execute("harness.isOld = true").await?;
+    tab.press("help").await?;
+    tab.until("!harness.isOld").await?;
+    tab.ready().await?;
+    tab.healthy(1).await?;
     case.forget_errors().await
 }
 

@@ -91,6 +91,12 @@ impl Connection {
             }
         });
         let on_error = Closure::new(move |event: ErrorEvent| {
+            // `www/loading.js` adds this field.
+            if Reflect::get(&event, &"isOfOtherBuild".into()).is_ok_and(|field| field.is_truthy()) {
+                let sentence =
+                    "This tab and its worker's files are from different builds. Reload the page.";
+                return fail(Code::Protocol, sentence.to_owned());
+            }
             // If the program can't be loaded, the event has no message, not even an empty one.
             let message = Reflect::get(&event, &"message".into())
                 .ok()

@@ -130,6 +130,10 @@ impl Controls {
                 Help::Heal => control.links.heal().await.map(|_| "All links work."),
                 Help::ClearLinks => self.configure(Change::clear_links()).await.map(|_| ""),
                 Help::RepairDisks(_) => control.disks.repair_all().await.map(|()| ""),
+                Help::Reload => {
+                    client::page::window::reload();
+                    Ok("")
+                }
                 Help::RepairArchive => control.archive.set_broken(false).await.map(|()| ""),
                 Help::Restore => control
                     .restore_from_archive(RestoreStep::Start)

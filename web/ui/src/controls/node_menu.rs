@@ -116,7 +116,15 @@ pub fn NodeActions(node: NodeControls, actions: Actions) -> impl IntoView {
     let meaning = RwSignal::new(None);
     let explain =
         move |event: &Event| meaning.set(event_target::<Element>(event).get_attribute("title"));
+    let problem = Memo::new(move |_| {
+        let status = controls.live.status.read();
+        status
+            .node(id)
+            .map(|node| node.problem.clone())
+            .unwrap_or_default()
+    });
     view! {
+        <p class="problem" data-testid="menu-problem" hidden=move || problem.read().is_empty()>{problem}</p>
         <div class="node-actions" hidden=move || asked.get().is_some() on:pointerover=move |event| explain(&event) on:focusin=move |event| explain(&event)>
             <Group name="Process">
                 {buttons(PROCESS)}

@@ -5,8 +5,12 @@ use serde::{Deserialize, Serialize};
 use crate::nodes::look::failure;
 use crate::text::node_names::{are, name, nodes, with_verb};
 use model::archive::{ARCHIVE, ArchiveState};
+use model::message::shortened;
 use model::settings::SlowLinks;
 use model::{Code, DiskFaultKind};
+
+/// Maximum length of a node's problem in the status line, in characters. The node's menu shows all of it.
+const PROBLEM_SHOWN: usize = 200;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Claim {
@@ -134,6 +138,11 @@ pub enum Observation {
     UnreadDamage {
         ids: Vec<u64>,
     },
+    /// What a failed node has reported: the cause and, if one is known, the repair.
+    Failure {
+        node: u64,
+        problem: String,
+    },
 }
 
 /// The next thing worth trying.
@@ -259,6 +268,7 @@ impl Observation {
             Self::UnreadDamage { ids } => {
                 disks(ids, "was", "were") + " damaged. A node checks its disk when it starts."
             }
+            Self::Failure { problem, .. } => shortened(problem, PROBLEM_SHOWN),
             Self::TooFewDisks => "Writes wait for a majority of disks.".to_owned(),
             Self::LinkDelay { ms } => format!("Links have {ms} ms of delay."),
             Self::LinkLoss { percent } => format!("Links lose {percent} % of messages."),

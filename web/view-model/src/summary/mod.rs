@@ -5,6 +5,7 @@ mod claim;
 mod diagnosis;
 mod disks;
 pub(crate) mod facts;
+mod failures;
 mod links;
 pub mod machines;
 
@@ -80,6 +81,8 @@ pub enum Help {
     RepairArchive,
     /// Removes the injected faults of so many disks.
     RepairDisks(usize),
+    /// Reloads this tab, because its workers come from another build.
+    Reload,
 }
 
 impl Help {
@@ -96,6 +99,7 @@ impl Help {
             Self::ClearLinks => "Remove delay and loss".to_owned(),
             Self::Restore => "Restore from the archive".to_owned(),
             Self::RepairArchive => "Repair the archive".to_owned(),
+            Self::Reload => "Reload the page".to_owned(),
             Self::RepairDisks(1) => "Repair the disk".to_owned(),
             Self::RepairDisks(_) => "Repair the disks".to_owned(),
             Self::Continue(Some(_)) => "Continue anyway".to_owned(),
@@ -185,6 +189,7 @@ pub fn diagnose(status: &Status, faults: &Faults<'_>) -> Summary {
     if matches!(summary.badge, Badge::Degraded | Badge::NoQuorum) {
         summary.help = summary.help.or_else(|| facts.other_help());
     }
+    summary.add_failure(status);
     summary.add_disk_faults(status);
     summary
 }

@@ -149,6 +149,34 @@ fn no_quorum() {
     check(&status, &[], Badge::NoQuorum, text, Some(Help::Start(1)));
 }
 
+#[test]
+fn a_failed_node_shows_its_cause_and_the_repair() {
+    let mut status = with(cluster(5), &[(4, State::Failed), (5, State::Failed)]);
+    status.nodes[3].set_problem(Code::StorageError, "Free some disk space.".to_owned());
+    status.nodes[4].set_problem(Code::Panic, "x".repeat(5_000));
+    let text = summary(&status, &[]).text();
+    assert!(text.len() < 400, "{text}");
+
+    status.nodes[4].state = State::Running;
+    let found = summary(&status, &[]);
+    let text = found.text();
+    assert!(
+        text.contains("Node 4 has failed: disk error. Free some disk space. "),
+        "{text}"
+    );
+    assert_eq!(found.help, Some(Help::Start(4)));
+
+    status.nodes[4].state = State::Failed;
+    status.nodes[4].set_problem(Code::Protocol, "The builds differ.".to_owned());
+    let found = summary(&status, &[]);
+    let text = found.text();
+    assert!(
+        text.contains("Node 5 has failed: wrong version. The builds differ. "),
+        "{text}"
+    );
+    assert_eq!(found.help, Some(Help::Reload));
+}
+
 /// Only the tab itself can wake its nodes.
 #[test]
 fn no_quorum_because_a_tab_sleeps() {

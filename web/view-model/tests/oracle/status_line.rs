@@ -6,7 +6,7 @@ use model::point::Ending;
 use model::{Code, FaultyLink, LinkFault, State, Status};
 use tabraft::wire::{Membership, Report, Role};
 use view_model::history::History;
-use view_model::summary::{self, Absence, Badge, Claim, Faults};
+use view_model::summary::{self, Absence, Badge, Claim, Faults, Observation};
 
 use crate::ensure;
 use crate::kinds::check_kinds;
@@ -41,6 +41,9 @@ pub fn check(
             | (State::Running, Some(Code::StorageStuck))) => both,
             (state, _) => (state, None),
         };
+        if node.state == State::Failed {
+            node.problem = format!("The disk of node {} has failed.", node.id);
+        }
     }
     let mut links = history.faults_at(at_ms).to_vec();
     let slow = LinkFault {
@@ -224,6 +227,7 @@ impl Moment<'_> {
             Claim::CatchingUp { ids } => ids.iter().all(|id| self.running().any(|leader| {
                 leader.membership.learners.contains(id) && self.runs(*id, |learner| learner.last_index < leader.last_index)
             })),
+            Claim::Page(Observation::Failure { node, problem }) => is_down(node) && self.status.node(*node).is_some_and(|node| node.problem == *problem),
             Claim::Page(_) => self.status.nodes.iter().any(|node| node.term == 0),
         })
     }
