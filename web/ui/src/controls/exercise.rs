@@ -16,7 +16,7 @@ use view_model::paper::outlook::outlook;
 use view_model::term_colours::TermColours;
 use view_model::text::node_names::nodes;
 
-/// How many characters at the end of a link's run tell it from others.
+/// How many bytes at the end of a link's run tell it from others.
 const RUN_END: usize = 32;
 
 fn voters(status: &Status) -> impl Iterator<Item = &NodeStatus> {
@@ -62,7 +62,7 @@ pub fn LogsForm(controls: Controls) -> impl IntoView {
     let run = link.get(RUN).unwrap_or_default();
     let draft = Draft::new(
         "logs",
-        &(subject + &run[run.len().saturating_sub(RUN_END)..]),
+        &(subject + &run[run.ceil_char_boundary(run.len().saturating_sub(RUN_END))..]),
         own.unwrap_or_else(|| "1 1 2\n1 1 2\n1 1".to_owned()),
     );
     let text = draft.text;
