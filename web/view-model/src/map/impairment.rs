@@ -168,7 +168,8 @@ impl Measure {
     pub fn typed(self, fault: &LinkFault) -> String {
         let mut copy = *fault;
         match *self.place(&mut copy) {
-            some if some > 0.0 && !fault.is_cut() => number(some),
+            // A rounded number would change the link when another field is edited.
+            some if some > 0.0 && !fault.is_cut() => some.to_string(),
             // If the fault has other numbers, a missing one means 0.
             _ if ImpairmentKind::from_fault(fault).measures().contains(&self) => "0".to_owned(),
             _ => number(self.usual()),
@@ -265,6 +266,13 @@ mod tests {
             delay_ms: delay,
             jitter_ms: jitter,
         }
+    }
+
+    #[test]
+    fn the_form_sets_a_fault_that_it_was_filled_with_unchanged() {
+        let stored = fault(0.004, 0.0, 12.3456, 0.0);
+        let kind = ImpairmentKind::from_fault(&stored);
+        assert_eq!(kind.fault(|measure| measure.typed(&stored)), Ok(stored));
     }
 
     #[test]
