@@ -235,6 +235,14 @@ impl Tab {
         Ok(chain.click().perform().await?)
     }
 
+    /// Moves the pointer to the middle of an element, and leaves it there.
+    pub async fn point_at(&self, name: &str) -> Result<()> {
+        let driver = self.in_front().await?;
+        let element = Self::element(&driver, name).await?;
+        let chain = driver.action_chain_with_delay(Some(Duration::ZERO), None);
+        Ok(chain.move_to_element_center(&element).perform().await?)
+    }
+
     pub async fn double_click(&self, name: &str) -> Result<()> {
         self.bring_to_rest(name).await?;
         let driver = self.browser.driver_at(&self.window).await?;

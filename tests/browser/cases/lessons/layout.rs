@@ -24,7 +24,7 @@ const LOOK: &str = "
     for (const it of document.querySelectorAll('button, input, select')) {
         // These come and go with problems, messages and words.
         if (!it.checkVisibility() || it.closest('.problems, .in-flight, .coming, .defined')) continue;
-        // These belong to rows of data, which come and go. The last written key is first.
+        // These belong to rows of data, which come and go. views/keys.rs checks that keys stay while someone aims at them.
         if (it.closest('.inside .disk, .recent li')) continue;
         // The results take the room of the keys.
         if (it.closest('.column:has(.findings)') && !it.closest('.guide :is(.acts, .head)')) continue;

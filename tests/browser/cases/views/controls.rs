@@ -197,24 +197,6 @@ pub async fn further_settings_come_into_view(case: &Case) -> Result<()> {
     tab.until("[the('settings-pre-vote'), the('settings-check-quorum')].every((it) => it.offsetWidth && it.getBoundingClientRect().bottom < the('settings-more').closest('.panel').getBoundingClientRect().bottom)").await
 }
 
-/// A key's row fills the form and deletes the key. The client's line goes with the leader that it points at.
-pub async fn keys_are_edited_in_their_rows(case: &Case) -> Result<()> {
-    let tab = case.open_healthy(3, "").await?;
-    tab.put("fruit", "apple").await?;
-    tab.press("edit-key-fruit").await?;
-    tab.until("the('key').value === 'fruit' && the('value').value === 'apple'")
-        .await?;
-    tab.press("delete-key-fruit").await?;
-    tab.until("!the('edit-key-fruit')").await?;
-    tab.press("put").await?;
-    tab.until("the('edit-key-fruit') && document.querySelector('.client-line')")
-        .await?;
-    tab.ensure_value("fruit", "apple").await?;
-    let follower = tab.healthy(3).await? % 3 + 1;
-    tab.press(&format!("transfer-{follower}")).await?;
-    tab.until("!document.querySelector('.client-line')").await
-}
-
 /// A snapshot's result compacts the log. A follower that was down then installs the snapshot, and the page says so.
 pub async fn a_follower_needs_a_snapshot(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "&tick_ms=200").await?;

@@ -5,6 +5,7 @@ pub mod controls;
 pub mod diagram;
 pub mod first_visit;
 pub mod inside;
+pub mod keys;
 pub mod links;
 pub mod log_entry;
 pub mod logs;
@@ -28,7 +29,10 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, logs::logs_scroll),
     entry!(CHROMIUM, controls::from_the_page),
     entry!(CHROMIUM, controls::further_settings_come_into_view),
-    entry!(CHROMIUM, controls::keys_are_edited_in_their_rows),
+    entry!(CHROMIUM, keys::keys_are_edited_in_their_rows),
+    entry!(CHROMIUM of ALL, keys::editing_changes_only_what_was_typed).quick(),
+    entry!(CHROMIUM of BOTH, keys::rows_stay_while_the_list_is_in_use).quick(),
+    entry!(CHROMIUM of ALL, keys::a_delete_can_be_undone).quick(),
     entry!(CHROMIUM, controls::a_follower_needs_a_snapshot),
     // WebKit's driver doesn't show its second tab, which then draws no map.
     entry!(CHROMIUM of BOTH, controls::disk_faults_show).quick(),

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use super::state::AppState;
 use crate::guide::Guide;
-use crate::keys::recent::RecentKeys;
+use crate::keys::recent::{KeyList, RecentKeys};
 use crate::last_result::LastResult;
 use crate::logs::entry::Entry;
 use crate::measure::Measuring;
@@ -45,7 +45,8 @@ pub fn Column(
         ..
     } = app;
     let (capabilities, virtual_time, ledger) = (shown.capabilities, live.virtual_time, live.ledger);
-    let (draws_all, pressed_key) = (program::whole(), RwSignal::new(None));
+    let draws_all = program::whole();
+    let list = KeyList::default();
     // Whether the visitor has begun to use the cluster.
     let has_begun = Memo::new(move |had| {
         had == Some(&true) || requests.shown.read().is_some() || summary.read().help.is_some()
@@ -60,9 +61,9 @@ pub fn Column(
                 </Guide>
             })}
             <div class="data-panel">
-                <Write client shown controls typed=keys.typed pressed_key requests replay show_steps=move |index| { diagram.need(); selection.ask(index); } />
+                <Write client shown controls typed=keys.typed list requests replay show_steps=move |index| { diagram.need(); selection.ask(index); } />
                 {capabilities.disks.then(|| view! { <Counter client shown ledger summary is_guided=guide.runs /> })}
-                <RecentKeys shown source=keys pressed=pressed_key />
+                <RecentKeys shown source=keys list />
                 <Verdict shown verdict=reports.verdict />
             </div>
             <Show when=move || draws_all.get() && !shown.is_puzzle || selection.index().is_some()><Entry shown selection /></Show>

@@ -1,9 +1,13 @@
 //! The answer to the last request, and what to do next with it.
 
+use leptos::html;
 use leptos::prelude::*;
 
 use super::form::Form;
 use crate::parts::action::ActionMessage;
+use crate::parts::focus::focus_where_it_is;
+use crate::parts::input::once_per_click;
+use crate::parts::visible_text;
 use crate::replay::What;
 use crate::shown::Shown;
 use model::{NodeStatus, Status};
@@ -13,6 +17,9 @@ pub fn Answer(
     form: Form,
     shown: Shown,
     show_steps: impl Fn(u64) + Copy + Send + 'static,
+    place: NodeRef<html::Div>,
+    /// While this is set, a longer or shorter answer doesn't move what is below it.
+    keeps_height: RwSignal<bool>,
 ) -> impl IntoView {
     let Form {
         client,
@@ -20,6 +27,8 @@ pub fn Answer(
         action,
         unanswered,
         stored,
+        deletes,
+        remark,
         ..
     } = form;
     if shown.capabilities.time {
@@ -48,11 +57,25 @@ pub fn Answer(
         };
         !shown.viewing.get() && shown.past_ms().is_some_and(is_before_answer)
     });
+    let kept_height = move || {
+        let place = keeps_height.get().then(|| place.get_untracked())??;
+        Some(format!("{}px", place.get_bounding_client_rect().height()))
+    };
     view! {
+        <div class="answer-place" tabindex="-1" node_ref=place style:height=kept_height>
         // The result contains keys and values.
         <div class="answer" translate="no" class:early=is_early class:stored=move || action.entry().is_some_and(|index| stored.get() == Some(index))>
+            <p class="remark" role="status" data-testid="key-remark">{move || remark.get().as_deref().map(visible_text::sentence)}</p>
             <p class="waits" hidden=move || !is_early.get()>"At this moment, your last request has no answer yet."</p>
             <ActionMessage action hook="result" />
+            <button class="link again" type="button" data-testid="undo-delete" title="Writes the deleted value again, unless the key has a new one"
+                hidden=move || deletes.undo_label().is_none() || action.is_waiting() || action.is_refused()
+                on:click=once_per_click(move || {
+                    focus_where_it_is(place.get_untracked().as_ref());
+                    form.undo_delete();
+                })>
+                {move || deletes.undo_label()}
+            </button>
             <button class="link again" type="button" data-testid="send-again" title="Sends it to the leader, as a new command"
                 hidden=move || !shown.is_paper.get() || unanswered.read().is_none()
                 on:click=move |_| _ = unanswered.get_untracked().map(|write| form.put(write, None))>
@@ -74,6 +97,7 @@ pub fn Answer(
                     "Replay it"
                 </button>
             })}
+        </div>
         </div>
     }
 }

@@ -34,6 +34,12 @@ impl Example {
         self.text()
     }
 
+    /// The field now has a stored value. Nothing may select it, or the next keystroke would replace all of it.
+    pub fn dismiss(self) {
+        self.at.set_value(None);
+        self.will_select.set_value(false);
+    }
+
     pub fn enter(self) {
         self.entered.set_value(true);
     }

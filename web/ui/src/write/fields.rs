@@ -11,6 +11,7 @@ use crate::parts::focus::focus;
 use crate::parts::input::is_touch_screen;
 use crate::shown::Shown;
 use browser::frame;
+use view_model::keys::edit::{edited, field_text};
 
 #[component]
 pub fn KeyField(shown: Shown, key: RwSignal<String>, example: Example) -> impl IntoView {
@@ -49,17 +50,42 @@ pub fn KeyField(shown: Shown, key: RwSignal<String>, example: Example) -> impl I
 }
 
 #[component]
-pub fn ValueField(value: RwSignal<String>, example: Example) -> impl IntoView {
+pub fn ValueField(
+    /// The text to write. Unlike the field, it can have Windows line endings.
+    value: RwSignal<String>,
+    example: Example,
+    #[prop(optional)] field: NodeRef<html::Textarea>,
+) -> impl IntoView {
+    let on_input = move |field: HtmlTextAreaElement| {
+        example.at.set_value(None);
+        let cursor = field.selection_end().ok().flatten().unwrap_or_default();
+        value.update(|value| *value = edited(value, &field.value(), cursor));
+    };
     view! {
-        <textarea class="data" rows="1" data-testid="value" aria-label="Value" placeholder="value"
-            title="Shift+Enter: new line" bind:value=value on:keydown=submit_by_enter
+        <textarea class="data" rows="1" data-testid="value" aria-label="Value" placeholder="value" node_ref=field
+            title="Shift+Enter: new line" prop:value=move || field_text(&value.read()) on:keydown=submit_by_enter
             on:keydown:target=move |event| example.finish_click(|| event.target().select())
-            on:focus=move |_| example.enter() on:input=move |_| example.at.set_value(None)
+            on:focus=move |_| example.enter() on:input:target=move |event| on_input(event.target())
             on:click:target=move |event| {
                 let field = event.target();
                 example.click(&field.value(), move || field.select());
             }
             spellcheck="false" autocapitalize="off"></textarea>
+    }
+}
+
+/// Shows a value for editing, with the cursor at its end and nothing selected.
+pub fn focus_at_end(field: NodeRef<html::Textarea>, value: &str) {
+    let Some(field) = field.get_untracked() else {
+        return;
+    };
+    field.set_value(&field_text(value));
+    focus(Some(&field));
+    // The browser limits these positions to the end of the text. Only other kinds of field refuse a selection.
+    _ = field.set_selection_range(i32::MAX as u32, i32::MAX as u32);
+    field.set_scroll_top(field.scroll_height());
+    if !value.contains('\n') {
+        field.set_scroll_left(field.scroll_width());
     }
 }
 

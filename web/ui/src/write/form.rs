@@ -2,19 +2,16 @@
 
 use leptos::prelude::*;
 
-use super::fields::focused_textarea;
+use super::delete::Deletes;
 use super::requests::{Requests, pair, with_verb};
 use super::result::{put_result, quoted, timed, written};
 use crate::controls::read_target::{Choice, word};
-use crate::keys::recent::KeyPress;
 use crate::live::Client;
 use crate::map::client::Outcome;
 use crate::parts::action::ActionStatus;
-use crate::parts::focus::focus_first;
 use crate::replay::Replay;
 use browser::clock;
 use model::{CallOptions, Code, Consistency};
-use view_model::keys::cells::whole_value;
 
 #[derive(Clone, Copy)]
 pub struct Form {
@@ -31,30 +28,22 @@ pub struct Form {
     pub unanswered: RwSignal<Option<(String, String)>>,
     /// The entry of the last put that has succeeded.
     pub stored: RwSignal<Option<u64>>,
+    pub deletes: Deletes,
+    /// A sentence about the row that was last pressed in the list of keys. The next request clears it.
+    pub remark: RwSignal<Option<String>>,
 }
 
 impl Form {
-    /// Fills the fields from the list of keys. After a deletion, *Write* brings the pair back.
-    pub fn take(self, press: &KeyPress) {
-        let (KeyPress::Edit(row) | KeyPress::Delete(row)) = press;
-        self.key.set(row.key.clone());
-        self.value
-            .set(whole_value(row).unwrap_or_default().to_owned());
-        match press {
-            KeyPress::Edit(_) => {
-                self.action.forget_result();
-                focus_first("[data-testid=value]");
-                request_animation_frame(|| _ = focused_textarea().map(|field| field.select()));
-            }
-            KeyPress::Delete(_) => {
-                focus_first("[data-testid=get]");
-                self.delete();
-            }
-        }
+    /// Clears what the page says about earlier requests.
+    pub(super) fn begin_write(self, key: &str) {
+        self.replay.begin_write();
+        self.unanswered.set(None);
+        self.remark.set(None);
+        self.deletes.on_write(key);
     }
 
     pub fn put(self, write: (String, String), node: Option<u64>) {
-        self.replay.begin_write();
+        self.begin_write(&write.0);
         self.typed.set_value(write.0.clone());
         self.unanswered.set(Some(write.clone()));
         self.action.run(async move {
@@ -89,6 +78,7 @@ impl Form {
     pub fn get(self) {
         self.replay.dismiss();
         self.unanswered.set(None);
+        self.remark.set(None);
         let (cluster, key) = (self.client.cluster(), self.key.get_untracked());
         let options = self.choice.options();
         let read = timed(self.client, async move {
@@ -117,35 +107,9 @@ impl Form {
         });
     }
 
-    pub fn delete(self) {
-        self.unanswered.set(None);
-        self.replay.begin_write();
-        let (cluster, key) = (self.client.cluster(), self.key.get_untracked());
-        self.action.run(timed(self.client, async move {
-            let delete = cluster.data.delete(&key, self.choice.options());
-            let w = self
-                .requests
-                .track(
-                    with_verb("delete", &key),
-                    self.choice.options().node,
-                    Outcome::Saved,
-                    delete,
-                )
-                .await?;
-            self.replay.follow(w.index);
-            let what = if w.effect {
-                "Deleted"
-            } else {
-                "Nothing to delete"
-            };
-            Ok(written(self.client, what, w))
-        }));
-    }
-
     /// Without `expected`, the key must not exist.
     pub fn swap(self, expected: Option<String>) {
-        self.unanswered.set(None);
-        self.replay.begin_write();
+        self.begin_write(&self.key.get_untracked());
         let (cluster, key, value) = (
             self.client.cluster(),
             self.key.get_untracked(),

@@ -2,6 +2,7 @@
 
 mod answer;
 pub mod counter;
+mod delete;
 mod example;
 mod fields;
 mod form;
@@ -10,19 +11,22 @@ pub mod judge;
 pub mod requests;
 mod result;
 
+use leptos::html;
 use leptos::prelude::*;
 use leptos::web_sys::SubmitEvent;
 
 use self::answer::Answer;
+use self::delete::Deletes;
 use self::example::Example;
-use self::fields::{CompareAndSwap, KeyField, ValueField, focused_textarea};
+use self::fields::{CompareAndSwap, KeyField, ValueField, focus_at_end, focused_textarea};
 use self::form::Form;
 use self::requests::Requests;
 use crate::controls::Controls;
 use crate::controls::read_target::{Choice, ReplicaChooser};
-use crate::keys::recent::KeyPress;
+use crate::keys::recent::{KeyList, KeyPress};
 use crate::live::Client;
 use crate::parts::action::ActionStatus;
+use crate::parts::focus::focus_where_it_is;
 use crate::parts::program::Later;
 use crate::replay::Replay;
 use crate::shown::Shown;
@@ -40,7 +44,7 @@ pub fn Write(
     controls: Controls,
     /// Gets the key of each put.
     typed: StoredValue<String>,
-    pressed_key: RwSignal<Option<KeyPress>>,
+    list: KeyList,
     requests: Requests,
     replay: Replay,
     show_steps: impl Fn(u64) + Copy + Send + 'static,
@@ -62,6 +66,8 @@ pub fn Write(
         typed,
         unanswered: RwSignal::new(None),
         stored: RwSignal::new(None),
+        deletes: Deletes::default(),
+        remark: RwSignal::new(None),
     };
     let next_example = move || {
         if let Some(next) = a_value.advance() {
@@ -98,10 +104,30 @@ pub fn Write(
         move || shown.viewed_node.get().is_none(),
         move |id| send_typed(Some(id)),
     );
+    let value_field = NodeRef::<html::Textarea>::new();
+    let answer = NodeRef::<html::Div>::new();
+    let take_from_list = move |press| match press {
+        KeyPress::Edit(pair) => {
+            a_value.dismiss();
+            action.forget_result();
+            form.remark.set(pair.remark());
+            focus_at_end(value_field, &pair.value);
+            key.set(pair.key);
+            value.set(pair.value);
+        }
+        KeyPress::Delete(key) => {
+            // The row is about to go. From the answer, Tab leads to Undo, and a second Enter does nothing.
+            focus_where_it_is(answer.get().as_ref());
+            form.delete_listed(key);
+        }
+        KeyPress::Refused(reason) => {
+            action.forget_result();
+            form.remark.set(Some(reason));
+        }
+    };
     Effect::new(move |_| {
-        if let Some(press) = pressed_key.get() {
-            a_value.at.set_value(None);
-            untrack(|| form.take(&press));
+        if let Some(press) = list.pressed.get() {
+            untrack(|| take_from_list(press));
         }
     });
     // Browsers select the text of an `input` that Tab enters, but not that of a `textarea`.
@@ -124,7 +150,7 @@ pub fn Write(
                 on:focusin=select_after_tab on:submit=put on:input=move |_| action.forget_bad_argument() autocomplete="off">
                 <div class="fields">
                     <KeyField shown key example=a_key />
-                    <ValueField value example=a_value />
+                    <ValueField value example=a_value field=value_field />
                     <button type="submit" data-testid="put" aria-disabled=move || action.disabled()>"Write"</button>
                     <button type="button" data-testid="get" aria-disabled=move || action.disabled() on:click=move |_| form.get()>"Read"</button>
                     <button class="quiet" type="button" data-testid="write-more" aria-controls="write-panel"
@@ -132,10 +158,10 @@ pub fn Write(
                         "More"
                     </button>
                 </div>
-                <Answer form shown show_steps />
+                <Answer form shown show_steps place=answer keeps_height=list.is_in_use />
                 <div id="write-panel" hidden=move || !more.get()><Later or=more>
                     <div class="choosers">
-                        <button type="button" data-testid="delete" aria-disabled=move || action.disabled() on:click=move |_| form.delete()>"Delete"</button>
+                        <button type="button" data-testid="delete" aria-disabled=move || action.disabled() on:click=move |_| form.delete_typed()>"Delete"</button>
                         <ReplicaChooser controls choice of="write" />
                     </div>
                     <CompareAndSwap form />

@@ -1,7 +1,9 @@
-//! Keys and values: the newest ones, what is known of the past, and where nodes differ.
+//! Keys and values: the newest ones, editing them, what is known of the past, and where nodes differ.
 
 pub mod cells;
 pub mod compare;
+pub mod edit;
 pub mod past_remark;
+pub mod places;
 pub mod recent;
 pub mod sentences;

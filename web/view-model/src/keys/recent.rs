@@ -16,6 +16,8 @@ pub struct Listing {
     /// Whether the keys may have changed between the read and the moment that is shown.
     pub is_old: bool,
     pub is_newest_first: bool,
+    /// Whether rows are out of order or missing because the visitor is using the list.
+    pub is_sorting_paused: bool,
 }
 
 impl Listing {
@@ -37,6 +39,7 @@ impl Listing {
         words
             + match () {
                 () if self.is_old => ", may be outdated",
+                () if self.is_sorting_paused => ", sorting paused",
                 () if self.has_more => ", some shown",
                 () if self.is_newest_first => ", newest first",
                 () => "",
@@ -103,6 +106,9 @@ mod tests {
         for total in [0, 2, 3] {
             assert_eq!(list.caption(total), "2 in total, newest first");
         }
+        list.is_sorting_paused = true;
+        assert_eq!(list.caption(2), "2 in total, sorting paused");
+        list.is_sorting_paused = false;
         (list.count, list.has_more) = (100, true);
         assert_eq!(list.caption(1_200), "1,200 in total, some shown");
         assert_eq!(list.caption(7), "more than 100, some shown");

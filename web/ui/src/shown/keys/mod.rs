@@ -24,6 +24,7 @@ use crate::controls::read_target::Choice;
 use crate::live::Client;
 use crate::signal::set_if_changed;
 use browser::clock;
+use client::data::store::Pair as StoredPair;
 use model::load::test_keys::is_test_key;
 use model::{ApiError, CallOptions, Consistency, NodeStatus, State, Status};
 use view_model::history::moment::PRESENT;
@@ -64,6 +65,8 @@ struct Rows {
     more: bool,
     /// If there are more: those of them that this page has written last.
     own: Vec<Arc<Pair>>,
+    /// The keys and values of `rows` and `own` as they are stored, for the form.
+    stored: Vec<StoredPair>,
     /// The keys of the last writes in the log, newest first. `None` if the log can't be read.
     newest: Option<Vec<String>>,
     /// The last read, if it has failed.
@@ -328,11 +331,14 @@ impl KeySource {
                     let nodes = &cluster.control().ok()?.nodes;
                     nodes.newest_keys(ask.replica).await.ok()
                 };
+                let newest = newest.await;
+                let own = self.own.read(&cluster, own, options, is_left_out).await;
                 Rows {
                     source: Some(source.clone()),
                     version: ask.version.clone(),
-                    newest: newest.await,
-                    own: self.own.read(&cluster, own, options, is_left_out).await,
+                    newest,
+                    stored: pairs.iter().take(ROWS_MAX).chain(&own).cloned().collect(),
+                    own: own.iter().map(pair).collect(),
                     rows: pairs.iter().take(ROWS_MAX).map(pair).collect(),
                     more: pairs.len() > ROWS_MAX,
                     error: None,

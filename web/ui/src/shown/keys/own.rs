@@ -2,16 +2,14 @@
 //! are read one by one.
 
 use std::collections::VecDeque;
-use std::sync::Arc;
 
 use futures_util::future::join_all;
 use leptos::prelude::*;
 
 use client::Cluster;
+use client::data::store::Pair;
 use model::CallOptions;
 use model::load::test_keys::OTHERS_MAX;
-use view_model::history::readings::Pair;
-use view_model::keys::cells::pair;
 
 /// Oldest first.
 #[derive(Clone, Copy, Default)]
@@ -25,7 +23,7 @@ impl OwnKeys {
         new: Vec<String>,
         options: CallOptions,
         wanted: impl Fn(&str) -> bool,
-    ) -> Vec<Arc<Pair>> {
+    ) -> Vec<Pair> {
         let mut keys = self.0.get_value();
         for key in new.into_iter().chain([cluster.data.last_written()]) {
             if !keys.contains(&key) {
@@ -38,7 +36,7 @@ impl OwnKeys {
         // Unlike a get, a scan doesn't count as one of the user's operations.
         let found = keys.iter().map(async |key| {
             let first = cluster.data.scan(key, 1, options).await.ok()?.pop()?;
-            (first.0 == key.as_bytes()).then(|| pair(&first))
+            (first.0 == key.as_bytes()).then_some(first)
         });
         join_all(found).await.into_iter().flatten().collect()
     }

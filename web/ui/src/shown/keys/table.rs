@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
-use super::KeySource;
+use super::{KeySource, StoredPair};
 use crate::parts::time::time_of_day;
 use model::point::{Point, What};
 use model::{ApiError, Consistency};
@@ -111,6 +111,14 @@ impl KeySource {
         Memo::new(move |_| self.past_rows().unwrap_or_else(|| present.get()))
     }
 
+    /// The stored keys and values behind the rows of [`Self::newest`]. For the past, only the rows' text was recorded.
+    pub fn stored_pairs(self) -> Vec<StoredPair> {
+        if untrack(|| self.past_rows()).is_some() {
+            return Vec::new();
+        }
+        self.latest.read_untracked().stored.clone()
+    }
+
     /// Describes the keys of [`Self::newest`].
     pub fn listing(self) -> Listing {
         let past = self.with_past(|then, _| match then {
@@ -119,7 +127,7 @@ impl KeySource {
                 count: reading.rows.len(),
                 has_more: reading.more,
                 is_old: matches!(then, Then::HadBeen(..)),
-                is_newest_first: false,
+                ..Listing::default()
             },
             Then::Unread | Then::Forgotten => Listing {
                 is_old: true,
@@ -139,6 +147,7 @@ impl KeySource {
                     &latest.rows,
                     latest.newest.as_deref().unwrap_or_default(),
                 ),
+                is_sorting_paused: false,
             }
         });
         listing.is_old |= listing.source.node.is_none() && self.shown.status(is_leader_behind);
