@@ -3,6 +3,7 @@
 
 import { PATIENCE_MS, checkMajorityHasData, isSetback, membersOf, ms, restore, restoreIfLost, restoreWithDisks } from "./lab.js";
 import { HEALTHY, firstLack, fits, memberIds, settingsAre } from "./needs.js";
+import { hasExpired, runningMs } from "./running_time.js";
 
 /** @typedef {{ target: number, deaths: object[], acknowledged: number }} Figures */
 
@@ -153,22 +154,24 @@ class Run {
 
   /** Waits until both nodes run and a new write is acknowledged, and returns the status. Nothing if the run ends first. */
   async #working() {
-    const [state, began, inFlight] = [this.#state, performance.now(), this.#writes + 1];
+    const state = this.#state;
+    const beganMs = runningMs();
+    const inFlight = this.#writes + 1;
     for (; ; await this.#timer.sleep(state.problem ? LIFE_MS.max : WRITE_EVERY_MS)) {
       const isStopped = this.#how.isStopped();
       if (isStopped && state.problem) return;
-      const [isAcknowledged, waitedMs] = [this.#writes > inFlight && this.#isAcknowledged, performance.now() - began];
-      if (!isAcknowledged && waitedMs < OVERDUE_MS) continue;
+      const isAcknowledged = this.#writes > inFlight && this.#isAcknowledged;
+      if (!isAcknowledged && !hasExpired(beganMs, OVERDUE_MS)) continue;
       if (!isAcknowledged) await restoreIfLost(this.#lab);
       const status = await tabraft.status();
       if ((await tabraft.settings()).archive) this.#lab.memberIds = memberIds(status);
       else checkMajorityHasData(status);
       const lack = await firstLack(this.#needs, this.#lab, status);
       const problem = lack?.words ?? (isAcknowledged ? "" : status.nodes.find((node) => node.problem)?.problem ?? "No write is acknowledged.");
-      if (problem && waitedMs < OVERDUE_MS) continue;
+      if (problem && !hasExpired(beganMs, OVERDUE_MS)) continue;
       this.#notify((state.problem = problem));
       if (!problem) return status;
-      if (this.#how.byItself && waitedMs > PATIENCE_MS) return;
+      if (this.#how.byItself && hasExpired(beganMs, PATIENCE_MS)) return;
       await this.#show();
     }
   }

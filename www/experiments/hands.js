@@ -6,6 +6,7 @@
 import { putsOf, quoted } from "./keys.js";
 import { Astray, EVERY_MS, caughtUp, hasEnded, nodeOf, orBack, sleep } from "./lab.js";
 import { HEALTHY, ended, leadsUntil, working, wrongSettings } from "./needs.js";
+import { hasExpired, runningMs } from "./running_time.js";
 
 /** "no node", "node 2", "nodes 1 and 3", "nodes 1, 2 and 3". */
 export const list = (ids) => {
@@ -131,9 +132,9 @@ const REPORT_MS = 2_000;
 
 /** Goes back to step `back` unless the end of this node was a crash. */
 export const checkCrashed = async (lab, id, back) => {
-  const end = performance.now() + REPORT_MS;
+  const beganMs = runningMs();
   while (!(await hasHad(lab, id, ["crashed", "tab-closed"]))) {
-    if (performance.now() > end) throw new Astray(`Node ${id} ended, but not by Crash.`, back);
+    if (hasExpired(beganMs, REPORT_MS)) throw new Astray(`Node ${id} ended, but not by Crash.`, back);
     await sleep(EVERY_MS);
   }
 };

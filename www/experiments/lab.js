@@ -61,6 +61,7 @@
 //   after(lab)   restores what the experiment changed, however it ended
 
 import { hasTabs, isSimulated } from "./changes.js";
+import { hasExpired, runningMs } from "./running_time.js";
 
 export { isSimulated };
 
@@ -77,8 +78,11 @@ export const OWN = "try-";
 /** How fast time passes for this page's cluster. */
 const speed = async () => (isSimulated() ? (await tabraft.time()).speed : 1);
 
-/** The time of this page's cluster, in milliseconds. */
-export const clock = async () => (isSimulated() ? (await tabraft.time()).ms : performance.now());
+/** The milliseconds that the cluster has had to work: its simulated time, or else the tab's running time. */
+export const clock = async () => (isSimulated() ? (await tabraft.time()).ms : runningMs());
+
+/** Whether the cluster has used up a time limit. `beganMs` is what `clock` returned at the start of the limit. */
+export const isOverdue = async (beganMs, limitMs) => (isSimulated() ? (await clock()) - beganMs > limitMs : hasExpired(beganMs, limitMs));
 
 export const sleep = (ms) => new Promise((done) => setTimeout(done, ms));
 
@@ -215,11 +219,11 @@ export class Lab {
    * `pause` waits between two looks.
    */
   async until(what, wanted, patience = PATIENCE_MS, pause = () => sleep(EVERY_MS)) {
-    const end = (await clock()) + patience;
+    const beganMs = await clock();
     for (;;) {
       const found = await wanted(await this.status());
       if (found) return found;
-      if ((await clock()) > end) throw new Astray(`Gave up after ${patience / 1000} s: ${what}.`);
+      if (await isOverdue(beganMs, patience)) throw new Astray(`Gave up after ${patience / 1000} s: ${what}.`);
       await pause();
     }
   }
@@ -443,10 +447,10 @@ const inTheWay = async (experiment, status) => {
  * start. It has `patienceMs` to go away by itself, as nodes may be just starting.
  */
 export const obstacle = async (experiment, patienceMs = READY_MS, lab = new Lab(new AbortController().signal)) => {
-  const end = performance.now() + patienceMs;
+  const beganMs = runningMs();
   for (;;) {
     const found = await inTheWay(experiment, await lab.status());
-    if (!found || found.isFinal || performance.now() > end) return found;
+    if (!found || found.isFinal || hasExpired(beganMs, patienceMs)) return found;
     await sleep(LOOK_EVERY_MS);
   }
 };

@@ -4,7 +4,7 @@ import { checkCrashed, ending, hasHad, lastEvent } from "./hands.js";
 import { hideInside, showInside } from "./inside.js";
 import { putsOf } from "./keys.js";
 import { diskOf } from "./follower.js";
-import { Astray, clock, hasEnded, leaderOf, membersOf, nodeOf, restore, termAt } from "./lab.js";
+import { Astray, clock, hasEnded, isOverdue, leaderOf, membersOf, nodeOf, restore, termAt } from "./lab.js";
 import { HEALTHY, PRODUCTION, arrange, arranged, ended } from "./needs.js";
 import { chooseKeys, deleteOwn, pairs, putOwn, readOwn, write } from "./writes.js";
 
@@ -73,7 +73,7 @@ const crashAlone = {
     lab.crashed ??= await clock();
     const rest = members(status).filter((it) => it.id !== id);
     // The nodes are apart, so none can be elected before it had time to read the log.
-    const isReading = rest.every(({ lastIndex }) => lastIndex < lab.end) && (await clock()) - lab.crashed < READ_MS;
+    const isReading = rest.every(({ lastIndex }) => lastIndex < lab.end) && !(await isOverdue(lab.crashed, READ_MS));
     if (!lab.healed && !isReading) {
       await arrange(lab, () => tabraft.heal());
       lab.healed = true;

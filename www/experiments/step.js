@@ -1,6 +1,6 @@
 // Takes one step of an experiment, and leads back to what the step needs whenever that is lacking.
 
-import { Astray, EVERY_MS, PATIENCE_MS, clock, guards, isSetback, noticeOf, sleep, valueOf } from "./lab.js";
+import { Astray, EVERY_MS, PATIENCE_MS, clock, guards, isOverdue, isSetback, noticeOf, sleep, valueOf } from "./lab.js";
 import { HEALTHY, firstLack, fits, memberIds, sameRun, settingsAre } from "./needs.js";
 
 /** How often a repair may fail before the page gives up. */
@@ -77,13 +77,13 @@ export class Attempt {
   /** Waits until nothing is lacking, and returns the status. Repairs the cluster if the person has asked for help. */
   async #meetNeeds() {
     const { lab, how, guidance, progress } = this.#run;
-    const end = how.byItself ? (await clock()) + PATIENCE_MS : Infinity;
+    const beganMs = await clock();
     for (let before, failures = 0; ; await sleep(SECOND_LOOK_MS)) {
       const status = await lab.status({ isGuarded: false });
       const lack = await this.#lack(status);
       this.#isLacking = Boolean(lack);
       if (!lack) return status;
-      if ((await clock()) > end) throw new Error(lack.words);
+      if (how.byItself && (await isOverdue(beganMs, PATIENCE_MS))) throw new Error(lack.words);
       const isNew = lack.words !== before;
       before = lack.words;
       if (isNew) continue;
@@ -158,9 +158,9 @@ export class Attempt {
     // The loop reports a failure.
     if (step.button && !how.byItself) guidance.onHelp = () => this.#isLacking || !canAct || act().catch(() => {});
     if (how.byItself) await act();
-    const end = how.byItself ? (await clock()) + PATIENCE_MS : Infinity;
+    const beganMs = await clock();
     for (; ; await sleep(EVERY_MS)) {
-      if (how.byItself && (await clock()) > end) throw new Error(`Gave up after ${PATIENCE_MS / 1000} s: the step had no effect.`);
+      if (how.byItself && (await isOverdue(beganMs, PATIENCE_MS))) throw new Error(`Gave up after ${PATIENCE_MS / 1000} s: the step had no effect.`);
       const status = await this.#meetNeeds();
       try {
         if (!how.byItself && guidance.wantsHelp && canAct) {

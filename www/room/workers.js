@@ -55,11 +55,20 @@ export const connectWorkers = (socket, room) => {
       super.postMessage({ ...message, prelude: this.#prelude });
       this.#prelude = undefined;
       const waitedMs = patienceMs;
-      this.#timer = setTimeout(() => {
+      // Time in which the device slept doesn't count. web/client/src/console/running_time.rs provides this clock.
+      const runningTime = Reflect.get(globalThis, "tabraftRunningTime");
+      const beganMs = runningTime.nowMs();
+      const failIfExpired = () => {
+        const leftMs = runningTime.leftMs(beganMs, waitedMs);
+        if (leftMs > 0) {
+          this.#timer = setTimeout(failIfExpired, leftMs);
+          return;
+        }
         failures++;
         patienceMs = Math.min(2 * waitedMs, PATIENCE_MAX_MS);
         this.onerror?.(new ErrorEvent("error", { message: `its files did not arrive within ${waitedMs / 1000} seconds.` }));
-      }, waitedMs);
+      };
+      this.#timer = setTimeout(failIfExpired, waitedMs);
     }
 
     terminate() {

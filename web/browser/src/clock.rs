@@ -4,10 +4,11 @@ use std::cell::Cell;
 use std::future::Future;
 
 use futures_util::future::{Either, select};
-use gloo_timers::future::TimeoutFuture;
 use js_sys::{Date, Reflect};
 use wasm_bindgen::JsCast;
 use web_sys::Performance;
+
+use crate::running_time::timeout;
 
 /// The monotonic clock, and when it started, in Unix milliseconds.
 struct Ticking {
@@ -46,9 +47,14 @@ pub fn wall_ms() -> f64 {
 }
 
 /// The clock of the cluster, in Unix milliseconds: the wall clock, or the time of a simulated cluster. It has the
-/// deadlines of calls, and the times that the views show.
+/// times that the views show.
 pub fn cluster_ms() -> f64 {
-    VIRTUAL_MS.get().unwrap_or_else(wall_ms)
+    simulated_ms().unwrap_or_else(wall_ms)
+}
+
+/// The time of the simulated cluster, if the page has one.
+pub(crate) fn simulated_ms() -> Option<f64> {
+    VIRTUAL_MS.get()
 }
 
 /// Sets the time of a simulated cluster.
@@ -74,9 +80,9 @@ pub fn missed_sleep_ms() -> f64 {
     missed
 }
 
-/// Waits for a future, up to a timeout.
+/// Waits for a future, up to a timeout in [running time](crate::running_time).
 pub async fn within<T>(future: impl Future<Output = T>, timeout_ms: u32) -> Option<T> {
-    match select(Box::pin(future), TimeoutFuture::new(timeout_ms)).await {
+    match select(Box::pin(future), Box::pin(timeout(timeout_ms))).await {
         Either::Left((value, _)) => Some(value),
         Either::Right(_) => None,
     }

@@ -2,29 +2,42 @@
 
 use gloo_timers::future::TimeoutFuture;
 
-use crate::clock::cluster_ms;
+use crate::clock::simulated_ms;
+use crate::running_time::{self, running_ms};
+
+/// The clock on which calls time out: the time of a simulated cluster, or else the page's [running time](running_time).
+pub fn call_clock_ms() -> f64 {
+    simulated_ms().unwrap_or_else(running_ms)
+}
 
 #[derive(Clone, Copy, Debug)]
 pub struct Deadline {
-    at_ms: f64,
+    began_ms: f64,
     whole_ms: f64,
 }
 
 impl Deadline {
     pub fn after(ms: f64) -> Self {
         Self {
-            at_ms: cluster_ms() + ms,
+            began_ms: call_clock_ms(),
             whole_ms: ms,
         }
     }
 
     pub fn is_over(self) -> bool {
-        cluster_ms() >= self.at_ms
+        self.left_ms() <= 0.0
+    }
+
+    fn left_ms(self) -> f64 {
+        match simulated_ms() {
+            Some(now_ms) => self.began_ms + self.whole_ms - now_ms,
+            None => running_time::left_ms(self.began_ms, self.whole_ms),
+        }
     }
 
     /// The remaining time in milliseconds, at least 1 and at most `most`.
     pub fn left(self, most: f64) -> f64 {
-        (self.at_ms - cluster_ms()).clamp(1.0, most.max(1.0))
+        self.left_ms().clamp(1.0, most.max(1.0))
     }
 
     /// The whole time limit for use in a sentence, such as "15 s".

@@ -9,6 +9,7 @@
 //! - [`frame`]: whether the page is shown inside another page
 //! - [`next_turn`]: a later turn of the event loop
 //! - [`persistence`]: asking the browser not to delete the site's data
+//! - [`running_time`]: the clock of time limits, which stops while the tab is suspended
 //! - [`web_storage`]: the storage for small texts
 
 pub mod ascii;
@@ -23,6 +24,7 @@ pub mod lock;
 pub mod next_turn;
 pub mod persistence;
 pub mod random;
+pub mod running_time;
 pub mod web_storage;
 
 #[cfg(test)]

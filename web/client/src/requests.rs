@@ -15,6 +15,7 @@ use crate::error::warn_if_failed;
 use crate::leak;
 use browser::channel::{Channel, bytes_of};
 use browser::clock::cluster_ms;
+use browser::deadline::call_clock_ms;
 use model::{Traffic, names};
 
 const TICK_MS: u32 = 25;
@@ -77,7 +78,7 @@ impl Requests {
             id,
             operation,
             node,
-            deadline_ms: now_ms + timeout_ms,
+            deadline_ms: call_clock_ms() + timeout_ms,
         }));
         receiver.await.unwrap_or(Err(Error::Cancelled))
     }
@@ -89,7 +90,7 @@ impl Requests {
     pub fn handle(&'static self, input: Input) {
         let (is_tick, is_flush) = (matches!(input, Input::Tick), matches!(input, Input::Flush));
         let mut client = self.client.borrow_mut();
-        client.handle(cluster_ms(), input);
+        client.handle(call_clock_ms(), input);
         while let Some(output) = client.poll() {
             match output {
                 // If it is lost, it is retried.

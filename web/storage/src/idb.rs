@@ -3,6 +3,7 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
+use browser::running_time::timeout;
 use futures_util::future::{Either, LocalBoxFuture, abortable, select};
 use gloo_timers::future::TimeoutFuture;
 use indexed_db_futures::database::{Database, VersionChangeEvent};
@@ -117,7 +118,7 @@ impl Connection {
             .with_on_upgrade_needed(create)
             .build()
             .map_err(unopened)?;
-        match select(request, TimeoutFuture::new(WAIT_MS)).await {
+        match select(request, Box::pin(timeout(WAIT_MS))).await {
             Either::Left((opened, _)) => Ok(Self::watch(opened.map_err(unopened)?)),
             Either::Right(((), late)) => {
                 // If it opens later, close it. Otherwise it would block any tab that wants to delete it.
@@ -347,7 +348,7 @@ impl Drop for CloseListener<'_> {
 /// tab wakes up or ends.
 pub async fn delete(name: &str) -> Result<(), DiskError> {
     let request = Database::delete_by_name(name).map_err(unopened)?;
-    match select(request, TimeoutFuture::new(WAIT_MS)).await {
+    match select(request, Box::pin(timeout(WAIT_MS))).await {
         Either::Left((deleted, _)) => deleted.map_err(unlisted),
         Either::Right(_) => Err(DiskError::Blocked),
     }

@@ -10,6 +10,7 @@ pub mod partitions;
 pub mod repairs;
 pub mod revivals;
 pub mod salvage;
+pub mod suspension;
 pub mod tabs;
 pub mod two_nodes;
 
@@ -65,6 +66,9 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of ALL, endurance::endurance_reports_losses).quick(),
     entry!(CHROMIUM, endurance::endurance_with_an_archive),
     entry!(CHROMIUM, endurance::endurance_outlives_the_browser),
+    entry!(CHROMIUM of BOTH, suspension::limits_outlast_a_suspension).waiting(),
+    entry!(CHROMIUM of BOTH, suspension::limits_expire_in_a_hidden_tab).waiting(),
+    entry!(CHROMIUM, suspension::endurance_outlasts_a_suspension).waiting(),
     entry!(CHROMIUM, tabs::tab_opens_at_once),
     entry!(CHROMIUM, repairs::nothing_unasked_happens),
     entry!(NONE of CHROMIUM, endurance::pictures_of_endurance),

@@ -16,6 +16,7 @@ mod moving;
 mod page;
 mod replicas;
 mod results;
+mod running_time;
 mod time;
 
 use std::future::ready;
@@ -110,6 +111,7 @@ fn thrown(error: &ApiError) -> JsValue {
 
 /// Opens the cluster that the page's URL names, and puts the API on `window`.
 pub fn open() -> Cluster {
+    running_time::install();
     let (cluster, object) = (Cluster::open(), Object::new());
     let ready = future_to_promise(async move {
         cluster.page.ready().await.map_err(|error| thrown(&error))?;

@@ -8,7 +8,8 @@ use super::deaths::{Death, Deaths};
 use super::peers::Peers;
 use crate::page::{address, reload, window};
 use crate::workers::{Phase, Workers};
-use browser::clock::{wall_ms, within};
+use browser::clock::within;
+use browser::running_time::running_ms;
 use model::event::Occurrence;
 use model::notice::Cause;
 use model::point::Ending;
@@ -244,7 +245,7 @@ impl LocalNodes {
     /// Waits until the browser has released the locks of a node that has ended, so that it can be
     /// started again at once. It doesn't wait long, because another tab may have queued for them.
     async fn await_release(&self, id: u64, death: Option<Death>) {
-        let (deadline, is_watched) = (wall_ms() + f64::from(RELEASE_MS), death.is_some());
+        let (deadline, is_watched) = (running_ms() + f64::from(RELEASE_MS), death.is_some());
         if let Some(death) = death {
             within(death, RELEASE_MS).await;
         }
@@ -252,7 +253,7 @@ impl LocalNodes {
         // but not at the same instant. By then, another host may hold it.
         for query in 1.. {
             self.peers.query_locks().await;
-            let is_over = wall_ms() >= deadline || (is_watched && query == RELEASE_QUERIES);
+            let is_over = running_ms() >= deadline || (is_watched && query == RELEASE_QUERIES);
             if is_over || !self.peers.state().is_running(id) {
                 return;
             }

@@ -10,13 +10,13 @@ use std::rc::Rc;
 
 use futures_channel::oneshot;
 use futures_util::future::{Either, pending, select};
-use gloo_timers::future::TimeoutFuture;
 use serde::Serialize;
 use wasm_bindgen::JsValue;
 
 use crate::error::warn_if_failed;
 use browser::channel::Channel;
 use browser::clock::ticking_ms;
+use browser::running_time::timeout;
 use model::names::{self, TabId};
 use model::protocol::{Action, Reply, TAB_PROTOCOL, TabEnvelope, TabMessage};
 use model::protocol::{WANTS_HEARTBEATS, WANTS_SAMPLE};
@@ -176,7 +176,8 @@ impl Tabs {
             timeout_ms,
         });
         let ended = pin!(ended);
-        let given_up = select(ended, TimeoutFuture::new(timeout_ms));
+        let expired = pin!(timeout(timeout_ms));
+        let given_up = select(ended, expired);
         let answered = select(receiver, given_up).await;
         self.calls.borrow_mut().remove(&id);
         match answered {

@@ -1,9 +1,10 @@
 //! One request to one endpoint.
 
-use gloo_timers::callback::Timeout;
+use browser::clock::within;
+use futures_channel::oneshot;
 use js_sys::{Reflect, Uint8Array};
 use wasm_bindgen::{JsCast, JsValue};
-use wasm_bindgen_futures::JsFuture;
+use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{AbortController, Headers, ReadableStreamDefaultReader, RequestInit, RequestMode};
 
 use crate::fault::{Failure, RESPONSE_MAX};
@@ -60,8 +61,7 @@ async fn send(url: &str, init: RequestInit, ms: Option<f64>) -> Result<Incoming,
     // Send no cookies of this origin, and cache nothing.
     init.set_credentials(web_sys::RequestCredentials::Omit);
     init.set_cache(web_sys::RequestCache::NoStore);
-    let late = controller.clone();
-    let _timeout = ms.map(|ms| Timeout::new(ms.max(1.0) as u32, move || late.abort()));
+    let _timeout = ms.map(|ms| abort_after(controller.clone(), ms));
     let abort = Abort {
         controller,
         _timeout,
@@ -77,11 +77,22 @@ async fn send(url: &str, init: RequestInit, ms: Option<f64>) -> Result<Incoming,
     })
 }
 
+/// Aborts a request after this time, unless the returned sender is dropped before.
+fn abort_after(controller: AbortController, ms: f64) -> oneshot::Sender<()> {
+    let (sender, dropped) = oneshot::channel();
+    spawn_local(async move {
+        if within(dropped, ms.max(1.0) as u32).await.is_none() {
+            controller.abort();
+        }
+    });
+    sender
+}
+
 /// Aborts a request when its time is up or when this is dropped, so that a request that is no
 /// longer needed frees its connection. A response that has arrived completely isn't affected.
 struct Abort {
     controller: AbortController,
-    _timeout: Option<Timeout>,
+    _timeout: Option<oneshot::Sender<()>>,
 }
 
 impl Drop for Abort {

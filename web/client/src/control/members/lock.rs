@@ -4,10 +4,10 @@ use std::pin::pin;
 
 use futures_util::future::{Either, select};
 use futures_util::lock::MutexGuard;
-use gloo_timers::future::TimeoutFuture;
 
 use super::Members;
 use browser::lock::{self, Held, LockState, Mode};
+use browser::running_time;
 use model::{ApiError, Code, names};
 use storage::registry::RegistryError;
 
@@ -27,7 +27,7 @@ impl Members {
         timeout_ms: f64,
     ) -> Result<LockGuard<'_>, ApiError> {
         let name = names::membership_lock(&self.peers.page.name);
-        let mut timeout = TimeoutFuture::new(timeout_ms.max(GRANT_MS) as u32);
+        let mut timeout = pin!(running_time::timeout(timeout_ms.max(GRANT_MS) as u32));
         let Either::Left((_turn, _)) = select(self.turn.lock(), &mut timeout).await else {
             let purpose = self.purpose.get();
             let sentence = format!("This tab is still {purpose}. Try again when that is done.");

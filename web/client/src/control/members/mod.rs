@@ -17,7 +17,8 @@ use self::lock::LockGuard;
 use super::local::LocalNodes;
 use super::nodes::Nodes;
 use super::peers::Peers;
-use browser::clock::{cluster_ms, within};
+use browser::clock::within;
+use browser::deadline::call_clock_ms;
 use model::event::Occurrence;
 use model::membership::{Change, Context, Goal, Input, Output, TIMEOUT_MS, Unfinished};
 use model::notice::Cause;
@@ -69,7 +70,7 @@ impl Members {
         if let Goal::Add { .. } | Goal::Promote(_) | Goal::Remove(_) | Goal::Replace(_) = goal {
             self.peers.backend.check_change_of_members()?;
         }
-        let mut change = Change::new(goal, cluster_ms(), timeout_ms);
+        let mut change = Change::new(goal, call_clock_ms(), timeout_ms);
         let (mut input, mut lock) = (Input::Ok, None);
         let cancellations = self.cancellations.get();
         while self.cancellations.get() == cancellations {
@@ -77,7 +78,7 @@ impl Members {
             self.peers.connected().await?;
             let output = change.handle(
                 &mut Context {
-                    now_ms: cluster_ms(),
+                    now_ms: call_clock_ms(),
                     cluster: &self.peers.state(),
                     unfinished: &mut self.unfinished.borrow_mut(),
                 },

@@ -16,7 +16,8 @@ use futures_util::future::join_all;
 
 use super::local::LocalNodes;
 use super::peers::Peers;
-use browser::clock::{wall_ms, within};
+use browser::clock::within;
+use browser::running_time::running_ms;
 use gloo_timers::future::TimeoutFuture;
 use model::protocol::{Action, TabMessage};
 use model::simulated::ToSimulation;
@@ -51,8 +52,8 @@ impl Nodes {
         // A node is recorded as stopped before it ends.
         let is_stopping =
             || peers.state().is_running(id) && peers.state().record.stopped.contains(&id);
-        let deadline = wall_ms() + STOPPING_MS;
-        while is_stopping() && wall_ms() < deadline {
+        let deadline = running_ms() + STOPPING_MS;
+        while is_stopping() && running_ms() < deadline {
             TimeoutFuture::new(STOPPING_POLL_MS).await;
             peers.query_locks().await;
         }

@@ -7,8 +7,9 @@ use wasm_bindgen_futures::spawn_local;
 use crate::control::Control;
 use crate::control::peers::Peers;
 use crate::page::reload;
-use browser::clock::{wall_ms, within};
+use browser::clock::within;
 use browser::lock::{self, Mode};
+use browser::running_time::running_ms;
 use model::cluster::ClusterRecord;
 use model::notice::Cause;
 use model::settings::Hosting;
@@ -97,7 +98,7 @@ async fn host_free_nodes(
                 .tab_of(*id)
                 .is_some_and(|tab| *tab != before.tab)
     };
-    let deadline = wall_ms() + RELOAD_MS;
+    let deadline = running_ms() + RELOAD_MS;
     let ids = loop {
         peers.query_locks().await;
         if let Some(members) = &members
@@ -109,7 +110,7 @@ async fn host_free_nodes(
             .hosted
             .iter()
             .all(|id| is_free(id) || is_in_other_tab(id))
-            || wall_ms() >= deadline
+            || running_ms() >= deadline
         {
             break before.hosted.iter().copied().filter(is_free).collect();
         }
