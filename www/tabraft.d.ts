@@ -310,8 +310,18 @@ declare namespace Tabraft {
   type Stoppable = How & { options: Options; isStopped(): boolean };
   type Finding = { theory: string; seen: string; holds: boolean; figures?: Record<string, any> };
   type Tell = (step: number, state: "now" | "done", sentence: string, more?: string, details?: Details) => void;
-  /** Why the run went back; whether the sentence is about a need; when a step was done, if that was in another tab; its `entry`. */
-  type Details = { notice?: string; isDetour?: boolean; atMs?: number; entry?: number };
+  type Details = {
+    /** Why the run went back. */
+    notice?: string;
+    /** Whether the sentence is about something that the step needs first. */
+    isDetour?: boolean;
+    /** Whether the step would still miss a person's action, so that it is too early to ask for one. */
+    isPreparing?: boolean;
+    /** When the step was done, if that was in another tab. */
+    atMs?: number;
+    /** The index that the step's `entry` returned. */
+    entry?: number;
+  };
   type Obstacle = { words: string; help: string; node?: number; isFinal?: boolean };
   type Listed = {
     id: string; title: string; about: string; link: string; lesson: string; basic: boolean; elsewhere: boolean; portable: boolean; scripted: boolean;

@@ -24,3 +24,19 @@ for (const needed of [1, 2]) {
     assert.equal(acts, needed);
   });
 }
+
+test("a step asks for an action only after it has noted the state that it compares with", async () => {
+  let writes = 0;
+  let looks = 0;
+  globalThis.onSleep = () => assert.ok(++looks < 10, "the step has missed the write");
+  const step = {
+    ask: "Press Write.",
+    before: (lab) => (lab.from = writes),
+    seen: (lab) => writes > lab.from,
+  };
+  const writeWhenAsked = (_number, _state, _sentence, _at, details) => {
+    if (!details.isPreparing) writes = 1;
+  };
+  const lab = { status() {}, keep() {} };
+  await new Attempt({ experiment: { steps: [step] }, lab, how: {}, guidance: {}, progress: {}, tell: writeWhenAsked }, 0).take();
+});

@@ -36,7 +36,7 @@
 //                                       the page begins at once, and works until it is done or `how.isStopped()`. Stop
 //                                       and End lead to the next step. `how.options` are those of `run`
 //                  { look(lab) }        the page only looks, and returns a sentence
-//                  `before(lab)` of any step runs first, and must change nothing
+//                  `before(lab)` of any step runs first, and must change nothing. The guide shows `ask` only after that
 //                  `needs` of any step is a list of functions of `lab` and `status`; needs.js has the usual ones. They are
 //                  checked before and during the step, and what it sees counts only while all return nothing. Else:
 //                    { words, at, repair() }  the guide shows `words`, and *Do it for me* calls `repair`

@@ -142,7 +142,7 @@ export const run = async (experiment, how, report, guidance, turn) => {
   // The panel hides the logs. Steps that need it open it.
   showInside();
   if (!turn.taken) {
-    tell(0, "now", "Starting…");
+    tell(0, "now", "Starting…", "", { isPreparing: true });
     await prepare(experiment, lab);
   }
   try {

@@ -26,12 +26,15 @@ export class Attempt {
   #number;
   #told = "";
   #isLacking = true;
+  /** Until `before` has noted the cluster's state, the step would miss an action. So the guide must not ask for one yet. */
+  #isPreparing;
 
   /** @param {Run} run @param {number} number */
   constructor(run, number) {
     this.#run = run;
     this.#number = number;
     this.#step = run.experiment.steps[number];
+    this.#isPreparing = Boolean(this.#step.ask) && !run.how.byItself && !run.progress.hasBegun;
   }
 
   /** Returns what was seen. Throws `Astray` if this step or an earlier one must be taken again. */
@@ -40,7 +43,7 @@ export class Attempt {
     const step = this.#step;
     guidance.wantsNext = false;
     // Without words, the guide offers Show me. It must not do that before the needs are met.
-    this.#say(how.paced && step.page && step.needs ? BUSY : "");
+    this.#say(this.#isPreparing || (how.paced && step.page && step.needs) ? BUSY : "");
     guards.set(lab, async (/** @type {Tabraft.Status} */ status) => {
       const lack = await this.#lack(status);
       if (lack && !lack.passes) throw new Astray(lack.back === undefined ? "The step was interrupted." : lack.words, lack.back);
@@ -51,6 +54,7 @@ export class Attempt {
       if (!progress.hasBegun) await step.before?.(lab);
       progress.hasBegun = true;
       await lab.keep();
+      this.#isPreparing = false;
       return await (step.stoppable ? this.#untilStopped() : step.look ? this.#byPage() : this.#byPerson());
     } finally {
       guards.delete(lab);
@@ -60,7 +64,7 @@ export class Attempt {
 
   /** @param {string} words */
   #say(words, at = "", isDetour = false) {
-    const more = { notice: this.#run.progress.notice, isDetour };
+    const more = { notice: this.#run.progress.notice, isDetour, isPreparing: this.#isPreparing };
     const told = JSON.stringify([words, at, more]);
     if (told !== this.#told) this.#run.tell(this.#number, "now", words, at, more);
     this.#told = told;

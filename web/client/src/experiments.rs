@@ -92,12 +92,14 @@ pub struct Step {
 #[derive(Clone, Debug)]
 pub enum News {
     /// What is still missing, and the test ids of what the step refers to. `notice` says why the
-    /// run went back, and `is_detour` that the cluster must be put right first.
+    /// run went back, and `is_detour` that the cluster must be put right first. While `is_preparing`
+    /// is true, the step would miss a person's action.
     Now {
         missing: String,
         at: String,
         notice: String,
         is_detour: bool,
+        is_preparing: bool,
     },
     /// What was observed, and why it happened. If that was in another tab, `at_ms` says when, in
     /// milliseconds since the Unix epoch.
@@ -168,6 +170,7 @@ pub async fn run(
                     at: more,
                     notice: detail("notice").as_string().unwrap_or_default(),
                     is_detour: detail("isDetour").is_truthy(),
+                    is_preparing: detail("isPreparing").is_truthy(),
                 },
             };
             tell(step, news);

@@ -31,6 +31,8 @@ pub struct Now {
     pub notice: String,
     /// Whether `missing` is something that must be put right before the step can be taken.
     pub is_detour: bool,
+    /// Whether the step would still miss a person's action. The guide must not ask for one yet.
+    pub is_preparing: bool,
 }
 
 impl Now {

@@ -7,6 +7,7 @@ pub mod guided;
 pub mod layout;
 pub mod paper;
 pub mod puzzles;
+pub mod quick_visitor;
 pub mod story;
 pub mod wrong_steps;
 
@@ -18,6 +19,8 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, experiments::experiments_run_on).quick(),
     entry!(CHROMIUM, guided::experiments_by_hand),
     entry!(CHROMIUM, guided::learn),
+    entry!(CHROMIUM, quick_visitor::quick_visitor_begins_the_tour).quick(),
+    entry!(CHROMIUM, quick_visitor::quick_visitor_takes_lessons),
     entry!(CHROMIUM, course::whole_course).quick(),
     entry!(CHROMIUM, course::experiments_get_their_cluster),
     entry!(CHROMIUM of ALL, course::lesson_hands_nodes_over).quick(),

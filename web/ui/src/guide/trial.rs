@@ -82,6 +82,7 @@ impl Trial {
                 (false, _) => Phase::Idle,
                 (true, None) if by_hand && !p.done.is_empty() => Phase::Explains,
                 (true, Some(now)) if by_hand && now.is_detour => Phase::Asks,
+                (true, Some(now)) if now.is_preparing => Phase::Works,
                 (true, Some(now)) if by_hand => match taker(now.step) {
                     Taker::Person => Phase::Asks,
                     Taker::Page if now.missing.is_empty() => Phase::Announces,
@@ -186,6 +187,7 @@ impl Trial {
                         at,
                         notice,
                         is_detour,
+                        is_preparing,
                     } => {
                         if step < progress.done.len() {
                             self.again.set(None);
@@ -196,6 +198,7 @@ impl Trial {
                             at,
                             notice,
                             is_detour,
+                            is_preparing,
                         });
                     }
                     News::Done {

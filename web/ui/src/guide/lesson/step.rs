@@ -100,7 +100,7 @@ pub fn Now(
                 <span id="prediction">{move || step.get().predict}</span>
                 {move || takes_answer.get().then(|| view! { <Answers guess=trial.guess step=at.get() /> })}
             </p>
-            <p class="do" hidden=is_done>{move || step.get().words}</p>
+            <p class="do" hidden=is_done>{move || (!now().is_preparing).then(|| step.get().words)}</p>
             <p class="missing" hidden=is_done>{missing}</p>
             <p class="seen" data-testid="guide-seen" hidden=move || !is_done()>{move || verdict(trial.guess, at.get(), &told.read().seen)}{earlier}{move || told.with(|it| sentence(&it.seen))}</p>
             <p class="why" hidden=move || !is_done() || told.with(|it| it.why.is_empty())><b>"Why? "</b>{why}</p>
