@@ -59,6 +59,22 @@ fn every_link_leads_somewhere() {
     assert!(many == 0, "{many} broken links\n{}", broken.join("\n"));
 }
 
+/// Another project may move or delete a file on its main branch at any time.
+#[test]
+fn links_into_other_repositories_name_a_tag_or_a_commit() {
+    for document in documents() {
+        let text = std::fs::read_to_string(&document).expect("can't read the file");
+        for Link { target, .. } in links(&text) {
+            let parts: Vec<&str> = target.split('/').collect();
+            let follows_a_branch = matches!(
+                parts[..],
+                [_, _, "github.com", _, _, _, "main" | "master" | "HEAD", ..]
+            );
+            assert!(!follows_a_branch, "{}: {target}", document.display());
+        }
+    }
+}
+
 #[test]
 fn links_are_found_in_text_and_not_in_code() {
     let document = "[`one`](a.md#L1), ![a\npicture](b.png), [![both](c.png)](d)\n\
