@@ -1,6 +1,7 @@
 //! The native tests of the core. They are one program, because each program would compile and link much of the core
 //! again. `cargo test reads::` runs one module.
 
+mod advisories;
 mod any_raft;
 mod availability;
 mod browser_cases;
