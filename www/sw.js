@@ -29,6 +29,8 @@ const KEPT_MS = 86_400_000;
 const LESSONS = /^(simulation|story|puzzle)/;
 /// Teachers and translators edit these on the server.
 const EDITABLE = ["story.txt", "course.json", "exercises.json"];
+/// The manual's files are kept only once somebody has read them.
+const MANUAL = /^manual(\/|$)/;
 let chosen = false;
 
 addEventListener("install", (event) => event.waitUntil(BUILD ? keep() : skipWaiting()));
@@ -48,6 +50,7 @@ addEventListener("fetch", (event) => {
   const { pathname, searchParams } = new URL(url);
   const path = pathname.slice(new URL(registration.scope).pathname.length);
   const name = ["", "index", "index.html"].includes(path) ? "./" : path;
+  if (MANUAL.test(path)) return event.respondWith(fromManual(event, manualName(path)));
   if (mode === "navigate") {
     // All devices of a room need the build of its server.
     if (name === "./" && !searchParams.has("room")) event.respondWith(openPage(event));
@@ -69,6 +72,9 @@ const hasHash = (name) => /-[0-9a-f]{12,}[._]/.test(name);
 /// `trunk serve` marks its answers. Its builds change all the time, also those with a number.
 const isFromTrunk = (response) => response.headers.has("tabraft-development");
 
+/// A proxy answers like this while the server behind it is down. 511 is a network's sign-in page.
+const isServerDown = ({ status }) => status >= 500 && status !== 511;
+
 /// Asks the server, but waits only so long for the beginning of its answer. The rest may take longer.
 async function ask(request, patience) {
   const ending = new AbortController();
@@ -87,8 +93,7 @@ async function look(request) {
     // Bypass the browser's cache, which may have an older page. Don't wait forever, because browsers limit
     // the number of requests to a server.
     const response = await ask(request, LONG_PATIENCE_MS);
-    // A proxy answers like this while the server behind it is down. 511 is a network's sign-in page.
-    if (response.status >= 500 && response.status !== 511) return {};
+    if (isServerDown(response)) return {};
     if (isFromTrunk(response)) return { response, build: DEVELOPMENT };
     return { response, build: response.ok && buildIn(await beginningOf(response.clone())) };
   } catch {
@@ -184,6 +189,73 @@ async function fromEditable(request, name) {
   return new Response(bytes);
 }
 
+/// The name of a file of the manual. Some servers leave out `.html` or `index.html`.
+function manualName(path) {
+  if (/^manual\/?$/.test(path)) return "manual/index.html";
+  return path.includes(".") ? path : `${path}.html`;
+}
+
+/// Returns the server's file of the manual and keeps it. Without the server, returns the kept file or an explanation.
+async function fromManual(event, name) {
+  const { request } = event;
+  const kept = await caches.match(name, { cacheName: CACHE });
+  const response = await (kept ? ask(request, PATIENCE_MS) : fetch(request)).catch(() => Response.error());
+  // The disk may be full.
+  if (response.status === 200) event.waitUntil(keepIfOwn(name, response.clone()).catch(() => {}));
+  if (response.type !== "error" && !isServerDown(response)) return response;
+  return kept ?? (request.mode === "navigate" ? explainMissingChapter() : response);
+}
+
+/// Keeps a file of the manual, unless the server has another build by now, or shows a sign-in page.
+async function keepIfOwn(name, response) {
+  const [file, { build }] = await Promise.all([response.blob(), look("./")]);
+  if (build === BUILD && (await caches.has(CACHE))) await (await caches.open(CACHE)).put(name, new Response(file));
+}
+
+/// The names of the manual's files that these caches have.
+async function keptManual(cacheNames) {
+  const names = new Set();
+  for (const cacheName of cacheNames) {
+    // Opening a cache that was deleted would create it again.
+    if (!(await caches.has(cacheName))) continue;
+    for (const { url } of await (await caches.open(cacheName)).keys()) names.add(url.slice(registration.scope.length));
+  }
+  return [...names].filter((name) => MANUAL.test(name));
+}
+
+/// Gets this build's version of the chapters that were read in earlier builds.
+async function renewManual() {
+  const names = await keptManual((await caches.keys()).filter((cacheName) => cacheName.startsWith(OURS)));
+  await Promise.allSettled(names.map(async (name) => {
+    const response = await fetch(name, { cache: "no-cache" });
+    if (response.status === 200) await keepIfOwn(name, response);
+  }));
+}
+
+/// A page that says why a chapter can't be shown, and links to the chapters that can.
+async function explainMissingChapter() {
+  const chapters = (await keptManual([CACHE])).filter((name) => name.endsWith(".html"));
+  const links = await Promise.all(chapters.map(async (name) => {
+    const html = await (await caches.match(name, { cacheName: CACHE }))?.text();
+    const title = html?.match(/<title>([^<]*) · /)?.[1];
+    return title ? `<li><a href="${registration.scope}${name}">${title}</a></li>` : "";
+  }));
+  const page = `<!doctype html>
+    <html lang="en">
+    <meta charset="utf-8" />
+    <meta name="viewport" content="width=device-width, initial-scale=1" />
+    <meta name="color-scheme" content="dark light" />
+    <link rel="icon" href="${registration.scope}icons/tabraft.svg" />
+    <title>Not available offline · tabraft manual</title>
+    <main data-testid="missing-chapter" style="max-width: 40rem; margin: 2rem auto; padding: 0 1rem; font: 1rem/1.6 sans-serif">
+      <h1 style="line-height: 1.2">This part of the manual is not available offline</h1>
+      <p>tabraft's server can't be reached, and your browser stores only the chapters that you have opened before.
+        Reload this page when you are online again, or when the server is running again.</p>
+      ${links.length ? `<p>You can read these chapters now:</p><ul>${links.join("")}</ul>` : ""}
+    </main>`;
+  return new Response(page, { status: 503, headers: { "content-type": "text/html; charset=utf-8" } });
+}
+
 /// What can't be stored now comes from the server, and is tried again with the next lesson.
 async function keepLessons() {
   if (!(await caches.has(CACHE))) return;
@@ -226,6 +298,7 @@ async function keep() {
       if (failed) throw failed.reason;
       // An earlier build has kept them.
       if (await caches.match("simulation.js")) await keepLessons();
+      await renewManual();
     } catch (error) {
       await caches.delete(CACHE);
       // The page tells the user that it won't open without its server, and why.

@@ -99,18 +99,31 @@ impl Renderer<'_> {
 
     /// Copies a picture, and returns its HTML. That has its size, so the text doesn't move when it loads.
     fn picture(&self, link: &str, description: &str) -> Result<String> {
-        let path = self.chapter.resolve(link);
-        let bytes =
-            fs::read(self.project.join(&path)).with_context(|| format!("can't read {path}"))?;
+        let (name, bytes) = self.copy_picture(link)?;
         let size = picture_size(&bytes).map_or(String::new(), |(width, height)| {
             format!(" width=\"{width}\" height=\"{height}\"")
         });
+        let description = escape(description);
+        let mut html =
+            format!("<img src=\"{name}\" alt=\"{description}\"{size} loading=\"lazy\" />");
+        // A reader who prefers reduced motion gets the PNG of the same name. The link still leads to the animation.
+        if let Some(stem) = link.strip_suffix(".gif") {
+            let (still, _) = self.copy_picture(&format!("{stem}.png"))?;
+            html = format!(
+                "<picture><source media=\"(prefers-reduced-motion: reduce)\" srcset=\"{still}\" />{html}</picture>"
+            );
+        }
+        Ok(format!("<a href=\"{name}\">{html}</a>"))
+    }
+
+    /// Copies a picture into the manual. Returns its URL there, escaped for HTML, and its content.
+    fn copy_picture(&self, link: &str) -> Result<(String, Vec<u8>)> {
+        let path = self.chapter.resolve(link);
+        let bytes =
+            fs::read(self.project.join(&path)).with_context(|| format!("can't read {path}"))?;
         let name = format!("pictures/{}", path.rsplit('/').next().unwrap_or_default());
-        fs::write(self.folder.join(&name), bytes)?;
-        let (name, description) = (escape(&name), escape(description));
-        Ok(format!(
-            "<a href=\"{name}\"><img src=\"{name}\" alt=\"{description}\"{size} loading=\"lazy\" /></a>"
-        ))
+        fs::write(self.folder.join(&name), &bytes)?;
+        Ok((escape(&name), bytes))
     }
 }
 

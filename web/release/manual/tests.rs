@@ -43,7 +43,10 @@ fn every_link_and_anchor_of_the_manual_exists() {
             ids[&**name].len(),
             "{name} repeats an id"
         );
-        for link in [values(page, "href"), values(page, "src")].concat() {
+        for link in ["href", "src", "srcset"]
+            .map(|attribute| values(page, attribute))
+            .concat()
+        {
             let file = link.split(['#', '?']).next().unwrap();
             let exists = if let Some(source) = file.strip_prefix("https://example.org/r/blob/HEAD/")
             {

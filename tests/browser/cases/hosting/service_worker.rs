@@ -144,7 +144,7 @@ async fn seen(tab: &Tab) -> Result<Seen> {
 }
 
 /// Waits until the tab runs this build, and the browser stores this build and no other.
-async fn keeps(tab: &Tab, build: &Build) -> Result<()> {
+pub async fn keeps(tab: &Tab, build: &Build) -> Result<()> {
     eventually("the build to be stored", SOON, async || {
         let seen = seen(tab).await?;
         ensure!(
@@ -253,7 +253,7 @@ Ok(()) }).await?;
 }
 
 /// Has the browser look for another build until `sign` is true in the page.
-async fn looks_for_update(tab: &Tab, what: &str, sign: &str) -> Result<()> {
+pub async fn looks_for_update(tab: &Tab, what: &str, sign: &str) -> Result<()> {
     // The promise of `update` may take long, and the call fails while a worker is starting.
     let look = format!(
         "const registration = await navigator.serviceWorker.getRegistration();\

@@ -71,19 +71,25 @@ async fn record(case: &Case) -> Result<()> {
         .await?;
     ensure!(recorder.wait().await?.success(), "the recording failed");
 
+    let animation = workspace().join("docs/pictures/close-a-window.gif");
     let mut encoder = ffmpeg("-i");
     encoder.arg(video).args([
         "-vf",
         "split[a][b];[a]palettegen=128[p];[b][p]paletteuse=dither=none",
     ]);
     ensure!(
-        encoder
-            .arg(workspace().join("docs/pictures/close-a-window.gif"))
-            .status()
-            .await?
-            .success(),
+        encoder.arg(&animation).status().await?.success(),
         "the encoding failed"
     );
+
+    // The manual shows the first frame to readers who prefer reduced motion.
+    let still = ffmpeg("-i")
+        .arg(&animation)
+        .args(["-frames:v", "1", "-pix_fmt", "rgb24"])
+        .arg(animation.with_extension("png"))
+        .status()
+        .await?;
+    ensure!(still.success(), "extracting the still picture failed");
     Ok(())
 }
 

@@ -53,3 +53,40 @@ pub async fn manual_fits_a_phone(case: &Case) -> Result<()> {
     }
     Ok(())
 }
+
+/// Paper doesn't scroll, so no block of code and no table may be wider than the page.
+pub async fn manual_fits_on_paper(case: &Case) -> Result<()> {
+    /// A4 without Chromium's default margins, in CSS pixels.
+    const PAPER_WIDTH: u32 = 718;
+    let tab = Tab::open_blank(&case.browser).await?;
+    tab.navigate(&case.server.page("manual/all.html")).await?;
+    tab.on_screen(Screen::new(PAPER_WIDTH, 1000, false)).await?;
+    tab.cdp("Emulation.setEmulatedMedia", json!({ "media": "print" }))
+        .await?;
+    let find_cut_off = "return [...document.querySelectorAll('.scrolls')]
+        .filter((block) => block.scrollWidth > block.clientWidth)
+        .map((block) => block.innerText.slice(0, 60))";
+    let cut_off: Vec<String> = tab.query(find_cut_off).await?;
+    ensure!(cut_off.is_empty(), "{cut_off:#?}");
+    Ok(())
+}
+
+/// The animation is a still picture for a reader who prefers reduced motion, and only for such a reader.
+pub async fn manual_respects_reduced_motion(case: &Case) -> Result<()> {
+    let tab = Tab::open_blank(&case.browser).await?;
+    tab.navigate(&case.server.page("manual/index.html")).await?;
+    for (preference, ending) in [("reduce", ".png"), ("no-preference", ".gif")] {
+        let features = json!([{ "name": "prefers-reduced-motion", "value": preference }]);
+        tab.cdp(
+            "Emulation.setEmulatedMedia",
+            json!({ "features": features }),
+        )
+        .await?;
+        let image = "document.querySelector('img[src$=gif]')";
+        tab.until(&format!(
+            "{image}.currentSrc.endsWith('{ending}') && {image}.naturalWidth"
+        ))
+        .await?;
+    }
+    Ok(())
+}
