@@ -24,6 +24,7 @@
 /** @typedef {Content & { turn: number, atMs: number, isHidden?: boolean, settings?: Partial<Tabraft.LiveSettings>, measure?: object }} Note */
 /**
  * @typedef {object} Turn One tab's part of a run.
+ * @property {number} activityId The id of the activity that holds the lock and the experiment's settings.
  * @property {Note} [taken] The note that it continues from.
  * @property {(content?: Content) => void} note Replaces or deletes the note, unless the experiment has moved.
  * @property {() => boolean} hasMoved
@@ -33,9 +34,6 @@
 const ABANDONED_MS = 10 * 60_000;
 /** How often its tab notes that it still runs. */
 const RENEW_MS = 20_000;
-
-/** How many runs in this tab hold the lock. */
-let holders = 0;
 
 /** @param {string} name */
 const parameter = (name) => new URLSearchParams(location.search).get(name);
@@ -72,6 +70,7 @@ export class Moved extends Error {
 const PREFIX = "tabraft.experiment/";
 let cluster = "";
 export const learnCluster = async () => (cluster ||= (await tabraft.status()).cluster);
+/** The lock that the activity of an experiment or a measurement holds. This file requests it only to undo or offer an experiment. */
 const lockName = () => `tabraft/experiment/${cluster}`;
 const announce = () => dispatchEvent(new Event("tabraftexperiments"));
 
@@ -168,32 +167,32 @@ const undo = async (restore) => {
 };
 
 /**
- * Runs an experiment while no other tab runs one in the same cluster.
+ * Runs an experiment as an activity, so that no tab runs another experiment or a measurement in the same cluster.
  * @template T
  * @param {(turn: Turn) => Promise<T>} run
  * @param {object} how
- * @param {string} [how.takes] The id of an experiment to take over, if it is under way.
+ * @param {string} how.title
+ * @param {string} [how.takes] The id of a portable experiment. If it is under way in another tab, this tab takes it over.
  * @param {() => void} how.stop Ends `run`, because another tab has taken over.
  * @param {() => Promise<void>} how.restore As for `mend`.
  * @returns {Promise<T>}
  */
-export const alone = async (run, { takes, stop, restore }) => {
-  if (isSimulated()) return run({ note: () => {}, hasMoved: () => false });
-  await learnCluster();
-  await activity().check();
-  const steal = takes !== undefined && canTake(takes);
+export const alone = async (run, { title, takes, stop, restore }) => {
+  if (!isSimulated()) await learnCluster();
+  const isPortable = takes !== undefined;
+  const steal = isPortable && canTake(takes);
+  const activityId = await activity().begin(String(title), isPortable, steal);
   let isOver = false;
-  let isHeld = false;
+  let turn = Infinity;
   let renewing;
   let renew = () => {};
+  // A tab that was frozen may read the note before it hears that its lock is gone.
+  const hasMoved = () => isOver || (read()?.turn ?? 0) > turn;
   const hold = async () => {
-    isHeld = true;
-    holders += 1;
+    if (isSimulated()) return run({ activityId, note: () => {}, hasMoved: () => false });
     const taken = steal ? portable() : undefined;
     if (!taken && (read()?.progress || read()?.measure)) await undo(restore);
-    const turn = Math.max(Date.now(), (read()?.turn ?? 0) + 1);
-    // A tab that was frozen may read the note before it hears that its lock is gone.
-    const hasMoved = () => isOver || (read()?.turn ?? 0) > turn;
+    turn = Math.max(Date.now(), (read()?.turn ?? 0) + 1);
     /** @type {Content | undefined} */
     let last;
     /** @param {Content} [content] */
@@ -208,31 +207,23 @@ export const alone = async (run, { takes, stop, restore }) => {
     renew = () => last?.progress && note(last);
     renewing = setInterval(renew, RENEW_MS);
     document.addEventListener("visibilitychange", renew);
-    return run({ taken, note, hasMoved });
+    return run({ activityId, taken, note, hasMoved });
   };
-  const wait = AbortSignal.timeout(2_000);
-  /** @type {Promise<T> | undefined} */
-  let outcome;
+  const stopIfStolen = async () => {
+    await activity().lost(activityId);
+    isOver = true;
+    stop();
+    throw new Moved();
+  };
   try {
-    // Since the callback never fails, the request does only if the lock isn't granted, or is stolen.
-    await navigator.locks.request(lockName(), steal ? { steal } : { signal: wait }, () => (outcome = hold()).catch(() => {}));
-  } catch (error) {
-    if (isHeld) {
-      stop();
-      throw new Moved();
-    }
-    if (error !== wait.reason) throw error;
-    if (holders > 0) throw new Error("The last run is still ending. Try again.", { cause: error });
-    await activity().check();
-    const title = read()?.title;
-    throw new Error(`Another tab runs ${title ? `“${title}”` : "an experiment"}. Leave it there first.`, { cause: error });
+    return await Promise.race([stopIfStolen(), hold()]);
   } finally {
-    if (isHeld) holders -= 1;
+    const isElsewhere = hasMoved();
     isOver = true;
     clearInterval(renewing);
     document.removeEventListener("visibilitychange", renew);
+    await activity().end(activityId, isElsewhere);
   }
-  return /** @type {Promise<T>} */ (outcome);
 };
 
 /**

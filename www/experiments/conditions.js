@@ -13,9 +13,9 @@ export class Conditions {
   /** The settings whose changes end with the experiment. @type {Set<string>} */
   #names = new Set();
 
-  /** Tells all tabs that the experiment runs. @param {string} title @param {boolean} isPortable */
-  async begin(title, isPortable) {
-    this.#id = await activity().begin(String(title), isPortable);
+  /** Until this is called, `claim` does nothing. @param {number} activityId */
+  begin(activityId) {
+    this.#id = activityId;
   }
 
   /** @param {Values} values */
@@ -38,12 +38,11 @@ export class Conditions {
 
   /** Lets the visitor's settings return. The links stay clear while the cluster is restored. */
   async release() {
-    if (this.#id) await activity().replace(this.#id, CLEAR_LINKS);
-  }
-
-  /** @param {boolean} hasMoved Whether another tab goes on with the experiment. */
-  async end(hasMoved) {
-    if (this.#id) await activity().end(this.#id, hasMoved);
-    this.#id = undefined;
+    try {
+      await activity().replace(this.#id, CLEAR_LINKS);
+    } catch (error) {
+      // A tab of an older build can end the conditions without having the lock. The cluster must still be restored.
+      if (/** @type {Tabraft.ApiError} */ (error).code !== "CONFLICT") throw error;
+    }
   }
 }

@@ -146,7 +146,7 @@ export const run = async (experiment, how, report, guidance, turn) => {
     await prepare(experiment, lab);
   }
   try {
-    await conditions.begin(experiment.title, Boolean(how.canMove));
+    conditions.begin(turn.activityId);
     await retryOnTimeout(lab, () => conditions.add({ ...lab.settings, ...CLEAR_LINKS, ...experiment.settings }));
     isOffered = how.canMove;
     done.forEach(([seen, why, atMs = 0, entry], n) => tell(n, "done", seen, why, { atMs, entry }));
@@ -169,6 +169,6 @@ export const run = async (experiment, how, report, guidance, turn) => {
     }
     return await experiment.outcome(lab);
   } finally {
-    await finish().finally(() => conditions.end(turn.hasMoved()));
+    await finish();
   }
 };

@@ -126,7 +126,7 @@ pub struct Held {
 
 impl Held {
     /// Becomes ready only if the lock is stolen. Can be awaited anywhere and any number of times.
-    pub fn lost(&self) -> impl Future<Output = ()> + 'static {
+    pub fn lost(&self) -> impl Future<Output = ()> + use<> {
         let lost = self.lost.clone();
         async move {
             // If the sender was dropped without a message, the lock was released, not stolen.

@@ -1,19 +1,27 @@
 //! The one guard of measurements, experiments, loads and speed tests. [`model::activity`] says which may run together.
 //!
-//! An activity holds a lock. Its conditions are never stored, and end with that lock in every tab, so they need no undo.
+//! Each activity holds a lock of its own. Its conditions (temporary settings) are never stored, and end with that lock
+//! in every tab, so they need no undo.
+//!
+//! Measurements and experiments also hold the cluster's one exclusive lock, [`names::faults_lock`]. They take it before
+//! they announce themselves, because an announcement ends the conditions of the activity that ran before.
 
-use futures_util::future::{FutureExt, RemoteHandle};
+use futures_util::future::{FutureExt, RemoteHandle, pending};
 use wasm_bindgen_futures::spawn_local;
 
 use crate::control::Control;
+use crate::page::experiment_note::unfinished_experiment;
 use crate::state::PageState;
-use browser::clock::wall_ms;
-use browser::lock::{self, Mode};
+use browser::clock::{wall_ms, within};
+use browser::lock::{self, Held, Mode};
 use model::activity::{ActivityId, Kind};
 use model::names::{self, TabId};
 use model::settings::layers::Message;
-use model::{ApiError, Change, Update};
+use model::{ApiError, Change, Code, Update};
 use storage::registry::RegistryError;
+
+/// How long to wait for the exclusive lock. After each experiment, other tabs take it for a moment to look for changes to undo.
+const EXCLUSIVE_WAIT_MS: u32 = 2_000;
 
 #[derive(Clone, Copy)]
 pub struct Activities {
@@ -27,6 +35,7 @@ pub struct Guard {
     pub id: ActivityId,
     /// The task that holds its lock, if the cluster has other tabs.
     _lock: Option<RemoteHandle<()>>,
+    exclusive_lock: Option<Held>,
     has_moved: std::cell::Cell<bool>,
 }
 
@@ -49,29 +58,77 @@ impl Activities {
         self.page.layers().admit(&self.tab(), kind)
     }
 
-    /// Fails like [`Self::check`].
+    /// Begins an activity, and announces it to all tabs.
+    ///
+    /// # Errors
+    /// `BUSY` as for [`Self::check`], or if an exclusive activity doesn't get the exclusive lock.
     pub(crate) async fn begin(self, kind: Kind) -> Result<Guard, ApiError> {
+        self.begin_with(kind, Mode::Wait).await
+    }
+
+    /// Like [`Self::begin`], but continues an experiment that another tab runs, by stealing the exclusive lock.
+    pub(crate) async fn take_over(self, kind: Kind) -> Result<Guard, ApiError> {
+        self.begin_with(kind, Mode::Steal).await
+    }
+
+    async fn begin_with(self, kind: Kind, mode: Mode) -> Result<Guard, ApiError> {
         self.page.ready().await?;
+        self.check(&kind)?;
+        let exclusive_lock = self.take_exclusive_lock(&kind, mode).await?;
         let activity = self
             .page
             .settings
             .borrow_mut()
-            .begin(wall_ms(), &self.tab(), kind)?;
+            .begin(wall_ms(), &self.tab(), kind);
         let lock = self.hold_lock(&activity.id).await?;
-        // Another one may have begun meanwhile.
-        self.check(&activity.kind)?;
+        // Another activity may have begun meanwhile. The exclusive lock rules out a rival, and a load may run beside its holder.
+        if exclusive_lock.is_none() {
+            self.check(&activity.kind)?;
+        }
         let id = activity.id.clone();
         self.publish(Message::Activity(activity));
         Ok(Guard {
             activities: self,
             id,
             _lock: lock,
+            exclusive_lock,
             has_moved: false.into(),
         })
     }
 
+    /// The control of a cluster that other tabs share. A simulated cluster and a client of etcd need no locks.
+    fn shared_control(self) -> Option<&'static Control> {
+        self.control.filter(|_| !self.page.capabilities.time)
+    }
+
+    /// Returns `None` if this activity doesn't need the lock.
+    async fn take_exclusive_lock(self, kind: &Kind, mode: Mode) -> Result<Option<Held>, ApiError> {
+        if !kind.is_exclusive() || self.shared_control().is_none() {
+            return Ok(None);
+        }
+        let name = names::faults_lock(&self.page.name);
+        let answer = within(lock::acquire(&name, mode), EXCLUSIVE_WAIT_MS).await;
+        let held = answer.transpose().map_err(RegistryError::from)?.flatten();
+        // An experiment whose tab has closed holds no lock. Only another experiment can continue or undo it.
+        let unfinished = unfinished_experiment(&self.page.name);
+        if held.is_some() && (unfinished.is_none() || !kind.is_measurement()) {
+            return Ok(held);
+        }
+        // The announcement of the lock's holder may have arrived meanwhile, and gives the most exact message.
+        self.check(kind)?;
+        let message = match unfinished {
+            Some(title) => format!(
+                "The experiment “{title}” has not ended yet. End it first, in the tab that shows it."
+            ),
+            None => {
+                "Another measurement or experiment of this cluster has not ended yet.".to_owned()
+            }
+        };
+        Err(ApiError::new(Code::Busy, message))
+    }
+
     async fn hold_lock(self, id: &ActivityId) -> Result<Option<RemoteHandle<()>>, RegistryError> {
-        let Some(control) = self.control.filter(|_| !self.page.capabilities.time) else {
+        let Some(control) = self.shared_control() else {
             return Ok(None);
         };
         let name = names::activity_lock(&self.page.name, id);
@@ -111,6 +168,9 @@ impl Guard {
     }
 
     /// Replaces its conditions, and waits until all nodes have them.
+    ///
+    /// # Errors
+    /// `CONFLICT` if they can't take effect any more; `BAD_ARGUMENT`; `TIMEOUT` if a node's tab doesn't answer.
     pub async fn set_conditions(&self, conditions: Change) -> Result<(), ApiError> {
         let Activities { page, control } = self.activities;
         let settings = control
@@ -122,8 +182,8 @@ impl Guard {
             &self.activities.tab(),
             &self.id,
             conditions.clone(),
-        );
-        let has_changed = message.is_some_and(|message| self.activities.publish(message));
+        )?;
+        let has_changed = self.activities.publish(message);
         // Otherwise a frozen tab would hold up an activity that needs nothing of it.
         if has_changed
             || settings
@@ -140,6 +200,17 @@ impl Guard {
     /// Whether a visitor has changed a setting during this measurement.
     pub fn is_interrupted(&self) -> bool {
         self.activities.page.layers().is_interrupted(&self.id)
+    }
+
+    /// Becomes ready only if another tab steals the exclusive lock, or a room's connection ends.
+    pub fn exclusive_lock_lost(&self) -> impl Future<Output = ()> + use<> {
+        let lost = self.exclusive_lock.as_ref().map(Held::lost);
+        async move {
+            match lost {
+                Some(lost) => lost.await,
+                None => pending().await,
+            }
+        }
     }
 
     /// Another tab takes this experiment over. Its conditions stay until then.

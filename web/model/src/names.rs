@@ -125,7 +125,8 @@ pub fn activity_lock(cluster: &str, (began_ms, tab): &ActivityId) -> String {
     format!("tabraft:{cluster}:activity:{began_ms}:{tab}")
 }
 
-/// Held while an experiment or a measurement causes faults, or while these are undone. `www/experiments/changes.js` has the same name.
+/// The exclusive lock. It is held while an experiment or a measurement runs, or while its faults are undone.
+/// `www/experiments/changes.js` has the same name.
 pub fn faults_lock(cluster: &str) -> String {
     format!("tabraft/experiment/{cluster}")
 }

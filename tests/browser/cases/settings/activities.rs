@@ -38,6 +38,52 @@ pub async fn conditions_reach_all_nodes_and_end(case: &Case) -> Result<()> {
     host.until(IS_CLEAN).await
 }
 
+/// Lets a test hold back the announcements of activities. `harness.announce()` sends them, and stops holding them back.
+const DELAY_ANNOUNCEMENTS: &str = "const { postMessage } = BroadcastChannel.prototype;
+    const held = [];
+    BroadcastChannel.prototype.postMessage = function (data) {
+        if (data?.word?.Settings?.Activity) held.push([this, data]);
+        else postMessage.call(this, data);
+    };
+    harness.announce = () => {
+        BroadcastChannel.prototype.postMessage = postMessage;
+        for (const [channel, data] of held) channel.postMessage(data);
+        return held.length;
+    }";
+
+/// The second tab starts before it has heard of the first tab's activity.
+pub async fn a_refused_start_leaves_the_conditions_alone(case: &Case) -> Result<()> {
+    let first = case.open_healthy(3, "").await?;
+    let second = case.open("main", "&host=none").await?;
+    second.healthy(3).await?;
+    first.execute(DELAY_ANNOUNCEMENTS).await?;
+    let experiment = "const look = () => new Promise((end) => (harness.end = end));
+        tabraftExperiments.add({ id: 'wait', title: 'Wait', about: '', nodes: 3, settings: { tickMs: 60 }, steps: [{ look }], outcome: () => [] });
+        harness.run = tabraftExperiments.run('wait')";
+    first.execute(experiment).await?;
+    first.until("harness.end").await?;
+    second.refuses("measure", json!([]), "BUSY").await?;
+    ensure!(
+        first.settings().await?["tickMs"] == 60,
+        "the experiment has lost its conditions"
+    );
+    ensure!(first.query::<u64>("return harness.announce()").await? > 0);
+    second
+        .until("(await tabraft.settings()).tickMs === 60")
+        .await?;
+    first.execute("harness.end(''); await harness.run").await?;
+    second
+        .until("(await tabraft.settings()).tickMs !== 60")
+        .await?;
+
+    // A load that begins while a measurement waits for its lock doesn't keep that measurement from starting.
+    let both = "const row = tabraft.measure({ fault: 'none', trials: 1 });
+        tabraft.load({ rate: 20, seconds: 600 });
+        return (await row).trials[0].discarded";
+    ensure!(first.execute(both).await? == "load");
+    Ok(())
+}
+
 pub async fn starting_over_keeps_no_conditions(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "").await?;
     let own = tab.settings().await?;

@@ -15,7 +15,7 @@ use model::activity::Kind;
 use storage::ledger::{self, Experiment};
 
 pub fn install(api: &Api) {
-    // A run that has moved away can end after the next one has begun here.
+    // Calls name their activity, because a run that has moved away can make calls after the next one has begun here.
     let guards = crate::leak(RefCell::<BTreeMap<u64, Rc<Guard>>>::default());
     let guard = move |args: &Arguments| {
         guards
@@ -29,10 +29,21 @@ pub fn install(api: &Api) {
             title: args.text(0, "title")?,
             is_portable: args.0.get(1).is_truthy(),
         };
-        let guard = me.activities.begin(kind).await?;
+        let takes_over = args.0.get(2).is_truthy();
+        let guard = if takes_over {
+            me.activities.take_over(kind).await?
+        } else {
+            me.activities.begin(kind).await?
+        };
         let id = guard.id.0;
         guards.borrow_mut().insert(id, guard.into());
         Ok(number(id))
+    });
+    api.add("lost", move |_, args| async move {
+        // The guard must not be kept during the wait, or the activity could never end.
+        let lost = guard(&args)?.exclusive_lock_lost();
+        lost.await;
+        Ok(JsValue::UNDEFINED)
     });
     api.add("add", move |_, args| async move {
         let guard = guard(&args)?;
@@ -45,7 +56,7 @@ pub fn install(api: &Api) {
     api.add("replace", move |_, args| async move {
         done(guard(&args)?.set_conditions(args.change(1)?).await)
     });
-    api.add_for_nodes("end", move |me, args| async move {
+    api.add("end", move |me, args| async move {
         let guard = guard(&args)?;
         if args.0.get(1).is_truthy() {
             guard.mark_moved();
@@ -53,16 +64,10 @@ pub fn install(api: &Api) {
         guards.borrow_mut().remove(&guard.id.0);
         drop(guard);
         // Real nodes hear of it from their tabs.
-        if me.peers.page.capabilities.time {
-            me.settings.sync().await?;
+        if me.page.capabilities.time {
+            me.control()?.settings.sync().await?;
         }
         Ok(JsValue::UNDEFINED)
-    });
-    api.add("check", |me, _| async move {
-        done(me.activities.check(&Kind::Experiment {
-            title: String::new(),
-            is_portable: false,
-        }))
     });
     api.add_for_nodes("note", |me, args| async move {
         let identity = me.peers.connected().await?.identity;

@@ -24,7 +24,7 @@ use model::measure::plan::Plan;
 use model::measure::row::Row;
 use model::measure::trace::Trace;
 use model::membership::Goal;
-use model::{ApiError, Update};
+use model::{ApiError, Code, Update};
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Progress {
@@ -77,9 +77,15 @@ impl Measure {
     ) -> Result<Vec<Row>, ApiError> {
         let control = self.control()?;
         let by_hand = plan.rows.is_empty();
-        let guard = self.activities.begin(Kind::Measurement { by_hand }).await?;
+        let kind = Kind::Measurement { by_hand };
+        self.activities.check(&kind)?;
+        if self.progress().is_some() {
+            let message = "A measurement is already starting in this tab.";
+            return Err(ApiError::new(Code::Busy, message));
+        }
         self.trace.take();
         let total = (!by_hand).then(|| plan.rows.iter().map(|row| row.trials).sum());
+        // The progress is set before the wait for the lock, so that `stop` works during that wait.
         self.set_progress(Some(Progress {
             done: 0,
             total,
@@ -87,7 +93,7 @@ impl Measure {
             left_ms: plan.estimate_ms(&self.page.settings()),
         }));
         let rows = async {
-            let _alone = undo::lock(control).await?;
+            let guard = self.activities.begin(kind).await?;
             let left = undo::finish_stored(control, self.data).await?;
             if repairs {
                 health::repair_all(control).await?;
@@ -97,7 +103,6 @@ impl Measure {
                 .await
         };
         let rows = rows.await;
-        drop(guard);
         self.set_progress(None);
         rows
     }

@@ -2,69 +2,18 @@
 
 use futures_util::future::try_join_all;
 use gloo_timers::future::TimeoutFuture;
-use serde::Deserialize;
 use tabraft::wire::SCAN_MAX;
 
 use crate::control::Control;
 use crate::data::Data;
-use crate::page::json;
-use browser::clock::within;
-use browser::lock::{self, Held, Mode};
+use crate::page::experiment_note;
+use browser::lock::{self, Mode};
 use model::measure::fault::Fault;
 use model::measure::undo::Undo;
-use model::{ApiError, CallOptions, Change, Code, DiskFault, FaultyLink, names, storage_keys};
+use model::{ApiError, CallOptions, DiskFault, FaultyLink, names};
 use storage::ledger;
-use storage::registry::RegistryError;
 
-/// Other tabs take the lock for a moment after each experiment.
-const LOCK_WAIT_MS: u32 = 2_000;
 const RETRY_MS: u32 = 2_000;
-
-/// What `www/experiments/changes.js` has in `localStorage`. Earlier builds put a measurement's note there too.
-#[derive(Deserialize)]
-struct ExperimentNote {
-    title: String,
-    measure: Option<EarlierUndo>,
-}
-
-#[derive(Default, Deserialize)]
-#[serde(default)]
-struct EarlierUndo {
-    settings: Change,
-    links: Vec<FaultyLink>,
-    node: Option<u64>,
-    counter: bool,
-    prefix: Option<String>,
-}
-
-/// Fails with `BUSY` until the faults of an experiment or of another measurement are undone.
-pub async fn lock(control: &Control) -> Result<Held, ApiError> {
-    let cluster = &control.peers.page.name;
-    let held = within(
-        lock::acquire(&names::faults_lock(cluster), Mode::Wait),
-        LOCK_WAIT_MS,
-    )
-    .await
-    .transpose()
-    .map_err(RegistryError::from)?;
-    let busy = match (
-        held.flatten(),
-        json::load(&storage_keys::experiment(cluster)),
-    ) {
-        (
-            _,
-            Some(ExperimentNote {
-                title,
-                measure: None,
-            }),
-        ) => format!("“{title}” is running. End it first."),
-        (None, _) => {
-            "Another measurement or experiment of this cluster has not ended yet.".to_owned()
-        }
-        (Some(held), _) => return Ok(held),
-    };
-    Err(ApiError::new(Code::Busy, busy))
-}
 
 pub async fn store(control: &Control, undo: &Undo) -> Result<(), ApiError> {
     let identity = control.peers.connected().await?.identity;
@@ -97,11 +46,9 @@ pub async fn when_possible(control: &'static Control, data: &Data) {
 
 /// The caller holds the lock. Returns what is left.
 pub async fn finish_stored(control: &'static Control, data: &Data) -> Result<Undo, ApiError> {
-    let (mut undo, key) = (
-        load(control).await?,
-        storage_keys::experiment(&control.peers.page.name),
-    );
-    if let Some(mut earlier) = json::load::<ExperimentNote>(&key).and_then(|note| note.measure) {
+    let cluster = &control.peers.page.name;
+    let mut undo = load(control).await?;
+    if let Some(mut earlier) = experiment_note::earlier_measurement(cluster) {
         control.settings.configure(earlier.settings).await?;
         let members = control.peers.state().members();
         earlier
@@ -122,7 +69,7 @@ pub async fn finish_stored(control: &'static Control, data: &Data) -> Result<Und
         undo.counter |= earlier.counter;
         undo.prefixes.extend(earlier.prefix);
         store(control, &undo).await?;
-        json::remove(&key);
+        experiment_note::remove(cluster);
     }
     finish(control, data, undo).await
 }

@@ -13,7 +13,7 @@ use super::{Durability, LINK_NAMES, RULE_NAMES, Setting, Settings};
 use crate::activity::{Activity, ActivityId, Kind};
 use crate::merged::{self, Configured, Stamp};
 use crate::names::TabId;
-use crate::{ApiError, Change};
+use crate::{ApiError, Change, Code};
 
 /// How many nodes' reports are kept. Ids grow, so the lowest go first.
 const REPORTS_MAX: usize = 256;
@@ -187,21 +187,22 @@ impl Layers {
             .try_for_each(|running| running.admit(kind, tab))
     }
 
-    /// Gives a new activity its id. It runs once its message is handled. Fails like [`Self::admit`].
-    pub fn begin(&mut self, now_ms: f64, tab: &TabId, kind: Kind) -> Result<Activity, ApiError> {
-        self.admit(tab, &kind)?;
+    /// Gives an id to an activity that [`Self::admit`] has allowed. It runs once its message is handled.
+    ///
+    /// For an exclusive activity, the caller must hold the exclusive lock, because the message ends any older one.
+    pub fn begin(&mut self, now_ms: f64, tab: &TabId, kind: Kind) -> Activity {
         let id = self.stamp(now_ms, tab);
         self.newest_ms = id.0;
         // An experiment that moves here keeps its conditions.
         let moved = self.experiment().filter(|running| running.kind == kind);
-        Ok(Activity {
+        Activity {
             conditions: moved
                 .map(|running| running.conditions.clone())
                 .unwrap_or_default(),
             revised: id.clone(),
             id,
             kind,
-        })
+        }
     }
 
     pub fn is_interrupted(&self, id: &ActivityId) -> bool {
@@ -270,18 +271,31 @@ impl Layers {
         self.changed(now_ms, tab, self.address(|_| true), false)
     }
 
-    /// Replaces the conditions of an activity, unless it has ended.
+    /// Replaces the conditions of an activity.
+    ///
+    /// # Errors
+    /// `CONFLICT` if the new conditions would have no effect, because the activity was replaced or interrupted.
     pub fn revise(
         &self,
         now_ms: f64,
         tab: &TabId,
         id: &ActivityId,
         conditions: Change,
-    ) -> Option<Message> {
-        Some(Message::Activity(Activity {
+    ) -> Result<Message, ApiError> {
+        let refusal = |reason: &str| {
+            let message = format!("The temporary settings were not applied, because {reason}.");
+            ApiError::new(Code::Conflict, message)
+        };
+        if self.is_interrupted(id) {
+            return Err(refusal("somebody has changed a setting"));
+        }
+        let activity = self
+            .activity(id)
+            .ok_or_else(|| refusal("another measurement or experiment has begun"))?;
+        Ok(Message::Activity(Activity {
             conditions,
             revised: self.stamp(now_ms, tab),
-            ..self.activity(id)?.clone()
+            ..activity.clone()
         }))
     }
 
@@ -380,7 +394,7 @@ impl Layers {
     fn on_activity(&mut self, new: Activity) -> Result<(), String> {
         self.defaults.changed(&new.conditions)?;
         self.newest_ms = self.newest_ms.max(new.revised.0);
-        // The newer of two exclusive ones has taken the other's lock.
+        // An exclusive activity gets its id while it holds the exclusive lock, so the older of two has lost that lock.
         let is_rival = |old: &&mut Activity| {
             old.id == new.id || old.kind.is_exclusive() && new.kind.is_exclusive()
         };

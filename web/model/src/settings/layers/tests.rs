@@ -1,6 +1,6 @@
 //! Tabs that open, reload and close at random, while a visitor changes settings and activities begin and end.
-
-use std::collections::VecDeque;
+//!
+//! Messages can be late, and overtake those of other senders. Those of one sender stay in order, as on a `BroadcastChannel`.
 
 use fastrand::Rng;
 
@@ -21,7 +21,10 @@ struct Tab {
     id: TabId,
     address: Address,
     layers: Layers,
-    inbox: VecDeque<Message>,
+    /// The messages that it has yet to handle, each with its sender.
+    inbox: Vec<(TabId, Message)>,
+    /// The activities for whose locks it waits, to learn of their end.
+    watched: Vec<ActivityId>,
     /// What the visitor has typed into its address, and not changed since.
     typed: Change,
 }
@@ -35,7 +38,10 @@ struct World {
     hosts: BTreeMap<u64, TabId>,
     /// What the visitor has last chosen for the cluster.
     chosen: Change,
+    /// The activity that holds the exclusive lock.
     running: Option<Activity>,
+    /// Whether tabs act while messages are still on their way.
+    has_delays: bool,
     /// How often a measurement's conditions were confirmed, and how often nodes differed.
     seen: [u32; 2],
 }
@@ -74,8 +80,9 @@ impl World {
     }
 
     fn send(&mut self, from: usize, message: &Message) {
-        for at in (0..self.tabs.len()).filter(|at| *at != from) {
-            self.tabs[at].inbox.push_back(message.clone());
+        let sender = self.tabs[from].id.clone();
+        for tab in self.tabs.iter_mut().filter(|tab| tab.id != sender) {
+            tab.inbox.push((sender.clone(), message.clone()));
         }
     }
 
@@ -92,17 +99,53 @@ impl World {
         self.publish(at, tab.layers.report(nodes.collect()));
     }
 
-    /// Tabs get their messages at different speeds.
-    fn deliver(&mut self) {
-        while let Some(at) = self.rng.choice(Vec::from_iter(
-            (0..self.tabs.len()).filter(|at| !self.tabs[*at].inbox.is_empty()),
-        )) {
-            let message = self.tabs[at].inbox.pop_front().unwrap();
-            self.apply(at, message);
+    /// Lets a random tab handle one message, or notice that an activity's lock is free. Returns `false` if nothing is left.
+    fn deliver_one(&mut self) -> bool {
+        enum Due {
+            Message(usize),
+            FreeLock(usize),
         }
+        let held = self.running.as_ref().map(|activity| &activity.id);
+        let mut due = Vec::new();
+        for (at, tab) in self.tabs.iter().enumerate() {
+            for (place, (sender, _)) in tab.inbox.iter().enumerate() {
+                if tab.inbox[..place].iter().all(|(other, _)| other != sender) {
+                    due.push((at, Due::Message(place)));
+                }
+            }
+            for (place, id) in tab.watched.iter().enumerate() {
+                if Some(id) != held {
+                    due.push((at, Due::FreeLock(place)));
+                }
+            }
+        }
+        let Some((at, next)) = self.rng.choice(due) else {
+            return false;
+        };
+        let tab = &mut self.tabs[at];
+        let message = match next {
+            Due::Message(place) => tab.inbox.remove(place).1,
+            Due::FreeLock(place) => Message::Ended(tab.watched.remove(place)),
+        };
+        if let Message::Activity(activity) = &message
+            && tab.layers.activity(&activity.id).is_none()
+        {
+            tab.watched.push(activity.id.clone());
+        }
+        let concerns_activities = matches!(message, Message::Activity(_) | Message::Ended(_));
+        self.apply(at, message);
+        if concerns_activities {
+            self.check_holder();
+        }
+        true
+    }
+
+    fn deliver(&mut self) {
+        while self.deliver_one() {}
     }
 
     fn open(&mut self, address: Address, typed: Change, is_reload: bool) {
+        self.deliver();
         self.now_ms += 10.0;
         let (id, at) = (self.now_ms.to_string(), self.tabs.len());
         let mut layers = Layers::new(address.settings().0, address.names());
@@ -113,7 +156,8 @@ impl World {
             id,
             address,
             layers,
-            inbox: VecDeque::new(),
+            inbox: Vec::new(),
+            watched: Vec::new(),
             typed,
         });
         for other in 0..at {
@@ -123,7 +167,6 @@ impl World {
             self.report(other);
         }
         shared.inspect(|message| self.send(at, message));
-        self.deliver();
     }
 
     fn open_typed(&mut self) {
@@ -151,31 +194,32 @@ impl World {
         }
     }
 
+    /// The tab that holds the exclusive lock, and its activity.
+    fn holder(&self) -> Option<(usize, ActivityId)> {
+        let activity = self.running.as_ref()?;
+        let at = self.tabs.iter().position(|tab| tab.id == activity.tab())?;
+        Some((at, activity.id.clone()))
+    }
+
     fn end_activity(&mut self) {
-        if let Some(Activity { id, .. }) = self.running.take() {
-            (0..self.tabs.len()).for_each(|at| self.apply(at, Message::Ended(id.clone())));
+        if let Some((at, id)) = self.holder() {
+            self.running = None;
+            self.publish(at, Message::Ended(id));
         }
     }
 
+    /// A closed tab sends nothing. The others only notice that its locks are free.
     fn close(&mut self, at: usize) -> Tab {
+        self.deliver();
         let tab = self.tabs.remove(at);
         self.hosts.retain(|_, host| *host != tab.id);
-        if self
-            .running
-            .as_ref()
-            .is_some_and(|activity| activity.tab() == tab.id)
-        {
-            self.end_activity();
-        }
-        self.deliver();
+        self.running.take_if(|activity| activity.tab() == tab.id);
         tab
     }
 
     fn choose(&mut self, at: usize, change: Change) {
-        let experiment = self
-            .running
-            .as_ref()
-            .filter(|activity| !activity.kind.is_measurement());
+        // A tab that has not heard of an experiment takes the whole change for the visitor's own.
+        let experiment = self.tabs[at].layers.experiment();
         self.expect(
             &change.only(|name| experiment.is_none_or(|activity| !activity.conditions.has(name))),
         );
@@ -187,34 +231,63 @@ impl World {
         }
     }
 
-    fn begin(&mut self, at: usize, mut conditions: Change) {
-        let Tab { id, layers, .. } = &mut self.tabs[at];
-        let mut kind = Kind::Measurement { by_hand: false };
-        if self.running.is_some() {
-            return assert!(layers.admit(id, &kind).is_err());
-        }
-        if self.rng.bool() {
-            conditions = Change::to(&layers.own()).then(conditions);
+    /// Does what `Activities::begin` does. An experiment steals the exclusive lock from an experiment in another tab.
+    fn begin(&mut self, at: usize, conditions: Change) {
+        let kind = if self.rng.bool() {
+            Kind::Measurement { by_hand: false }
         } else {
-            kind = Kind::Experiment {
+            Kind::Experiment {
                 title: String::new(),
-                is_portable: false,
-            };
-        }
-        let activity = Activity {
-            conditions,
-            ..layers.begin(self.now_ms, id, kind).unwrap()
+                is_portable: true,
+            }
         };
-        self.publish(at, Message::Activity(activity.clone()));
-        // The other tabs haven't heard of it yet.
-        self.check_reports(at);
-        self.deliver();
-        assert!(
-            self.tabs
-                .iter()
-                .all(|tab| tab.layers.get().less(&activity.conditions).is_empty())
-        );
-        self.running = Some(activity);
+        let holder = self.holder();
+        let Tab { id, layers, .. } = &mut self.tabs[at];
+        if let Some(running) = &self.running {
+            let involves_measurement = kind.is_measurement() || running.kind.is_measurement();
+            if involves_measurement && layers.activity(&running.id).is_some() {
+                assert!(layers.admit(id, &kind).is_err());
+            }
+            if involves_measurement || running.tab() == id {
+                return;
+            }
+        }
+        // A tab refuses while it has not heard of the end of the last activity.
+        if layers.admit(id, &kind).is_err() {
+            return assert!(self.has_delays);
+        }
+        let activity = layers.begin(self.now_ms, id, kind);
+        if let Some((loser, lost)) = holder {
+            self.tabs[loser].watched.push(lost);
+        }
+        self.running = Some(activity.clone());
+        self.publish(at, Message::Activity(activity));
+        self.set_conditions(conditions);
+        if !self.has_delays {
+            // The other tabs haven't heard of it yet.
+            self.check_reports(at);
+        }
+    }
+
+    /// The holder of the exclusive lock replaces its conditions. They must take effect, or be refused.
+    fn set_conditions(&mut self, mut conditions: Change) {
+        let Some((at, id)) = self.holder() else {
+            return;
+        };
+        let tab = &self.tabs[at];
+        if tab.layers.experiment().is_none() {
+            conditions = Change::to(&tab.layers.own()).then(conditions);
+        }
+        match tab
+            .layers
+            .revise(self.now_ms, &tab.id, &id, conditions.clone())
+        {
+            Ok(message) => {
+                self.publish(at, message);
+                assert!(self.tabs[at].layers.get().less(&conditions).is_empty());
+            }
+            Err(_) => assert!(tab.layers.is_interrupted(&id)),
+        }
     }
 
     fn step(&mut self) {
@@ -223,7 +296,12 @@ impl World {
             return self.open_typed();
         };
         let change = Change::of(&self.random_pairs());
-        match self.rng.u8(..12) {
+        let action = self.rng.u8(..if self.has_delays { 24 } else { 14 });
+        // Opening and closing tabs and moving nodes take much longer than a message does.
+        if matches!(action, 0..=5 | 10 | 11) {
+            self.deliver();
+        }
+        match action {
             0 => self.open_typed(),
             // Open tab
             1 => {
@@ -245,16 +323,37 @@ impl World {
                 }
             }
             4 | 5 => _ = self.close(at),
-            6 => self.choose(at, change),
-            7 | 8 => self.begin(at, change),
-            9 => self.end_activity(),
-            _ => {
+            6 | 14 | 15 => self.choose(at, change),
+            7 | 8 | 16..=18 => self.begin(at, change),
+            9 | 19 | 20 => self.end_activity(),
+            10 | 11 => {
                 self.hosts
                     .insert(self.rng.choice(NODES).unwrap(), self.tabs[at].id.clone());
                 self.report(at);
             }
+            _ => self.set_conditions(change),
         }
-        self.deliver();
+        self.check_holder();
+        if self.has_delays && self.rng.u8(..5) > 0 {
+            for _ in 0..self.rng.u8(..6) {
+                self.deliver_one();
+            }
+        } else {
+            self.deliver();
+            self.check();
+        }
+    }
+
+    /// Whatever is still on its way, the holder of the exclusive lock must keep its activity and its conditions.
+    fn check_holder(&self) {
+        let Some((at, id)) = self.holder() else {
+            return;
+        };
+        let layers = &self.tabs[at].layers;
+        let activity = layers
+            .activity(&id)
+            .expect("the holder has lost its activity");
+        assert!(layers.is_interrupted(&id) || layers.get().less(&activity.conditions).is_empty());
     }
 
     /// A row gets a tab's settings only if they are confirmed. Then every node must have them.
@@ -280,7 +379,11 @@ impl World {
         self.seen[usize::from(!others.is_empty())] += u32::from(!running.is_empty());
     }
 
+    /// Checks what must hold once all messages have arrived.
     fn check(&mut self) {
+        let running = self
+            .holder()
+            .and_then(|(at, id)| self.tabs[at].layers.activity(&id).cloned());
         assert_eq!(self.storage, Settings::default().less(&self.chosen));
         for at in 0..self.tabs.len() {
             let Tab { layers, typed, .. } = &self.tabs[at];
@@ -288,29 +391,63 @@ impl World {
                 .then(self.chosen.clone())
                 .then(typed.clone());
             assert_eq!(Change::to(&layers.own()), expected);
-            assert!(self.running.is_some() || Change::to(layers.get()) == expected);
+            assert_eq!(layers.activities(), running.as_slice());
+            let conditions = running
+                .as_ref()
+                .filter(|activity| !layers.is_interrupted(&activity.id))
+                .map(|activity| activity.conditions.clone());
+            assert_eq!(
+                Change::to(layers.get()),
+                expected.then(conditions.unwrap_or_default())
+            );
             self.check_reports(at);
         }
     }
 }
 
-#[test]
-fn the_last_choice_returns_and_no_row_names_what_a_node_lacks() {
+/// Returns the sums of [`World::seen`].
+fn run_seeds(has_delays: bool, seeds: u64, steps: usize) -> [u32; 2] {
     let mut seen = [0; 2];
-    for seed in 0..200 {
+    for seed in 0..seeds {
         println!("seed {seed}");
         let mut world = World {
             rng: Rng::with_seed(seed),
             seen,
+            has_delays,
             ..World::default()
         };
-        for _ in 0..60 {
+        for _ in 0..steps {
             world.step();
-            world.check();
         }
         seen = world.seen;
     }
+    seen
+}
+
+#[test]
+fn the_last_choice_returns_and_no_row_names_what_a_node_lacks() {
+    let seen = run_seeds(false, 200, 70);
     assert!(seen.iter().all(|count| *count > 500), "{seen:?}");
+}
+
+#[test]
+fn tabs_agree_although_messages_are_late_and_reordered() {
+    let seen = run_seeds(true, 100, 100);
+    assert!(seen.iter().all(|count| *count > 200), "{seen:?}");
+}
+
+#[test]
+fn an_activity_that_was_replaced_cannot_set_conditions() {
+    let tab = "A".to_owned();
+    let mut layers = Layers::new(Settings::default(), [].into_iter());
+    let kind = Kind::Measurement { by_hand: false };
+    let first = layers.begin(1.0, &tab, kind.clone());
+    let second = layers.begin(2.0, &"B".to_owned(), kind);
+    for activity in [&first, &second] {
+        layers.handle(Message::Activity(activity.clone())).unwrap();
+    }
+    let revised = layers.revise(3.0, &tab, &first.id, Change::default());
+    assert_eq!(revised.unwrap_err().code, Code::Conflict);
 }
 
 #[test]
@@ -319,9 +456,7 @@ fn a_change_ends_a_measurement_and_is_in_force_at_once() {
         "A".to_owned(),
         Layers::new(Settings::default(), [].into_iter()),
     );
-    let mut activity = layers
-        .begin(1.0, &tab, Kind::Measurement { by_hand: false })
-        .unwrap();
+    let mut activity = layers.begin(1.0, &tab, Kind::Measurement { by_hand: false });
     activity.conditions = Change::of(&[("tick_ms", "100"), ("succession", "off")]);
     layers.handle(Message::Activity(activity.clone())).unwrap();
     let mut choose = |tick| {
