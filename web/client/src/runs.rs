@@ -1,6 +1,6 @@
 //! Saves and opens runs as files. The page's views record them and show them.
 
-use std::cell::OnceCell;
+use std::cell::{Cell, OnceCell};
 use std::rc::Rc;
 
 use futures_util::future::LocalBoxFuture;
@@ -41,6 +41,8 @@ pub struct Runs {
     page: &'static PageState,
     time: &'static Time,
     recorder: OnceCell<Rc<dyn Recorder>>,
+    /// Whether `close` was called after the last call that opens a file.
+    is_closed: Cell<bool>,
 }
 
 impl Runs {
@@ -49,6 +51,7 @@ impl Runs {
             page,
             time,
             recorder: OnceCell::new(),
+            is_closed: Cell::new(false),
         }
     }
 
@@ -86,12 +89,29 @@ impl Runs {
     /// # Errors
     /// `BAD_FILE` with what is wrong. Then nothing is changed. `BROWSER`.
     pub async fn open(&self, file: &Blob) -> Result<(), ApiError> {
+        self.unless_closed(self.read_file(file)).await
+    }
+
+    /// Reading a file takes time. If `close` is called meanwhile, the page must end up showing the live cluster.
+    async fn unless_closed(
+        &self,
+        open: impl Future<Output = Result<(), ApiError>>,
+    ) -> Result<(), ApiError> {
+        self.is_closed.set(false);
+        open.await?;
+        if self.is_closed.get() {
+            self.close()?;
+        }
+        Ok(())
+    }
+
+    async fn read_file(&self, file: &Blob) -> Result<(), ApiError> {
         let recorder = self.recorder()?;
         if self.time.open_file(file).await? {
             return Ok(());
         }
         if !saved_file::is_ours(file).await? {
-            return self.open_trace(std::slice::from_ref(file)).await;
+            return self.read_trace(std::slice::from_ref(file)).await;
         }
         let bytes = saved_file::read(file, Kind::Run, async |_| {}).await?;
         let wrong = |error| bad_file(Kind::Run, &error, bytes.len() as f64);
@@ -103,6 +123,10 @@ impl Runs {
     /// # Errors
     /// `BAD_FILE` with what is wrong. Then nothing is changed. `BROWSER`.
     pub async fn open_trace(&self, files: &[Blob]) -> Result<(), ApiError> {
+        self.unless_closed(self.read_trace(files)).await
+    }
+
+    async fn read_trace(&self, files: &[Blob]) -> Result<(), ApiError> {
         let (mut read, mut size) = (Vec::new(), 0.0);
         for (place, file) in files.iter().enumerate() {
             let name = file.dyn_ref::<File>().map(File::name);
@@ -122,6 +146,7 @@ impl Runs {
     /// # Errors
     /// `CLOSED`: the page doesn't show anything yet.
     pub fn close(&self) -> Result<(), ApiError> {
+        self.is_closed.set(true);
         self.recorder()?.close();
         Ok(())
     }

@@ -216,3 +216,31 @@ pub async fn load_from_the_page(case: &Case) -> Result<()> {
     tab.agreement(3).await?;
     Ok(())
 }
+
+/// A call that ends something also ends it while it is still starting.
+pub async fn an_early_stop_is_not_lost(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(1, "").await?;
+    let at_start = "addEventListener('tabraft', () => {
+            window.earlyLoad = tabraft.load({ rate: 20, seconds: 3 });
+            tabraft.stopLoad();
+        })";
+    tab.cdp(
+        "Page.addScriptToEvaluateOnNewDocument",
+        json!({ "source": at_start }),
+    )
+    .await?;
+    tab.reload().await?;
+    let figures = tab.execute("return earlyLoad").await?;
+    ensure!(
+        figures["acknowledged"] == 0 && figures["errors"] == json!({}),
+        "{figures}"
+    );
+
+    // The page's buttons refuse to act while it shows a recording.
+    tab.healthy(1).await?;
+    let close_early =
+        "await Promise.all([tabraft.openRun(await tabraft.exportRun()), tabraft.closeRun()])";
+    tab.execute(close_early).await?;
+    tab.press("load-start").await?;
+    tab.until("(await tabraft.loadFigures()).running").await
+}

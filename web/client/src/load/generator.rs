@@ -36,7 +36,7 @@ pub struct LoadGenerator {
     pub(super) page: &'static PageState,
     pub(super) data: &'static Data,
     pub(crate) activities: Activities,
-    /// Counts the calls of `stop`, which also end a load that waits for its lock.
+    /// Counts the calls of `stop`, which also end a load that still waits for the page or for its lock.
     stops: Cell<u64>,
     running: RefCell<Option<Rc<Load>>>,
     /// The figures of the last load.
@@ -95,8 +95,8 @@ impl LoadGenerator {
     /// As [`LoadGenerator::run`].
     pub async fn start(&'static self, plan: Plan) -> Result<(), ApiError> {
         plan.check()?;
-        let store = self.data.store().await?;
         let stops = self.stops.get();
+        let store = self.data.store().await?;
         let guard = self.activities.begin(Kind::Load).await?;
         let now = ticking_ms();
         let load = Rc::new(Load {
