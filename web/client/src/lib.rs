@@ -14,6 +14,7 @@
 //! - [`kinds`]: what differs between tabs, rooms, simulated clusters and etcd
 //! - [`load`]: generated load and benchmarks
 //! - [`activities`]: begins and ends measurements, experiments, loads and speed tests
+//! - `suspensions`: notices when the browser was suspended
 //! - [`control`]: nodes, members, links, disks, snapshots and settings
 //! - [`time`]: the time of a simulated cluster
 //! - [`data`]: reads and writes, and the linearizability checker
@@ -37,6 +38,7 @@ mod requests;
 pub mod reset;
 pub mod runs;
 pub mod state;
+mod suspensions;
 mod tabs;
 pub mod time;
 mod workers;

@@ -5,6 +5,7 @@ use std::time::Duration;
 use crate::header::Header;
 use tabraft_browser_tests::case::workspace;
 use tabraft_browser_tests::prelude::*;
+use tabraft_browser_tests::processes;
 use tabraft_browser_tests::runner::number_from;
 
 const SHORT: &str = "&tick_ms=30";
@@ -246,6 +247,34 @@ pub async fn slow_links_are_named_as_the_cause(case: &Case) -> Result<()> {
     .await?;
     tab.press("help").await?;
     tab.until(IS_CLEAN).await
+}
+
+/// While the measurement waits for a follower to catch up, the browser is suspended for longer than that wait may take.
+pub async fn a_suspension_does_not_end_a_measurement(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, SHORT).await?;
+    let follower = tab.healthy(3).await? % 3 + 1;
+    for other in [follower % 3 + 1, (follower + 1) % 3 + 1] {
+        tab.call("link", json!([other, follower, { "delayMs": 60_000 }]))
+            .await?;
+    }
+    tab.put("k", "v").await?;
+    let start = "harness.stop = new AbortController();
+        harness.row = tabraft.measure({ signal: harness.stop.signal }).catch((error) => (harness.error = error.message))";
+    tab.execute(start).await?;
+    let keeps_waiting = async || {
+        let error = tab.execute("return harness.error").await?;
+        ensure!(error.is_null(), "{error}");
+        Ok(())
+    };
+    all_along("the measurement", Duration::from_secs(3), keeps_waiting).await?;
+    let pids = case.browser.pids().await?;
+    processes::freeze(&pids, true);
+    tokio::time::sleep(Duration::from_secs(27)).await;
+    processes::freeze(&pids, false);
+    all_along("the measurement", Duration::from_secs(3), keeps_waiting).await?;
+    tab.execute("harness.stop.abort(); await harness.row")
+        .await?;
+    keeps_waiting().await
 }
 
 pub async fn messages_move_no_control(case: &Case) -> Result<()> {

@@ -17,6 +17,7 @@ use crate::control::Control;
 use crate::control::timer::Timer;
 use crate::error::browser_error;
 use crate::state::updates::Subscriber;
+use crate::suspensions::Suspensions;
 use crate::tabs::CALL_TIMEOUT_MS;
 use browser::clock::{wall_ms, within};
 use browser::deadline::Deadline;
@@ -55,6 +56,7 @@ pub struct Run<'a> {
     /// Who waits for the next tick.
     sleepers: Rc<RefCell<Vec<oneshot::Sender<f64>>>>,
     _timer: Timer,
+    pub suspensions: Rc<Suspensions>,
 }
 
 fn changed(what: &str) -> ApiError {
@@ -99,6 +101,7 @@ impl<'a> Run<'a> {
             undo: left.into(),
             rows: RefCell::default(),
             sleepers,
+            suspensions: Suspensions::watch()?.into(),
             _timer: timer.map_err(browser_error("The measurement's timer did not start"))?,
         })
     }
@@ -154,12 +157,17 @@ impl<'a> Run<'a> {
         }
         // All nodes get this tab's settings, whatever their own addresses say.
         let own = Change::to(&self.measure.page.layers().own());
-        self.guard.set_conditions(own.clone()).await?;
+        self.set_conditions(own.clone()).await?;
         if plan.rows.is_empty() {
             self.by_hand().await
         } else {
             self.in_turns(plan, &own).await
         }
+    }
+
+    async fn set_conditions(&self, conditions: Change) -> Result<(), ApiError> {
+        let set = async || self.guard.set_conditions(conditions.clone()).await;
+        self.suspensions.retry(set).await
     }
 
     async fn check_plan(&self, rows: &[Planned]) -> Result<(), ApiError> {
@@ -202,8 +210,7 @@ impl<'a> Run<'a> {
             if health::links(control) != links {
                 return Err(changed("A link or a member"));
             }
-            self.guard
-                .set_conditions(own.clone().then(planned.change.clone()))
+            self.set_conditions(own.clone().then(planned.change.clone()))
                 .await?;
             self.planned_trial(place, planned.failure).await?;
             trial_ms[place] = f64::midpoint(trial_ms[place], wall_ms() - began_ms);
@@ -232,7 +239,7 @@ impl<'a> Run<'a> {
     }
 
     async fn planned_trial(&self, place: usize, failure: Failure) -> Result<(), ApiError> {
-        self.settle().await?;
+        self.suspensions.retry(async || self.settle().await).await?;
         let Some(target) = Target::choose(failure, &self.control.status(), random_number())
             .filter(|_| !self.is_stopped())
         else {
@@ -253,11 +260,11 @@ impl<'a> Run<'a> {
         self.add_trial(place, &result)?;
         // Slow or lossy links can keep the nodes from electing the leader that the check needs.
         if result.outcome.until_repaired {
-            self.guard
-                .set_conditions(self.guard.conditions().then(Change::clear_links()))
+            self.set_conditions(self.guard.conditions().then(Change::clear_links()))
                 .await?;
         }
-        self.read_back(Some(place), writes, self.patience()).await
+        self.read_back(Some(place), writes, self.patience_ms())
+            .await
     }
 
     fn slow_links(&self) -> Option<model::settings::SlowLinks> {
@@ -292,11 +299,7 @@ impl<'a> Run<'a> {
                 }
                 self.trial(None).await
             };
-            let (checked, trial) = join(
-                self.read_back(place, writes, Deadline::after(f64::INFINITY)),
-                next,
-            )
-            .await;
+            let (checked, trial) = join(self.read_back(place, writes, f64::INFINITY), next).await;
             let trial = checked.and(trial)?;
             unchecked = (None, trial.borrow().writes());
             let Some(result) = trial.borrow().result() else {
@@ -310,7 +313,7 @@ impl<'a> Run<'a> {
             self.add_trial(place, &result)?;
             unchecked.0 = Some(place);
         }
-        self.read_back(unchecked.0, unchecked.1, self.patience())
+        self.read_back(unchecked.0, unchecked.1, self.patience_ms())
             .await
     }
 
@@ -318,7 +321,7 @@ impl<'a> Run<'a> {
     async fn settle(&self) -> Result<(), ApiError> {
         let (control, deadline, faults_deadline) = (
             self.control,
-            self.patience(),
+            Deadline::after(self.patience_ms()),
             Deadline::after(CALL_TIMEOUT_MS.into()),
         );
         control.peers.refresh().await?;
@@ -370,13 +373,13 @@ impl<'a> Run<'a> {
         &self,
         place: Option<usize>,
         mut writes: Writes,
-        deadline: Deadline,
+        patience_ms: f64,
     ) -> Result<(), ApiError> {
         let (data, options) = (self.measure.data, CallOptions::default());
         for numbers in writes.clone().scans(0) {
             let prefix = writes.scan_prefix(numbers.start);
             let Some(pairs) = self
-                .retry(deadline, || data.scan(&prefix, SCAN_MAX, options))
+                .retry(patience_ms, || data.scan(&prefix, SCAN_MAX, options))
                 .await?
             else {
                 return Ok(());
@@ -408,7 +411,7 @@ impl<'a> Run<'a> {
             } else {
                 usize::MAX
             };
-            self.retry(deadline, || {
+            self.retry(patience_ms, || {
                 delete_keys(data, &writes.prefix, at_once, options)
             })
             .await?;
@@ -416,19 +419,23 @@ impl<'a> Run<'a> {
         Ok(())
     }
 
-    /// `None` if the call fails after the measurement was stopped.
+    /// Repeats a call until it succeeds or the time is up. Returns `None` if it fails after the measurement was stopped.
     async fn retry<T, F: Future<Output = Result<T, ApiError>>>(
         &self,
-        deadline: Deadline,
+        patience_ms: f64,
         call: impl Fn() -> F,
     ) -> Result<Option<T>, ApiError> {
-        loop {
-            match call().await {
-                Err(_) if self.is_stopped() => return Ok(None),
-                Err(_) if !deadline.is_over() => self.sleep().await,
-                result => return result.map(Some),
+        let until_deadline = async || {
+            let deadline = Deadline::after(patience_ms);
+            loop {
+                match call().await {
+                    Err(_) if self.is_stopped() => return Ok(None),
+                    Err(_) if !deadline.is_over() => self.sleep().await,
+                    result => return result.map(Some),
+                }
             }
-        }
+        };
+        self.suspensions.retry(until_deadline).await
     }
 
     fn add_row(&self, failure: Failure, conditions: Conditions, by_hand: bool) -> usize {
@@ -500,8 +507,8 @@ impl<'a> Run<'a> {
     }
 
     /// How long the cluster gets between two trials. It forgets a hanging disk in about as long as a fault can last.
-    fn patience(&self) -> Deadline {
-        Deadline::after(20_000.0 + 2.0 * self.longest_fault_ms())
+    fn patience_ms(&self) -> f64 {
+        20_000.0 + 2.0 * self.longest_fault_ms()
     }
 
     pub fn is_stopped(&self) -> bool {

@@ -96,8 +96,10 @@ impl Run<'_> {
                     }
                     (Output::Repair, _) => {
                         let undo = self.undo.borrow().clone();
+                        let suspensions = self.suspensions.clone();
                         task = Some(spawn(async move {
-                            repair(control, &undo)
+                            suspensions
+                                .retry(async || repair(control, &undo).await)
                                 .inspect(|_| trial.borrow_mut().on_repaired())
                                 .await
                         }));

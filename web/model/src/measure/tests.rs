@@ -484,6 +484,25 @@ fn a_repair_that_does_not_help_ends_the_row() {
 }
 
 #[test]
+fn a_suspension_before_the_fault_does_not_end_the_trial() {
+    let world = World::crash(100).run(|world, now, _| {
+        world.is_frozen = (30..35_000).contains(&now);
+        world.is_stalled = now < 35_100;
+    });
+    assert!(world.outcome().wait_ms.is_some());
+}
+
+#[test]
+fn a_suspension_after_the_repair_is_no_failure_to_recover() {
+    let world = World::crash(FOREVER).run(|world, now, _| {
+        let since_repair = world.repair_ms.map(|repair_ms| now - repair_ms);
+        world.is_frozen = since_repair.is_some_and(|ms| ms < 35_000);
+        world.is_stalled = since_repair.is_some_and(|ms| ms < 35_100);
+    });
+    assert!(!world.outcome().outlasted_repair);
+}
+
+#[test]
 fn a_short_election_is_shown_and_its_frame_is_no_wait() {
     let stalled_from = |from_ms: u64| {
         World::crash(25)

@@ -28,6 +28,8 @@ use crate::ledger::writes::Writes;
 pub const WRITE_EVERY_MS: f64 = 20.0;
 /// A later tick would add to the wait.
 const LATE_MS: f64 = 250.0;
+/// A longer gap between two ticks of a timer means that the browser was suspended.
+pub const SUSPENDED_MS: f64 = 2_000.0;
 /// A fault lasts at least and at most so many election timeouts.
 pub const HOLD_TIMEOUTS: f64 = 4.0;
 pub const GIVE_UP_TIMEOUTS: f64 = 12.0;
@@ -152,6 +154,8 @@ pub struct Trial {
     began_ms: f64,
     tick_ms: f64,
     late_ticks_ms: Vec<f64>,
+    /// When the last suspension of the browser ended, or else when the trial began.
+    resumed_ms: f64,
 }
 
 impl Trial {
@@ -166,6 +170,7 @@ impl Trial {
             began_ms: now_ms,
             tick_ms: now_ms,
             late_ticks_ms: Vec::new(),
+            resumed_ms: now_ms,
         }
     }
 
@@ -176,6 +181,9 @@ impl Trial {
         }
         if queued_ms.max(now_ms - self.tick_ms - WRITE_EVERY_MS) > LATE_MS {
             self.late_ticks_ms.push(now_ms);
+        }
+        if now_ms - self.tick_ms > SUSPENDED_MS {
+            self.resumed_ms = now_ms;
         }
         self.tick_ms = now_ms;
         let mut outputs = Vec::new();

@@ -69,8 +69,10 @@ impl Trial {
         None
     }
 
+    /// After a suspension of the browser, the cluster gets the whole time again.
     fn is_out_of_patience(&self, since_ms: f64) -> bool {
-        self.tick_ms - since_ms >= NO_WRITES_MS + self.timeouts_ms(GIVE_UP_TIMEOUTS)
+        self.tick_ms - since_ms.max(self.resumed_ms)
+            >= NO_WRITES_MS + self.timeouts_ms(GIVE_UP_TIMEOUTS)
     }
 
     /// A node that returns with a later term forces an election, so writes go on until all nodes agree.
