@@ -250,7 +250,9 @@ declare namespace Tabraft {
   };
   type Ops = { ops?: number; inFlight?: number; valueBytes?: number };
   type Rate = { opsPerSecond: number; p50Ms: number; p99Ms: number };
-  type Speed = Rate & { ops: number; seconds: number };
+  /** `disturbedBy` lists what else happened during the speed test, and may have changed its figures. */
+  type Speed = Rate & { ops: number; seconds: number; disturbedBy: Disturbance[] };
+  type Disturbance = "load" | "speed-test" | "key-deletion" | "keep-writing" | "experiment" | "measurement" | "suspension";
   type CheckedSpeed = Speed & { linearizable: boolean; judged: number };
   type Floor = { roundTripMs: number; workerRoundTripMs: number; transactionMs: number };
   type Etcd = { endpoints: string | string[]; user?: string; password?: string };

@@ -17,6 +17,7 @@ use browser::lock::{self, Held, Mode};
 use model::activity::{ActivityId, Kind};
 use model::names::{self, TabId};
 use model::settings::layers::Message;
+use model::speed::Disturbance;
 use model::{ApiError, Change, Code, Update};
 use storage::registry::RegistryError;
 
@@ -31,7 +32,7 @@ pub struct Activities {
 
 /// Its activity ends when it is dropped.
 pub struct Guard {
-    activities: Activities,
+    pub(crate) activities: Activities,
     pub id: ActivityId,
     /// The task that holds its lock, if the cluster has other tabs.
     _lock: Option<RemoteHandle<()>>,
@@ -56,6 +57,19 @@ impl Activities {
     /// `BUSY` if something runs that excludes this kind, in any tab.
     pub(crate) fn check(self, kind: &Kind) -> Result<(), ApiError> {
         self.page.layers().admit(&self.tab(), kind)
+    }
+
+    /// What uses the cluster now, in any tab, besides the speed test with this id.
+    pub(crate) fn disturbances_of(self, speed_test: &ActivityId) -> Vec<Disturbance> {
+        let layers = self.page.layers();
+        let keeps_writing = self.control.is_some_and(|control| control.counter.is_on());
+        layers
+            .activities()
+            .iter()
+            .filter(|activity| activity.id != *speed_test)
+            .map(|activity| Disturbance::from(&activity.kind))
+            .chain(keeps_writing.then_some(Disturbance::KeepWriting))
+            .collect()
     }
 
     /// Begins an activity, and announces it to all tabs.

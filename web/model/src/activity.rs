@@ -21,6 +21,8 @@ pub enum Kind {
     },
     Load,
     SpeedTest,
+    /// *Delete them* deletes the keys that loads and speed tests have left.
+    KeyDeletion,
 }
 
 impl Kind {
@@ -55,6 +57,7 @@ impl Activity {
             Kind::Experiment { title, .. } => &format!("“{title}”"),
             Kind::Load => "A load",
             Kind::SpeedTest => "A speed test",
+            Kind::KeyDeletion => "A deletion of test keys",
         };
         match tab_name(self.tab()) {
             _ if self.tab() == tab => format!("{what} is running."),
@@ -67,10 +70,13 @@ impl Activity {
     /// `BUSY` if `tab` can't begin the `wanted` activity beside this one.
     pub fn admit(&self, wanted: &Kind, tab: &str) -> Result<(), ApiError> {
         let is_refused = match wanted {
-            Kind::Measurement { .. } => true,
+            // A trial beside a deletion doesn't count.
+            Kind::Measurement { .. } => self.kind != Kind::KeyDeletion,
             // Experiments take over from each other by their lock.
             Kind::Experiment { .. } => self.kind.is_measurement(),
-            Kind::SpeedTest => self.kind.is_measurement() || self.kind == Kind::Load,
+            Kind::SpeedTest | Kind::KeyDeletion => {
+                self.kind.is_measurement() || self.kind == Kind::Load
+            }
             // Each tab has one generator. A trial beside a load doesn't count.
             Kind::Load => self.kind == Kind::Load && self.tab() == tab,
         };

@@ -2,6 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::activity;
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
     Put,
@@ -18,7 +20,33 @@ pub struct Load {
     pub kind: Kind,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
+/// Something that happened during a speed test, and may have changed its figures.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Disturbance {
+    Load,
+    SpeedTest,
+    KeyDeletion,
+    KeepWriting,
+    Experiment,
+    Measurement,
+    /// The browser was suspended, and that time is part of the figures.
+    Suspension,
+}
+
+impl From<&activity::Kind> for Disturbance {
+    fn from(kind: &activity::Kind) -> Self {
+        match kind {
+            activity::Kind::Load => Self::Load,
+            activity::Kind::SpeedTest => Self::SpeedTest,
+            activity::Kind::KeyDeletion => Self::KeyDeletion,
+            activity::Kind::Experiment { .. } => Self::Experiment,
+            activity::Kind::Measurement { .. } => Self::Measurement,
+        }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Figures {
     pub ops: u64,
@@ -26,6 +54,8 @@ pub struct Figures {
     pub ops_per_second: f64,
     pub p50_ms: f64,
     pub p99_ms: f64,
+    /// Empty if the speed test had the cluster to itself, as far as this tab knows.
+    pub disturbed_by: Vec<Disturbance>,
     #[serde(flatten)]
     pub beside: Option<Beside>,
 }

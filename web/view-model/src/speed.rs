@@ -1,7 +1,7 @@
 //! The results of a speed test, as rows and as a sentence.
 
 use crate::text::figures::{duration, grouped};
-use model::speed::{Figures, Kind, Load};
+use model::speed::{Disturbance, Figures, Kind, Load};
 
 pub struct Row {
     pub what: String,
@@ -41,6 +41,26 @@ fn calls(kind: Kind) -> &'static str {
         Kind::Put => "writes",
         Kind::Get => "linearizable reads",
     }
+}
+
+/// Warns that the figures may not show the cluster's speed. `None` if nothing disturbed the speed test.
+pub fn warning(figures: &Figures) -> Option<String> {
+    let clause = |disturbance: &Disturbance| match disturbance {
+        Disturbance::Load => "a load ran",
+        Disturbance::SpeedTest => "another speed test ran",
+        Disturbance::KeyDeletion => "test keys were deleted",
+        Disturbance::KeepWriting => "“Keep writing” was on",
+        Disturbance::Experiment => "an experiment ran",
+        Disturbance::Measurement => "a failure was measured",
+        Disturbance::Suspension => "the browser was suspended",
+    };
+    let clauses: Vec<_> = figures.disturbed_by.iter().map(clause).collect();
+    (!clauses.is_empty()).then(|| {
+        format!(
+            "These figures may be misleading, because {} during the speed test.",
+            clauses.join(" and ")
+        )
+    })
 }
 
 pub fn sentence(load: Load, figures: &Figures) -> String {
@@ -85,6 +105,7 @@ mod tests {
             ops_per_second: 10_000.4,
             p50_ms: 6.0,
             p99_ms: 12.0,
+            disturbed_by: Vec::new(),
             beside: None,
         };
         let ours = "10,000 writes a second, 64 at once.";
@@ -116,5 +137,12 @@ mod tests {
         load.kind = Kind::Get;
         let reads = "10,000 linearizable reads a second, 64 at once.";
         assert_eq!(sentence(load, &figures), format!("{reads} {floor}"));
+
+        assert_eq!(warning(&figures), None);
+        figures.disturbed_by = vec![Disturbance::Load, Disturbance::KeyDeletion];
+        assert_eq!(
+            warning(&figures).unwrap(),
+            "These figures may be misleading, because a load ran and test keys were deleted during the speed test."
+        );
     }
 }

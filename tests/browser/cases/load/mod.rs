@@ -19,6 +19,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, generator::load_from_the_page),
     entry!(CHROMIUM, generator::an_early_stop_is_not_lost),
     entry!(CHROMIUM, speed::measured_from_the_page),
+    entry!(CHROMIUM, speed::a_disturbed_speed_test_says_so),
     // Beside another load, an election may be right.
     entry!(CHROMIUM, overload::large_values_and_heartbeats).alone(),
     // It measures memory under a load that needs the whole processor.

@@ -1,7 +1,7 @@
 //! `tabraft.bench` measures what it claims to measure.
 
 use tabraft_browser_tests::prelude::*;
-use tabraft_browser_tests::storage;
+use tabraft_browser_tests::{processes, storage};
 
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -106,4 +106,60 @@ pub async fn bench(case: &Case) -> Result<()> {
         tab.refuses("bench", wrong, "BAD_ARGUMENT").await?;
     }
     Ok(())
+}
+
+/// The nodes are paused, so that each speed test lasts until the other work has begun.
+pub async fn a_disturbed_speed_test_says_so(case: &Case) -> Result<()> {
+    const BENCH: &str = "tabraft.bench({ ops: 20, floor: false })";
+    let tab = case.open_healthy(1, "").await?;
+    let other = case.open("main", "&host=none").await?;
+    other.healthy(1).await?;
+    let undisturbed = format!("return (await {BENCH}).disturbedBy");
+    ensure!(tab.execute(&undisturbed).await? == json!([]));
+    other.until("the('delete-test-keys')").await?;
+
+    for (start, expected, claim) in [
+        (
+            "document.querySelector('[data-testid=delete-test-keys]').click()",
+            "key-deletion",
+            "KeyDeletion",
+        ),
+        (BENCH, "speed-test", "SpeedTest"),
+        ("tabraft.load({ rate: 20, seconds: 0.2 })", "load", "Load"),
+    ] {
+        tab.call("pause", json!([1])).await?;
+        tab.execute(&format!("harness.speed = {BENCH}")).await?;
+        other.until("the('activity')").await?;
+        other.execute(&format!("void {start}")).await?;
+        other.call("resume", json!([1])).await?;
+        let found = tab
+            .execute("return (await harness.speed).disturbedBy")
+            .await?;
+        ensure!(found == json!([expected]), "{found} instead of {expected}");
+        tab.claims("speed-disturbed", claim).await?;
+        tab.until("!(await navigator.locks.query()).held.some((lock) => lock.name.includes(':activity:'))").await?;
+        other.until("!the('activity')").await?;
+    }
+
+    tab.call("pause", json!([1])).await?;
+    let start = "window.Worker = class extends Worker {
+            constructor(url, ...rest) {
+                super(url, ...rest);
+                if (`${url}`.includes('timer.js')) this.addEventListener('message', () => (harness.hasTicked = true));
+            }
+        };
+        harness.speed = tabraft.bench({ ops: 20, floor: false })";
+    tab.execute(start).await?;
+    tab.until("harness.hasTicked").await?;
+    let pids = case.browser.pids().await?;
+    processes::freeze(&pids, true);
+    tokio::time::sleep(Duration::from_millis(2_500)).await;
+    processes::freeze(&pids, false);
+    let found = tab
+        .execute("await tabraft.resume(1); return (await harness.speed).disturbedBy")
+        .await?;
+    ensure!(found == json!(["suspension"]), "{found}");
+
+    ensure!(tab.execute(&undisturbed).await? == json!([]));
+    tab.until("!the('speed-disturbed')").await
 }

@@ -8,7 +8,7 @@ use js_sys::{Function, Promise, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 
-use super::{LoadGenerator, perform};
+use super::{LoadGenerator, perform, with_disturbances};
 use crate::error::browser_error;
 use crate::page::files;
 use crate::state::progress::Progress;
@@ -35,6 +35,7 @@ fn figures_of(ops: u64, seconds: f64, latencies: &Latencies) -> Figures {
         ops_per_second: ops as f64 / seconds,
         p50_ms: latencies.quantile(0.5),
         p99_ms: latencies.quantile(0.99),
+        disturbed_by: Vec::new(),
         beside: None,
     }
 }
@@ -47,8 +48,16 @@ impl LoadGenerator {
     /// `BUSY` while a load or a measurement is running; the first error of an operation, because failed runs have no
     /// figures.
     pub async fn bench(&self, load: Load, beside: bool) -> Result<Figures, ApiError> {
-        let _guard = self.activities.begin(activity::Kind::SpeedTest).await?;
+        let guard = self.activities.begin(activity::Kind::SpeedTest).await?;
         let _work = self.page.progress.begin("Measuring");
+        let figures = with_disturbances(self.page, &guard, self.speed_test(load, beside)).await?;
+        self.page
+            .updates
+            .publish(Update::Measured(load, figures.clone()));
+        Ok(figures)
+    }
+
+    async fn speed_test(&self, load: Load, beside: bool) -> Result<Figures, ApiError> {
         let beside = match beside {
             true => Some(floor(load).await?),
             false => None,
@@ -62,9 +71,7 @@ impl LoadGenerator {
             self.run_operations(fill).await?;
         }
         let measured = self.run_operations(load).await?;
-        let figures = Figures { beside, ..measured };
-        self.page.updates.publish(Update::Measured(load, figures));
-        Ok(figures)
+        Ok(Figures { beside, ..measured })
     }
 
     async fn run_operations(&self, load: Load) -> Result<Figures, ApiError> {

@@ -131,7 +131,7 @@ impl LoadGenerator {
 
     /// Deletes the keys that loads and speed tests have left. Fails with `BUSY` while a load or a measurement runs.
     pub async fn delete_keys(&self) -> Result<(), ApiError> {
-        self.activities.check(&Kind::SpeedTest)?;
+        let _guard = self.activities.begin(Kind::KeyDeletion).await?;
         let options = CallOptions::default();
         for prefix in [BENCH, LOAD] {
             loop {

@@ -1,7 +1,6 @@
 //! Whether the cluster is fit for a trial.
 
 use crate::control::Control;
-use model::activity::Kind;
 use model::archive::ArchiveState;
 use model::event::EventCode;
 use model::measure::conditions::{Conditions, all_links};
@@ -18,7 +17,7 @@ pub fn observe(control: &Control) -> Observed {
         || layers
             .activities()
             .iter()
-            .any(|activity| matches!(activity.kind, Kind::Load | Kind::SpeedTest));
+            .any(|activity| !activity.kind.is_exclusive());
     let is_confirmed = layers.confirms(&status.ids(|node| node.member && node.is_hosted()));
     Observed {
         faults: Fault::find(&status, &links),

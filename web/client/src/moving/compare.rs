@@ -11,7 +11,7 @@ use crate::data::checked_store::CheckedStore;
 use crate::data::checker::Checker;
 use crate::data::store::Store;
 use crate::kinds::etcd::ETCD;
-use crate::load::{TIMEOUT_MS, measure, perform};
+use crate::load::{TIMEOUT_MS, measure, perform, with_disturbances};
 use browser::deadline::Deadline;
 use browser::random::random_number;
 use model::load::plan::{Operations, Plan};
@@ -45,7 +45,7 @@ impl Moving {
         in_flight: u64,
         value_bytes: usize,
     ) -> Result<[Side; 2], ApiError> {
-        let _guard = self
+        let guard = self
             .load
             .activities
             .begin(activity::Kind::SpeedTest)
@@ -59,7 +59,7 @@ impl Moving {
             let what = format!("Measuring {name}");
             self.page.progress.show(&what, None).await;
             let measured = self.measure(&what, store, ops, in_flight, value_bytes);
-            let figures = measured.await?;
+            let figures = with_disturbances(self.page, &guard, measured).await?;
             self.page
                 .progress
                 .show(&format!("Judging {name}"), None)

@@ -184,6 +184,8 @@ impl Controls {
             // The badge says it.
             Kind::Measurement { by_hand } => !by_hand && activity.tab() == tab,
             Kind::Load | Kind::SpeedTest => false,
+            // It is too short to read about.
+            Kind::KeyDeletion => true,
         };
         Some(
             activities

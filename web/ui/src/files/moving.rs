@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use leptos::web_sys::SubmitEvent;
 
 use crate::live::Client;
+use crate::load::speed::DisturbanceWarning;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::progress::Working;
 use client::moving::compare::Side;
@@ -104,8 +105,16 @@ fn Sides(sides: [Side; 2]) -> impl IntoView {
             </tr>
         }
     };
+    // One warning covers both sides.
+    let mut both = sides[0].figures.clone();
+    for disturbance in &sides[1].figures.disturbed_by {
+        if !both.disturbed_by.contains(disturbance) {
+            both.disturbed_by.push(*disturbance);
+        }
+    }
     let rows = ["tabs", "etcd"].into_iter().zip(sides).map(row);
     view! {
+        <DisturbanceWarning figures=both />
         <table class="bars" data-testid="sides">
             <thead>
                 <tr>

@@ -106,7 +106,7 @@ pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl F
             model::Update::Windows => set_if_changed(live.windows, window_status(&cluster)),
             model::Update::Settings => updates.set_settings(),
             model::Update::Moment => updates.set_moment(),
-            model::Update::Measured(load, figures) => reports.measured.set(Some((*load, *figures))),
+            model::Update::Measured(load, figures) => reports.measured.set(Some((*load, figures.clone()))),
             model::Update::Jumped { keeps_ms, past } => {
                 updates.jump(*keeps_ms, past);
                 live.jumped.notify();

@@ -7,7 +7,7 @@ use crate::live::Client;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::chooser::{chooser, numbers, sizes};
 use model::speed::{Figures, Kind, Load};
-use view_model::speed::{rows, sentence};
+use view_model::speed::{rows, sentence, warning};
 use view_model::text::figures::{duration, grouped};
 
 /// (writes in flight, number of operations): some seconds on most machines.
@@ -77,12 +77,22 @@ pub fn Speed(client: Client, measured: RwSignal<Option<(Load, Figures)>>) -> imp
     }
 }
 
+/// Says what else happened during a speed test, if anything did.
+#[component]
+pub fn DisturbanceWarning(figures: Figures) -> impl IntoView {
+    let claims = format!("{:?}", figures.disturbed_by);
+    warning(&figures).map(|sentence| view! {
+        <p class="hint disturbed" role="status" data-testid="speed-disturbed" data-claims=claims>{sentence}</p>
+    })
+}
+
 /// Bars for the operations per second. The longest one fills the width.
 #[component]
 fn Bars(load: Load, figures: Figures, name: &'static str) -> impl IntoView {
     let rows = rows(load, &figures, name);
     let most = rows.iter().map(|row| row.per_second).fold(1.0, f64::max);
     view! {
+        <DisturbanceWarning figures />
         <table class="bars" data-testid="speed-bars">
             <thead>
                 <tr>
