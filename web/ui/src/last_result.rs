@@ -6,11 +6,11 @@ use leptos::prelude::*;
 
 use crate::controls::selected::Selected;
 use crate::live::Live;
+use crate::measure::Measuring;
 use crate::replay::Replay;
 use crate::shown::Shown;
 use model::Event;
 use model::event::EventCode;
-use model::measure::fault::Fault;
 use view_model::replay::failover::Failover;
 
 /// The record can move a point a little when a late report arrives.
@@ -22,7 +22,7 @@ pub fn LastResult(
     live: Live,
     replay: Replay,
     selected: Selected,
-    measure: Callback<Option<Fault>>,
+    measuring: Measuring,
 ) -> impl IntoView {
     // It would contradict the map once its winner has lost the lead or its majority.
     let failover = Memo::new(move |_| {
@@ -50,7 +50,7 @@ pub fn LastResult(
         Some(event) => view! { <SnapshotResult event selected closed /> }.into_any(),
         None => failover
             .get()
-            .map(|failover| view! { <FailoverResult shown replay failover measure /> })
+            .map(|failover| view! { <FailoverResult shown replay failover measuring /> })
             .into_any(),
     };
     view! { <div role="status">{result}</div> }
@@ -61,7 +61,7 @@ fn FailoverResult(
     shown: Shown,
     replay: Replay,
     failover: Failover,
-    measure: Callback<Option<Fault>>,
+    measuring: Measuring,
 ) -> impl IntoView {
     let (Failover { term, won_ms, .. }, fault) = (failover.clone(), failover.fault());
     let (time, words) = failover.headline();
@@ -69,6 +69,13 @@ fn FailoverResult(
     let open = move |_| match replay.victory_ms(term, won_ms - NEAR_MS, 2.0 * NEAR_MS) {
         Some(won_ms) => replay.open_election(won_ms),
         None => is_gone.set(true),
+    };
+    // If the fault isn't known, the button only opens the panel.
+    let starts_measurement = shown.capabilities.disks && fault.is_some();
+    let repair_notice = move || {
+        measuring
+            .announce_repairs("“Measure it”")
+            .filter(|_| starts_measurement)
     };
     view! {
         <div class="last-result" class:succession=failover.is_succession() data-testid="failover" data-claims=format!("{failover:?}")>
@@ -80,9 +87,10 @@ fn FailoverResult(
                     {move || if is_gone.get() { "No longer recorded" } else { "Replay it" }}
                 </button>
                 {shown.capabilities.disks.then(|| view! {
-                    <button type="button" data-testid="failover-measure" on:click=move |_| measure.run(fault)>"Measure it"</button>
+                    <button type="button" data-testid="failover-measure" on:click=move |_| measuring.repeat(fault)>"Measure it"</button>
                 })}
             </p>
+            {move || repair_notice().map(|notice| view! { <p class="hint repairs" data-testid="failover-repairs">{notice}</p> })}
             <button class="quiet close" type="button" aria-label="Close this result" data-testid="failover-close" on:click=move |_| replay.failover.set(None)>"×"</button>
         </div>
     }

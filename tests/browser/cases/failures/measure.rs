@@ -185,6 +185,34 @@ pub async fn from_a_failover_to_its_rows(case: &Case) -> Result<()> {
     tab.until("the('measure-fault')?.value === 'pause' && the('measure-link-loss-pct').value === '5' && the('rows').tBodies[0].rows.length === 3").await
 }
 
+pub async fn repairs_are_announced(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(5, "").await?;
+    let leader = tab.healthy(5).await?;
+    let follower = leader % 5 + 1;
+    tab.shows_leader(leader).await?;
+    tab.call("stop", json!([follower])).await?;
+    tab.press(&format!("crash-{leader}")).await?;
+    tab.claims("failover", "Crashed").await?;
+    let down = [leader.min(follower), leader.max(follower)];
+    tab.shows_numbers("failover-repairs", &down).await?;
+    tab.press("failover-measure").await?;
+    tab.until("(await tabraft.scan('measure/')).length").await?;
+    tab.shows_numbers("measure-repairs", &down).await?;
+    tab.press("measure-start").await?;
+    tab.succeeds("measure-told").await?;
+    tab.until("the('measure-repairs').hidden").await?;
+
+    // Neither the last result nor the choice "By hand" hides the notice, because the questions still repair.
+    tab.call("pause", json!([follower])).await?;
+    for who in ["leader", "hand"] {
+        tab.choose("measure-who", who).await?;
+        tab.shows_numbers("measure-repairs", &[follower]).await?;
+        tab.until("the('measure-repairs').checkVisibility()")
+            .await?;
+    }
+    Ok(())
+}
+
 pub async fn a_closed_tab_is_a_trial(case: &Case) -> Result<()> {
     let tab = case
         .open_healthy(3, "&measure=hand,crash,1,200,0,0")

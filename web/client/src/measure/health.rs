@@ -5,10 +5,11 @@ use model::archive::ArchiveState;
 use model::event::EventCode;
 use model::measure::conditions::{Conditions, all_links};
 use model::measure::fault::Fault;
+use model::measure::repairs::Repairs;
 use model::measure::row::Discarded;
 use model::measure::trial::Observed;
 use model::settings::{Durability, Settings};
-use model::{ApiError, Code, FaultyLink, LinkFault, State};
+use model::{ApiError, Code, DiskFault, FaultyLink, LinkFault, State};
 
 pub fn observe(control: &Control) -> Observed {
     let (status, links) = (control.status(), control.peers.state().links.faults());
@@ -107,27 +108,21 @@ pub async fn check_no_damage(control: &Control) -> Result<(), ApiError> {
     }
 }
 
-/// Makes all members work, and connects them.
-pub async fn repair_all(control: &Control) -> Result<(), ApiError> {
-    let cut = links(control)
-        .into_iter()
-        .filter(|link| link.fault.is_cut());
-    control
-        .links
-        .set(
-            cut.map(|link| FaultyLink {
-                fault: LinkFault::default(),
-                ..link
-            })
-            .collect(),
-        )
-        .await?;
-    for id in control
-        .status()
-        .ids(|node| node.member && node.state == State::Paused)
-    {
-        control.nodes.resume(id).await?;
+/// Makes all members work, and connects them. Returns what it has repaired.
+pub async fn repair_all(control: &Control) -> Result<Repairs, ApiError> {
+    let repairs = Repairs::find(&control.status(), &control.peers.state().links.faults());
+    let healed = repairs.cut_links.iter().map(|&(from, to)| FaultyLink {
+        from,
+        to,
+        fault: LinkFault::default(),
+    });
+    control.links.set(healed.collect()).await?;
+    for id in &repairs.paused {
+        control.nodes.resume(*id).await?;
     }
-    control.disks.repair_all().await?;
-    control.nodes.start_all().await
+    for id in &repairs.faulty_disks {
+        control.disks.set_fault(*id, DiskFault::default()).await?;
+    }
+    control.nodes.restart_each(&repairs.down).await?;
+    Ok(repairs)
 }

@@ -21,6 +21,7 @@ use crate::data::Data;
 use crate::state::PageState;
 use model::activity::Kind;
 use model::measure::plan::Plan;
+use model::measure::repairs::Repairs;
 use model::measure::row::Row;
 use model::measure::trace::Trace;
 use model::membership::Goal;
@@ -43,6 +44,7 @@ pub struct Measure {
     control: Option<&'static Control>,
     progress: Cell<Option<Progress>>,
     trace: RefCell<Trace>,
+    repaired: RefCell<Repairs>,
     is_undoing: Cell<bool>,
 }
 
@@ -61,6 +63,7 @@ impl Measure {
             control,
             progress: Cell::default(),
             trace: RefCell::default(),
+            repaired: RefCell::default(),
         }
     }
 
@@ -84,6 +87,7 @@ impl Measure {
             return Err(ApiError::new(Code::Busy, message));
         }
         self.trace.take();
+        self.repaired.take();
         let total = (!by_hand).then(|| plan.rows.iter().map(|row| row.trials).sum());
         // The progress is set before the wait for the lock, so that `stop` works during that wait.
         self.set_progress(Some(Progress {
@@ -96,7 +100,8 @@ impl Measure {
             let guard = self.activities.begin(kind).await?;
             let left = undo::finish_stored(control, self.data).await?;
             if repairs {
-                health::repair_all(control).await?;
+                self.repaired.replace(health::repair_all(control).await?);
+                self.page.updates.publish(Update::Rows);
             }
             Run::new(self, control, &guard, left, is_aborted)?
                 .measure(plan)
@@ -140,6 +145,11 @@ impl Measure {
     /// `None` unless this tab measures.
     pub fn progress(&self) -> Option<Progress> {
         self.progress.get()
+    }
+
+    /// What this tab's latest measurement repaired before its first trial.
+    pub fn repaired(&self) -> Repairs {
+        self.repaired.borrow().clone()
     }
 
     pub fn trace(&self) -> Trace {

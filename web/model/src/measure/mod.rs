@@ -4,6 +4,7 @@
 pub mod conditions;
 pub mod fault;
 pub mod plan;
+pub mod repairs;
 pub mod row;
 pub mod trace;
 pub mod trial;

@@ -57,7 +57,7 @@ pub fn Column(
             <Show when=move || virtual_time.with(|moment| moment.game.is_some())><PuzzlePanel client virtual_time marked named=guide.entry /></Show>
             {(capabilities.control && !shown.is_puzzle).then(|| view! {
                 <Guide guide client controls player virtual_time summary selected marked>
-                    <Later or=move || replay.is_on()><Narrator shown replay /><LastResult shown live replay selected measure=Callback::new(move |fault| measuring.repeat(fault)) /></Later>
+                    <Later or=move || replay.is_on()><Narrator shown replay /><LastResult shown live replay selected measuring /></Later>
                 </Guide>
             })}
             <div class="data-panel">

@@ -47,7 +47,7 @@ pub fn Lab(app: AppState, below_map: ActionStatus) -> impl IntoView {
     let (marked, keys) = (Marked::new(shown), KeySource::new(client, shown));
     let selection = EntrySelection::new(client, shown);
     let time = View::new(player, live);
-    let measuring = Measuring::new(client, controls, open, live.measuring);
+    let measuring = Measuring::new(client, controls, open, live);
     let details = RwSignal::new(false);
     let diagram = DiagramSwitch::new(shown);
     if !shown.is_puzzle {

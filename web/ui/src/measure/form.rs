@@ -15,7 +15,7 @@ use model::ApiError;
 use model::measure::fault::{Failure, Fault, Who};
 use model::measure::plan::{Plan, Planned, Question, SetUp, TRIALS};
 use model::settings::{Behaviour, Setting};
-use view_model::measure::words;
+use view_model::measure::{repairs, words};
 use view_model::settings::{disk_delay_ms, whole};
 use view_model::text::number;
 
@@ -102,10 +102,6 @@ fn Start(
         progress,
         ..
     } = measuring;
-    let is_sound = move || {
-        shown.is_past()
-            || shown.faults(|links| shown.status(|status| Fault::find(status, links).is_empty()))
-    };
     let press = move || {
         if untrack(|| measuring.runs()) {
             client.cluster().measure.stop()
@@ -145,16 +141,25 @@ fn Start(
             .await)
         });
     };
-    let method = move || match () {
-        () if only_writes.get() => "The page only writes. Crash a node, cut a link or close a tab.",
-        () if measuring.question.get().is_some() => {
+    let method = move || {
+        if only_writes.get() {
+            "The page only writes. Crash a node, cut a link or close a tab."
+        } else if measuring.question.get().is_some() {
             "This question sets the conditions that its rows name. Your settings return afterwards."
-        }
-        () if is_locked.get() || !controls.activities.read().is_empty() || is_sound() => {
+        } else {
             "The page keeps writing, causes the failure, and repairs it. Then it reads every write back."
         }
-        () => "It first repairs the faults that the cluster has now.",
     };
+    let repair_notice = Memo::new(move |_| {
+        if measuring.runs() {
+            repairs::report(&client.cluster().measure.repaired())
+        } else if only_writes.get() {
+            // *Start* repairs nothing if the visitor causes the failures.
+            measuring.announce_repairs("A preset question")
+        } else {
+            measuring.announce_repairs("Measuring")
+        }
+    });
     view! {
         <div class="start">
             <button class="primary" type="button" data-testid="measure-start" aria-disabled=move || action.disabled() on:click=once_per_click(press)>
@@ -163,6 +168,7 @@ fn Start(
             <span class="hint run-stage"><span role="status" data-testid="measure-stage">{stage}</span><span data-testid="measure-estimate">{estimate}</span></span>
             <button type="button" data-testid="measure-link" title="It opens this set-up, ready to start" hidden=is_locked on:click=copy_link>"Copy link"</button>
             <div class="notes" role="group" aria-label="About this run" tabindex="0">
+                <p class="hint repairs" data-testid="measure-repairs" hidden=move || repair_notice.read().is_none()>{repair_notice}</p>
                 <Show when=move || only_writes.get()><MoveLeader measuring shown /></Show>
                 <ActionMessage action hook="measure-told" />
                 <p class="hint method">{method}</p>

@@ -12,7 +12,7 @@ use leptos::prelude::*;
 use self::form::Form;
 use self::results::Results;
 use crate::controls::Controls;
-use crate::live::Client;
+use crate::live::{Client, Live};
 use crate::load::Load;
 use crate::load::speed::Speed;
 use crate::panel::{OpenPanel, Panel, PanelFrame};
@@ -23,8 +23,9 @@ use crate::timeline::{Timeline, View};
 use client::measure::Progress;
 use model::measure::fault::Fault;
 use model::measure::plan::{Plan, Question, SetUp};
+use model::measure::repairs::Repairs;
 use model::speed;
-use view_model::measure::words;
+use view_model::measure::{repairs, words};
 use view_model::timeline::dots::Dots;
 
 /// Drawing takes time from the writes that are measured.
@@ -37,6 +38,8 @@ pub struct Measuring {
     controls: Controls,
     open: OpenPanel,
     progress: RwSignal<Option<Progress>>,
+    /// What a measurement would repair if it started now.
+    needed_repairs: Memo<Repairs>,
     set_up: RwSignal<SetUp>,
     /// The question that is being answered.
     question: RwSignal<Option<(Question, Fault)>>,
@@ -45,12 +48,7 @@ pub struct Measuring {
 
 impl Measuring {
     /// Opens the panel if the page's address has a set-up.
-    pub fn new(
-        client: Client,
-        controls: Controls,
-        open: OpenPanel,
-        progress: RwSignal<Option<Progress>>,
-    ) -> Self {
+    pub fn new(client: Client, controls: Controls, open: OpenPanel, live: Live) -> Self {
         let linked = client
             .cluster()
             .page
@@ -61,11 +59,24 @@ impl Measuring {
         if linked.is_some() {
             open.set(Some(Panel::Measure));
         }
+        // A measurement acts on the present, even if the page shows the past.
+        let needed_repairs = Memo::new(move |_| {
+            let activities = controls.activities.read();
+            // The faults of a running measurement or experiment aren't the visitor's.
+            if activities
+                .iter()
+                .any(|activity| activity.kind.is_exclusive())
+            {
+                return Repairs::default();
+            }
+            Repairs::find(&live.status.read(), &live.faults.read())
+        });
         Self {
             client,
             controls,
             open,
-            progress,
+            progress: live.measuring,
+            needed_repairs,
             set_up: RwSignal::new(linked.unwrap_or_default()),
             question: RwSignal::new(None),
             action,
@@ -82,6 +93,11 @@ impl Measuring {
             });
             self.ask(Question::Servers, fault);
         }
+    }
+
+    /// Says which faults a measurement would repair first. Show it beside every control that starts one.
+    pub fn announce_repairs(self, subject: &str) -> Option<String> {
+        repairs::announcement(subject, &self.needed_repairs.read())
     }
 
     fn ask(self, question: Question, fault: Fault) {

@@ -1,11 +1,13 @@
 //! What *Measure* shows. A run is a [`group`]: its `answer`, the [`table`] of its rows, and the [`files`] that are made of it.
 //! An answer compares one `figure` of its rows with a `rank_test`. [`words`] names faults and conditions.
+//! [`repairs`] says which faults a measurement repairs first.
 
 mod answer;
 mod figure;
 pub mod files;
 pub mod group;
 mod rank_test;
+pub mod repairs;
 pub mod table;
 #[cfg(test)]
 mod tests;
