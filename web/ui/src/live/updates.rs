@@ -275,7 +275,8 @@ impl Updates {
         }
         let now = clock::ticking_ms();
         let wait_ms = self.due.borrow().wait_ms(now);
-        if wait_ms >= 1.0 {
+        // The wait is infinite if nothing is left, because it was shown while the tab was hidden for a moment.
+        if wait_ms >= 1.0 && wait_ms.is_finite() {
             // The tab may be hidden by then.
             set_timeout(|| self.schedule(), Duration::from_millis(wait_ms as u64));
         } else {
