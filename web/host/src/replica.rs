@@ -75,6 +75,8 @@ pub(super) struct Host {
     pub(super) awaiting_snapshot: RefCell<Vec<(u64, u64)>>,
     /// When the current write began.
     pub(super) writing_since_ms: Cell<Option<f64>>,
+    /// A call to stop the node that waits for the current write. It gets `life` when that write ends.
+    pub(super) pending_stop: Cell<Option<oneshot::Sender<Life>>>,
     /// What keeps the node alive: its inbox, timer and locks. `None` once it has ended.
     pub(super) life: RefCell<Option<Life>>,
 }
@@ -137,6 +139,7 @@ impl Replica {
             backlog: RefCell::new(None),
             awaiting_snapshot: RefCell::default(),
             writing_since_ms: Cell::new(None),
+            pending_stop: Cell::new(None),
             life: RefCell::new(None),
         }))
     }
@@ -395,6 +398,7 @@ impl Replica {
         spawn_local(async move {
             let written = me.0.disk.write(&batch).await;
             me.0.writing_since_ms.set(None);
+            me.continue_pending_stop();
             match written {
                 Ok(()) if me.lives() => me.input(Input::Persisted(batch.seq)),
                 Ok(()) => me.record_last_write(batch.seq),

@@ -1,9 +1,10 @@
 //! Stops a node gracefully.
 
+use futures_channel::oneshot;
 use gloo_timers::future::TimeoutFuture;
 use tabraft::node::Input;
 
-use super::replica::Replica;
+use super::replica::{Life, Replica};
 use super::to_page::reply;
 use browser::clock::ticking_ms;
 use model::protocol::CommandResult;
@@ -20,7 +21,7 @@ impl Replica {
     pub(super) async fn stop(&self, call: u64) {
         // After a pause or a long sleep, another node leads. Waiting inputs are dropped, as any message may
         // be.
-        let was_away = self.0.backlog.borrow_mut().take().is_some() || self.has_overslept();
+        let was_away = self.is_paused() || self.has_overslept();
         let hands_over = !was_away && {
             let node = self.0.node.borrow();
             node.is_leader() && !node.rules().is_paper && node.report().membership.voters.len() > 1
@@ -29,15 +30,35 @@ impl Replica {
             self.input(Input::TransferLeader(None));
             self.await_successor().await;
         }
-        // From here on no input arrives, so the current write is the last one.
-        let Some(life) = self.0.life.borrow_mut().take() else {
+        let Some(life) = self.take_life_after_write().await else {
             return;
         };
         self.publish_points();
-        self.await_disk().await;
         self.0.disk.close();
         drop(life);
         reply(call, Ok(CommandResult::Nothing));
+    }
+
+    /// Ends the node's inputs as soon as no write is in progress. Until then the node keeps running and reporting, so
+    /// that the tabs can tell a disk that hangs from a frozen tab.
+    ///
+    /// Returns `None` if the node has ended meanwhile, or if a later call to stop it has taken this one's place.
+    async fn take_life_after_write(&self) -> Option<Life> {
+        if self.0.writing_since_ms.get().is_none() {
+            return self.0.life.take();
+        }
+        let (sender, receiver) = oneshot::channel();
+        self.0.pending_stop.set(Some(sender));
+        receiver.await.ok()
+    }
+
+    /// Lets a pending stop continue. Call this when a write ends, before the node can begin the next one.
+    pub(super) fn continue_pending_stop(&self) {
+        if let Some(stop) = self.0.pending_stop.take()
+            && let Some(life) = self.0.life.take()
+        {
+            drop(stop.send(life));
+        }
     }
 
     /// Waits until another node leads, because it may need this node's vote. Gives up after
