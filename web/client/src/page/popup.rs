@@ -1,37 +1,61 @@
 //! Small windows that can raise each other. For that, each needs an opener and a name.
 
+use std::cell::Cell;
+
 use gloo_timers::callback::Timeout;
 use js_sys::Reflect;
-use serde::Deserialize;
+use wasm_bindgen::JsValue;
 
 use super::window;
 use crate::error::warn_if_failed;
 use model::ApiError;
 use model::names::OUR_WINDOWS;
-use model::windows::Rect;
+use model::windows::screen::{Rect, Screen, Size};
 
 /// How long a window manager takes to resize a window, in milliseconds.
 const RESIZE_MS: u32 = 400;
 
-#[derive(Default, Deserialize)]
-#[serde(default, rename_all = "camelCase")]
-struct Screen {
-    avail_left: i32,
-    avail_top: i32,
-    avail_width: i32,
-    avail_height: i32,
+/// What the browser reports about this window and its screen. A figure that it lacks is 0.
+pub fn screen() -> Screen {
+    let get = |object: &JsValue, name: &str| Reflect::get(object, &name.into()).unwrap_or_default();
+    let pixels = |object: &JsValue, name: &str| get(object, name).as_f64().unwrap_or(0.0) as i32;
+    let rect = |object: &JsValue, names: [&str; 4]| {
+        let [left, top, width, height] = names.map(|name| pixels(object, name));
+        Rect {
+            left,
+            top,
+            width,
+            height,
+        }
+    };
+    let window = JsValue::from(js_sys::global());
+    Screen {
+        available: rect(
+            &get(&window, "screen"),
+            ["availLeft", "availTop", "availWidth", "availHeight"],
+        ),
+        window: rect(&window, ["screenX", "screenY", "outerWidth", "outerHeight"]),
+        viewport: Size::new(
+            pixels(&window, "innerWidth"),
+            pixels(&window, "innerHeight"),
+        ),
+        pixel_ratio: get(&window, "devicePixelRatio").as_f64().unwrap_or(1.0),
+        is_brave: get(&get(&window, "navigator"), "brave").is_object(),
+    }
 }
 
-/// The part of this window's screen that no task bar takes.
-pub fn screen() -> Rect {
-    let screen = Reflect::get(&js_sys::global(), &"screen".into()).unwrap_or_default();
-    let screen: Screen = serde_wasm_bindgen::from_value(screen).unwrap_or_default();
-    Rect {
-        left: screen.avail_left,
-        top: screen.avail_top,
-        width: screen.avail_width,
-        height: screen.avail_height,
+/// Calls `listener` whenever the page zoom changes, if this window is ours.
+pub fn on_zoom(listener: impl Fn() + 'static) {
+    if !is_ours() {
+        return;
     }
+    let last = Cell::new(screen());
+    window::on_event("resize", move |_| {
+        let now = screen();
+        if now.is_zoomed_since(&last.replace(now)) {
+            listener();
+        }
+    });
 }
 
 /// Returns `None` if the browser blocks it. It allows one for each press.

@@ -17,7 +17,7 @@ use model::Update;
 use model::names::{self, TabId};
 use model::protocol::TabMessage;
 use model::settings::{Hosting, View};
-use model::windows::{WindowStatus, place, place_of_page};
+use model::windows::WindowStatus;
 
 pub struct Windows {
     peers: &'static Peers,
@@ -81,6 +81,7 @@ impl Windows {
         if reload::is_new_visit() {
             self.move_to_place();
         }
+        popup::on_zoom(|| self.move_to_place());
     }
 
     pub fn status(&self) -> WindowStatus {
@@ -147,7 +148,9 @@ impl Windows {
             self.local.set_pinned(&ids);
         }
         self.set_view(View::All);
-        popup::move_to(place_of_page(popup::screen()));
+        if let Some(place) = popup::screen().place_of_page() {
+            popup::move_to(place);
+        }
     }
 
     fn set_view(&'static self, view: View) {
@@ -163,8 +166,10 @@ impl Windows {
     /// Moves this window to its node's place among the members.
     pub fn move_to_place(&self) {
         let members = self.peers.state().members();
-        if let Some(id) = self.viewed() {
-            popup::move_to(place(id, &members, popup::screen()));
+        if let Some(id) = self.viewed()
+            && let Some(place) = popup::screen().place_of_node(id, &members)
+        {
+            popup::move_to(place);
         }
     }
 

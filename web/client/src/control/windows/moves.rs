@@ -8,7 +8,6 @@ use crate::page::{address, popup, window};
 use browser::clock::within;
 use model::names::{self, TabId};
 use model::protocol::TabMessage;
-use model::windows::place;
 use model::{ApiError, Code};
 
 /// How long a node may take to move, in milliseconds.
@@ -61,7 +60,8 @@ impl Windows {
     async fn open_window(&'static self, id: u64, name: &str) -> Result<(), ApiError> {
         let before = self.nodes.prepare_move(id).await?;
         let url = address::for_window(&self.peers.page.name, id)?;
-        let place = place(id, &self.peers.state().members(), popup::screen());
+        let opener = self.own().filter(|_| popup::is_ours());
+        let place = popup::screen().place_to_open(id, &self.peers.state().members(), opener);
         let Some(opened) = popup::open(&url, name, place).await? else {
             return Err(ApiError::window_blocked());
         };

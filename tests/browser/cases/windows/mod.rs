@@ -1,5 +1,7 @@
 //! A window for each node. WebDriver switches the pop-up blocker off, and doesn't show what covers what.
 
+mod screens;
+
 use tabraft_browser_tests::entry;
 use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::runner::{ALL, BOTH, CHROMIUM, Entry};
@@ -11,6 +13,8 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, self::windows_of_a_pair),
     entry!(CHROMIUM of BOTH, self::nodes_return_to_the_first_page),
     entry!(CHROMIUM, self::a_loading_window_is_closed_too),
+    entry!(CHROMIUM, screens::windows_on_hidden_screens),
+    entry!(CHROMIUM, screens::small_windows_keep_their_controls),
 ];
 
 async fn open_window(case: &Case, from: &Tab, button: &str) -> Result<Tab> {
