@@ -214,10 +214,15 @@ pub enum TabMessage {
     /// This tab should start a node that ran there last.
     Restart { tab: TabId, node: u64 },
     /// The sender is this node's window, or else an ordinary page.
-    Window { node: Option<u64> },
+    Window {
+        node: Option<u64>,
+        /// When a node last left the sender for a window, in Unix milliseconds. It is 0 if none has, and from older builds.
+        #[serde(default)]
+        departure_ms: u64,
+    },
     /// The nodes return from their windows: to this tab, or else to the sender.
     BringBack { tab: Option<TabId> },
-    /// Asks all nodes' windows to close.
+    /// Asks all nodes' windows to close once their nodes have left.
     CloseWindows,
     /// This tab should hand a node over on request, even if it was opened for it.
     Release { tab: TabId, node: u64 },

@@ -99,6 +99,11 @@ pub mod session {
         of_cluster(cluster) + "hosted"
     }
 
+    /// When a node last left this tab for a window.
+    pub fn departure(cluster: &str) -> String {
+        of_cluster(cluster) + "departure"
+    }
+
     pub fn links(cluster: &str) -> String {
         of_cluster(cluster) + "links"
     }

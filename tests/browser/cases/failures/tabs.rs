@@ -71,7 +71,7 @@ pub async fn tab_asleep(case: &Case) -> Result<()> {
     client.put("after", "2").await.map(drop)
 }
 
-fn signal(process: u32, what: &str) -> Result<()> {
+pub fn signal(process: u32, what: &str) -> Result<()> {
     let arguments = [format!("-{what}"), process.to_string()];
     let sent = Command::new("kill").args(arguments).status()?;
     ensure!(sent.success(), "{process} got no {what}");

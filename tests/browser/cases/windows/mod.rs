@@ -1,5 +1,6 @@
 //! A window for each node. WebDriver switches the pop-up blocker off, and doesn't show what covers what.
 
+mod moves;
 mod screens;
 
 use tabraft_browser_tests::entry;
@@ -13,6 +14,11 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, self::windows_of_a_pair),
     entry!(CHROMIUM of BOTH, self::nodes_return_to_the_first_page),
     entry!(CHROMIUM, self::a_loading_window_is_closed_too),
+    entry!(CHROMIUM, moves::nodes_return_to_the_page_they_left),
+    entry!(CHROMIUM of BOTH, moves::hung_disk_keeps_only_its_node_in_a_window),
+    entry!(CHROMIUM, moves::hung_disk_keeps_a_node_in_its_page),
+    entry!(CHROMIUM, moves::hung_disk_does_not_hold_up_a_lesson),
+    entry!(CHROMIUM, moves::frozen_tab_keeps_only_its_node),
     entry!(CHROMIUM, screens::windows_on_hidden_screens),
     entry!(CHROMIUM, screens::small_windows_keep_their_controls),
 ];

@@ -185,6 +185,9 @@ impl LocalNodes {
                 };
                 self.peers.report_at(id, what, at_ms);
                 self.await_release(id, death).await;
+                if action == Action::HandOver {
+                    self.restart_if_not_taken(id).await;
+                }
             }
             Action::Crash => {
                 let death = self.deaths.subscribe(id);
@@ -211,6 +214,22 @@ impl LocalNodes {
             }
         }
         Ok(CommandResult::Nothing)
+    }
+
+    /// Runs a node here again if no tab has taken it after its hand-over. A hand-over can wait long for a disk or a frozen
+    /// tab, and the tab that asked for it may have closed meanwhile.
+    async fn restart_if_not_taken(&'static self, id: u64) {
+        self.peers.query_locks().await;
+        let is_left_over = {
+            let state = self.peers.state();
+            !state.is_running(id)
+                && !state.awaited.contains(&id)
+                && state.failure(id).is_none()
+                && !state.record.stopped.contains(&id)
+        };
+        if is_left_over {
+            spawn_local(self.try_start(id, self.pinned().contains(&id)));
+        }
     }
 
     /// Sends a node the current links and settings.

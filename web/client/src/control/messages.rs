@@ -121,9 +121,11 @@ impl Control {
             | TabMessage::CloseWindows
             | TabMessage::Release { .. }
                 if !peers.page.capabilities.disks => {}
-            TabMessage::Window { node } => self.windows.on_window(from, node),
+            TabMessage::Window { node, departure_ms } => {
+                self.windows.on_window(from, node, departure_ms)
+            }
             TabMessage::BringBack { tab } => self.windows.on_bring_back(tab),
-            TabMessage::CloseWindows => self.windows.close_own(),
+            TabMessage::CloseWindows => self.windows.on_close_windows(),
             TabMessage::Release { tab, node } => self.windows.on_release(&tab, node),
             TabMessage::Replacing => self.on_replacing(),
             TabMessage::Ledger(ledger) => self.counter.on_ledger(ledger),

@@ -65,6 +65,21 @@ pub fn had_faulty_links(cluster: &str) -> bool {
     stored.is_some_and(|text| !text.is_empty())
 }
 
+/// Remembers when a node left this tab for a window, so that the nodes return here even after a reload.
+pub fn remember_departure(cluster: &str, at_ms: u64) {
+    if let Some(storage) = web_storage::session() {
+        let stored = storage.set_item(&session::departure(cluster), &at_ms.to_string());
+        warn_if_failed("remember the nodes' page for a reload", stored);
+    }
+}
+
+/// Returns the time that this tab remembered before its reload, or 0. A duplicate of the tab ignores its copy.
+pub fn departure_ms(cluster: &str) -> u64 {
+    let storage = web_storage::session().filter(|_| is_reload());
+    let stored = storage.and_then(|storage| storage.get_item(&session::departure(cluster)).ok()?);
+    stored.and_then(|text| text.parse().ok()).unwrap_or(0)
+}
+
 /// Keeps an error that the coming reload would hide.
 pub fn remember_error(cluster: &str, error: &ApiError) {
     if let Some(storage) = web_storage::session() {

@@ -1,9 +1,11 @@
 //! What a tab knows about its cluster: from the nodes' statuses, the browser's locks and the
 //! cluster's record.
 //!
-//! `status.rs` puts it together for display, and `errors.rs` says why a call can't succeed.
+//! `status.rs` puts it together for display, `errors.rs` says why a call can't succeed, and `moves.rs` says why a node
+//! hasn't moved to another tab.
 
 mod errors;
+mod moves;
 mod record;
 mod status;
 #[cfg(test)]
@@ -18,7 +20,7 @@ pub use self::record::{ArchiveRecord, ClusterRecord};
 use crate::merged::Links;
 use crate::names::TabId;
 use crate::turn::Turn;
-use crate::{ApiError, NodeStatus, Role, State};
+use crate::{ApiError, Code, NodeStatus, Role, State};
 use tabraft::wire::Quorum;
 
 /// After this time without a status, a running node counts as asleep, in milliseconds. Nodes send
@@ -176,6 +178,10 @@ impl ClusterState {
         answer.as_of.unstored = last.as_of.unstored.saturating_add(appended);
         if last.epoch == answer.epoch {
             (answer.preview, answer.disk_fault) = (last.preview, last.disk_fault);
+            // Only the node's worker knows that a write is stuck.
+            if last.problem_code == Some(Code::StorageStuck) {
+                answer.set_problem(Code::StorageStuck, last.problem);
+            }
         }
         Some(answer)
     }

@@ -63,7 +63,8 @@ impl ClusterState {
             node.set_problem(Code::TabAsleep, self.asleep_sentence(id));
         }
         if let Some(waiting) = self.waiting.get(&id) {
-            node.problem.clone_from(waiting);
+            let obstacle = self.obstacle_to_move(id);
+            node.problem = obstacle.map_or_else(|| waiting.clone(), |error| error.message);
             node.problem_code.get_or_insert(Code::HostedElsewhere);
         }
         node

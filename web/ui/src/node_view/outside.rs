@@ -14,7 +14,7 @@ use crate::write::counter::Counter;
 use model::ledger::Ledger;
 use view_model::node_view::outside::{headline, next_step};
 use view_model::replay::failover::Failover;
-use view_model::summary::{Badge, Summary};
+use view_model::summary::{Badge, Help, Summary};
 
 #[component]
 pub fn Outside(
@@ -44,14 +44,16 @@ pub fn Outside(
         })
     });
     let help = Memo::new(move |_| {
-        // If two nodes moved at once, the cluster could lose its majority.
-        if controls.is_measuring() || controls.is_in_lesson() || !shown.starting().is_empty() {
-            None
-        } else if opens_windows.get() {
+        if controls.is_measuring() || controls.is_in_lesson() {
+            return None;
+        }
+        let help = if opens_windows.get() {
             shown.status(|status| next_step(status, &summary.read(), &shown.windows()))
         } else {
             summary.read().help
-        }
+        };
+        // If two nodes moved at once, the cluster could lose its majority. But a move may be waiting for a disk's repair.
+        help.filter(|help| shown.starting().is_empty() || matches!(help, Help::RepairDisks(_)))
     });
     // The windows cover the first page's button.
     let offers_way_back = move || {

@@ -4,7 +4,7 @@ use crate::replay::failover::Failover;
 use crate::summary::{Badge, Help, Summary};
 use crate::text::node_names::{nodes, with_verb};
 use model::windows::{NODES, WindowStatus};
-use model::{FaultyLink, State, Status};
+use model::{Code, FaultyLink, State, Status};
 
 /// The node that gets the next window. Those that are down come first.
 pub fn next_window(status: &Status, windows: &WindowStatus) -> Option<u64> {
@@ -17,7 +17,11 @@ pub fn next_window(status: &Status, windows: &WindowStatus) -> Option<u64> {
 
 /// What the main button does.
 pub fn next_step(status: &Status, summary: &Summary, windows: &WindowStatus) -> Option<Help> {
+    let viewed = windows.viewed.and_then(|id| status.node(id));
+    let is_disk_stuck = viewed.is_some_and(|node| node.problem_code == Some(Code::StorageStuck));
     match summary.help {
+        // The node can neither enter nor leave its window before that.
+        Some(Help::RepairDisks(_)) if is_disk_stuck => summary.help,
         Some(Help::Continue(_) | Help::Restore | Help::Replace(_)) => summary.help,
         help => next_window(status, windows).map(Help::OpenWindow).or(help),
     }

@@ -21,7 +21,7 @@ use browser::running_time::running_ms;
 use gloo_timers::future::TimeoutFuture;
 use model::protocol::{Action, TabMessage};
 use model::simulated::ToSimulation;
-use model::{ApiError, Code, State, Update};
+use model::{ApiError, Code, DiskFaultKind, State, Update};
 use storage::registry;
 
 /// How long to wait for a node that is being stopped, and how often to check, in
@@ -122,6 +122,15 @@ impl Nodes {
         else {
             return Ok(here.is_empty());
         };
+        // Stopping such a node would wait for its disk, without a word to the visitor.
+        let waits_for_disk = |id: &u64| {
+            let node = self.peers.state().node(*id);
+            node.problem_code == Some(Code::StorageStuck)
+                || node.disk_fault.kind() == Some(DiskFaultKind::Hung)
+        };
+        if here.iter().any(waits_for_disk) {
+            return Ok(false);
+        }
         for id in here {
             self.stop(id).await?;
             if !matches!(self.start_in(tab.clone(), id).await, Ok(true)) {

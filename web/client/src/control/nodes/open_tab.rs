@@ -78,12 +78,7 @@ impl Nodes {
         }
         self.peers.query_locks().await;
         if self.peers.state().awaited.contains(&id) {
-            return Err(ApiError::new(
-                Code::Timeout,
-                format!(
-                    "The new tab is open. It starts node {id} once that has stopped in its old tab."
-                ),
-            ));
+            return Err(self.peers.state().explain_late_move(id));
         }
         Err(ApiError::new(
             Code::PopupBlocked,

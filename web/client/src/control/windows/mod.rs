@@ -12,7 +12,8 @@ use super::counter::Counter;
 use super::local::LocalNodes;
 use super::nodes::Nodes;
 use super::peers::Peers;
-use crate::page::{address, popup, reload, window};
+use crate::page::{address, popup, reload};
+use browser::clock::wall_ms;
 use model::Update;
 use model::names::{self, TabId};
 use model::protocol::TabMessage;
@@ -28,8 +29,10 @@ pub struct Windows {
     open: RefCell<BTreeMap<TabId, u64>>,
     /// The last window of each node that was closed.
     closed: RefCell<BTreeMap<u64, TabId>>,
-    /// The ordinary pages that can take the nodes back. Only small windows keep this list.
-    pages: RefCell<BTreeSet<TabId>>,
+    /// The ordinary pages that can take the nodes back, each with its `departure_ms`. Only small windows keep this list.
+    pages: RefCell<BTreeMap<TabId, u64>>,
+    /// When a node last left this page for a window, in Unix milliseconds; 0 if none has.
+    departure_ms: Cell<u64>,
     /// The windows that this page has opened, and that don't have their node yet.
     loading: RefCell<BTreeMap<u64, web_sys::Window>>,
     has_announced: Cell<bool>,
@@ -52,6 +55,7 @@ impl Windows {
             open: RefCell::default(),
             closed: RefCell::default(),
             pages: RefCell::default(),
+            departure_ms: Cell::default(),
             loading: RefCell::default(),
             has_announced: Cell::default(),
             pinned_before: Cell::default(),
@@ -71,6 +75,8 @@ impl Windows {
                 self.peers.page.updates.publish(Update::Windows);
             }
         }));
+        self.departure_ms
+            .set(reload::departure_ms(&self.peers.page.name));
         let settings = self.peers.page.settings();
         if self.peers.page.capabilities.disks
             && settings.view != View::None
@@ -181,40 +187,52 @@ impl Windows {
                 .map(|id| names::window(&self.peers.page.name, id))
                 .unwrap_or_default(),
         );
-        self.peers.send(TabMessage::Window { node });
         self.has_announced.set(true);
+        self.greet();
         if let Some(own) = self.peers.connection() {
-            self.on_window(own.tabs.tab.clone(), node);
+            self.on_window(own.tabs.tab.clone(), node, self.departure_ms.get());
         }
     }
 
     /// Tells a new tab what this one has announced.
     pub(super) fn greet(&self) {
         if self.has_announced.get() {
-            self.peers.send(TabMessage::Window { node: self.own() });
+            self.peers.send(TabMessage::Window {
+                node: self.own(),
+                departure_ms: self.departure_ms.get(),
+            });
         }
     }
 
-    pub(super) fn on_window(&'static self, tab: TabId, node: Option<u64>) {
+    /// Tells the windows that a node is leaving this page, so that they bring the nodes back here.
+    fn note_departure(&self) {
+        if self.own().is_none() {
+            self.departure_ms.set(wall_ms() as u64);
+            reload::remember_departure(&self.peers.page.name, self.departure_ms.get());
+            self.greet();
+        }
+    }
+
+    /// The open page that a node has left last, or else any ordinary page.
+    fn page_to_return_to(&self) -> Option<TabId> {
+        let pages = self.pages.borrow();
+        let newest = pages.iter().max_by_key(|(_, departure_ms)| **departure_ms);
+        newest.map(|(tab, _)| tab.clone())
+    }
+
+    pub(super) fn on_window(&'static self, tab: TabId, node: Option<u64>, departure_ms: u64) {
         self.pages.borrow_mut().remove(&tab);
         if node.is_some() {
             self.peers.watch_tab(&tab);
         } else if popup::is_ours() {
             self.peers.watch_tab(&tab);
-            self.pages.borrow_mut().insert(tab.clone());
+            self.pages.borrow_mut().insert(tab.clone(), departure_ms);
         }
         match node {
             Some(id) => self.open.borrow_mut().insert(tab, id),
             None => self.open.borrow_mut().remove(&tab),
         };
         self.peers.page.updates.publish(Update::Windows);
-    }
-
-    /// Closes this page if it is a node's window. If the browser refuses, it becomes an ordinary page.
-    pub(super) fn close_own(&'static self) {
-        if self.own().is_some() && !window::try_close() {
-            self.become_ordinary();
-        }
     }
 
     /// From now on, this page shows the cluster, and hands any node over.

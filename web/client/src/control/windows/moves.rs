@@ -1,5 +1,8 @@
 //! Takes nodes into windows and back. A node only stops once its next host waits for it.
 
+use std::pin::pin;
+
+use gloo_timers::future::TimeoutFuture;
 use wasm_bindgen_futures::spawn_local;
 
 use super::Windows;
@@ -7,12 +10,17 @@ use crate::error::warn_if_failed;
 use crate::page::{address, popup, window};
 use browser::clock::within;
 use model::names::{self, TabId};
+use model::notice::Cause;
 use model::protocol::TabMessage;
 use model::{ApiError, Code};
 
 /// How long a node may take to move, in milliseconds.
 const MOVE_MS: u32 = 30_000;
 const CLOSED_POLL_MS: u32 = 500;
+/// How often a move looks for an obstacle, in milliseconds. A disk that was just repaired has caught up by then.
+const OBSTACLE_POLL_MS: u32 = 2_000;
+/// How long a tab that is to close waits for its last node to leave, in milliseconds.
+const LEAVE_MS: u32 = 600_000;
 
 impl Windows {
     /// *Side by side*: opens the first window, and switches *Keep writing* on.
@@ -69,6 +77,7 @@ impl Windows {
         if self.own().is_none() {
             self.local.set_pinned(&[]);
         }
+        self.note_departure();
         self.release(id);
         self.loading.borrow_mut().insert(id, opened.clone());
         let moved = self.await_window(id, before, &opened).await;
@@ -83,6 +92,7 @@ impl Windows {
         opened: &web_sys::Window,
     ) -> Result<(), ApiError> {
         // A window that is closed while it loads sends no message.
+        let has_loaded = || self.open.borrow().values().any(|node| *node == id);
         for _ in 0..MOVE_MS / CLOSED_POLL_MS {
             if self
                 .nodes
@@ -92,21 +102,38 @@ impl Windows {
             {
                 return Ok(());
             }
+            if has_loaded() {
+                self.check_no_obstacle(id).await?;
+            }
         }
-        Err(not_moved(id))
+        if has_loaded() {
+            return Err(self.peers.state().explain_late_move(id));
+        }
+        let sentence = format!("The window of node {id} has not loaded. Reload that window.");
+        Err(ApiError::new(Code::Timeout, sentence))
+    }
+
+    /// Fails if a node can't leave its tab until the visitor acts.
+    async fn check_no_obstacle(&self, id: u64) -> Result<(), ApiError> {
+        self.peers.query_locks().await;
+        self.peers.state().obstacle_to_move(id).map_or(Ok(()), Err)
     }
 
     /// *Bring the nodes back*. A small window leaves that to an ordinary page if there is one, so that only that page remains.
     pub async fn bring_back(&'static self) -> Result<(), ApiError> {
-        let page = self.pages.borrow().first().cloned();
+        let page = self.page_to_return_to();
         self.close_loading();
         self.peers.send(TabMessage::BringBack { tab: page.clone() });
         let Some(page) = page else {
             return self.take_all().await;
         };
-        let updates = &self.peers.page.updates;
-        if updates.wait_until(MOVE_MS, || self.own().is_none()).await {
-            return Ok(());
+        // The other page closes this window once it has this window's node.
+        for _ in 0..MOVE_MS / OBSTACLE_POLL_MS {
+            TimeoutFuture::new(OBSTACLE_POLL_MS).await;
+            let Some(id) = self.own() else {
+                return Ok(());
+            };
+            self.check_no_obstacle(id).await?;
         }
         let sentence = format!(
             "Tab {} has not taken the nodes yet. Show that tab, or close it and press again.",
@@ -134,33 +161,55 @@ impl Windows {
     }
 
     /// Takes all nodes into this page, closes their windows, and switches *Keep writing* off.
+    ///
+    /// A node that can't move doesn't hold up the others. It gets a notice, which disappears when the node arrives.
     async fn take_all(&'static self) -> Result<(), ApiError> {
-        self.counter.switch(false).await?;
+        let switched = self.counter.switch(false).await;
         self.become_ordinary();
         // Nodes that are down come first, so that a majority runs. The leader is last, so that it hands over only once.
         let (mut members, leader) = (self.peers.state().members(), self.peers.state().leader());
         members.sort_by_key(|id| (self.peers.state().is_running(*id), Some(*id) == leader));
+        let notices = &self.peers.page.notices;
         for id in members {
+            notices.remove_cause(Cause::Start(id));
             match self.move_here(id).await {
+                Ok(()) => {}
                 // The status offers to replace it.
                 Err(error) if error.code.is_lost_disk() => {}
-                moved => moved?,
+                Err(error) if error.code == Code::Timeout => {
+                    notices.add(Cause::Start(id), &error.message)
+                }
+                Err(error) => self.local.show_start_error(id, &error),
             }
         }
         self.peers.send(TabMessage::CloseWindows);
-        Ok(())
+        switched
     }
 
     /// Hosts a node in this page, wherever it runs now.
+    ///
+    /// # Errors
+    /// `TIMEOUT` if the node hasn't arrived yet, although it still may; otherwise why it can't start here.
     pub async fn move_here(&'static self, id: u64) -> Result<(), ApiError> {
-        if self.local.workers.running().contains(&id) {
+        let runs_here = || self.local.workers.running().contains(&id);
+        if runs_here() {
             return Ok(());
         }
         // It may be waiting for a tab that has refused.
         self.local.workers.terminate(id);
         self.release(id);
-        let moved = within(self.nodes.take_over(id, self.own() == Some(id)), MOVE_MS);
-        moved.await.unwrap_or_else(|| Err(not_moved(id)))
+        let mut moving = pin!(self.nodes.take_over(id, self.own() == Some(id)));
+        for _ in 0..MOVE_MS / OBSTACLE_POLL_MS {
+            if let Some(result) = within(&mut moving, OBSTACLE_POLL_MS).await {
+                return result;
+            }
+            if let Err(obstacle) = self.check_no_obstacle(id).await
+                && !runs_here()
+            {
+                return Err(obstacle);
+            }
+        }
+        Err(self.peers.state().explain_late_move(id))
     }
 
     fn release(&self, node: u64) {
@@ -171,9 +220,12 @@ impl Windows {
 
     /// A tab that was opened for this node closes once it is empty. Windows wait for [`TabMessage::CloseWindows`].
     pub(in crate::control) fn on_release(&'static self, tab: &TabId, id: u64) {
-        let mut pinned = self.local.pinned();
-        if !self.is_this_tab(tab) || !pinned.contains(&id) {
+        if !self.is_this_tab(tab) {
             return;
+        }
+        let mut pinned = self.local.pinned();
+        if !pinned.contains(&id) {
+            return self.note_departure();
         }
         if self.own().is_some() {
             return self.local.workers.set_pinned(id, false);
@@ -181,22 +233,28 @@ impl Windows {
         pinned.retain(|other| *other != id);
         self.local.set_pinned(&pinned);
         spawn_local(async {
-            if self
-                .peers
-                .page
-                .updates
-                .wait_until(MOVE_MS, || self.status().here.is_empty())
-                .await
-            {
+            let is_empty = || self.status().here.is_empty();
+            if self.peers.page.updates.wait_until(LEAVE_MS, is_empty).await {
                 window::try_close();
             }
         });
     }
-}
 
-fn not_moved(id: u64) -> ApiError {
-    ApiError::new(
-        Code::Timeout,
-        format!("Node {id} has not moved yet. Show the tab that runs it, or close that tab."),
-    )
+    /// Closes a node's window once its nodes have left, because closing it earlier would crash them. If the browser refuses
+    /// to close it, the window becomes an ordinary page.
+    pub(in crate::control) fn on_close_windows(&'static self) {
+        if self.own().is_none() {
+            return;
+        }
+        spawn_local(async {
+            let has_failed = |id: &u64| self.peers.state().failure(*id).is_some();
+            let is_empty = || self.status().here.iter().all(has_failed);
+            if self.peers.page.updates.wait_until(LEAVE_MS, is_empty).await
+                && self.own().is_some()
+                && !window::try_close()
+            {
+                self.become_ordinary();
+            }
+        });
+    }
 }

@@ -1,0 +1,150 @@
+//! Where nodes return to from their windows, and what the page says about a node that can't move.
+
+use super::{are_closed, open_all, open_first};
+use crate::failures::tabs::signal;
+use crate::header::Header;
+use model::notice::Cause;
+use tabraft_browser_tests::prelude::*;
+
+/// How long a silent node takes to be shown as paused in a frozen tab, and a little more.
+const SILENCE: Duration = Duration::from_secs(7);
+
+/// Tabs take the first free name, so a tab's name says nothing about its age or its nodes.
+pub async fn nodes_return_to_the_page_they_left(case: &Case) -> Result<()> {
+    let first_name = case.open("main", "&tick_ms=200&host=none").await?;
+    let page = case.open_healthy(3, "&tick_ms=200").await?;
+    let _later_name = case.open("main", "&tick_ms=200").await?;
+    first_name.close().await?;
+    let _earlier_name = case.open("main", "&tick_ms=200").await?;
+    for reloads in [false, true] {
+        let windows = open_all(case, &page, 3).await?;
+        if reloads {
+            page.reload().await?;
+            page.until("the('bring-back')").await?;
+        }
+        windows[1].press("outside-bring-back").await?;
+        are_closed(case, &windows).await?;
+        page.sees("all nodes to run here", |status| {
+            Ok(status.nodes.iter().all(|node| node.here))
+        })
+        .await?;
+    }
+    Ok(())
+}
+
+/// Hangs a follower's disk in the middle of a write.
+async fn hang_disk(page: &Tab, id: u64) -> Result<()> {
+    page.call("disk", json!([id, { "delayMs": 60_000 }]))
+        .await?;
+    page.put("greeting", "stuck").await.map(drop)
+}
+
+pub async fn hung_disk_keeps_only_its_node_in_a_window(case: &Case) -> Result<()> {
+    let page = case.open_healthy(3, "&tick_ms=200").await?;
+    let mut windows = open_all(case, &page, 3).await?;
+    // This follower is the first node that is asked to move.
+    let stuck = if page.healthy(3).await? == 1 { 2 } else { 1 };
+    let stuck_window = windows.remove(stuck as usize - 1);
+    hang_disk(&page, stuck).await?;
+    page.press("bring-back").await?;
+    are_closed(case, &windows).await?;
+    page.shows_notices(&[Cause::Start(stuck)]).await?;
+    page.says("notices", "its disk hangs").await?;
+    page.sees("the other nodes to run here", |status| {
+        Ok((status.nodes.iter()).all(|node| node.here == (node.id != stuck)))
+    })
+    .await?;
+    all_along("the node to be shown as running", SILENCE, async || {
+        let status = page.status().await?;
+        ensure!(status.node(stuck)?.state == "running", "{status}");
+        Ok(())
+    })
+    .await?;
+
+    stuck_window.claims("help", "RepairDisks").await?;
+    stuck_window.press("help").await?;
+    are_closed(case, &[stuck_window]).await?;
+    page.shows_notices(&[]).await?;
+    page.healthy(3).await?;
+    ensure!(page.hosts(stuck).await?, "node {stuck} has not arrived");
+    Ok(())
+}
+
+/// A window and a tab both name the disk as the obstacle. If they close before it is repaired, the node stays where it was.
+pub async fn hung_disk_keeps_a_node_in_its_page(case: &Case) -> Result<()> {
+    let page = case.open_healthy(3, "&tick_ms=200").await?;
+    let first = open_first(case, &page).await?;
+    page.healthy(3).await?;
+    page.call("transferLeader", json!([3])).await?;
+    let epoch = page.status().await?.node(2)?.epoch;
+    hang_disk(&page, 2).await?;
+
+    let before = case.browser.windows().await?;
+    first.claims("help", "OpenWindow(2)").await?;
+    first.press("help").await?;
+    let window = case.opened_tab(&before).await?;
+    window.says("own-sentence", "its disk hangs").await?;
+    window.claims("help", "RepairDisks").await?;
+    first.says("outside-told", "its disk hangs").await?;
+    first.claims("help", "OpenWindow(3)").await?;
+    window.close().await?;
+
+    let error = error_of(page.call("openTab", json!([2])).await)?;
+    ensure!(
+        error.code == "TIMEOUT" && error.message.contains("its disk hangs"),
+        "{error:?}"
+    );
+    case.opened_tab(&before).await?.close().await?;
+
+    page.call("disk", json!([2, {}])).await?;
+    page.sees("node 2 to run here again", |status| {
+        let node = status.node(2)?;
+        Ok(node.here && node.epoch > epoch)
+    })
+    .await
+    .map(drop)
+}
+
+/// A lesson takes over its tab only after the tab's nodes have left. If one of them can't, the lesson opens in a new tab.
+pub async fn hung_disk_does_not_hold_up_a_lesson(case: &Case) -> Result<()> {
+    let leaving = case.open("main", "&nodes=3&host=1,2").await?;
+    let staying = case.open("main", "&nodes=3&host=3").await?;
+    staying.healthy(3).await?;
+    staying.call("transferLeader", json!([3])).await?;
+    hang_disk(&leaving, 1).await?;
+    let before = case.browser.windows().await?;
+    leaving.press("experiments").await?;
+    leaving.press("learn-continue").await?;
+    let lesson = case.opened_tab(&before).await?;
+    lesson.claims("story-step", "drawn=true").await?;
+    ensure!(leaving.hosts(1).await?, "node 1 has left");
+    Ok(())
+}
+
+/// The node of a frozen tab stays behind, and follows the others when its tab wakes.
+pub async fn frozen_tab_keeps_only_its_node(case: &Case) -> Result<()> {
+    let page = case.open_healthy(3, "&tick_ms=200").await?;
+    let window = open_first(case, &page).await?;
+    let frozen = case.open_host("main", "&tick_ms=200&view=none", 2).await?;
+    frozen
+        .sees("node 2 to arrive", |status| Ok(status.node(2)?.here))
+        .await?;
+    page.healthy(3).await?;
+    page.call("transferLeader", json!([1])).await?;
+    let renderer = case.browser.renderer_of(&frozen.window).await?;
+    signal(renderer, "STOP")?;
+    let while_frozen = async {
+        page.press("bring-back").await?;
+        page.says("notices", "Tab C does not answer").await?;
+        page.sees("node 1 to return", |status| Ok(status.node(1)?.here))
+            .await
+    };
+    let outcome = while_frozen.await;
+    signal(renderer, "CONT")?;
+    outcome?;
+    are_closed(case, &[window]).await?;
+    page.shows_notices(&[]).await?;
+    page.sees("node 2 to return", |status| Ok(status.node(2)?.here))
+        .await
+        .map(drop)
+}
