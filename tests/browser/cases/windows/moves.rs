@@ -96,6 +96,10 @@ pub async fn hung_disk_keeps_a_node_in_its_page(case: &Case) -> Result<()> {
     );
     case.opened_tab(&before).await?.close().await?;
 
+    // This request stands in for the worker of a closing tab, which gets the lock but never starts the node.
+    let takes_lock = "const { cluster } = await tabraft.status();
+        navigator.locks.request(`tabraft:${cluster}:node:2`, () => new Promise((release) => setTimeout(release, 1000)))";
+    page.execute(takes_lock).await?;
     page.call("disk", json!([2, {}])).await?;
     page.sees("node 2 to run here again", |status| {
         let node = status.node(2)?;

@@ -22,6 +22,9 @@ const RELEASE_MS: u32 = 500;
 /// How often to query them once its death has been noticed, or after how long if it hasn't.
 const RELEASE_QUERIES: usize = 3;
 const RELEASE_POLL_MS: u32 = 5;
+/// How often to check whether another tab has taken a node that was handed over, and at what interval in milliseconds.
+const TAKEN_QUERIES: usize = 20;
+const TAKEN_POLL_MS: u32 = 500;
 /// How long a node that is starting may delay a call, in milliseconds.
 const STARTING_MS: u32 = 1_000;
 
@@ -176,6 +179,7 @@ impl LocalNodes {
                 return Err(ApiError::new(Code::HostedElsewhere, sentence));
             }
             Action::Stop | Action::HandOver => {
+                let old_epoch = self.peers.state().node(id).epoch;
                 let death = self.deaths.subscribe(id);
                 workers.call(id, WorkerCall::Stop).await?;
                 self.peers.announce_end(id, epoch, Ending::Stopped);
@@ -186,7 +190,7 @@ impl LocalNodes {
                 self.peers.report_at(id, what, at_ms);
                 self.await_release(id, death).await;
                 if action == Action::HandOver {
-                    self.restart_if_not_taken(id).await;
+                    spawn_local(self.restart_if_not_taken(id, old_epoch));
                 }
             }
             Action::Crash => {
@@ -218,17 +222,27 @@ impl LocalNodes {
 
     /// Runs a node here again if no tab has taken it after its hand-over. A hand-over can wait long for a disk or a frozen
     /// tab, and the tab that asked for it may have closed meanwhile.
-    async fn restart_if_not_taken(&'static self, id: u64) {
-        self.peers.query_locks().await;
-        let is_left_over = {
+    ///
+    /// The worker of a tab that is closing can still get the node's lock. So the node counts as taken only once it reports
+    /// an epoch after `old_epoch`.
+    async fn restart_if_not_taken(&'static self, id: u64, old_epoch: u64) {
+        let is_taken = || self.peers.state().node(id).epoch > old_epoch;
+        let is_left_over = || {
             let state = self.peers.state();
             !state.is_running(id)
                 && !state.awaited.contains(&id)
                 && state.failure(id).is_none()
                 && !state.record.stopped.contains(&id)
         };
-        if is_left_over {
-            spawn_local(self.try_start(id, self.pinned().contains(&id)));
+        let updates = &self.peers.page.updates;
+        for _ in 0..TAKEN_QUERIES {
+            if updates.wait_until(TAKEN_POLL_MS, is_taken).await {
+                return;
+            }
+            self.peers.query_locks().await;
+            if !is_taken() && is_left_over() {
+                return self.try_start(id, self.pinned().contains(&id)).await;
+            }
         }
     }
 
