@@ -1,5 +1,7 @@
 //! How far the run of an experiment has come.
 
+use crate::navigation::control::Control;
+
 /// The progress of a run.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Progress {
@@ -38,9 +40,11 @@ pub struct Now {
 impl Now {
     /// The index of the entry that it refers to.
     pub fn entry(&self) -> Option<u64> {
-        self.at
-            .split_whitespace()
-            .find_map(|id| id.strip_prefix("entry-")?.parse().ok())
+        let entry = |control| match control {
+            Control::LogEntry(index) => Some(index),
+            _ => None,
+        };
+        Control::parse_all(&self.at).into_iter().find_map(entry)
     }
 }
 

@@ -3,6 +3,7 @@
 //!
 //! - [`history`] is what the page has seen, and [`run`] saves that as a file. [`run::trace`] makes
 //!   a run from the lines of another Raft. [`replay`] turns an election or a write into scenes.
+//! - [`navigation`] is the state machine that decides what is open, and when a replay starts.
 //! - [`schedule`] says when updates are drawn.
 //! - [`text`] has what all panels use to write and read words and numbers, and
 //!   [`term_colours`] their colours for terms.
@@ -21,6 +22,7 @@ pub mod load;
 pub mod logs;
 pub mod map;
 pub mod measure;
+pub mod navigation;
 pub mod node_view;
 pub mod nodes;
 pub mod paper;

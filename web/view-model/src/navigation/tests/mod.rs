@@ -1,0 +1,230 @@
+//! A page without a browser, which carries out the commands of the navigation.
+
+mod properties;
+mod scenarios;
+
+use std::sync::Arc;
+
+use super::open::{Layer, Menu};
+use super::page::{Cluster, Facts, Lesson, Moment, Page, Subject};
+use super::panel::Panel;
+use super::replays::{ReplayInput, Topic};
+use super::result::{Installed, SideResult};
+use super::{Command, Control, Input, Navigation, Timer};
+use crate::replay::{Claim, Scene};
+use model::Event;
+use model::event::Occurrence;
+
+/// How many scenes each replay has.
+const SCENES: usize = 3;
+
+#[derive(Default)]
+struct FakePage {
+    facts: Facts,
+    is_drawing: bool,
+    has_portable_experiment: bool,
+    forbids_replays: bool,
+    is_hidden: bool,
+    lacks_recording: bool,
+}
+
+impl Page for FakePage {
+    fn facts(&self) -> Facts {
+        self.facts.clone()
+    }
+
+    /// The time of a scene is its index.
+    fn scenes(&self, subject: Subject) -> Vec<Scene> {
+        if self.lacks_recording {
+            return Vec::new();
+        }
+        let scene = |index| Scene {
+            at_ms: index as f64,
+            ..Scene::default()
+        };
+        let mut scenes: Vec<_> = (0..SCENES).map(scene).collect();
+        if !matches!(subject, Subject::Write(_)) {
+            let Cluster { leader, term, .. } = self.facts.cluster;
+            scenes[SCENES - 1].claims = vec![Claim::Wins { node: leader, term }];
+        }
+        if self.facts.last_closed_tab.is_some() {
+            scenes[0].claims = vec![Claim::MajorityReturns];
+        }
+        scenes
+    }
+
+    fn is_status_drawn(&self) -> bool {
+        !self.is_drawing
+    }
+
+    fn has_portable_experiment(&self) -> bool {
+        self.has_portable_experiment
+    }
+
+    fn allows_automatic_replays(&self) -> bool {
+        !self.forbids_replays
+    }
+
+    fn is_hidden(&self) -> bool {
+        self.is_hidden
+    }
+
+    fn replay_speed(&self) -> f64 {
+        1.0
+    }
+}
+
+#[derive(Default)]
+struct Tab {
+    navigation: Navigation,
+    page: FakePage,
+    now_ms: u64,
+    /// When each timer expires.
+    timers: Vec<(u64, Timer)>,
+    scene: Option<Arc<Scene>>,
+    focus_returned_from: Vec<Layer>,
+    snapshots: u64,
+}
+
+impl Tab {
+    /// Node 1 leads three nodes, and the second wasm file hasn't loaded.
+    fn loading() -> Self {
+        let mut tab = Self::default();
+        tab.change(|page| {
+            page.facts.cluster = Cluster {
+                leader: 1,
+                term: 1,
+                running: 3,
+                can_commit: true,
+                log_end: Some(1),
+            };
+            page.facts.working_leader = Some(1);
+        });
+        tab
+    }
+
+    fn loaded() -> Self {
+        let mut tab = Self::loading();
+        tab.send(Input::ProgramLoaded);
+        tab
+    }
+
+    fn in_lesson() -> Self {
+        let mut tab = Self::loaded();
+        tab.change(|page| {
+            page.facts.lesson = Lesson {
+                is_open: true,
+                is_running: true,
+                ..Lesson::default()
+            }
+        });
+        tab
+    }
+
+    fn send(&mut self, input: Input) {
+        for command in self.navigation.handle(input, &self.page) {
+            match command {
+                Command::ShowScene(scene) => self.show(true, Some(scene)),
+                Command::ShowPresent => self.show(self.page.facts.moment.is_saved_run, None),
+                Command::ReturnFocus(layer) => self.focus_returned_from.push(layer),
+                Command::StartTimer(timer, ms) => self.timers.push((self.now_ms + ms, timer)),
+            }
+        }
+    }
+
+    fn show(&mut self, is_past: bool, scene: Option<Arc<Scene>>) {
+        self.page.facts.moment = Moment {
+            is_past,
+            is_scene: scene.is_some(),
+            ..self.page.facts.moment
+        };
+        self.scene = scene;
+    }
+
+    fn replay(&mut self, input: ReplayInput) {
+        self.send(Input::Replay(input));
+    }
+
+    fn change(&mut self, change: impl FnOnce(&mut FakePage)) {
+        change(&mut self.page);
+        self.send(Input::PageChanged);
+    }
+
+    /// The visitor uses the bar for time.
+    fn look_back(&mut self, is_past: bool) {
+        self.show(is_past, None);
+        self.send(Input::PageChanged);
+    }
+
+    fn wait(&mut self, ms: u64) {
+        let end_ms = self.now_ms + ms;
+        loop {
+            self.timers
+                .sort_by_key(|(at_ms, _)| std::cmp::Reverse(*at_ms));
+            let Some((at_ms, timer)) = self.timers.pop_if(|(at_ms, _)| *at_ms <= end_ms) else {
+                break;
+            };
+            self.now_ms = at_ms;
+            self.send(Input::TimerExpired(timer));
+        }
+        self.now_ms = end_ms;
+    }
+
+    /// The next node becomes the leader.
+    fn fail_over(&mut self) {
+        let facts = &mut self.page.facts;
+        facts.cluster.leader = facts.cluster.leader % 3 + 1;
+        facts.cluster.term += 1;
+        facts.working_leader = Some(facts.cluster.leader);
+        facts.installed = None;
+        self.send(Input::Elected { is_failover: true });
+    }
+
+    fn write(&mut self) {
+        self.replay(ReplayInput::WriteBegan);
+        let index = self.append_entry();
+        self.replay(ReplayInput::WriteCommitted(index));
+    }
+
+    fn append_entry(&mut self) -> u64 {
+        let index = self.page.facts.cluster.log_end.unwrap_or_default() + 1;
+        self.change(|page| page.facts.cluster.log_end = Some(index));
+        index
+    }
+
+    fn install_snapshot(&mut self) -> Installed {
+        self.snapshots += 1;
+        let event = Event {
+            seq: self.snapshots,
+            ..Event::of(4, 1, 0.0, &Occurrence::SnapshotInstalled { index: 9 })
+        };
+        let installed = Installed(Arc::new(event));
+        self.change(|page| page.facts.installed = Some(installed.clone()));
+        installed
+    }
+
+    /// The index of the scene that is shown.
+    fn scene(&self) -> Option<usize> {
+        self.scene.as_ref().map(|scene| scene.at_ms as usize)
+    }
+
+    fn offered(&self) -> Option<Topic> {
+        self.navigation.replays().offered()
+    }
+
+    /// Names the result in the side column.
+    fn result(&self) -> Option<String> {
+        Some(match self.navigation.result()? {
+            SideResult::Failover(failover) => format!("term {}", failover.term),
+            SideResult::Snapshot(installed) => format!("snapshot {}", installed.0.seq),
+        })
+    }
+
+    /// The open layers, the topmost first.
+    fn layers(&self) -> Vec<Layer> {
+        let menu = self.navigation.menu().map(Layer::Menu);
+        let panel = self.navigation.panel().map(Layer::Panel);
+        let inside = self.navigation.inspected_node().map(Layer::Inside);
+        [menu, panel, inside].into_iter().flatten().collect()
+    }
+}
