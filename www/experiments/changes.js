@@ -108,8 +108,8 @@ export const canTake = (id) => canMove() && ongoing() === id;
 let underWay = 0;
 /** The turn that this tab may take over. @type {number | undefined} */
 let offered;
-/** What `waiting` returned at the last look. @type {string | undefined} */
-let announced;
+/** What `waiting` and `ongoing` returned at the last look. */
+let announced = JSON.stringify([null, null]);
 
 export const isBusy = () => underWay > 0;
 
@@ -119,9 +119,11 @@ export const waiting = () => {
   return note?.turn === offered || note?.isHidden ? note?.progress?.id : undefined;
 };
 
+/** Sends the event if `waiting` or `ongoing` has changed. A replay waits for the end of an ongoing experiment. */
 const announceWaiting = () => {
-  if (announced === waiting()) return;
-  announced = waiting();
+  const ids = JSON.stringify([waiting(), ongoing()]);
+  if (announced === ids) return;
+  announced = ids;
   announce();
 };
 

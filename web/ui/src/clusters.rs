@@ -6,20 +6,24 @@ use leptos::web_sys::{HtmlAnchorElement, MouseEvent};
 use wasm_bindgen::JsCast;
 
 use crate::controls::Controls;
+use crate::controls::actions::Actions;
 use crate::controls::add_nodes::AddNodes;
 use crate::controls::question::Question;
-use crate::controls::selected::{Actions, Selected, Selection};
 use crate::guide::GuideState;
 use crate::guide::leave::follow_link;
 use crate::live::Client;
-use crate::panel::{OpenPanel, Panel, PanelButton};
+use crate::navigation::Navigation;
+use crate::panel::PanelButton;
 use crate::parts::action::{ActionMessage, ActionStatus};
-use crate::parts::focus::focus_first;
+use crate::parts::control::focus_control;
 use crate::parts::input::guard_double_clicks;
 use crate::parts::program::Later;
 use crate::shown::Shown;
 use client::page::{address, clusters, stored_settings};
 use model::Change;
+use view_model::navigation::control::Control;
+use view_model::navigation::open::Menu;
+use view_model::navigation::panel::Panel;
 use view_model::text::figures::count;
 
 const NEW_NAMES: [&str; 6] = ["alpha", "beta", "gamma", "delta", "sigma", "omega"];
@@ -39,16 +43,11 @@ pub fn Clusters(
     shown: Shown,
     controls: Controls,
     guide: GuideState,
-    selected: Selected,
-    open: OpenPanel,
     below: ActionStatus,
 ) -> impl IntoView {
-    let is_open = Memo::new(move |_| selected.is(Selection::Clusters));
-    let actions = Actions {
-        selected,
-        inside: ActionStatus::keeping(),
-        below,
-    };
+    let navigation = Navigation::get();
+    let is_open = Memo::new(move |_| navigation.is_open(Menu::Clusters));
+    let actions = Actions::new(below);
     let name = Memo::new(
         move |_| match (shown.viewing.get(), shown.capabilities.time) {
             (true, _) => shown.status(|status| status.cluster.clone()),
@@ -58,25 +57,24 @@ pub fn Clusters(
     );
     view! {
         <div class="clusters">
-            <button class="opens-form drops" type="button" data-testid="clusters" aria-haspopup="dialog" aria-controls="cluster-menu" title="The cluster's menu"
-                aria-expanded=move || is_open.get().to_string() on:click=move |_| selected.toggle(Selection::Clusters)>
+            <button class="opens-form drops" type="button" data-testid=Control::ClusterMenu.test_id() aria-haspopup="dialog" aria-controls="cluster-menu" title="The cluster's menu"
+                aria-expanded=move || is_open.get().to_string() on:click=move |_| navigation.toggle_menu(Menu::Clusters)>
                 <span translate="no">{name}</span><span>{move || Some(size(shown.members.read().len())).filter(|size| !size.is_empty()).map(|size| format!(" · {size}"))}</span>
             </button>
             <div class="card raised menu over-map" id="cluster-menu" role="dialog" aria-label="Cluster" hidden=move || !is_open.get() on:click:capture=guard_double_clicks()>
-                <Later or=is_open><Menu client shown controls guide actions open is_open /></Later>
+                <Later or=is_open><ClusterActions client shown controls guide actions is_open /></Later>
             </div>
         </div>
     }
 }
 
 #[component]
-fn Menu(
+fn ClusterActions(
     client: Client,
     shown: Shown,
     controls: Controls,
     guide: GuideState,
     actions: Actions,
-    open: OpenPanel,
     is_open: Memo<bool>,
 ) -> impl IntoView {
     let (action, can) = (actions.inside, shown.capabilities);
@@ -123,7 +121,7 @@ fn Menu(
                 delete(name.clone());
             }
             asked.set(None);
-            focus_first(&Selection::Clusters.button());
+            focus_control(Control::ClusterMenu);
         });
         view! { <Question text verb hook="cluster" answer /> }
     };
@@ -151,7 +149,7 @@ fn Menu(
             <ul aria-labelledby="other-clusters">{all.into_iter().map(row).collect_view()}</ul>
         }
     };
-    let entry = move |panel| view! { <PanelButton panel open on:click=move |_| actions.selected.leave()>"…"</PanelButton> };
+    let entry = move |panel| view! { <PanelButton panel on:click=move |_| actions.navigation.leave_menu()>"…"</PanelButton> };
     let can_reset = client
         .cluster()
         .room()

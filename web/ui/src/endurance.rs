@@ -84,7 +84,7 @@ fn Panel(client: Client, board: Memo<Board>, guide: GuideState) -> impl IntoView
         <section class="endurance" data-testid="endurance" aria-labelledby="endurance-title">
             <div class="head">
                 <h2 id="endurance-title">{title}</h2>
-                <button type="button" data-testid="endurance-move" hidden=move || board.read().stage != Stage::Writing on:click=once_per_click(move_node)>"Move a node to a new tab"</button>
+                <button type="button" class="move-node" data-testid="endurance-move" hidden=move || board.read().stage != Stage::Writing on:click=once_per_click(move_node)>"Move a node to a new tab"</button>
                 <button type="button" class:stop=move || !is_done() data-testid=move || if is_done() { "endurance-close" } else { "endurance-stop" } on:click=end>
                     {move || if is_done() { "Show the logs" } else { "Stop" }}
                 </button>

@@ -4,22 +4,20 @@ use leptos::prelude::*;
 
 use crate::controls::Controls;
 use crate::controls::link_list::LinkList;
-use crate::controls::selected::Selected;
 use crate::keys::{Keys, OtherAddress};
 use crate::live::Client;
 use crate::nodes::Nodes;
-use crate::panel::{OpenPanel, Panel, PanelFrame};
+use crate::panel::PanelFrame;
 use crate::shown::keys::KeySource;
 use crate::shown::player::Player;
 use crate::timeline::events::Events;
+use view_model::navigation::panel::Panel;
 
 #[component]
 pub fn Inspect(
-    open: OpenPanel,
     client: Client,
     player: Player,
     controls: Controls,
-    selected: Selected,
     keys: KeySource,
 ) -> impl IntoView {
     let (shown, front) = (player.shown, RwSignal::new("Nodes"));
@@ -30,7 +28,7 @@ pub fn Inspect(
         }
     };
     let all = [
-        Some(("Nodes", view! { <Nodes shown selected /> }.into_any())),
+        Some(("Nodes", view! { <Nodes shown /> }.into_any())),
         shown
             .capabilities
             .control
@@ -53,5 +51,5 @@ pub fn Inspect(
         )
     };
     let (tabs, tables): (Vec<_>, Vec<_>) = all.into_iter().flatten().map(tab).unzip();
-    view! { <PanelFrame panel=Panel::Inspect open viewing=shown.viewing tabs=tabs.into_any()>{tables}</PanelFrame> }
+    view! { <PanelFrame panel=Panel::Inspect viewing=shown.viewing tabs=tabs.into_any()>{tables}</PanelFrame> }
 }

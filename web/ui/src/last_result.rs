@@ -4,70 +4,41 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
-use crate::controls::selected::Selected;
-use crate::live::Live;
 use crate::measure::Measuring;
+use crate::navigation::Navigation;
 use crate::replay::Replay;
 use crate::shown::Shown;
 use model::Event;
-use model::event::EventCode;
+use view_model::navigation::replays::ReplayInput;
+use view_model::navigation::result::{Installed, SideResult};
 use view_model::replay::failover::Failover;
 
 /// The record can move a point a little when a late report arrives.
 const NEAR_MS: f64 = 1_000.0;
 
 #[component]
-pub fn LastResult(
-    shown: Shown,
-    live: Live,
-    replay: Replay,
-    selected: Selected,
-    measuring: Measuring,
-) -> impl IntoView {
-    // It would contradict the map once its winner has lost the lead or its majority.
-    let failover = Memo::new(move |_| {
-        replay.failover.get().filter(|failover| {
-            !shown.is_past()
-                && shown.status(|status| {
-                    status.leader == failover.winner && status.has_working_majority()
-                })
+pub fn LastResult(shown: Shown, measuring: Measuring) -> impl IntoView {
+    let navigation = Navigation::get();
+    let result = move || {
+        Some(match navigation.result()? {
+            SideResult::Snapshot(Installed(event)) => view! { <SnapshotResult event /> }.into_any(),
+            SideResult::Failover(failover) => {
+                view! { <FailoverResult shown failover measuring /> }.into_any()
+            }
         })
-    });
-    let closed = RwSignal::new(None);
-    let installed = Memo::new(move |_| {
-        let events = live.events.read();
-        let event = events
-            .iter()
-            .find(|event| event.code == Some(EventCode::SnapshotInstalled))?;
-        // An election is a newer result.
-        let mut newer = events.iter().take_while(|other| other.seq > event.seq);
-        let is_current = !newer
-            .any(|other| other.code == Some(EventCode::Role) && other.node != event.node)
-            && shown.status(|status| status.node(event.node).is_some_and(|node| node.is_hosted()));
-        (is_current && !shown.is_past() && closed.get() != Some(event.seq)).then(|| event.clone())
-    });
-    let result = move || match installed.get() {
-        Some(event) => view! { <SnapshotResult event selected closed /> }.into_any(),
-        None => failover
-            .get()
-            .map(|failover| view! { <FailoverResult shown replay failover measuring /> })
-            .into_any(),
     };
     view! { <div role="status">{result}</div> }
 }
 
 #[component]
-fn FailoverResult(
-    shown: Shown,
-    replay: Replay,
-    failover: Failover,
-    measuring: Measuring,
-) -> impl IntoView {
+fn FailoverResult(shown: Shown, failover: Failover, measuring: Measuring) -> impl IntoView {
+    let replay = Replay::get();
     let (Failover { term, won_ms, .. }, fault) = (failover.clone(), failover.fault());
     let (time, words) = failover.headline();
+    let navigation = Navigation::get();
     let is_gone = RwSignal::new(false);
     let open = move |_| match replay.victory_ms(term, won_ms - NEAR_MS, 2.0 * NEAR_MS) {
-        Some(won_ms) => replay.open_election(won_ms),
+        Some(won_ms) => replay.send(ReplayInput::OpenElection(won_ms)),
         None => is_gone.set(true),
     };
     // If the fault isn't known, the button only opens the panel.
@@ -91,25 +62,21 @@ fn FailoverResult(
                 })}
             </p>
             {move || repair_notice().map(|notice| view! { <p class="hint repairs" data-testid="failover-repairs">{notice}</p> })}
-            <button class="quiet close" type="button" aria-label="Close this result" data-testid="failover-close" on:click=move |_| replay.failover.set(None)>"×"</button>
+            <button class="quiet close" type="button" aria-label="Close this result" data-testid="failover-close" on:click=move |_| navigation.close_result()>"×"</button>
         </div>
     }
 }
 
-/// `closed` gets the number of the event when a person closes it.
 #[component]
-fn SnapshotResult(
-    event: Arc<Event>,
-    selected: Selected,
-    closed: RwSignal<Option<u64>>,
-) -> impl IntoView {
-    let (seq, node) = (event.seq, event.node);
+fn SnapshotResult(event: Arc<Event>) -> impl IntoView {
+    let navigation = Navigation::get();
+    let node = event.node;
     view! {
         <div class="last-result" data-testid="installed" data-claims=format!("node={node}")>
             <h2>{event.text.clone()}</h2>
             <p class="hint">"It needed older entries than the leader's log has."</p>
-            <p class="buttons"><button type="button" on:click=move |_| selected.look_inside(node)>{format!("Look inside node {node}")}</button></p>
-            <button class="quiet close" type="button" aria-label="Close this result" data-testid="installed-close" on:click=move |_| closed.set(Some(seq))>"×"</button>
+            <p class="buttons"><button type="button" on:click=move |_| navigation.look_inside(node)>{format!("Look inside node {node}")}</button></p>
+            <button class="quiet close" type="button" aria-label="Close this result" data-testid="installed-close" on:click=move |_| navigation.close_result()>"×"</button>
         </div>
     }
 }

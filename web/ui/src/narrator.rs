@@ -6,6 +6,7 @@ use crate::guide::terms::Terms;
 use crate::parts::focus::focus_first;
 use crate::replay::Replay;
 use crate::shown::Shown;
+use view_model::navigation::replays::ReplayInput;
 
 /// The terms that scenes use.
 const TERMS: [&str; 6] = [
@@ -18,7 +19,8 @@ const TERMS: [&str; 6] = [
 ];
 
 #[component]
-pub fn Narrator(shown: Shown, replay: Replay) -> impl IntoView {
+pub fn Narrator(shown: Shown) -> impl IntoView {
+    let replay = Replay::get();
     let scene = Memo::new(move |_| shown.scene().map(|scene| scene.words()));
     let claims = move || shown.scene().map(|scene| format!("{:?}", scene.claims));
     let is_on = Memo::new(move |_| replay.is_on());
@@ -38,7 +40,7 @@ pub fn Narrator(shown: Shown, replay: Replay) -> impl IntoView {
         <div class="narrator" hidden=move || !is_on.get()>
             <div class="head">
                 <h2>"What happened"</h2>
-                <button class="quiet" type="button" data-testid="replay-skip" on:click=move |_| replay.end()>"Skip replay"</button>
+                <button class="quiet" type="button" data-testid="replay-skip" on:click=move |_| replay.send(ReplayInput::End)>"Skip replay"</button>
                 <span class="label">{move || format!("{} of {}", number(), count())}</span>
             </div>
             <div class="page">
@@ -47,12 +49,12 @@ pub fn Narrator(shown: Shown, replay: Replay) -> impl IntoView {
             </div>
             <div class="acts">
                 <button type="button" data-testid="replay-back" aria-disabled=move || (number() == 1).then_some("true")
-                    on:click=move |_| replay.step(-1)>"Back"</button>
-                <button class="primary" class:main=is_on type="button" data-testid="replay-next" on:click=move |_| replay.step(1)>
+                    on:click=move |_| replay.send(ReplayInput::Step(-1))>"Back"</button>
+                <button class="primary" class:main=is_on type="button" data-testid="replay-next" on:click=move |_| replay.send(ReplayInput::Step(1))>
                     {move || if number() < count() { "Next" } else { "Done" }}
                 </button>
-                <button type="button" data-testid="replay-run" data-runs=move || replay.runs() on:click=move |_| replay.toggle()>
-                    {move || if replay.runs() { "Pause" } else { "Play" }}
+                <button type="button" data-testid="replay-run" data-runs=move || replay.is_playing() on:click=move |_| replay.send(ReplayInput::PlayOrPause)>
+                    {move || if replay.is_playing() { "Pause" } else { "Play" }}
                 </button>
             </div>
         </div>

@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 
-use crate::controls::selected::Selected;
 use crate::live::VirtualTime;
+use crate::navigation::Navigation;
 use crate::parts::program;
 use crate::parts::size::is_phone;
 use crate::replay::Replay;
@@ -57,8 +57,8 @@ impl DiagramSwitch {
         shown: Shown,
         settings: RwSignal<Settings>,
         virtual_time: VirtualTime,
-        replay: Replay,
     ) {
+        let replay = Replay::get();
         if settings.with_untracked(|settings| {
             !settings.question.is_empty() || settings.simulation.logs.is_some()
         }) {
@@ -117,18 +117,19 @@ impl DiagramSwitch {
 }
 
 #[component]
-pub fn Openers(shown: Shown, diagram: DiagramSwitch, selected: Selected) -> impl IntoView {
+pub fn Openers(shown: Shown, diagram: DiagramSwitch) -> impl IntoView {
+    let navigation = Navigation::get();
     let look_inside = move |_| {
         let node = untrack(|| {
             shown.status(|status| Some(status.node(status.leader).or(status.nodes.first())?.id))
         });
         if let Some(id) = node {
-            selected.look_inside(id);
+            navigation.look_inside(id);
         }
     };
     view! {
         <button type="button" data-testid="show-diagram" aria-controls="diagram"
             aria-expanded=move || diagram.is_open.get().to_string() on:click=move |_| diagram.toggle()>"Messages"</button>
-        <button type="button" data-testid="show-inside" hidden=move || !shown.has_inside() on:click=look_inside>"Inside a node"</button>
+        <button type="button" class="show-inside" data-testid="show-inside" hidden=move || !shown.has_inside() on:click=look_inside>"Inside a node"</button>
     }
 }

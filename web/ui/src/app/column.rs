@@ -13,6 +13,7 @@ use crate::openers::DiagramSwitch;
 use crate::parts::program;
 use crate::parts::program::Later;
 use crate::puzzle::PuzzlePanel;
+use crate::replay::Replay;
 use crate::shown::entry::EntrySelection;
 use crate::shown::keys::KeySource;
 use crate::shown::marked::Marked;
@@ -38,13 +39,12 @@ pub fn Column(
         player,
         controls,
         guide,
-        selected,
         summary,
         requests,
-        replay,
         ..
     } = app;
     let (capabilities, virtual_time, ledger) = (shown.capabilities, live.virtual_time, live.ledger);
+    let replay = Replay::get();
     let draws_all = program::whole();
     let list = KeyList::default();
     // Whether the visitor has begun to use the cluster.
@@ -56,12 +56,12 @@ pub fn Column(
             <Show when=move || shown.foreign.get()><Findings player selection /></Show>
             <Show when=move || virtual_time.with(|moment| moment.game.is_some())><PuzzlePanel client virtual_time marked named=guide.entry /></Show>
             {(capabilities.control && !shown.is_puzzle).then(|| view! {
-                <Guide guide client controls player virtual_time summary selected marked>
-                    <Later or=move || replay.is_on()><Narrator shown replay /><LastResult shown live replay selected measuring /></Later>
+                <Guide guide client controls player virtual_time summary marked>
+                    <Later or=move || replay.is_on()><Narrator shown /><LastResult shown measuring /></Later>
                 </Guide>
             })}
             <div class="data-panel">
-                <Write client shown controls typed=keys.typed list requests replay show_steps=move |index| { diagram.need(); selection.ask(index); } />
+                <Write client shown controls typed=keys.typed list requests show_steps=move |index| { diagram.need(); selection.ask(index); } />
                 {capabilities.disks.then(|| view! { <Counter client shown ledger summary is_guided=guide.runs /> })}
                 <RecentKeys shown source=keys list />
                 <Verdict shown verdict=reports.verdict />

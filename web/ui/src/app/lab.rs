@@ -13,8 +13,8 @@ use crate::inside::Inside;
 use crate::logs::Logs;
 use crate::map::Map;
 use crate::measure::Measuring;
+use crate::navigation::Navigation;
 use crate::openers::{DiagramSwitch, Openers};
-use crate::panel::Panel;
 use crate::parts::action::ActionStatus;
 use crate::parts::highlight::mark_node;
 use crate::parts::program;
@@ -24,6 +24,7 @@ use crate::shown::keys::KeySource;
 use crate::shown::marked::Marked;
 use crate::timeline::View;
 use crate::timeline::bar::TimeBar;
+use view_model::navigation::panel::Panel;
 
 #[component]
 pub fn Lab(app: AppState, below_map: ActionStatus) -> impl IntoView {
@@ -35,11 +36,8 @@ pub fn Lab(app: AppState, below_map: ActionStatus) -> impl IntoView {
         player,
         controls,
         guide,
-        open,
-        selected,
         summary,
         requests,
-        replay,
         ..
     } = app;
     let (capabilities, virtual_time, settings) =
@@ -47,47 +45,42 @@ pub fn Lab(app: AppState, below_map: ActionStatus) -> impl IntoView {
     let (marked, keys) = (Marked::new(shown), KeySource::new(client, shown));
     let selection = EntrySelection::new(client, shown);
     let time = View::new(player, live);
-    let measuring = Measuring::new(client, controls, open, live);
+    let measuring = Measuring::new(client, controls, live);
     let details = RwSignal::new(false);
     let diagram = DiagramSwitch::new(shown);
     if !shown.is_puzzle {
-        diagram.open_when_needed(shown, settings, virtual_time, replay);
+        diagram.open_when_needed(shown, settings, virtual_time);
     }
     // The paper's rules enlarge the map. It stays large, so that nothing moves while people compare the rules.
     let is_for_projector = Memo::new(move |was| was == Some(&true) || shown.is_paper.get());
-    // The inside of a node needs the same room.
-    Effect::new(move |_| {
-        if selected.inside.get().is_some() {
-            open.write().take_if(|panel| panel.is_below_map());
-        }
-    });
+    let navigation = Navigation::get();
     let draws_all = program::whole();
     let is_strip = Memo::new(move |_| {
-        selected.inside.get().is_some()
-            || open.get() == Some(Panel::Measure)
+        navigation.inspected_node().is_some()
+            || navigation.panel() == Some(Panel::Measure)
             || live.endurance.read().is_some() && !shown.is_past()
     });
     view! {
-        <main class="lab" class:machines=!capabilities.control class:foreign=shown.foreign class:saved=shown.viewing class:puzzle=shown.is_puzzle class:paper-rules=shown.is_paper class:projector=is_for_projector class:messages=diagram.is_open class:panel-below=move || open.get().is_some_and(Panel::is_below_map)
-            class:measure-open=move || open.get() == Some(Panel::Measure) class:inside-open=move || selected.inside.get().is_some()
+        <main class="lab" class:machines=!capabilities.control class:foreign=shown.foreign class:saved=shown.viewing class:puzzle=shown.is_puzzle class:paper-rules=shown.is_paper class:projector=is_for_projector class:messages=diagram.is_open class:panel-below=move || navigation.panel().is_some_and(Panel::is_below_map)
+            class:measure-open=move || navigation.panel() == Some(Panel::Measure) class:inside-open=move || navigation.inspected_node().is_some()
             on:pointerover=move |event| {
                 if program::is_whole() {
                     mark_node(&event);
                 }
             }>
-            <Map shown controls replay selected details marked is_strip request=requests.shown action=below_map />
-            <Inside client shown controls open=selected.inside guide_step=guide.step />
+            <Map shown controls details marked is_strip request=requests.shown action=below_map />
+            <Inside client shown controls guide_step=guide.step />
             {capabilities.logs.then(|| view! {
                 <Logs shown selection named=guide.entry labels=guide.labels details marked>
-                    <div class="openers"><Openers shown diagram selected /><DetailsButton details /></div>
+                    <div class="openers"><Openers shown diagram /><DetailsButton details /></div>
                 </Logs>
             })}
             <Later or=move || capabilities.time || shown.viewing.get() || details.get()>
-                <Diagram player client selection selected details is_open=diagram.is_open />
+                <Diagram player client selection details is_open=diagram.is_open />
             </Later>
             <Endurance client board=live.endurance guide />
             <Column app marked keys selection measuring diagram />
-            <TimeBar player client virtual_time time summary replay>
+            <TimeBar player client virtual_time time summary>
                 {capabilities.disks.then(|| view! { <StopTime controls /> })}
             </TimeBar>
             <Show when=move || draws_all.get() && !shown.is_puzzle>

@@ -14,13 +14,13 @@ use crate::bar::entries::Entries;
 use crate::bar::notices::Notices;
 use crate::bar::shortcuts::{Shortcuts, ShortcutsDialog};
 use crate::clusters::Clusters;
-use crate::controls::selected::Selected;
 use crate::controls::windows::WindowBar;
 use crate::files::open::open_dropped;
 use crate::files::reset::ResetScreen;
 use crate::guide::pointer;
 use crate::learn::{Learn, LearnButton};
 use crate::live::Client;
+use crate::navigation::Navigation;
 use crate::node_view::NodeView;
 use crate::parts::action::ActionStatus;
 use crate::parts::program;
@@ -40,14 +40,13 @@ pub fn App(client: Client) -> impl IntoView {
         shown,
         controls,
         summary,
-        replay,
         ..
     } = app;
-    let (viewed, selected) = (shown.viewed_node, Selected::new());
+    let viewed = shown.viewed_node;
     // Once it is built, the style sheet hides it behind a node's view.
     let has_cluster_page = Memo::new(move |had| had == Some(&true) || viewed.get().is_none());
     view! {
-        {move || viewed.get().map(|id| view! { <NodeView id client live shown controls selected summary notices=reports.notices failover=replay.failover /> }.into_any())}
+        {move || viewed.get().map(|id| view! { <NodeView id client live shown controls summary notices=reports.notices /> }.into_any())}
         <Show when=move || has_cluster_page.get()><ClusterPage app /></Show>
         <Later or=move || reports.reset.read().is_some()><ResetScreen reset=reports.reset /></Later>
     }
@@ -63,8 +62,6 @@ fn ClusterPage(app: AppState) -> impl IntoView {
         player,
         controls,
         guide,
-        open,
-        selected,
         room,
         summary,
         tab_name,
@@ -74,15 +71,16 @@ fn ClusterPage(app: AppState) -> impl IntoView {
     // Whether hidden views are drawn, too. Their code is in the part of the program that is loaded
     // later.
     let draws_all = program::whole();
-    pointer::follow(guide.pointed, live.status, open, selected);
+    pointer::follow(live.status);
     open_dropped(client);
     let linked = cluster.page.settings().open;
     if !linked.is_empty() {
         spawn_local(player.open_linked(linked));
     }
-    let shortcuts = Shortcuts::new(shown, open, draws_all);
+    let shortcuts = Shortcuts::new(shown, draws_all);
+    let navigation = Navigation::get();
     Effect::new(move |_| {
-        if room.is_some() || open.get().is_some() {
+        if room.is_some() || navigation.panel().is_some() {
             draws_all.set(true);
         }
     });
@@ -91,13 +89,13 @@ fn ClusterPage(app: AppState) -> impl IntoView {
     view! {
         <Show when=move || !shown.is_puzzle fallback=PuzzleBar>
             <Bar shown controls summary tab_name is_guided=guide.runs
-                clusters=view! { <Clusters client shown controls guide selected open below=below_map /> }.into_any()>
+                clusters=view! { <Clusters client shown controls guide below=below_map /> }.into_any()>
                 {capabilities.control.then(|| view! { <LearnButton guide /> })}
-                <Entries shown open selected shortcuts controls />
+                <Entries shown shortcuts controls />
             </Bar>
         </Show>
         <Notices client notices=reports.notices />
-        {room.map(|room| view! { <RoomBar shown room panel=open /> })}
+        {room.map(|room| view! { <RoomBar shown room /> })}
         <WindowBar controls />
         <RunBar player />
         <Later>{untrack(|| shown::heartbeats::sample(client, shown))}{parts::input::guard_behind_dialogs()}</Later>

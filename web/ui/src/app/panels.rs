@@ -10,13 +10,15 @@ use crate::help::About;
 use crate::help::glossary::Glossary;
 use crate::inspect::Inspect;
 use crate::measure::{Measure, Measuring};
-use crate::panel::{Lazy, Panel, PanelFrame};
+use crate::navigation::Navigation;
+use crate::panel::{Lazy, PanelFrame};
 use crate::room::{RoomPanel, RoomReset};
 use crate::settings::SettingsForm;
 use crate::settings::break_raft::BreakRaft;
 use crate::shown::keys::KeySource;
 use crate::timeline::View;
 use crate::write::judge::History;
+use view_model::navigation::panel::Panel;
 
 #[component]
 pub fn Panels(app: AppState, keys: KeySource, measuring: Measuring, time: View) -> impl IntoView {
@@ -28,10 +30,7 @@ pub fn Panels(app: AppState, keys: KeySource, measuring: Measuring, time: View) 
         player,
         controls,
         guide,
-        open,
-        selected,
         room,
-        replay,
         ..
     } = app;
     let (capabilities, virtual_time, viewing, work) = (
@@ -40,13 +39,14 @@ pub fn Panels(app: AppState, keys: KeySource, measuring: Measuring, time: View) 
         shown.viewing,
         reports.work,
     );
+    let navigation = Navigation::get();
     let draw = move |panel| {
         let content = match panel {
-            Panel::Inspect => return view! { <Inspect open client player controls selected keys /> }.into_any(),
-            Panel::Measure => return view! { <Measure measuring player time replay speed=reports.measured /> }.into_any(),
+            Panel::Inspect => return view! { <Inspect client player controls keys /> }.into_any(),
+            Panel::Measure => return view! { <Measure measuring player time speed=reports.measured /> }.into_any(),
             Panel::Settings if capabilities.control => view! {
                 <SettingsForm controls viewing>
-                    {capabilities.time.then(|| view! { <BreakRaft client virtual_time replay close=move || Panel::Settings.close(open) /> })}
+                    {capabilities.time.then(|| view! { <BreakRaft client virtual_time close=move || navigation.close_panel(Panel::Settings) /> })}
                 </SettingsForm>
             }.into_any(),
             Panel::Files => view! {
@@ -56,12 +56,12 @@ pub fn Panels(app: AppState, keys: KeySource, measuring: Measuring, time: View) 
             Panel::Etcd if capabilities.disks || capabilities.users => view! { <Moving client work /> }.into_any(),
             Panel::Room if room.is_some() => view! { <RoomPanel client shown /> }.into_any(),
             Panel::Reset if room.is_some() => view! { <RoomReset client /> }.into_any(),
-            Panel::Reset => view! { <Reset client open /> }.into_any(),
+            Panel::Reset => view! { <Reset client /> }.into_any(),
             Panel::Glossary => view! { <Glossary /> }.into_any(),
             Panel::About => view! { <About /> }.into_any(),
             Panel::Settings | Panel::Etcd | Panel::Room => return ().into_any(),
         };
-        view! { <PanelFrame panel open viewing>{content}</PanelFrame> }.into_any()
+        view! { <PanelFrame panel viewing>{content}</PanelFrame> }.into_any()
     };
-    Panel::ALL.map(|panel| view! { <Lazy panel open>{draw(panel)}</Lazy> })
+    Panel::ALL.map(|panel| view! { <Lazy panel>{draw(panel)}</Lazy> })
 }

@@ -4,17 +4,15 @@ use leptos::prelude::*;
 
 use crate::bar::{summary, title};
 use crate::controls::Controls;
-use crate::controls::selected::Selected;
 use crate::guide::GuideState;
 use crate::live::{Client, Live, Reports, updates};
-use crate::panel::OpenPanel;
+use crate::navigation::Navigation;
 use crate::parts::action::{Situation, Viewing};
 use crate::parts::{focus, program};
-use crate::replay::Replay;
 use crate::shown::Shown;
 use crate::shown::player::Player;
 use crate::write::requests::Requests;
-use crate::{escape, live, room};
+use crate::{live, room};
 use client::kinds::room::server::Room;
 use view_model::summary::Summary;
 
@@ -28,21 +26,18 @@ pub struct AppState {
     pub player: Player,
     pub controls: Controls,
     pub guide: GuideState,
-    pub open: OpenPanel,
-    pub selected: Selected,
     pub room: Option<Memo<Room>>,
     pub summary: Memo<Summary>,
     pub requests: Requests,
-    pub replay: Replay,
     pub tab_name: Memo<String>,
 }
 
 impl AppState {
     pub fn new(client: Client) -> Self {
-        let (cluster, open, selected) = (client.cluster(), OpenPanel::new(None), Selected::new());
+        let cluster = client.cluster();
         let (live, reports) = (Live::new(&cluster), Reports::new(&cluster));
         let shown = Shown::new(live, client.capabilities(), reports.settings);
-        let player = Player::new(client, shown, open);
+        let player = Player::new(client, shown);
         let controls = Controls::new(client, live, reports);
         let guide = GuideState::default();
         guide.experiment.set(cluster.page.settings().experiment);
@@ -60,8 +55,7 @@ impl AppState {
         focus::keep(live.status);
         live::commands::follow(client, live);
         live::archive::follow(client, live);
-        let replay = Replay::new(client, live, player, guide, open, selected);
-        escape::listen(selected, open, replay);
+        Navigation::provide(client, live, player, guide.lesson());
         Self {
             client,
             live,
@@ -70,10 +64,7 @@ impl AppState {
             player,
             controls,
             guide,
-            open,
-            selected,
             room,
-            replay,
             summary: summary::follow(shown, room, is_informed, reports.settings),
             requests: Requests::new(client, shown, live.ledger),
             tab_name: title::follow(client, live),

@@ -4,27 +4,25 @@ use leptos::prelude::*;
 
 use super::shortcuts::{Shortcuts, ShortcutsButton};
 use crate::controls::Controls;
-use crate::controls::selected::{Selected, Selection};
 use crate::help::HelpEntries;
-use crate::panel::{OpenPanel, Panel, PanelButton};
+use crate::navigation::Navigation;
+use crate::panel::PanelButton;
 use crate::shown::Shown;
 use model::settings::Behaviour;
+use view_model::navigation::control::Control;
+use view_model::navigation::open::Menu;
+use view_model::navigation::panel::Panel;
 
 #[component]
-pub fn Entries(
-    shown: Shown,
-    open: OpenPanel,
-    selected: Selected,
-    shortcuts: Shortcuts,
-    controls: Controls,
-) -> impl IntoView {
-    let is_open = move || selected.is(Selection::Help);
-    let opener = move |id: &'static str, label: &'static str, controls: &'static str| {
+pub fn Entries(shown: Shown, shortcuts: Shortcuts, controls: Controls) -> impl IntoView {
+    let navigation = Navigation::get();
+    let is_open = move || navigation.is_open(Menu::Help);
+    let opener = move |control: Control, label: &'static str, controls: &'static str| {
         view! {
-            <button class="quiet opens-form" type="button" id=id data-testid=id aria-controls=controls aria-expanded=move || is_open().to_string()
+            <button class="quiet opens-form" type="button" id=control.test_id() data-testid=control.test_id() aria-controls=controls aria-expanded=move || is_open().to_string()
                 on:click=move |event| {
                     event.stop_propagation();
-                    selected.toggle(Selection::Help);
+                    navigation.toggle_menu(Menu::Help);
                 }>{label}</button>
         }
     };
@@ -42,15 +40,15 @@ pub fn Entries(
             && !shown.members.read().is_empty()
     };
     view! {
-        {opener("menu-open", "Menu", "bar-entries")}
-        <div id="bar-entries" class:menu=is_open on:click=move |_| selected.close()>
-            <PanelButton panel=Panel::Measure open />
+        {opener(Control::BarMenu, "Menu", "bar-entries")}
+        <div id="bar-entries" class:menu=is_open on:click=move |_| navigation.close_menu()>
+            <PanelButton panel=Panel::Measure />
             {shown.capabilities.control.then(|| view! {
-                <PanelButton panel=Panel::Settings open><small class="pill" hidden=move || !is_unusual() data-claims=remark>{remark}</small></PanelButton>
+                <PanelButton panel=Panel::Settings><small class="pill" hidden=move || !is_unusual() data-claims=remark>{remark}</small></PanelButton>
             })}
-            <PanelButton panel=Panel::Inspect open />
-            {opener("help-open", "Help", "help-entries")}
-            <div id="help-entries"><HelpEntries open><ShortcutsButton shortcuts /></HelpEntries></div>
+            <PanelButton panel=Panel::Inspect />
+            {opener(Control::HelpMenu, "Help", "help-entries")}
+            <div id="help-entries"><HelpEntries><ShortcutsButton shortcuts /></HelpEntries></div>
         </div>
     }
 }

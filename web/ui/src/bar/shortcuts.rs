@@ -6,7 +6,7 @@ use leptos::web_sys::{Element, HtmlDialogElement, HtmlElement, KeyboardEvent};
 use leptos::{ev, html};
 use wasm_bindgen::JsCast;
 
-use crate::panel::OpenPanel;
+use crate::navigation::Navigation;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus::{focus_shown, focus_still, is_lost};
 use crate::parts::reveal::{all_panels, go_to};
@@ -25,9 +25,9 @@ const TEXT: &str = "input:not([type=range], [type=radio], [type=checkbox], [type
 const ASKS: [&str; 3] = ["?", "؟", "？"];
 
 /// Moves the focus to a part of the page.
-fn focus_target(shown: Shown, panel: OpenPanel, target: Target) {
+fn focus_target(shown: Shown, navigation: Navigation, target: Target) {
     if matches!(target, Target::Lab(_)) {
-        panel.set(None);
+        navigation.leave_panel();
     }
     let selector = match target {
         Target::Lab(selector) | Target::Panel(selector) => selector,
@@ -127,7 +127,7 @@ const OTHERS: [(&str, &[Row]); 5] = [
 pub struct Shortcuts {
     dialog: NodeRef<html::Dialog>,
     on: RwSignal<bool>,
-    panel: OpenPanel,
+    navigation: Navigation,
     /// Whether hidden views are drawn, too.
     draws_all: RwSignal<bool>,
     all_panels: RwSignal<bool>,
@@ -135,11 +135,11 @@ pub struct Shortcuts {
 
 impl Shortcuts {
     /// Listens for keys for the lifetime of the page.
-    pub fn new(shown: Shown, panel: OpenPanel, draws_all: RwSignal<bool>) -> Self {
+    pub fn new(shown: Shown, draws_all: RwSignal<bool>) -> Self {
         let shortcuts = Self {
             dialog: NodeRef::new(),
             on: RwSignal::new(true),
-            panel,
+            navigation: Navigation::get(),
             draws_all,
             all_panels: all_panels(),
         };
@@ -190,7 +190,7 @@ impl Shortcuts {
         }
         event.prevent_default();
         let go = move || match part {
-            Some((.., target)) => focus_target(shown, self.panel, target),
+            Some((.., target)) => focus_target(shown, self.navigation, target),
             None => self.show(),
         };
         if self.draws_all.get_untracked() && self.all_panels.get_untracked() {

@@ -3,10 +3,11 @@
 use leptos::prelude::*;
 
 use super::Controls;
-use super::selected::{Actions, Selection};
+use super::actions::Actions;
 use crate::parts::input::once_per_click;
 use model::membership::Goal;
 use model::{ApiError, Code};
+use view_model::navigation::open::Menu;
 
 #[component]
 pub fn AddNodes(controls: Controls, actions: Actions) -> impl IntoView {
@@ -36,7 +37,7 @@ pub fn AddNodes(controls: Controls, actions: Actions) -> impl IntoView {
         <button type="button" data-testid="add-learner" on:click=once_per_click(move || add(true))>"Add a learner"<small>"it has no vote"</small></button>
         <button type="button" data-testid="remove-node" hidden=move || controls.live.members.read().len() < 2 on:click=move |_| {
             if let Some(id) = controls.live.members.read_untracked().last() {
-                actions.selected.open(Selection::Node(*id));
+                actions.navigation.open_menu(Menu::Node(*id));
             }
         }>"Remove a node"<small>"in its menu"</small></button>
     }

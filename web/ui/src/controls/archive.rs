@@ -12,9 +12,10 @@ use super::Controls;
 use super::question::Question;
 use crate::live::archive::RECORDS;
 use crate::parts::action::{ActionMessage, ActionStatus};
-use crate::parts::focus::focus_first;
+use crate::parts::control::focus_control;
 use crate::parts::input::once_per_click;
 use crate::parts::visible_text::data;
+use view_model::navigation::control::Control;
 
 impl Controls {
     fn needs_restore(self) -> bool {
@@ -51,7 +52,7 @@ pub fn BreakButton(controls: Controls, action: ActionStatus, hook: &'static str)
         })
     };
     view! {
-        <button type="button" data-testid=hook title="A broken archive keeps its data, but no node can reach it" on:click=once_per_click(toggle)>
+        <button class="break-archive" type="button" data-testid=hook title="A broken archive keeps its data, but no node can reach it" on:click=once_per_click(toggle)>
             {move || if is_broken() { "Repair" } else { "Break" }}
         </button>
     }
@@ -82,7 +83,7 @@ pub fn WipeDisksButton(controls: Controls, action: ActionStatus) -> impl IntoVie
     let is_asking = RwSignal::new(false);
     let answer = Callback::new(move |is_confirmed| {
         is_asking.set(false);
-        focus_first("[data-testid=archive-inside]");
+        focus_control(Control::ArchiveButton);
         if is_confirmed {
             wipe();
         }
@@ -249,7 +250,7 @@ fn Destroy(controls: Controls, action: ActionStatus) -> impl IntoView {
         };
         let answer = Callback::new(move |is_confirmed| {
             asked.set(None);
-            focus_first("[data-testid=map-menu-close]");
+            focus_control(Control::CloseMenu);
             if is_confirmed {
                 destroy(harm);
             }

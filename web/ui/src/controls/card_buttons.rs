@@ -9,6 +9,7 @@ use crate::parts::action::ActionStatus;
 use model::State;
 use model::settings::Hosting;
 use view_model::map::sides::sides;
+use view_model::navigation::control::Control;
 use view_model::nodes::verb::Verb;
 
 #[derive(Clone, Copy, PartialEq)]
@@ -174,7 +175,9 @@ fn row<const N: usize>(
             }
         };
         view! {
-            <button type="button" hidden=move || words().is_none() data-testid=move || words().map(|(_, hook)| format!("card-{hook}-{id}"))
+            <button type="button" hidden=move || words().is_none() data-testid=move || words().map(|(_, hook)| Control::of_node(hook, id).on_card().test_id())
+                class:reopen=move || matches!(buttons.get()[place], Some(Button::Reopen | Button::ReopenWindow))
+                class:pause=move || buttons.get()[place] == Some(Button::Verb(Verb::Pause))
                 class:danger=move || buttons.get()[place] == Some(Button::Verb(Verb::Crash))
                 aria-label=move || words().map(|(label, _)| format!("{label}: node {id}"))
                 aria-disabled=move || is_spent().then_some("true") on:click=click on:pointerleave=move |_| held.set(None)>

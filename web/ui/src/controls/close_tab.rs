@@ -4,6 +4,7 @@ use leptos::prelude::*;
 
 use super::Controls;
 use crate::parts::action::ActionStatus;
+use view_model::navigation::control::Control;
 
 /// Closes the tab of node `id`, which is called `name`. `viewing` says whether a saved run is shown.
 #[component]
@@ -22,7 +23,7 @@ pub fn CloseTab(
         });
     };
     view! {
-        <button class="quiet" type="button" data-testid=format!("close-tab-{id}") aria-label=format!("Close {name}")
+        <button class="quiet" type="button" data-testid=Control::CloseTab(id).test_id() aria-label=format!("Close {name}")
             title="Closes this browser tab" hidden=viewing on:click=close>"×"</button>
     }
 }

@@ -7,26 +7,25 @@ use leptos::web_sys::{HtmlElement, KeyboardEvent, MouseEvent};
 use wasm_bindgen::JsCast;
 
 use super::Controls;
+use super::actions::Actions;
 use super::link_list::Editor;
-use super::selected::{Actions, Selected, Selection};
+use crate::navigation::Navigation;
 use crate::parts::action::ActionStatus;
 use crate::parts::focus::focus;
 use crate::parts::input::has_modifier;
 use crate::parts::size::rem;
 use model::{ApiError, LinkFault};
 use view_model::map::ring::Link;
+use view_model::navigation::control::Control;
+use view_model::navigation::open::Menu;
 use view_model::shortcuts::letter;
 use view_model::summary::Help;
 
 /// The buttons of all links. They are one stop of the Tab key, and the arrow keys move between
 /// them, because nine nodes have 36 links.
 #[component]
-pub fn LinkButtons(
-    controls: Controls,
-    links: Vec<Link>,
-    action: ActionStatus,
-    selected: Selected,
-) -> impl IntoView {
+pub fn LinkButtons(controls: Controls, links: Vec<Link>, action: ActionStatus) -> impl IntoView {
+    let navigation = Navigation::get();
     let current = RwSignal::new(0_usize);
     let bar = NodeRef::<html::Div>::new();
     let count = links.len();
@@ -39,7 +38,7 @@ pub fn LinkButtons(
         if letter(&event.key(), &event.code()) == Some('C') {
             if let Some((a, b)) = pairs.get(now) {
                 event.prevent_default();
-                selected.open(Selection::Link(*a, *b));
+                navigation.open_menu(Menu::Link(*a, *b));
             }
             return;
         }
@@ -61,7 +60,7 @@ pub fn LinkButtons(
         );
     };
     let buttons = links.into_iter().enumerate().map(|(i, link)| {
-        view! { <LinkButton controls link action selected i current /> }
+        view! { <LinkButton controls link action i current /> }
     });
     view! {
         <div class="link-buttons" role="toolbar" aria-label="Links; arrow keys move between them"
@@ -76,10 +75,10 @@ fn LinkButton(
     controls: Controls,
     link: Link,
     action: ActionStatus,
-    selected: Selected,
     i: usize,
     current: RwSignal<usize>,
 ) -> impl IntoView {
+    let navigation = Navigation::get();
     let ways = controls.ways(link.pair());
     let words = move || ways.get().words(link.pair());
     let middle = link.at(0.5);
@@ -89,7 +88,7 @@ fn LinkButton(
         // A click by keyboard or by a screen reader counts no presses of a mouse button.
         match event.detail() {
             0 => action.run(set(controls, link.pair(), !ways.get_untracked().is_cut())),
-            _ => selected.toggle(Selection::Link(link.a, link.b)),
+            _ => navigation.toggle_menu(Menu::Link(link.a, link.b)),
         }
     };
     view! {
@@ -97,7 +96,7 @@ fn LinkButton(
             data-cut=move || ways.get().is_cut()
             style:left=rem(middle.x) style:top=rem(middle.y)
             style:width=rem(link.length()) style=("--turn", format!("{turn:.1}deg"))
-            data-testid=format!("link-{}-{}", link.a, link.b)
+            data-testid=Control::Link(link.a, link.b).test_id()
             tabindex=move || if current.get() == i { "0" } else { "-1" }
             on:focus=move |_| current.set(i) on:click=act></button>
     }
@@ -136,7 +135,7 @@ async fn set(controls: Controls, (a, b): (u64, u64), cut: bool) -> Result<String
 pub fn Heal(controls: Controls, action: ActionStatus) -> impl IntoView {
     let faulty = Memo::new(move |_| controls.live.faults.with(|f| !f.is_empty()));
     view! {
-        <button type="button" data-testid="heal" title="Makes all links work again" hidden=move || !faulty.get() || action.is_refused()
+        <button type="button" class="heal" data-testid="heal" title="Makes all links work again" hidden=move || !faulty.get() || action.is_refused()
             on:click=move |_| controls.help(action, Help::Heal)>
             "Heal"
         </button>

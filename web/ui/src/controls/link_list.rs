@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use leptos::web_sys::{KeyboardEvent, SubmitEvent};
 
 use super::Controls;
-use super::selected::Actions;
+use super::actions::Actions;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus::focus;
 use model::{ApiError, LinkFault};

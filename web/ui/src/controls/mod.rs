@@ -7,13 +7,14 @@
 //!   [`question`] asks before destructive ones. [`add_nodes`] adds nodes, and [`close_tab`] ends
 //!   a tab. [`windows`] opens and closes the nodes' windows.
 //! - [`link_buttons`] and [`link_list`] change single links; [`sides`] separates
-//!   nodes. [`selected`] knows which of their menus is open.
+//!   nodes. [`actions`] runs what a menu offers, and closes the menu.
 //! - [`snapshot`] takes snapshots and compacts logs. [`archive`] lists, breaks and wipes the archive.
 //! - [`configure`] changes settings. [`stop_time`] leads to a simulated copy, and [`exercise`] has the forms for
 //!   logs and questions.
 //! - [`read_target`] chooses the node to ask, and [`simulation`] changes the single events of a
 //!   simulated cluster.
 
+pub mod actions;
 pub mod add_nodes;
 pub mod archive;
 pub mod card_buttons;
@@ -25,7 +26,6 @@ pub mod link_list;
 pub mod node_menu;
 pub mod question;
 pub mod read_target;
-pub mod selected;
 pub mod sides;
 pub mod simulation;
 mod snapshot;

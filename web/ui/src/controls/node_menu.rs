@@ -5,14 +5,16 @@ use leptos::prelude::*;
 use leptos::web_sys::{Element, Event};
 
 use super::NodeControls;
+use super::actions::Actions;
 use super::question::Question;
-use super::selected::Actions;
 use super::sides::SideButtons;
 use super::simulation::ExpireTimer;
 use super::verb_button::VerbButton;
 use crate::parts::action::{ActionMessage, ActionStatus};
+use crate::parts::control::selector;
 use crate::parts::focus::focus_first;
 use model::measure::fault::Failure;
+use view_model::navigation::control::Control;
 use view_model::nodes::verb::Verb;
 use view_model::nodes::warning::warning;
 use view_model::settings::disk_delay_ms;
@@ -74,18 +76,18 @@ pub fn NodeActions(node: NodeControls, actions: Actions) -> impl IntoView {
         None => run(verb),
     });
     let question = move |verb: Verb| {
-        let hook = move || format!("{}-{id}", verb.hook());
+        let button = move || Control::of_verb(verb, id);
         let answer = Callback::new(move |is_confirmed| {
             asked.set(None);
             request_animation_frame(move || {
-                _ = focus_first(&format!(".menu [data-testid={}]", hook()))
+                _ = focus_first(&format!(".menu {}", selector(&button())))
             });
             if is_confirmed {
                 run(verb);
             }
         });
         let text = Signal::derive(move || warning(verb, &allowed.read()).unwrap_or_default());
-        view! { <Question text verb=verb.confirmation() hook=hook() answer /> }
+        view! { <Question text verb=verb.confirmation() hook=button().test_id() answer /> }
     };
     let buttons = move |verbs: &[Verb]| {
         Vec::from_iter(
@@ -110,7 +112,7 @@ pub fn NodeActions(node: NodeControls, actions: Actions) -> impl IntoView {
         }
     };
     let put = move |_| {
-        actions.selected.close();
+        actions.navigation.close_menu();
         controls.put_at.set(Some(id));
     };
     let meaning = RwSignal::new(None);
@@ -128,7 +130,7 @@ pub fn NodeActions(node: NodeControls, actions: Actions) -> impl IntoView {
         <div class="node-actions" hidden=move || asked.get().is_some() on:pointerover=move |event| explain(&event) on:focusin=move |event| explain(&event)>
             <Group name="Process">
                 {buttons(PROCESS)}
-                {controls.client.capabilities().time.then(|| view! { <ExpireTimer controls id then=move || actions.selected.close() /> })}
+                {controls.client.capabilities().time.then(|| view! { <ExpireTimer controls id then=move || actions.navigation.close_menu() /> })}
             </Group>
             <Group name="Network">
                 <Show when=move || is_member.get()><SideButtons controls id actions /></Show>

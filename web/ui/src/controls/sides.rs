@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use super::Controls;
-use super::selected::Actions;
+use super::actions::Actions;
 use model::ApiError;
 use view_model::map::sides::{links_to_cut_off, links_to_join, sides};
 use view_model::text::node_names::nodes;

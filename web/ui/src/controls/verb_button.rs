@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use super::NodeControls;
 use crate::parts::action::ActionStatus;
 use crate::parts::input::once_per_click;
+use view_model::navigation::control::Control;
 use view_model::nodes::verb::Verb;
 use view_model::nodes::warning::warning;
 
@@ -14,7 +15,7 @@ pub(super) fn VerbButton(node: NodeControls, verb: Verb, press: Callback<Verb>) 
     let asks = warning(verb, &node.allowed.read_untracked()).is_some();
     view! {
         <Show when=move || node.allows(verb)>
-            <button class:danger=asks || verb == Verb::Crash type="button" data-testid=format!("{}-{}", verb.hook(), node.id) title=verb.meaning()
+            <button class:danger=asks || verb == Verb::Crash type="button" data-testid=Control::of_verb(verb, node.id).test_id() title=verb.meaning()
                 on:click=once_per_click(move || press.run(verb))>{verb.label()}{asks.then_some("…")}</button>
         </Show>
     }
@@ -30,7 +31,7 @@ pub fn InsideVerbs(node: NodeControls, action: ActionStatus) -> impl IntoView {
             }
         };
         view! {
-            <button class:danger=verb == Verb::Crash type="button" data-testid=format!("{}-{}", verb.hook(), node.id) title=verb.meaning() on:click=press
+            <button class:danger=verb == Verb::Crash type="button" data-testid=Control::of_verb(verb, node.id).test_id() title=verb.meaning() on:click=press
                 aria-disabled=move || action.disabled().or((!node.allows(verb)).then_some("true"))>{verb.label()}</button>
         }
     })

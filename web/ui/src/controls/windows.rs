@@ -4,11 +4,12 @@ use leptos::prelude::*;
 
 use super::Controls;
 use crate::parts::action::{ActionMessage, ActionStatus};
-use crate::parts::focus::{focus_first, focus_shown};
+use crate::parts::control::focus_control;
 use crate::parts::input::{is_touch_screen, once_per_click};
 use client::control::windows::Windows;
 use model::ApiError;
 use model::activity::Kind;
+use view_model::navigation::control::Control;
 use view_model::node_view::outside::next_window;
 use view_model::nodes::look::Look;
 use view_model::text::node_names::with_verb;
@@ -121,7 +122,7 @@ pub fn WindowBar(controls: Controls) -> impl IntoView {
 pub fn BringBack(controls: Controls, action: ActionStatus, hook: &'static str) -> impl IntoView {
     let bring_back = async |windows: &'static Windows| {
         windows.bring_back().await?;
-        focus_shown("[data-testid=key]");
+        focus_control(Control::KeyField);
         Ok(())
     };
     view! {
@@ -144,7 +145,7 @@ pub fn ShowNode(controls: Controls, action: ActionStatus) -> impl IntoView {
         own.get().map(|id| {
         let look = move || live.status.read().node(id).map_or(Look::Unknown, Look::from_node);
         view! {
-            <button class=move || format!("show-node {}", look().class()) type="button" data-testid="show-node" title="Shows only what this node knows"
+            <button class=move || format!("show-node {}", look().class()) type="button" data-testid=Control::ShowNode.test_id() title="Shows only what this node knows"
                 on:click=controls.with_windows(action, async move |windows| { windows.show_node(id); Ok(()) })>{format!("This tab is node {id}")}</button>
         }
     })
@@ -156,7 +157,7 @@ pub fn ShowNode(controls: Controls, action: ActionStatus) -> impl IntoView {
 pub fn ShowCluster(controls: Controls, action: ActionStatus) -> impl IntoView {
     let show = async |windows: &'static Windows| {
         windows.show_cluster();
-        request_animation_frame(|| _ = focus_first("[data-testid=show-node]"));
+        request_animation_frame(|| _ = focus_control(Control::ShowNode));
         Ok(())
     };
     view! { <button type="button" data-testid="show-cluster" title="Shows the whole page in this window" on:click=controls.with_windows(action, show)>"Cluster"</button> }

@@ -6,12 +6,14 @@ use leptos::prelude::*;
 use leptos::web_sys::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 
 use super::window::Window;
-use crate::controls::selected::{Selected, Selection};
+use crate::navigation::Navigation;
 use crate::parts::input::{capture_pointer, has_modifier};
 use crate::parts::pinch::Pinch;
 use crate::parts::size::scale;
 use crate::parts::swipe::own_swipes;
 use crate::shown::player::Player;
+use view_model::navigation::control::Control;
+use view_model::navigation::open::Menu;
 
 /// A drag scrolls in steps of this many pixels. A press that moves less is a click.
 const STEP: f64 = 24.0;
@@ -19,12 +21,8 @@ const STEP: f64 = 24.0;
 const LINE: f64 = 16.0;
 
 #[component]
-pub fn Cursor(
-    player: Player,
-    window: Window,
-    selected: Selected,
-    children: Children,
-) -> impl IntoView {
+pub fn Cursor(player: Player, window: Window, children: Children) -> impl IntoView {
+    let navigation = Navigation::get();
     let (shown, slider) = (player.shown, NodeRef::<html::Div>::new());
     let width = move || {
         f64::from(
@@ -64,11 +62,11 @@ pub fn Cursor(
         let x = (f64::from(event.client_x()) - place.left()) / scale();
         let y = (f64::from(event.client_y()) - place.top()) / scale();
         let arrow = window.drawing.with_untracked(|it| it.arrow_at((x, y)));
-        selected.leave();
+        navigation.leave_menu();
         if let Some(at_ms) = arrow.filter(|_| !held.get_value().1 && !shown.foreign.get_untracked())
         {
             player.look_at_point(at_ms);
-            return selected.open(Selection::Message(at_ms));
+            return navigation.open_menu(Menu::Message(at_ms));
         }
         let nearer = |a: &&(f64, f64), b: &&(f64, f64)| (a.0 - x).abs().total_cmp(&(b.0 - x).abs());
         let column = window
@@ -126,7 +124,7 @@ pub fn Cursor(
                             .at_ms,
                     )
                 });
-                last.inspect(|at_ms| selected.open(Selection::Message(*at_ms)));
+                last.inspect(|at_ms| navigation.open_menu(Menu::Message(*at_ms)));
             }
             "PageDown" => window.scroll(-0.8),
             "PageUp" => window.scroll(0.8),
@@ -157,7 +155,7 @@ pub fn Cursor(
         })
     });
     view! {
-        <div id="diagram-cursor" role="slider" tabindex="0" aria-label="Moment in the diagram" data-testid="diagram-cursor"
+        <div id="diagram-cursor" role="slider" tabindex="0" aria-label="Moment in the diagram" data-testid=Control::DiagramCursor.test_id()
             aria-valuemin="0" aria-valuemax=move || count(None) aria-valuenow=move || count(shown.past_ms()) aria-valuetext=text
             node_ref=slider use:own_swipes on:pointerdown=press on:pointermove=drag on:click=click on:wheel=wheel on:keydown=keys
             on:pointerup=move |event| pinch.release(&event) on:pointercancel=move |event| pinch.release(&event)>

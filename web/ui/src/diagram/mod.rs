@@ -12,14 +12,16 @@ use leptos::prelude::*;
 use self::input::Cursor;
 use self::legend::Legend;
 use self::window::Window;
-use crate::controls::selected::{Selected, Selection};
 use crate::details::DIAGRAM_DETAILS;
 use crate::live::Client;
+use crate::navigation::Navigation;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::save::Picture;
 use crate::parts::size::{rem, size_of};
 use crate::shown::entry::EntrySelection;
 use crate::shown::player::Player;
+use view_model::navigation::control::Control;
+use view_model::navigation::open::Menu;
 
 /// While it is closed, it follows nothing.
 #[component]
@@ -27,10 +29,10 @@ pub fn Diagram(
     player: Player,
     client: Client,
     selection: EntrySelection,
-    selected: Selected,
     details: RwSignal<bool>,
     is_open: RwSignal<bool>,
 ) -> impl IntoView {
+    let navigation = Navigation::get();
     let shown = player.shown;
     let area = NodeRef::<html::Div>::new();
     let size = size_of(area);
@@ -108,10 +110,10 @@ pub fn Diagram(
             coming.with(|all| all.iter().find(|it| it.0 == id).and_then(|it| it.2))
         });
         view! {
-            <button class="bare" type="button" class:unseen=move || place.get().is_none() data-testid=format!("coming-{id}") title=what.clone()
+            <button class="bare" type="button" class:unseen=move || place.get().is_none() data-testid=Control::ComingEvent(id).test_id() title=what.clone()
                 aria-label=format!("Coming: {what}") aria-haspopup="dialog"
                 style:left=move || place.get().map(|at| rem(at.0)) style:top=move || place.get().map(|at| rem(at.1))
-                on:click=move |_| selected.toggle(Selection::Event(id))></button>
+                on:click=move |_| navigation.toggle_menu(Menu::Event(id))></button>
         }
     };
     let svg = Memo::new(move |_| drawing.with(|it| it.svg.clone()));
@@ -142,7 +144,7 @@ pub fn Diagram(
                 </div>
             </div>
             <div class="paper" node_ref=area>
-                <Cursor player window selected>
+                <Cursor player window>
                     <svg viewBox=move || format!("0 0 {} {}", size.get().0.max(1.0), size.get().1.max(1.0))
                         aria-hidden="true" translate="no" inner_html=svg></svg>
                 </Cursor>

@@ -23,6 +23,7 @@ use crate::parts::time::time_of_day;
 use browser::clock;
 use model::Work;
 use view_model::history::History;
+use view_model::navigation::control::Control;
 
 /// Saves the cluster's data, and restores it as a new cluster.
 #[component]
@@ -97,7 +98,7 @@ pub fn Runs(client: Client, history: StoredValue<History>) -> impl IntoView {
             <div class="acts">
                 <button type="button" data-testid="save-run" on:click=save
                     aria-disabled=move || action.disabled()>"Save this run"</button>
-                <button type="button" data-testid="open-run" on:click=choose>"Open a run"</button>
+                <button type="button" data-testid=Control::OpenRun.test_id() on:click=choose>"Open a run"</button>
                 <input type="file" multiple hidden data-testid="run-file" aria-label="A saved run"
                     node_ref=file on:change=open />
             </div>

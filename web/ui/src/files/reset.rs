@@ -6,26 +6,28 @@ use leptos::web_sys::HtmlDialogElement;
 use leptos::{ev, html};
 
 use crate::live::Client;
-use crate::panel::{OpenPanel, Panel};
+use crate::navigation::Navigation;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus::focus;
 use model::reset::{Kept, Stage};
+use view_model::navigation::panel::Panel;
 use view_model::reset::{head, lines, more};
 
 #[component]
-pub fn Reset(client: Client, open: OpenPanel) -> impl IntoView {
+pub fn Reset(client: Client) -> impl IntoView {
+    let navigation = Navigation::get();
     let action = ActionStatus::keeping();
     let asked = RwSignal::new(None::<Kept>);
     Effect::new(move |_| {
         asked.set(None);
-        if open.get() == Some(Panel::Reset) {
+        if navigation.panel() == Some(Panel::Reset) {
             action.run_anyway(async move {
                 asked.set(Some(client.cluster().reset.kept().await?));
                 Ok(String::new())
             });
         }
     });
-    let close = move || Panel::Reset.close(open);
+    let close = move || navigation.close_panel(Panel::Reset);
     view! {
         <div class="part">
             <p>"This deletes everything that tabraft keeps in this browser, for all clusters."</p>

@@ -22,11 +22,11 @@ use crate::parts::focus::focus_first;
 use crate::parts::input::guard_double_clicks;
 
 use self::welcome::Welcome;
-use crate::controls::selected::Selected;
 use crate::shown::marked::Marked;
 use crate::shown::player::Player;
 use crate::signal::set_if_changed;
 use client::experiments::{self, CHANGED, Experiment};
+use view_model::navigation::page;
 use view_model::summary::Summary;
 
 /// What the rest of the page knows of the guide.
@@ -37,21 +37,12 @@ pub struct GuideState {
     /// Whether it runs, and its current step.
     pub runs: RwSignal<bool>,
     pub step: RwSignal<usize>,
-    /// Whether that waits for an action. The map must show the present then.
-    pub asks: RwSignal<bool>,
-    /// Whether it is done, and a person reads what happened.
-    pub explains: RwSignal<bool>,
-    /// The test ids of what the step refers to, and the entry that it names.
-    pub pointed: RwSignal<String>,
+    /// What the navigation knows of the open experiment, except that it is open.
+    lesson: RwSignal<page::Lesson>,
+    /// The entry that the step names.
     pub entry: RwSignal<Option<u64>>,
     /// What the running experiment calls the nodes, from node 1 on.
     pub labels: RwSignal<Vec<String>>,
-    /// Whether replays are only offered: the course has shown them, or there would be too many.
-    pub skips_replays: RwSignal<bool>,
-    /// How many replays may be about to begin.
-    pub replays_due: RwSignal<u32>,
-    /// Whether the running experiment takes all its steps without a person.
-    pub by_itself: RwSignal<bool>,
     /// All experiments. Empty until they are loaded.
     pub library: RwSignal<Vec<Experiment>>,
     /// Whether *Learn* is open.
@@ -61,6 +52,14 @@ pub struct GuideState {
 }
 
 impl GuideState {
+    /// The facts about the open experiment that the navigation reacts to.
+    pub fn lesson(self) -> Signal<page::Lesson> {
+        Signal::derive(move || page::Lesson {
+            is_open: self.experiment.read().is_some(),
+            ..self.lesson.get()
+        })
+    }
+
     /// Opens an experiment and focuses its main button.
     pub fn open(self, id: Option<String>, begins: bool) {
         self.experiment.set(id);
@@ -79,7 +78,6 @@ pub fn Guide(
     player: Player,
     virtual_time: VirtualTime,
     summary: Memo<Summary>,
-    selected: Selected,
     marked: Marked,
     /// The narrator, and the result of a failover.
     children: Children,
@@ -138,7 +136,7 @@ pub fn Guide(
                     let next = library.with_untracked(|all| after(all, &it.id));
                     view! { <Lesson guide client controls player virtual_time it next begins /> }.into_any()
                 }
-                (None, _) => view! { <Welcome client controls guide has_opened_link shown=player.shown summary settings=client.cluster().page.settings() selected marked /> }.into_any(),
+                (None, _) => view! { <Welcome client controls guide has_opened_link shown=player.shown summary settings=client.cluster().page.settings() marked /> }.into_any(),
             }}
             {player.shown.capabilities.time.then(|| view! { <Simulated player /> }.into_any())}
         </aside>

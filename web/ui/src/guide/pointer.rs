@@ -1,97 +1,56 @@
-//! Highlights what a step of an experiment refers to, and brings it to the front.
+//! Highlights the controls that a step of an experiment refers to, and brings them to the front.
 
 use std::time::Duration;
 
 use leptos::prelude::*;
 use leptos::web_sys::Element;
 
-use crate::controls::selected::Selected;
-use crate::panel::{OpenPanel, Panel};
+use crate::navigation::Navigation;
+use crate::parts::control::{find, find_shown};
 use crate::parts::focus::{bring_into_view, is_shown};
 use crate::parts::highlight::all;
 use crate::parts::reveal::{all_panels, reveal};
 use crate::signal::set_if_changed;
 use model::Status;
+use view_model::navigation::control::Control;
 
 const POINTED: &str = "data-pointed";
 const RENEW_EVERY: Duration = Duration::from_millis(500);
 
 /// Follows the current step. The elements may come and go with the cluster.
-pub fn follow(
-    pointed: RwSignal<String>,
-    status: RwSignal<Status>,
-    panel: OpenPanel,
-    selected: Selected,
-) {
+pub fn follow(status: RwSignal<Status>) {
+    let navigation = Navigation::get();
     let all_panels = all_panels();
-    Effect::new(move |before: Option<String>| {
-        let at = pointed.get();
-        if !at.is_empty() {
+    Effect::new(move |before: Option<Vec<Control>>| {
+        let controls = navigation.highlighted();
+        if !controls.is_empty() {
             set_if_changed(all_panels, true);
             status.track();
-            panel.track();
-            selected.get();
+            navigation.panel();
+            navigation.menu();
         }
-        // Only once, so that a person can look at something else.
-        let is_new = before.as_ref() != Some(&at);
-        // The step is done, and the form would cover the next one.
-        if before.is_some_and(|before| before.contains("open-settings"))
-            && !at.contains("open-settings")
-        {
-            panel.write().take_if(|open| *open == Panel::Settings);
-        }
-        let names = at.clone();
+        // A control is brought to the front only once, so that the visitor can look at something else.
+        let is_new = before.as_ref() != Some(&controls);
+        let wanted = controls.clone();
         // A menu or a frame may be about to be drawn.
-        request_animation_frame(move || point(&names, is_new));
-        at
+        request_animation_frame(move || highlight(&wanted, is_new));
+        controls
     });
     // The map is also drawn anew when its size changes.
     let renew = move || {
-        pointed.with_untracked(|at| {
-            if !at.is_empty() {
-                point(at, false)
-            }
-        })
+        let controls = untrack(|| navigation.highlighted());
+        if !controls.is_empty() {
+            highlight(&controls, false);
+        }
     };
     set_interval(renew, RENEW_EVERY);
 }
 
-fn point(at: &str, is_new: bool) {
-    let mut wanted = Vec::new();
-    for name in at.split_whitespace() {
-        // The node that a button belongs to, on the map. Its menu has the button.
-        let id = name
-            .rsplit('-')
-            .next()
-            .filter(|id| id.parse::<u64>().is_ok() && !name.starts_with("entry-"));
-        let node = id
-            .filter(|_| !name.starts_with("close-tab"))
-            .and_then(|id| find(&format!("[data-testid=map-open-{id}]")));
-        wanted.extend(find(&format!("[data-testid=\"card-{name}\"]")));
-        let Some(found) = find(&format!("[data-testid=\"{name}\"]")) else {
-            wanted.extend(node);
-            continue;
-        };
-        if !is_shown(&found) && matches!(found.closest(".panel, .menu, .bar"), Ok(Some(_))) {
-            wanted.extend(
-                opener(&found)
-                    .filter(|_| node.is_none() || find(".map .menu").is_some())
-                    .or(node),
-            );
-            continue;
-        }
-        if is_new {
-            reveal(&found);
-            // What was hidden is drawn with the next frame.
-            let found = found.clone();
-            request_animation_frame(move || bring_into_view(&found));
-        }
-        // A node's button already encloses its circle.
-        if node.is_none() || !name.starts_with("map-node") {
-            wanted.push(found);
-        }
-        wanted.extend(node);
-    }
+fn highlight(controls: &[Control], is_new: bool) {
+    let wanted: Vec<Element> = controls
+        .iter()
+        .flat_map(|control| elements_for(control, is_new))
+        .collect();
     for old in all(&format!("[{POINTED}]")) {
         if !wanted.contains(&old) {
             old.remove_attribute(POINTED).ok();
@@ -104,18 +63,50 @@ fn point(at: &str, is_new: bool) {
     }
 }
 
-/// The visible button that leads to a hidden element, through any menus and panels.
-fn opener(hidden: &Element) -> Option<Element> {
+/// The elements that lead the visitor to a control: the control itself or what opens it, and the card of its node.
+fn elements_for(control: &Control, brings_to_front: bool) -> Vec<Element> {
+    let card = control.node_card().and_then(|card| find(&card));
+    let mut elements = Vec::from_iter(find(&control.clone().on_card()));
+    let first_visible = || control.clone().path().find_map(|step| find_shown(&step));
+    match find(control) {
+        None => elements.extend(card.or_else(first_visible)),
+        Some(hidden) if is_in_closed_layer(&hidden) => {
+            // While no menu is open, the node's card is the shortest way to the node's controls.
+            let has_menu = !all(".map .menu").is_empty();
+            let opener = opener_in_document(&hidden).filter(|_| card.is_none() || has_menu);
+            elements.extend(opener.or(card).or_else(first_visible));
+        }
+        Some(found) => {
+            if brings_to_front {
+                reveal(&found);
+                // What was hidden is drawn with the next frame.
+                let found = found.clone();
+                request_animation_frame(move || bring_into_view(&found));
+            }
+            // A node's card already encloses its shape.
+            if card.is_none() || !matches!(control, Control::NodeShape(_)) {
+                elements.push(found);
+            }
+            elements.extend(card);
+        }
+    }
+    elements
+}
+
+fn is_in_closed_layer(element: &Element) -> bool {
+    !is_shown(element) && matches!(element.closest(".panel, .menu, .bar"), Ok(Some(_)))
+}
+
+/// The visible button that leads to a hidden element, found through `aria-controls`. This also works for test ids that only
+/// an experiment knows.
+fn opener_in_document(hidden: &Element) -> Option<Element> {
     let around = std::iter::successors(Some(hidden.clone()), |element| element.parent_element());
     let outermost = around.take_while(|element| !is_shown(element)).last()?;
-    let button = find(&format!("[aria-controls~=\"{}\"]", outermost.id()))?;
+    let selector = format!("[aria-controls~=\"{}\"]", outermost.id());
+    let button = all(&selector).into_iter().next()?;
     if is_shown(&button) {
         Some(button)
     } else {
-        opener(&button)
+        opener_in_document(&button)
     }
-}
-
-fn find(selector: &str) -> Option<Element> {
-    document().query_selector(selector).ok().flatten()
 }

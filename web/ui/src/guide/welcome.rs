@@ -6,9 +6,9 @@ use leptos::task::spawn_local;
 use super::leave::follow_link;
 use super::{GuideState, exercises};
 use crate::controls::Controls;
-use crate::controls::selected::{Selected, Selection};
 use crate::controls::windows::SideBySide;
 use crate::live::Client;
+use crate::navigation::Navigation;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::input::is_touch_screen;
 use crate::parts::program::Later;
@@ -17,6 +17,7 @@ use crate::shown::marked::Marked;
 use client::page::reload::is_reload;
 use model::refusal;
 use model::settings::Settings;
+use view_model::navigation::open::{Layer, Menu};
 use view_model::summary::Summary;
 
 /// The experiment that the button starts, and its label: with several tabs, and in one.
@@ -37,9 +38,9 @@ pub fn Welcome(
     settings: Settings,
     /// The link's question is about no other cluster.
     has_opened_link: Memo<bool>,
-    selected: Selected,
     marked: Marked,
 ) -> impl IntoView {
+    let navigation = Navigation::get();
     // Phones and tablets freeze hidden tabs, and with them their nodes.
     let (first, label) = FIRST[usize::from(!shown.capabilities.disks || is_touch_screen())];
     let action = ActionStatus::passing().until_any_action();
@@ -68,8 +69,8 @@ pub fn Welcome(
         false if shown.is_paper.get() => "Click a node or a message to see its fields.",
         false => "",
     };
-    let form = move |it: Selection, hook: &'static str, label: &'static str| {
-        view! { <button class="opens-form" type="button" data-testid=hook aria-haspopup="dialog" on:click=move |_| selected.toggle(it)>{label}</button> }
+    let form = move |it: Menu, label: &'static str| {
+        view! { <button class="opens-form" type="button" data-testid=Layer::Menu(it).opener().test_id() aria-haspopup="dialog" on:click=move |_| navigation.toggle_menu(it)>{label}</button> }
     };
     let has_started_over = shown.capabilities.time && is_reload();
     let copied = Some(settings.simulation.copy).filter(|name| !name.is_empty());
@@ -102,12 +103,12 @@ pub fn Welcome(
                         <span hidden=move || !shown.simulation(|moment| moment.is_copy)>
                             "This is a copy. Your real cluster keeps its data. "
                         </span>
-                        <a data-testid="real-cluster" href=format!("?cluster={name}")>"Back to the real cluster"</a>
+                        <a class="real-cluster" data-testid="real-cluster" href=format!("?cluster={name}")>"Back to the real cluster"</a>
                     </p>
                 })}
             </div>
             <Show when=move || (is_exercise() || shown.capabilities.time) && !shown.viewing.get()>
-                <div class="exercise">{form(Selection::Logs, "edit-logs", "Edit logs")}{form(Selection::Question, "set-question", "Set a question")}
+                <div class="exercise">{form(Menu::Logs, "Edit logs")}{form(Menu::Question, "Set a question")}
                     {(has_question && shown.capabilities.time).then(|| view! {
                         <button type="button" data-testid="start-over" title="Opens the link again, with its own logs and settings" on:click=|_| _ = window().location().reload()>"Start over"</button>
                     })}

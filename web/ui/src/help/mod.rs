@@ -4,8 +4,9 @@ pub mod glossary;
 
 use leptos::prelude::*;
 
-use crate::panel::{OpenPanel, Panel, PanelButton};
+use crate::panel::PanelButton;
 use client::page::files;
+use view_model::navigation::panel::Panel;
 
 const MANUAL: &str = "manual/index.html";
 const PAPER: &str = "https://raft.github.io/raft.pdf";
@@ -23,13 +24,13 @@ fn link(text: &'static str, address: &str) -> impl IntoView + use<> {
 
 /// The entries of its menu. Its child is the one for the keyboard.
 #[component]
-pub fn HelpEntries(open: OpenPanel, children: Children) -> impl IntoView {
+pub fn HelpEntries(children: Children) -> impl IntoView {
     view! {
         {link("Manual ↗", MANUAL)}
-        <PanelButton panel=Panel::Glossary open />
+        <PanelButton panel=Panel::Glossary />
         {children()}
         {link("The Raft paper ↗", PAPER)}
-        <PanelButton panel=Panel::About open />
+        <PanelButton panel=Panel::About />
     }
 }
 

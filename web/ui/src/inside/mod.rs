@@ -28,8 +28,8 @@ use crate::parts::input::on_escape;
 use crate::parts::size::size_of;
 use crate::parts::styled::Styled;
 use crate::shown::Shown;
-use crate::signal::set_if_changed;
 
+use crate::navigation::Navigation;
 use model::Code;
 use view_model::inside::memory::why_empty;
 use view_model::inside::recovery::Step;
@@ -47,9 +47,9 @@ pub fn Inside(
     client: Client,
     shown: Shown,
     controls: Controls,
-    open: RwSignal<Option<u64>>,
     guide_step: RwSignal<usize>,
 ) -> impl IntoView {
+    let navigation = Navigation::get();
     let requested = RwSignal::new(None);
     window_event_listener_untyped(SHOW, move |event| {
         let detail = js_sys::Reflect::get(&event, &"detail".into()).unwrap_or_default();
@@ -64,14 +64,21 @@ pub fn Inside(
                 .get((number("step") as usize).wrapping_sub(1))
                 .copied(),
         );
-        set_if_changed(open, Some(number("id")).filter(|id| *id > 0));
+        match number("id") {
+            0 => navigation.leave_inside(),
+            id if untrack(|| navigation.inspected_node()) != Some(id) => navigation.look_inside(id),
+            _ => {}
+        }
     });
-    let was_opened = Memo::new(move |was| was == Some(&true) || open.get().is_some());
+    let was_opened =
+        Memo::new(move |was| was == Some(&true) || navigation.inspected_node().is_some());
 
     move || {
-        was_opened.get().then(|| view! {
-            <Styled file="inside.css"><Panel client shown controls open requested guide_step /></Styled>
-        }.into_any())
+        was_opened.get().then(|| {
+            view! {
+            <Styled file="inside.css"><Panel client shown controls requested guide_step /></Styled>
+        }.into_any()
+        })
     }
 }
 
@@ -80,12 +87,13 @@ fn Panel(
     client: Client,
     shown: Shown,
     controls: Controls,
-    open: RwSignal<Option<u64>>,
     requested: RwSignal<Option<Step>>,
     guide_step: RwSignal<usize>,
 ) -> impl IntoView {
+    let navigation = Navigation::get();
     let node = Memo::new(move |_| {
-        open.get()
+        navigation
+            .inspected_node()
             .and_then(|id| shown.status(|status| status.node(id).cloned()))
     });
     let is_past = Memo::new(move |_| shown.is_past());
@@ -114,7 +122,7 @@ fn Panel(
         },
         None => Default::default(),
     });
-    follow_node(shown, node, position, open, requested);
+    follow_node(shown, node, position, requested);
     // An experiment's steps are about the newest records.
     Effect::new(move |_| {
         guide_step.track();
@@ -179,16 +187,7 @@ fn Panel(
             </div>
         })
     };
-    let close = move || {
-        let id = open.get_untracked().unwrap_or(0);
-        open.set(None);
-        // Small cards have only one button.
-        request_animation_frame(move || {
-            _ = ["inside", "map-open"]
-                .iter()
-                .any(|button| focus_first(&format!("[data-testid={button}-{id}]")))
-        });
-    };
+    let close = move || navigation.close_inside();
     let (action, axis) = (
         ActionStatus::passing().until_any_action(),
         Memo::new(move |_| picture.read().axis),
@@ -207,16 +206,16 @@ fn Panel(
     };
     let is_replay = move || step.get().is_some() && position.is_replay();
     view! {
-        <section class="card inside" aria-labelledby="inside-title" data-testid="inside" data-id=open hidden=move || open.get().is_none()
+        <section class="card inside" aria-labelledby="inside-title" data-testid="inside" data-id=move || navigation.inspected_node() hidden=move || navigation.inspected_node().is_none()
             class:simulated=shown.capabilities.time class:replay=is_replay data-step=move || step.get().map(|step| format!("{step:?}")) on:keydown=on_escape(close)>
             <div class="head">
                 <h2 id="inside-title" tabindex="-1">
-                    {move || open.get().map(|id| format!("Inside node {}", name(id)))}
+                    {move || navigation.inspected_node().map(|id| format!("Inside node {}", name(id)))}
                     <span class="warn">{move || is_replay().then_some(" (replay)")}</span>
                 </h2>
                 <p class="hint wide" hidden=move || is_past.get() || !shown.is_sampled()>"Busy: memory was read after the disk"</p>
                 <ActionMessage action hook="inside-told" />
-                {move || open.get().map(|id| view! { <InsideVerbs node=controls.node(id) action /> })}
+                {move || navigation.inspected_node().map(|id| view! { <InsideVerbs node=controls.node(id) action /> })}
                 <button class="quiet" type="button" aria-label="Close" data-testid="inside-close" on:click=move |_| close()>"×"</button>
             </div>
             <div class="bands" style=("--columns", move || axis.get().columns().to_string())
@@ -237,9 +236,9 @@ fn follow_node(
     shown: Shown,
     node: Memo<Option<model::NodeStatus>>,
     position: Position,
-    open: RwSignal<Option<u64>>,
     requested: RwSignal<Option<Step>>,
 ) {
+    let navigation = Navigation::get();
     let subject = Memo::new(move |_| node.read().as_ref().map(|node| (node.id, node.is_hosted())));
     Effect::new(move |before: Option<Option<(u64, bool)>>| {
         let now = subject.get();
@@ -262,15 +261,15 @@ fn follow_node(
         });
     }
     Effect::new(move |_| {
-        if open.get().is_some()
+        if navigation.inspected_node().is_some()
             && (subject.get().is_none() && !shown.is_past() || shown.foreign.get())
         {
-            open.set(None);
+            navigation.leave_inside();
         }
     });
     Effect::new(move |_| {
         // The button that opened it is gone, because the map is drawn again.
-        if open.get().is_some() {
+        if navigation.inspected_node().is_some() {
             request_animation_frame(|| {
                 let is_on_map = document()
                     .active_element()

@@ -17,6 +17,7 @@ use crate::shown::keys::KeySource;
 use view_model::keys::cells::cell;
 use view_model::keys::compare::Marked;
 use view_model::keys::sentences;
+use view_model::navigation::control::Control;
 use view_model::text::{figures, invisible};
 
 /// Maximum length of a key in the table, in characters. The tooltip has more.
@@ -64,7 +65,7 @@ pub fn Keys(shown: Shown, controls: Controls, source: KeySource) -> impl IntoVie
             <div class="choosers">
                 <label class="grow">
                     <span>"Prefix"</span>
-                    <input class="data" data-testid="prefix" bind:value=prefix spellcheck="false"
+                    <input class="data" data-testid=Control::PrefixField.test_id() bind:value=prefix spellcheck="false"
                         autocapitalize="off" />
                 </label>
                 <ReplicaChooser controls choice of="keys" idle=looks_back is_always_stale=shown.capabilities.time />

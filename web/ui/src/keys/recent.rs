@@ -8,6 +8,7 @@ use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::{FocusEvent, Node};
 
 use crate::parts::action::{ActionMessage, ActionStatus};
+use crate::parts::control::selector;
 use crate::parts::input::once_per_click;
 use crate::parts::reveal::go_to_later;
 use crate::parts::visible_text;
@@ -17,6 +18,7 @@ use crate::signal::set_if_changed;
 use view_model::history::readings::Pair;
 use view_model::keys::edit::{Editable, Obstacle, editable, key_of};
 use view_model::keys::places::{LISTED, Places};
+use view_model::navigation::control::Control;
 use view_model::text::bidi::isolated;
 use view_model::text::invisible;
 
@@ -94,7 +96,7 @@ pub fn RecentKeys(shown: Shown, source: KeySource, list: KeyList) -> impl IntoVi
                 <h2 id="recent-title">"Keys"</h2>
                 <span class="count">{move || caption(count.get())}</span>
                 <button class="quiet" type="button" data-testid="all-keys"
-                    on:click=move |_| go_to_later("[data-testid=prefix]")>"All keys"</button>
+                    on:click=move |_| go_to_later(selector(&Control::PrefixField))>"All keys"</button>
             </div>
             <ul data-testid="recent-keys" aria-labelledby="recent-title" node_ref=rows
                 on:pointerenter=move |_| on_pointer(true) on:pointerleave=move |_| on_pointer(false)

@@ -11,10 +11,12 @@ use view_model::text::figures::{grouped, short_id};
 
 use crate::controls::Controls;
 use crate::controls::archive::{BreakButton, WipeDisksButton};
-use crate::controls::selected::{Selected, Selection};
+use crate::navigation::Navigation;
 use crate::parts::action::ActionStatus;
 use crate::parts::visible_text::data;
 use crate::shown::Shown;
+use view_model::navigation::control::Control;
+use view_model::navigation::open::Menu;
 
 /// How much of the map's width gives room for one letter of the WAL, and for one of the snapshot.
 const WAL_LETTER_WIDTH: f64 = 17.5;
@@ -26,10 +28,10 @@ const SNAPSHOT_LETTERS_MIN: usize = 15;
 pub fn Archive(
     shown: Shown,
     controls: Controls,
-    selected: Selected,
     action: ActionStatus,
     size: RwSignal<(f64, f64)>,
 ) -> impl IntoView {
+    let navigation = Navigation::get();
     let state = Memo::new(move |_| shown.archive().map(|status| status.state));
     let restore = Memo::new(move |_| shown.archive()?.restore);
     let step = move || restore.read().as_ref().map(|restore| restore.step);
@@ -83,8 +85,8 @@ pub fn Archive(
                 <div class="acts" class:idle=move || shown.is_past()>
                     <WipeDisksButton controls action />
                     <BreakButton controls action hook="break-archive" />
-                    <button class="opens-form" type="button" data-testid="archive-inside" aria-haspopup="dialog"
-                        aria-expanded=move || selected.is(Selection::Archive).to_string() on:click=move |_| selected.toggle(Selection::Archive)>"Look inside"</button>
+                    <button class="opens-form" type="button" data-testid=Control::ArchiveButton.test_id() aria-haspopup="dialog"
+                        aria-expanded=move || navigation.is_open(Menu::Archive).to_string() on:click=move |_| navigation.toggle_menu(Menu::Archive)>"Look inside"</button>
                 </div>
             </div>
             <span class="label">"Snapshot"</span>

@@ -6,13 +6,15 @@ use leptos::web_sys::{Element, MouseEvent, PointerEvent};
 use super::drag::{Drag, Dropped};
 use crate::controls::Controls;
 use crate::controls::card_buttons::CardButtons;
-use crate::controls::selected::{Selected, Selection};
 use crate::controls::sides::SideChange;
+use crate::navigation::Navigation;
 use crate::nodes::role::word;
 use crate::parts::action::ActionStatus;
 use crate::parts::size::rem;
 use crate::shown::Shown;
 use view_model::map::ring::Ring;
+use view_model::navigation::control::Control;
+use view_model::navigation::open::Menu;
 use view_model::text::node_names::name;
 
 fn drop_label(change: &SideChange) -> &'static str {
@@ -27,11 +29,11 @@ fn drop_label(change: &SideChange) -> &'static str {
 pub fn NodeButtons(
     shown: Shown,
     ring: StoredValue<Ring>,
-    selected: Selected,
     controls: Controls,
     action: ActionStatus,
     dropped: Dropped,
 ) -> impl IntoView {
+    let navigation = Navigation::get();
     let ids = Vec::from_iter(ring.read_value().ids());
     let buttons = ids.into_iter().map(|id| {
         let (body, drag) = (ring.read_value().body(id), Drag::default());
@@ -59,16 +61,16 @@ pub fn NodeButtons(
                 drag.press(&event);
             }
         };
-        let is_open = move || selected.inside.get() == Some(id);
-        let switches = move || selected.inside.get().is_some_and(|open| open != id);
+        let is_open = move || navigation.inspected_node() == Some(id);
+        let switches = move || navigation.inspected_node().is_some_and(|open| open != id);
         let press = move |event: MouseEvent, looks_inside: bool| {
             if event.detail() > 0 && drag.has_moved() {
                 return;
             }
             if looks_inside {
-                selected.look_inside(id);
+                navigation.look_inside(id);
             } else if !shown.viewing.get_untracked() {
-                selected.toggle(Selection::Node(id));
+                navigation.toggle_menu(Menu::Node(id));
             }
         };
         let words = move |looks_inside: bool| {
@@ -86,14 +88,14 @@ pub fn NodeButtons(
                 style=("--strip", rem(strip)) style=("--below", rem(below)) style=("--buttons", rem(room_for_buttons))
                 on:pointerdown=grab on:pointermove=move |event| drag.follow(&event) on:pointerup=release on:pointercancel=move |_| drag.end()>
                 <button class="bare" type="button" aria-label=move || words(switches()) aria-haspopup=move || (!switches()).then_some("dialog")
-                    aria-expanded=move || selected.is(Selection::Node(id)).to_string()
-                    hidden=move || shown.viewing.get() && !switches() data-node=id data-testid=format!("map-open-{id}")
+                    aria-expanded=move || navigation.is_open(Menu::Node(id)).to_string()
+                    hidden=move || shown.viewing.get() && !switches() data-node=id data-testid=Control::NodeCard(id).test_id()
                     class:dragged=move || drag.offset().is_some() style:translate=move || drag.offset()
                     data-drop=move || target().map(|(_, change)| drop_label(&change))
                     on:click=move |event| press(event, untrack(switches))></button>
                 {(strip > 0.0).then(|| view! {
                     <button class="bare look" type="button" aria-label=move || words(!is_open()) aria-describedby=format!("map-data-{id}")
-                        data-testid=format!("inside-{id}") on:click=move |event| press(event, !untrack(is_open))></button>
+                        data-testid=Control::LookInside(id).test_id() on:click=move |event| press(event, !untrack(is_open))></button>
                 })}
                 {(room_for_buttons > 0.0).then(|| view! { <CardButtons controls id action is_tab_closed is_wiped /> })}
             </div>

@@ -2,12 +2,13 @@
 
 use leptos::prelude::*;
 
-use crate::controls::selected::{Selected, Selection};
+use crate::navigation::Navigation;
 use crate::parts::size::rem;
 use crate::shown::Shown;
 use model::simulated::Coming;
 use view_model::map::messages::{Flight, place};
 use view_model::map::ring::Ring;
+use view_model::navigation::open::Menu;
 use view_model::text::bidi::isolated;
 
 /// Between which parts of the way a message is drawn, so that it covers little of a node.
@@ -25,7 +26,8 @@ fn part(event: &Coming, sent_ms: f64, now_ms: f64) -> f64 {
 }
 
 #[component]
-pub fn InFlight(shown: Shown, ring: StoredValue<Ring>, selected: Selected) -> impl IntoView {
+pub fn InFlight(shown: Shown, ring: StoredValue<Ring>) -> impl IntoView {
+    let navigation = Navigation::get();
     let coming = shown.coming;
     let now = Memo::new(move |_| shown.simulation(|moment| moment.ms));
     let labels = Memo::new(move |_| {
@@ -59,7 +61,7 @@ pub fn InFlight(shown: Shown, ring: StoredValue<Ring>, selected: Selected) -> im
         Some(view! {
             <button class="bare" type="button" title=title.clone() aria-label=title data-testid=format!("message-{id}")
                 hidden=move || label.read().is_none() style:left=move || rem(middle().x) style:top=move || rem(middle().y)
-                on:click=move |_| selected.toggle(Selection::Event(id))>
+                on:click=move |_| navigation.toggle_menu(Menu::Event(id))>
                 <b class="pill" class:reply=message.agrees.is_some() class:no={message.agrees == Some(false)}>{move || label.get().map(|label| label.text).unwrap_or_default()}</b>
             </button>
         })

@@ -12,10 +12,12 @@ use crate::shown::marked::Marked;
 use view_model::history::moment::PRESENT;
 use view_model::paper::figure2;
 
+use crate::controls::actions::Actions;
 use crate::controls::node_menu::NodeActions;
-use crate::controls::selected::{Actions, Selected, Selection};
 use crate::controls::simulation::EventActions;
+use crate::navigation::Navigation;
 use crate::parts::action::ActionStatus;
+use crate::parts::control::selector;
 use crate::parts::focus::{focus, focus_first};
 use crate::parts::input::{guard_double_clicks, on_escape};
 use crate::parts::size::{rem, scale};
@@ -23,49 +25,47 @@ use crate::shown::Shown;
 use model::simulated::Coming;
 use view_model::map::menu::room;
 use view_model::map::ring::Area;
+use view_model::navigation::control::Control;
+use view_model::navigation::open::{Layer, Menu};
 use view_model::text::bidi::isolated;
 use view_model::text::node_names::name;
 
 /// The menu that is open, if any. It closes when an action has succeeded, and `below` says what was done.
 #[component]
-pub fn Menu(
+pub fn MapMenu(
     shown: Shown,
     controls: Controls,
-    selected: Selected,
     marked: Marked,
     /// Notifies when the nodes may have moved.
     redrawn: Trigger,
     below: ActionStatus,
 ) -> impl IntoView {
+    let navigation = Navigation::get();
     let is_member = move |id: u64| shown.members.with(|all| all.contains(&id));
     move || {
-        let it = selected
-            .get()
-            .filter(|it| !shown.viewing.get() || matches!(it, Selection::Message(_)))?;
+        let it = navigation
+            .menu()
+            .filter(|it| !shown.viewing.get() || matches!(it, Menu::Message(_)))?;
         let is_there = match it {
-            Selection::Node(id) => is_member(id),
-            Selection::Row(id) => shown.ids.read().contains(&id),
-            Selection::Link(a, b) => is_member(a) && is_member(b),
+            Menu::Node(id) => is_member(id),
+            Menu::Row(id) => shown.ids.read().contains(&id),
+            Menu::Link(a, b) => is_member(a) && is_member(b),
             _ => true,
         };
         if !is_there {
             return None;
         }
-        let actions = Actions {
-            selected,
-            inside: ActionStatus::keeping(),
-            below,
-        };
+        let actions = Actions::new(below);
         let (title, inside) = match it {
-            Selection::Node(id) | Selection::Row(id) => {
+            Menu::Node(id) | Menu::Row(id) => {
                 let inside = view! { <NodeMenu shown controls id actions /> }.into_any();
                 (format!("Node {}", name(id)), inside)
             }
-            Selection::Link(a, b) => {
+            Menu::Link(a, b) => {
                 let inside = view! { <LinkMenu controls pair=(a, b) actions /> };
                 (format!("Link {a}–{b}"), inside.into_any())
             }
-            Selection::Event(id) => {
+            Menu::Event(id) => {
                 let event = untrack(|| coming(shown, id))?;
                 let title = event
                     .message
@@ -75,10 +75,10 @@ pub fn Menu(
                     });
                 (
                     title,
-                    view! { <EventMenu shown controls event selected marked /> }.into_any(),
+                    view! { <EventMenu shown controls event marked /> }.into_any(),
                 )
             }
-            Selection::Message(at_ms) => {
+            Menu::Message(at_ms) => {
                 let message = shown.message_at(at_ms)?;
                 let refused = Memo::new({
                     let message = message.clone();
@@ -89,23 +89,23 @@ pub fn Menu(
                     view! { <MessageFields shown message refused is_coming=false /> }.into_any(),
                 )
             }
-            // These open in the bar.
-            Selection::Clusters | Selection::Help => return None,
-            Selection::Archive if shown.is_past() => return None,
-            Selection::Archive => (
+            // These open in the bar, or in a node's view.
+            Menu::Clusters | Menu::Help | Menu::NodeView(_) => return None,
+            Menu::Archive if shown.is_past() => return None,
+            Menu::Archive => (
                 "Inside the archive".to_owned(),
                 view! { <ArchiveMenu controls action=actions.inside /> }.into_any(),
             ),
-            Selection::Logs => (
+            Menu::Logs => (
                 "Edit logs".to_owned(),
                 view! { <LogsForm controls /> }.into_any(),
             ),
-            Selection::Question => (
+            Menu::Question => (
                 "Set a question".to_owned(),
                 view! { <QuestionForm controls /> }.into_any(),
             ),
         };
-        Some(view! { <Popover title it selected redrawn>{inside}</Popover> })
+        Some(view! { <Popover title it redrawn>{inside}</Popover> })
     }
 }
 
@@ -113,7 +113,7 @@ pub fn Menu(
 const LINK_MIDDLE: f64 = 32.0;
 
 /// Where a node or a link is on the screen, and the room for its menu.
-fn measure(it: Selection) -> Option<(Area, Area)> {
+fn measure(it: Menu) -> Option<(Area, Area)> {
     let scale = scale();
     let area = |selector: &str| {
         let found = document()
@@ -127,9 +127,10 @@ fn measure(it: Selection) -> Option<(Area, Area)> {
             bottom: found.bottom() / scale,
         })
     };
+    let button = selector(&Layer::Menu(it).opener());
     let pressed = match it {
-        Selection::Node(_) | Selection::Row(_) => area(&it.button())?,
-        Selection::Link(..) => Area::around(area(&it.button())?.middle(), LINK_MIDDLE, LINK_MIDDLE),
+        Menu::Node(_) | Menu::Row(_) => area(&button)?,
+        Menu::Link(..) => Area::around(area(&button)?.middle(), LINK_MIDDLE, LINK_MIDDLE),
         _ => return None,
     };
     let page = document().document_element()?;
@@ -139,13 +140,8 @@ fn measure(it: Selection) -> Option<(Area, Area)> {
 }
 
 #[component]
-fn Popover(
-    title: String,
-    it: Selection,
-    selected: Selected,
-    redrawn: Trigger,
-    children: Children,
-) -> impl IntoView {
+fn Popover(title: String, it: Menu, redrawn: Trigger, children: Children) -> impl IntoView {
+    let navigation = Navigation::get();
     let label = title.clone();
     let place = RwSignal::new(measure(it));
     // A link may disappear behind a wall. Its menu then stays where it is.
@@ -173,13 +169,13 @@ fn Popover(
         }
     });
     let look_inside = match it {
-        Selection::Node(id) | Selection::Row(id) => Some(view! {
-            <button class="link" type="button" data-testid="look-inside" title="Its memory and its disk" hidden=move || selected.inside.get() == Some(id)
-                on:click=move |_| selected.look_inside(id)>"Look inside"</button>
+        Menu::Node(id) | Menu::Row(id) => Some(view! {
+            <button class="link" type="button" data-testid="look-inside" title="Its memory and its disk" hidden=move || navigation.inspected_node() == Some(id)
+                on:click=move |_| navigation.look_inside(id)>"Look inside"</button>
         }),
         _ => None,
     };
-    let escape = on_escape(move || selected.close());
+    let escape = on_escape(move || navigation.close_menu());
     view! {
         <div class="card raised menu over-map" class:beside=move || place.read().is_none() class:anchored=move || place.read().is_some()
             role="dialog" aria-label=label data-testid="map-menu" on:keydown=escape on:click:capture=guard_double_clicks()
@@ -189,8 +185,8 @@ fn Popover(
             <div class="head">
                 <h2>{title}</h2>
                 {look_inside}
-                <button class="quiet close" type="button" aria-label="Close" data-testid="map-menu-close" node_ref=close
-                    on:click=move |_| selected.close()>"×"</button>
+                <button class="quiet close" type="button" aria-label="Close" data-testid=Control::CloseMenu.test_id() node_ref=close
+                    on:click=move |_| navigation.close_menu()>"×"</button>
             </div>
             {children()}
         </div>
@@ -203,18 +199,13 @@ fn coming(shown: Shown, id: u64) -> Option<Coming> {
 
 /// A coming event of a simulated cluster. The menu closes when it has happened.
 #[component]
-fn EventMenu(
-    shown: Shown,
-    controls: Controls,
-    event: Coming,
-    selected: Selected,
-    marked: Marked,
-) -> impl IntoView {
+fn EventMenu(shown: Shown, controls: Controls, event: Coming, marked: Marked) -> impl IntoView {
+    let navigation = Navigation::get();
     let id = event.id;
     let is_there = Memo::new(move |_| coming(shown, id).is_some());
     Effect::new(move |_| {
         if !is_there.get() {
-            selected.close();
+            navigation.close_menu();
         }
     });
     let expected = Memo::new(move |_| coming(shown, id)?.refused);
@@ -229,7 +220,7 @@ fn EventMenu(
         let refused = Memo::new(move |_| expected.get().or(answered));
         view! { <MessageFields shown message refused is_coming=true /> }
     });
-    let then = Callback::new(move |()| selected.close());
+    let then = Callback::new(move |()| navigation.close_menu());
     view! {
         <p>{isolated(&event.what)}</p>
         {fields}

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 
-use crate::controls::selected::{Selected, Selection};
+use crate::navigation::Navigation;
 use crate::parts::size::rem;
 use crate::shown::Shown;
 use model::message::Message;
@@ -16,21 +16,18 @@ use model::simulated::Moment;
 use view_model::map::messages::{Flight, MessageLabel, fits_nodes, place};
 use view_model::map::ring::Ring;
 use view_model::map::walls;
+use view_model::navigation::open::Menu;
 use view_model::replay::Delivery;
 
 /// How long a request and its reply take together. The stylesheet animates them for the same time.
 const WAVE: Duration = Duration::from_millis(1_300);
 
 #[component]
-pub fn Messages(
-    shown: Shown,
-    ring: StoredValue<Ring>,
-    follows: Memo<bool>,
-    selected: Selected,
-) -> impl IntoView {
+pub fn Messages(shown: Shown, ring: StoredValue<Ring>, follows: Memo<bool>) -> impl IntoView {
+    let navigation = Navigation::get();
     let open = Callback::new(move |message: Message| {
         if let Some(at_ms) = shown.departure_ms(&message) {
-            selected.open(Selection::Message(at_ms));
+            navigation.open_menu(Menu::Message(at_ms));
         }
     });
     let wave = RwSignal::new(Vec::<(Message, bool)>::new());

@@ -32,16 +32,16 @@ use self::heartbeats::Heartbeats;
 use self::in_flight::InFlight;
 use self::label::NodeLabel;
 use self::links::Links;
-use self::menu::Menu;
+use self::menu::MapMenu;
 use self::messages::Messages;
 use self::moves::Moves;
 use self::node::MapNode;
 use self::walls::Walls;
 use crate::controls::Controls;
 use crate::controls::link_buttons::{Heal, LinkButtons};
-use crate::controls::selected::Selected;
 use crate::controls::windows::{ShowNode, SideBySide};
 use crate::details::MAP_DETAILS;
+use crate::navigation::Navigation;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus;
 use crate::parts::input::is_touch_screen;
@@ -64,8 +64,6 @@ use view_model::map::{card, puzzle, row};
 pub fn Map(
     shown: Shown,
     controls: Controls,
-    replay: Replay,
-    selected: Selected,
     details: RwSignal<bool>,
     marked: Marked,
     request: Memo<Option<Request>>,
@@ -74,6 +72,7 @@ pub fn Map(
     /// The line below the map.
     action: ActionStatus,
 ) -> impl IntoView {
+    let navigation = Navigation::get();
     controls.report_revivals(action);
     let sides = Memo::new(move |_| shown.faults(|faults| sides(&shown.members.get(), faults)));
     let dropped = drag::Dropped::default();
@@ -160,13 +159,13 @@ pub fn Map(
                 </svg>
                 {(shown.capabilities.control && has_links).then(|| view! {
                     <div hidden=move || shown.viewing.get() || shown.is_puzzle>
-                        <Later><LinkButtons controls links=ring.read_value().links() action selected /></Later>
+                        <Later><LinkButtons controls links=ring.read_value().links() action /></Later>
                     </div>
                 })}
-                {shown.has_inside().then(|| view! { <NodeButtons shown controls ring selected action dropped /> })}
+                {shown.has_inside().then(|| view! { <NodeButtons shown controls ring action dropped /> })}
                 {shown.is_puzzle.then(|| view! { <Later or=true><Moves shown controls ring /></Later> })}
-                {has_links.then(|| view! { <Later or=move || shown.is_past()><Messages shown ring follows selected /><Heartbeats shown ring /></Later> })}
-                {(shown.capabilities.time && has_links && !shown.is_puzzle).then(|| view! { <Later or=true><InFlight shown ring selected /></Later> })}
+                {has_links.then(|| view! { <Later or=move || shown.is_past()><Messages shown ring follows /><Heartbeats shown ring /></Later> })}
+                {(shown.capabilities.time && has_links && !shown.is_puzzle).then(|| view! { <Later or=true><InFlight shown ring /></Later> })}
             </div>
         })
     };
@@ -180,14 +179,14 @@ pub fn Map(
             <h2 class="unseen" id="map-title">"Cluster"</h2>
             <div class="stage" node_ref=stage>{ring}</div>
             <Show when=move || shown.has_inside() && !is_row.get() && !shown.viewing.get()><ClientLabel request /></Show>
-            {move || shown.has_archive.get().then(|| view! { <Styled file="archive.css"><Archive shown controls selected action size /></Styled> }.into_any())}
+            {move || shown.has_archive.get().then(|| view! { <Styled file="archive.css"><Archive shown controls action size /></Styled> }.into_any())}
             {shown.capabilities.control.then(|| view! {
                 <div class="corner">
                     <Heal controls action />
                     <ShowNode controls action />
                     <SideBySide controls action hook="map-side-by-side" />
                     <div id=MAP_DETAILS hidden=move || !details.get()>
-                        <Later or=details><SavePicture shown replay action /></Later>
+                        <Later or=details><SavePicture shown action /></Later>
                     </div>
                 </div>
                 <div class="caption">
@@ -196,8 +195,8 @@ pub fn Map(
                     <p class="keys-hint" aria-hidden="true">"← → next link, Enter cuts or restores, C changes"</p>
                     <ActionMessage action hook="map-told" />
                 </div>
-                <Later or=move || selected.get().is_some()>
-                    <Menu shown controls selected marked redrawn below=action />
+                <Later or=move || navigation.menu().is_some()>
+                    <MapMenu shown controls marked redrawn below=action />
                 </Later>
             })}
         </section>
@@ -206,13 +205,14 @@ pub fn Map(
 
 /// Saves what the map, the logs and the diagram show, or a whole replay.
 #[component]
-fn SavePicture(shown: Shown, replay: Replay, action: ActionStatus) -> impl IntoView {
+fn SavePicture(shown: Shown, action: ActionStatus) -> impl IntoView {
+    let replay = Replay::get();
     const VIEWS: &str = ".map > .stage, .lab > .logs, .lab > .diagram";
     let save = move |_| {
         action.run_anyway(async move {
             let picture = Picture::new(VIEWS).await?;
             let scene = untrack(|| shown.scene());
-            if scene.is_some() && untrack(|| replay.runs()) {
+            if scene.is_some() && untrack(|| replay.is_playing()) {
                 replay
                     .visit_scenes(async |scene| picture.add(&scene.words(), scene.read_ms()).await)
                     .await?;

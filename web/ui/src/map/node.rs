@@ -8,6 +8,7 @@ use crate::shown::Shown;
 use model::{NodeStatus, Role, State};
 use view_model::map::heartbeats::time_left;
 use view_model::map::ring::{Point, Ring};
+use view_model::navigation::control::Control;
 use view_model::nodes::look::{Look, is_deposed};
 use view_model::text::figures::short_id;
 
@@ -91,7 +92,7 @@ pub fn NodeShape(
         _ => 15,
     };
     view! {
-        <g class=move || format!("node {}{}", look.get().class(), if deposed.get() { " deposed" } else { "" }) data-node=id data-testid=format!("map-node-{id}")
+        <g class=move || format!("node {}{}", look.get().class(), if deposed.get() { " deposed" } else { "" }) data-node=id data-testid=Control::NodeShape(id).test_id()
             transform=format!("translate({:.2} {:.2})", at.x, at.y)>
             <g transform=format!("scale({:.2})", radius / RADIUS)>
                 <g class="shape" transform="scale(2.3)">{move || shape(look.get(), "translate(0 -4.5) scale(.5)")}</g>

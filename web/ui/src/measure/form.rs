@@ -3,7 +3,6 @@
 use leptos::prelude::*;
 
 use super::Measuring;
-use crate::panel::Panel;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::copy_link::copy;
 use crate::parts::focus::focus_first;
@@ -16,6 +15,7 @@ use model::measure::fault::{Failure, Fault, Who};
 use model::measure::plan::{Plan, Planned, Question, SetUp, TRIALS};
 use model::settings::{Behaviour, Setting};
 use view_model::measure::{repairs, words};
+use view_model::navigation::panel::Panel;
 use view_model::settings::{disk_delay_ms, whole};
 use view_model::text::number;
 
@@ -118,7 +118,7 @@ fn Start(
         })
     });
     let estimate = move || match progress.get() {
-        _ if only_writes.get() || measuring.open.get() != Some(Panel::Measure) => None,
+        _ if only_writes.get() || measuring.navigation.panel() != Some(Panel::Measure) => None,
         Some(progress) => {
             (!progress.is_stopping).then(|| format!("{} left", words::about(progress.left_ms)))
         }

@@ -15,9 +15,9 @@ use crate::controls::Controls;
 use crate::live::{Client, Live};
 use crate::load::Load;
 use crate::load::speed::Speed;
-use crate::panel::{OpenPanel, Panel, PanelFrame};
+use crate::navigation::Navigation;
+use crate::panel::PanelFrame;
 use crate::parts::action::ActionStatus;
-use crate::replay::Replay;
 use crate::shown::player::Player;
 use crate::timeline::{Timeline, View};
 use client::measure::Progress;
@@ -26,6 +26,7 @@ use model::measure::plan::{Plan, Question, SetUp};
 use model::measure::repairs::Repairs;
 use model::speed;
 use view_model::measure::{repairs, words};
+use view_model::navigation::panel::Panel;
 use view_model::timeline::dots::Dots;
 
 /// Drawing takes time from the writes that are measured.
@@ -36,7 +37,7 @@ const DRAW_EVERY: Duration = Duration::from_millis(500);
 pub struct Measuring {
     client: Client,
     controls: Controls,
-    open: OpenPanel,
+    navigation: Navigation,
     progress: RwSignal<Option<Progress>>,
     /// What a measurement would repair if it started now.
     needed_repairs: Memo<Repairs>,
@@ -48,7 +49,7 @@ pub struct Measuring {
 
 impl Measuring {
     /// Opens the panel if the page's address has a set-up.
-    pub fn new(client: Client, controls: Controls, open: OpenPanel, live: Live) -> Self {
+    pub fn new(client: Client, controls: Controls, live: Live) -> Self {
         let linked = client
             .cluster()
             .page
@@ -56,8 +57,9 @@ impl Measuring {
             .measure
             .filter(|_| client.capabilities().disks);
         let action = ActionStatus::keeping();
+        let navigation = Navigation::get();
         if linked.is_some() {
-            open.set(Some(Panel::Measure));
+            navigation.open_panel(Panel::Measure);
         }
         // A measurement acts on the present, even if the page shows the past.
         let needed_repairs = Memo::new(move |_| {
@@ -74,7 +76,7 @@ impl Measuring {
         Self {
             client,
             controls,
-            open,
+            navigation,
             progress: live.measuring,
             needed_repairs,
             set_up: RwSignal::new(linked.unwrap_or_default()),
@@ -85,7 +87,7 @@ impl Measuring {
 
     /// Repeats a failover that a person has just seen. If its fault isn't known, this only opens the panel.
     pub fn repeat(self, fault: Option<Fault>) {
-        self.open.set(Some(Panel::Measure));
+        self.navigation.open_panel(Panel::Measure);
         if let Some(fault) = fault {
             self.set_up.set(SetUp {
                 fault,
@@ -129,12 +131,16 @@ pub fn Measure(
     measuring: Measuring,
     player: Player,
     time: View,
-    replay: Replay,
     speed: RwSignal<Option<(speed::Load, speed::Figures)>>,
 ) -> impl IntoView {
-    let (Measuring { client, open, .. }, shown) = (measuring, player.shown);
+    let (
+        Measuring {
+            client, navigation, ..
+        },
+        shown,
+    ) = (measuring, player.shown);
     let has_trials = shown.capabilities.disks;
-    let is_open = Memo::new(move |_| open.get() == Some(Panel::Measure));
+    let is_open = Memo::new(move |_| navigation.panel() == Some(Panel::Measure));
     let (dots, has_load) = (RwSignal::new(None), RwSignal::new(!has_trials));
     let draws = Memo::new(move |_| is_open.get() && shown.is_visible.get() && measuring.runs());
     Effect::new(move |drew: Option<bool>| {
@@ -171,7 +177,7 @@ pub fn Measure(
     };
     let title = view! { <p class="title">{if has_trials { "What does a failure cost?" } else { "Measure" }}</p> };
     view! {
-        <PanelFrame panel=Panel::Measure open viewing=shown.viewing tabs=title.into_any()>
+        <PanelFrame panel=Panel::Measure viewing=shown.viewing tabs=title.into_any()>
             <div class="set-up" class:running=move || measuring.runs()>
                 {has_trials.then(|| view! {
                     <Form measuring shown />
@@ -184,7 +190,7 @@ pub fn Measure(
             </div>
             <div class="results">
                 <Timeline player time dots />
-                <Show when=move || has_trials && is_open.get()><Results measuring replay /></Show>
+                <Show when=move || has_trials && is_open.get()><Results measuring /></Show>
             </div>
         </PanelFrame>
     }

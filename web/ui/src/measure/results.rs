@@ -11,14 +11,13 @@ use crate::parts::highlight;
 use crate::parts::input::once_per_click;
 use crate::parts::save::save_text;
 use crate::parts::size::is_phone;
-use crate::replay::Replay;
 use client::measure::rows;
 use model::measure::row::RowId;
 use view_model::measure::files;
 use view_model::measure::group::Group;
 
 #[component]
-pub fn Results(measuring: Measuring, replay: Replay) -> impl IntoView {
+pub fn Results(measuring: Measuring) -> impl IntoView {
     let changed = Trigger::new();
     let listener = window_event_listener_untyped("storage", move |_| changed.notify());
     on_cleanup(move || listener.remove());
@@ -48,7 +47,7 @@ pub fn Results(measuring: Measuring, replay: Replay) -> impl IntoView {
     view! {
         <div class="scroll" id="runs" role="group" aria-label="Results" tabindex="-1">
             <p class="hint" hidden=move || !is_empty() || runs.get()>"No trials yet. Press Start, or choose a question."</p>
-            <For each=move || Vec::from_iter(groups.read().iter().map(|group| group.id)) key=|id| *id let:id><Run id groups measuring replay delete /></For>
+            <For each=move || Vec::from_iter(groups.read().iter().map(|group| group.id)) key=|id| *id let:id><Run id groups measuring delete /></For>
             <div class="all-runs" hidden=is_empty>
                 <Show when=move || groups.read().get(1).is_some()><Save label="Save all" hook="save-all" groups /></Show>
                 <button class="quiet" type="button" data-testid="delete-rows" class:idle=runs on:click=move |_| is_asking.set(true)>"Clear…"</button>
@@ -81,7 +80,6 @@ fn Run(
     id: u64,
     groups: Memo<Vec<Group>>,
     measuring: Measuring,
-    replay: Replay,
     delete: Callback<RowId>,
 ) -> impl IntoView {
     let group = Memo::new(move |_| {
@@ -121,7 +119,7 @@ fn Run(
             </div>
             <p  data-testid="group-answer">{answer}</p>
             <Show when=move || is_open.get()>
-                <RowTable group replay runs delete><Save label="Save" hook="save" groups=Memo::new(move |_| vec![group.get()]) /></RowTable>
+                <RowTable group runs delete><Save label="Save" hook="save" groups=Memo::new(move |_| vec![group.get()]) /></RowTable>
             </Show>
         </article>
     }

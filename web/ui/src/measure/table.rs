@@ -5,7 +5,6 @@ use leptos::prelude::*;
 
 use super::trial::{Chosen, TrialDetails};
 use crate::parts::input::once_per_click;
-use crate::replay::Replay;
 use model::measure::row::RowId;
 use view_model::measure::group::Group;
 use view_model::measure::table::{Dot, HEADS, LOST, Table};
@@ -14,7 +13,6 @@ use view_model::measure::table::{Dot, HEADS, LOST, Table};
 #[component]
 pub fn RowTable(
     group: Memo<Group>,
-    replay: Replay,
     runs: Memo<bool>,
     delete: Callback<RowId>,
     children: Children,
@@ -56,7 +54,7 @@ pub fn RowTable(
                 <For each=move || Vec::from_iter(table.read().lines.iter().map(|line| line.id)) key=|id| *id let:id><Line id table chosen marked runs delete /></For>
             </tbody>
         </table>
-        <TrialDetails selected chosen replay runs>{children()}</TrialDetails>
+        <TrialDetails selected chosen runs>{children()}</TrialDetails>
     }
 }
 

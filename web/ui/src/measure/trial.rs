@@ -6,6 +6,7 @@ use crate::replay::Replay;
 use model::measure::row::{Election, Row, RowId};
 use model::measure::trial::GIVE_UP_TIMEOUTS;
 use view_model::measure::words;
+use view_model::navigation::replays::ReplayInput;
 use view_model::text::figures::grouped;
 
 /// A row, and the place of one of its trials.
@@ -15,10 +16,10 @@ pub type Chosen = RwSignal<Option<(RowId, usize)>>;
 pub fn TrialDetails(
     selected: Memo<Option<(Row, usize)>>,
     chosen: Chosen,
-    replay: Replay,
     runs: Memo<bool>,
     children: Children,
 ) -> impl IntoView {
+    let replay = Replay::get();
     let election = Memo::new(move |_| {
         selected
             .get()
@@ -70,7 +71,7 @@ pub fn TrialDetails(
                     <select aria-label="Trial of the selected row" data-testid="trial-choice" on:change=choose>{options}</select>
                 </Show>
                 <button class="link" type="button" data-testid="trial-replay" hidden=move || victory_ms().is_none()
-                    on:click=move |_| _ = untrack(victory_ms).map(|won_ms| replay.open_election(won_ms))>"Replay it"</button>
+                    on:click=move |_| _ = untrack(victory_ms).map(|won_ms| replay.send(ReplayInput::OpenElection(won_ms)))>"Replay it"</button>
                 {children()}
             </div>
             {move || election.get().map(parts)}

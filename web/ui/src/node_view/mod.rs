@@ -6,17 +6,15 @@ mod own;
 
 use leptos::prelude::*;
 
-use self::menu::Menu;
+use self::menu::NodeMenu;
 use self::outside::Outside;
 use self::own::{Data, Log, Role};
 use crate::bar::notices::Notices;
 use crate::controls::Controls;
 use crate::controls::card_buttons::NodeViewButtons;
-use crate::controls::selected::Selected;
 use crate::live::{Client, Live};
 use crate::map::node::LoneNode;
 use crate::parts::action::{ActionMessage, ActionStatus};
-use crate::parts::input::on_escape;
 use crate::shown::Shown;
 use crate::write::here::WriteHere;
 use model::NodeStatus;
@@ -24,7 +22,6 @@ use model::notice::Notice;
 use view_model::node_view::outside::link_fault;
 use view_model::node_view::own::{Host, OwnState};
 use view_model::nodes::look::disk_fault;
-use view_model::replay::failover::Failover;
 use view_model::summary::Summary;
 
 #[component]
@@ -34,10 +31,8 @@ pub fn NodeView(
     live: Live,
     shown: Shown,
     controls: Controls,
-    selected: Selected,
     summary: Memo<Summary>,
     notices: RwSignal<Vec<Notice>>,
-    failover: RwSignal<Option<Failover>>,
 ) -> impl IntoView {
     // The record would add what the other nodes imply about this one.
     let node = Memo::new(move |_| {
@@ -76,7 +71,6 @@ pub fn NodeView(
         }
         !live.members.read().is_empty()
     });
-    on_cleanup(move || selected.leave());
     let faults = Memo::new(move |_| {
         let of_links = link_fault(id, &live.members.read(), &live.faults.read());
         Vec::from_iter(
@@ -88,7 +82,7 @@ pub fn NodeView(
     let (look, node_controls) = (Memo::new(move |_| own.read().look), controls.node(id));
     let [written, action] = [(); 2].map(|()| ActionStatus::passing().until_any_action());
     view! {
-        <main class="node-view" on:keydown=on_escape(move || selected.close())>
+        <main class="node-view">
             <Notices client notices />
             <div class="own">
                 <Role id own faults><LoneNode shown node look /></Role>
@@ -96,9 +90,9 @@ pub fn NodeView(
                 <Log own />
                 <WriteHere client shown controls node action=written />
                 <div class="own-results"><ActionMessage action=written hook="result" /><ActionMessage action hook="node-told" /></div>
-                <div class="own-buttons"><NodeViewButtons node=node_controls action /><Menu node=node_controls selected below=action /></div>
+                <div class="own-buttons"><NodeViewButtons node=node_controls action /><NodeMenu node=node_controls below=action /></div>
             </div>
-            <Outside id client shown controls summary failover ledger=live.ledger />
+            <Outside id client shown controls summary ledger=live.ledger />
         </main>
     }
 }

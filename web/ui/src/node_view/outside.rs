@@ -7,13 +7,14 @@ use crate::bar::{Announcement, Remedy, StatusBadge};
 use crate::controls::Controls;
 use crate::controls::windows::{BringBack, ShowCluster, WindowNumbers};
 use crate::live::Client;
+use crate::navigation::Navigation;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus::{focus_shown, is_lost};
 use crate::shown::Shown;
 use crate::write::counter::Counter;
 use model::ledger::Ledger;
+use view_model::navigation::result::SideResult;
 use view_model::node_view::outside::{headline, next_step};
-use view_model::replay::failover::Failover;
 use view_model::summary::{Badge, Help, Summary};
 
 #[component]
@@ -23,13 +24,13 @@ pub fn Outside(
     shown: Shown,
     controls: Controls,
     summary: Memo<Summary>,
-    failover: RwSignal<Option<Failover>>,
     ledger: RwSignal<Ledger>,
 ) -> impl IntoView {
     let (badge, opens_windows) = (
         Memo::new(move |_| summary.read().badge),
         controls.opens_windows(),
     );
+    let navigation = Navigation::get();
     let headline = Memo::new(move |_| {
         controls.what_runs(false).or_else(|| {
             shown.status(|status| {
@@ -38,7 +39,7 @@ pub fn Outside(
                     status,
                     badge.get(),
                     &shown.windows(),
-                    failover.read().as_ref(),
+                    navigation.result().as_ref().and_then(SideResult::failover),
                 )
             })
         })

@@ -12,13 +12,12 @@ use leptos::prelude::*;
 use self::machine::Machine;
 use self::problems::Problems;
 use self::row::{HEADS, Row};
-use crate::controls::selected::Selected;
 use crate::shown::Shown;
 
 #[component]
-pub fn Nodes(shown: Shown, selected: Selected) -> impl IntoView {
+pub fn Nodes(shown: Shown) -> impl IntoView {
     let inside = match shown.capabilities.control {
-        true => view! { <Table shown selected /> }.into_any(),
+        true => view! { <Table shown /> }.into_any(),
         false => view! {
             <p class="hint">{shown.capabilities.words.nodes}</p>
             <div class="cards">
@@ -38,7 +37,7 @@ pub fn Nodes(shown: Shown, selected: Selected) -> impl IntoView {
 }
 
 #[component]
-fn Table(shown: Shown, selected: Selected) -> impl IntoView {
+fn Table(shown: Shown) -> impl IntoView {
     let heads = HEADS.map(|(name, class, meaning)| {
         let meaning = (!meaning.is_empty()).then_some(meaning);
         view! { <th scope="col" class=class title=meaning>{name}</th> }
@@ -49,7 +48,7 @@ fn Table(shown: Shown, selected: Selected) -> impl IntoView {
                 <caption class="unseen">"The nodes of the cluster"</caption>
                 <thead><tr>{heads.into_iter().collect_view()}</tr></thead>
                 <For each=move || shown.ids.get() key=|id| *id let:id>
-                    <Row shown selected id />
+                    <Row shown id />
                 </For>
             </table>
         </div>

@@ -6,11 +6,13 @@ use leptos::prelude::*;
 use super::facts::Facts;
 use super::followers::Followers;
 use super::role::{NodeRole, word};
-use crate::controls::selected::{Selected, Selection};
+use crate::navigation::Navigation;
 use crate::parts::visibility::in_sight;
 use crate::shown::Shown;
 use model::NodeStatus;
 use view_model::map::whereabouts;
+use view_model::navigation::control::Control;
+use view_model::navigation::open::Menu;
 use view_model::nodes::log_range::{log_range, plus, short_log_range};
 use view_model::nodes::progress;
 use view_model::text::figures;
@@ -48,7 +50,8 @@ pub const HEADS: [(&str, &str, &str); 10] = [
 ];
 
 #[component]
-pub fn Row(shown: Shown, selected: Selected, id: u64) -> impl IntoView {
+pub fn Row(shown: Shown, id: u64) -> impl IntoView {
+    let navigation = Navigation::get();
     let row = NodeRef::<html::Tbody>::new();
     let node = shown.node(id, shown.follows(in_sight(row)));
     let look = Memo::new(move |_| shown.look(&node.read()));
@@ -70,8 +73,8 @@ pub fn Row(shown: Shown, selected: Selected, id: u64) -> impl IntoView {
                 <td class="where" data-testid="where">{move || whereabouts::words(node.read().state, &shown.home(id), shown.viewing.get())}</td>
                 <Figures shown node id />
                 <td class="actions">
-                    <button class="quiet opens-form" type="button" data-testid=format!("more-{id}") aria-label=format!("Menu of node {id}") aria-haspopup="dialog" hidden=shown.viewing
-                        aria-expanded=move || selected.is(Selection::Row(id)).to_string() on:click=move |_| selected.toggle(Selection::Row(id))>"⋯"</button>
+                    <button class="quiet opens-form" type="button" data-testid=Control::MoreActions(id).test_id() aria-label=format!("Menu of node {id}") aria-haspopup="dialog" hidden=shown.viewing
+                        aria-expanded=move || navigation.is_open(Menu::Row(id)).to_string() on:click=move |_| navigation.toggle_menu(Menu::Row(id))>"⋯"</button>
                 </td>
             </tr>
             <tr id=format!("figures-{id}") hidden=move || !open.get()>

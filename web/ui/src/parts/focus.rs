@@ -84,8 +84,11 @@ pub fn keep_on_map() {
 }
 
 fn focus_replacement(old: &Element) -> bool {
-    let hook = old.get_attribute("data-testid").unwrap_or_default();
-    focus_first(&format!(".ring [data-testid='{hook}']"))
+    let test_id = old.get_attribute("data-testid").unwrap_or_default();
+    focus_first(&format!(
+        ".ring {}",
+        super::control::selector_of_id(&test_id)
+    ))
 }
 
 /// The element that last had the focus, and what surrounds it.

@@ -9,6 +9,7 @@
 
 pub mod action;
 pub mod chooser;
+pub mod control;
 pub mod copy_link;
 pub mod draft;
 pub mod focus;

@@ -9,11 +9,20 @@ pub fn is_whole() -> bool {
     root.is_some_and(|it| it.has_attribute("data-whole"))
 }
 
+/// Calls `then` as soon as [`is_whole`] is true.
+pub fn when_whole(then: impl Fn() + 'static) {
+    if is_whole() {
+        then();
+    } else {
+        window_event_listener_untyped("tabraftwhole", move |_| then());
+    }
+}
+
 thread_local! {
     static WHOLE: ArcRwSignal<bool> = {
         let whole = ArcRwSignal::new(is_whole());
         let set = whole.clone();
-        window_event_listener_untyped("tabraftwhole", move |_| set.set(true));
+        when_whole(move || set.set(true));
         whole
     };
 }

@@ -6,10 +6,12 @@ use leptos::prelude::*;
 
 use self::devices::{Devices, seats};
 use crate::live::Client;
-use crate::panel::{OpenPanel, Panel, PanelButton};
+use crate::navigation::Navigation;
+use crate::panel::PanelButton;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::shown::Shown;
 use client::kinds::room::server::Room;
+use view_model::navigation::panel::Panel;
 
 /// The room as it is now.
 pub fn follow(client: Client) -> Memo<Room> {
@@ -26,12 +28,11 @@ fn present(room: &Room) -> usize {
 }
 
 #[component]
-pub fn RoomBar(shown: Shown, room: Memo<Room>, panel: OpenPanel) -> impl IntoView {
+pub fn RoomBar(shown: Shown, room: Memo<Room>) -> impl IntoView {
     // A lesson begins with the invitation.
-    panel.set(
-        room.with_untracked(|it| it.is_teacher && present(it) == 1)
-            .then_some(Panel::Room),
-    );
+    if room.with_untracked(|room| room.is_teacher && present(room) == 1) {
+        Navigation::get().open_panel(Panel::Room);
+    }
     let me = Memo::new(move |_| {
         let seats = room.with(|room| shown.status(|it| seats(room.own_nodes(), it)));
         let seats: Vec<String> = seats.iter().map(ToString::to_string).collect();
@@ -50,7 +51,7 @@ pub fn RoomBar(shown: Shown, room: Memo<Room>, panel: OpenPanel) -> impl IntoVie
                 <strong data-testid="room-me">{me}</strong>
                 <span class="hint">" Everyone in the room can read and write."</span>
             </p>
-            <PanelButton panel=Panel::Room open=panel>" ("{move || room.with(present)}")"</PanelButton>
+            <PanelButton panel=Panel::Room>" ("{move || room.with(present)}")"</PanelButton>
         </div>
     }
 }

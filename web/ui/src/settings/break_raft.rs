@@ -6,15 +6,16 @@ use crate::live::{Client, VirtualTime};
 use crate::replay::Replay;
 
 use model::simulated::{Mistake, ToSimulation};
+use view_model::navigation::replays::ReplayInput;
 
 /// `close` closes the settings, so that people see what happens.
 #[component]
 pub fn BreakRaft(
     client: Client,
     virtual_time: VirtualTime,
-    replay: Replay,
     close: impl Fn() + Copy + 'static,
 ) -> impl IntoView {
+    let replay = Replay::get();
     let bug = Memo::new(move |_| virtual_time.with(|moment| moment.bug.clone()));
     // The list is there once the simulation has reported a moment.
     let has_begun = Memo::new(move |_| virtual_time.with(|moment| !moment.runs.is_empty()));
@@ -40,7 +41,7 @@ pub fn BreakRaft(
     };
     let play = move |_| {
         close();
-        replay.toggle();
+        replay.send(ReplayInput::PlayOrPause);
     };
     view! {
         <section class="part" aria-labelledby="simulation-title">
@@ -52,7 +53,7 @@ pub fn BreakRaft(
                     {options}
                 </select>
             </label>
-            <p><button type="button" hidden=move || !replay.is_offered() on:click=play>{move || replay.verb()}</button></p>
+            <p><button type="button" hidden=move || replay.offered().is_none() on:click=play>{move || replay.verb()}</button></p>
         </section>
     }
 }

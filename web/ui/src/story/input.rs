@@ -13,14 +13,14 @@ use crate::parts::focus::focus_first;
 const SWIPE_MIN: i32 = 50;
 
 /// What a question offers.
-const CHOICES: &str = ".story-row input:enabled, .story-text button, [data-testid=story-next]";
+const CHOICES: &str = ".story-row input:enabled, .story-text button, .story-next";
 
 /// Then Space and Enter go forward, up to a question.
 pub fn focus_next(reader: Reader) {
     focus_first(if reader.question.read_untracked().is_some() {
         ".story-text"
     } else {
-        "[data-testid=story-next]"
+        ".story-next"
     });
 }
 

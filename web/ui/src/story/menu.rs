@@ -3,15 +3,16 @@
 use leptos::prelude::*;
 
 use super::reader::Reader;
-use crate::parts::focus::focus_first;
+use crate::parts::control::focus_control;
 use crate::parts::size::rem;
 use model::story::scene::Choice;
 use model::word;
 use view_model::map::ring::Ring;
+use view_model::navigation::control::Control;
 
 pub fn close(reader: Reader) {
     if let Some(id) = reader.menu.get_untracked() {
-        focus_first(&format!("[data-testid=story-node-{id}]"));
+        focus_control(Control::StoryNode(id));
         reader.menu.set(None);
     }
 }
@@ -61,7 +62,7 @@ pub fn Choices(reader: Reader, id: u64) -> impl IntoView {
     };
     let label = move || word!("node {id}", id = id);
     view! {
-        <button class="bare" type="button" aria-label=label aria-expanded=move || is_open().to_string() data-testid=format!("story-node-{id}") on:click=toggle></button>
+        <button class="bare" type="button" aria-label=label aria-expanded=move || is_open().to_string() data-testid=Control::StoryNode(id).test_id() on:click=toggle></button>
         <Show when=is_open><div class="card raised" role="group" aria-label=label>{choices}</div></Show>
     }
 }

@@ -216,7 +216,7 @@ fn Buttons(reader: Reader, forward: Callback<bool>, place: Memo<Option<Place>>) 
             <button type="button" data-testid="story-back" aria-disabled=move || is_first().to_string() on:click=move |_| reader.back()>
                 <span aria-hidden="true">"← "</span>{move || if reader.is_trying() { word!("Undo") } else { word!("Back") }}
             </button>
-            <button class:primary=move || !skips() type="button" data-testid="story-next" on:click=forward>{label}<span aria-hidden="true">" →"</span></button>
+            <button class="story-next" class:primary=move || !skips() type="button" data-testid="story-next" on:click=forward>{label}<span aria-hidden="true">" →"</span></button>
             <button type="button" data-testid="story-try" on:click=take_over>{move || if reader.is_trying() { word!("Let time pass") } else { word!("Try it yourself") }}</button>
         </div>
     }

@@ -34,11 +34,10 @@ pub fn TimeBar(
 
     time: View,
     summary: Memo<Summary>,
-
-    replay: Replay,
     /// What comes before the buttons.
     children: Children,
 ) -> impl IntoView {
+    let replay = Replay::get();
     let picture = time.picture;
     let is_past = Memo::new(move |_| player.shown.is_past());
     let now = RwSignal::new(clock::cluster_ms());
@@ -101,7 +100,7 @@ let is_crowded = ends.iter().filter(|other| (other.left - it.left).abs() < CROSS
     view! {
         <section class="time" aria-label="Time" class:back=is_past data-testid="time">
             {children()}
-            <Transport player client virtual_time picture replay />
+            <Transport player client virtual_time picture />
             <div class="track lane">
                 <Later or=is_past>{leaders}{ends}<Scrub player picture summary /></Later>
             </div>
@@ -110,7 +109,7 @@ let is_crowded = ends.iter().filter(|other| (other.left - it.left).abs() < CROSS
                 <RunChoice client virtual_time />
                 <ContinueHere player client />
             </Show>
-            <button type="button" data-testid="live" on:click=live class:idle=move || !is_past.get()
+            <button type="button" class="back-to-now" data-testid="live" on:click=live class:idle=move || !is_past.get()
                 aria-disabled=move || (!is_past.get()).then_some("true")>
                 {move || if player.shown.viewing.get() { "End" } else { "Live" }}
             </button>

@@ -3,9 +3,11 @@
 use leptos::html;
 use leptos::prelude::*;
 
+use crate::parts::control::selector;
 use crate::parts::focus::{focus, focus_first};
 use crate::parts::time::{day_and_time, time_of_day};
 use crate::shown::player::Player;
+use view_model::navigation::control::Control;
 use view_model::run::Run;
 
 /// A line at the top of the page while a saved run is shown.
@@ -19,7 +21,7 @@ pub fn RunBar(player: Player) -> impl IntoView {
     Effect::new(move |_| focus(back.get().as_ref()));
     let close = move |_| {
         player.close_run();
-        focus_first("[data-testid=open-run]");
+        focus_first(&selector(&Control::OpenRun));
     };
     view! {
         <p class="run" role="status" data-testid="run-reading" hidden=move || player.reading.with(Option::is_none)>

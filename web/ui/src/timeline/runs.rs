@@ -24,7 +24,7 @@ pub fn RunChoice(client: Client, virtual_time: VirtualTime) -> impl IntoView {
         runs.into_iter().map(option).collect_view()
     };
     view! {
-        <select data-testid="run" aria-label="Run" hidden=move || runs.with(|(_, runs)| runs.len() < 2)
+        <select class="run-choice" data-testid="run" aria-label="Run" hidden=move || runs.with(|(_, runs)| runs.len() < 2)
             title="An action in the past begins a new run. The old one is kept."
             on:change=move |event| open(event_target_value(&event))>{options}</select>
     }
@@ -47,7 +47,7 @@ pub fn ContinueHere(player: Player, client: Client) -> impl IntoView {
         }
     };
     view! {
-        <button type="button" class="primary" data-testid="continue-here" hidden=move || !shown.get() on:click=go
+        <button type="button" class="primary continue-here" data-testid="continue-here" hidden=move || !shown.get() on:click=go
             title="Goes back to this moment. The old run is kept.">"Continue here"</button>
     }
 }

@@ -10,6 +10,7 @@ use crate::replay::Replay;
 use crate::shown::player::Player;
 use model::simulated::ToSimulation;
 use view_model::diagram::Filter;
+use view_model::navigation::replays::ReplayInput;
 use view_model::timeline::picture::Picture;
 
 /// The speeds of a simulated cluster relative to real time, and those of everything else.
@@ -49,8 +50,8 @@ pub fn Transport(
     client: Client,
     virtual_time: VirtualTime,
     picture: RwSignal<Picture>,
-    replay: Replay,
 ) -> impl IntoView {
+    let replay = Replay::get();
     let shown = player.shown;
     let time = Memo::new(move |_| match () {
         () if replay.is_on() => Time::Replay,
@@ -59,9 +60,9 @@ pub fn Transport(
         () if shown.is_past() => Time::Past,
         () => Time::Present,
     });
-    let past_plays = play_past(player, time, replay.speed);
+    let past_plays = play_past(player, time, replay.speed());
     let plays = Memo::new(move |_| match time.get() {
-        Time::Replay => replay.runs(),
+        Time::Replay => replay.is_playing(),
         Time::Simulated => virtual_time.with(|moment| moment.plays) && !shown.is_past(),
         _ => past_plays.get(),
     });
@@ -69,7 +70,7 @@ pub fn Transport(
         Time::Simulated => virtual_time
             .with(|moment| Some(moment.speed))
             .unwrap_or(1.0),
-        _ => replay.speed.get(),
+        _ => replay.speed().get(),
     });
     // If the views show the past, simulated time continues from there.
     let direct = move |command: &ToSimulation| {
@@ -82,7 +83,7 @@ pub fn Transport(
         past_plays.set(false);
         match time.get_untracked() {
             Time::Present | Time::Past => to_mark(player, picture, later),
-            Time::Replay => replay.step(if later { 1 } else { -1 }),
+            Time::Replay => replay.send(ReplayInput::Step(if later { 1 } else { -1 })),
             Time::Simulated => direct(if later {
                 &ToSimulation::Step
             } else {
@@ -92,7 +93,7 @@ pub fn Transport(
         }
     };
     let toggle = move |_| match time.get_untracked() {
-        Time::Present | Time::Replay => replay.toggle(),
+        Time::Present | Time::Replay => replay.send(ReplayInput::PlayOrPause),
         Time::Past | Time::Lines => past_plays.update(|it| *it = !*it),
         Time::Simulated => direct(&ToSimulation::Play(
             !plays.get_untracked(),
@@ -106,7 +107,7 @@ pub fn Transport(
         (Some(speed), Time::Simulated) => {
             client.direct(&ToSimulation::Play(plays.get_untracked(), speed))
         }
-        (Some(speed), _) => replay.speed.set(speed),
+        (Some(speed), _) => replay.speed().set(speed),
         (None, _) => {}
     };
     let verb = move || match (plays.get(), time.get()) {
@@ -150,7 +151,7 @@ pub fn Transport(
                 <Icon path=|| "M3 3h2v10H3zM13 3v10L6 8z" />
             </button>
             <button class="quiet" type="button" data-testid=move || name(1) title=verb data-claims=move || format!("{:?}", replay.offered()) on:click=toggle
-                aria-disabled=move || (is_present() && !replay.is_offered()).then_some("true")>
+                aria-disabled=move || (is_present() && replay.offered().is_none()).then_some("true")>
                 <Icon path=move || if plays.get() { "M4 2h3v12H4zM9 2h3v12H9z" } else { "M4 2l10 6-10 6z" } />
                 <span class="unseen">{verb}</span>
             </button>

@@ -8,9 +8,10 @@ use crate::parts::action::ActionMessage;
 use crate::parts::focus::focus_where_it_is;
 use crate::parts::input::once_per_click;
 use crate::parts::visible_text;
-use crate::replay::What;
 use crate::shown::Shown;
 use model::{NodeStatus, Status};
+use view_model::navigation::replays::ReplayInput;
+use view_model::navigation::replays::Topic;
 
 #[component]
 pub fn Answer(
@@ -92,8 +93,8 @@ pub fn Answer(
                     "Show its messages"
                 </button>
                 <button class="link replays" type="button" data-testid="replay-write" title="Shows this write again, step by step"
-                    hidden=move || action.entry().is_none() || replay.offered() != Some(What::Write) || replay.is_on()
-                    on:click=move |_| replay.open()>
+                    hidden=move || action.entry().is_none() || replay.offered() != Some(Topic::Write) || replay.is_on()
+                    on:click=move |_| replay.send(ReplayInput::Open)>
                     "Replay it"
                 </button>
             })}

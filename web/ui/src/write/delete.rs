@@ -10,6 +10,7 @@ use crate::parts::action::Said;
 use model::command::key_end;
 use model::{ApiError, CallOptions, Consistency};
 use view_model::keys::edit::quoted_key;
+use view_model::navigation::replays::ReplayInput;
 use view_model::text::bidi::isolated;
 use view_model::text::invisible::plain;
 
@@ -89,7 +90,7 @@ impl Form {
         let Some(deleted) = self.deletes.last.get_untracked() else {
             return;
         };
-        self.replay.begin_write();
+        self.replay.send(ReplayInput::WriteBegan);
         self.remark.set(None);
         let options = self.choice.options();
         self.action.run(timed(self.client, async move {
@@ -102,7 +103,7 @@ impl Form {
                 .track(label, options.node, Outcome::Answered, restore)
                 .await?;
             self.deletes.last.write().take_if(|last| *last == deleted);
-            self.replay.follow(result.index);
+            self.replay.send(ReplayInput::WriteCommitted(result.index));
             let key = quoted_key(key);
             let what = if result.effect {
                 format!("Restored {key}")
@@ -156,7 +157,7 @@ impl Form {
                 self.deletes.last.set(Some(Deleted { key, value }));
             }
             let result = result?;
-            self.replay.follow(result.index);
+            self.replay.send(ReplayInput::WriteCommitted(result.index));
             let what = if result.effect {
                 format!("Deleted {quoted}")
             } else {

@@ -12,6 +12,7 @@ use crate::parts::input::is_touch_screen;
 use crate::shown::Shown;
 use browser::frame;
 use view_model::keys::edit::{edited, field_text};
+use view_model::navigation::control::Control;
 
 #[component]
 pub fn KeyField(shown: Shown, key: RwSignal<String>, example: Example) -> impl IntoView {
@@ -36,7 +37,7 @@ pub fn KeyField(shown: Shown, key: RwSignal<String>, example: Example) -> impl I
         true
     });
     view! {
-        <input class="data" data-testid="key" aria-label="Key" placeholder="key" bind:value=key
+        <input class="data" data-testid=Control::KeyField.test_id() aria-label="Key" placeholder="key" bind:value=key
             data-unchosen=is_unchosen on:beforeinput=move |_| is_unchosen.set(false)
             on:blur=move |_| is_unchosen.set(false) on:focus=move |_| example.enter()
             on:keydown:target=move |event| example.finish_click(|| event.target().select())

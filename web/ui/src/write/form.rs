@@ -12,6 +12,7 @@ use crate::parts::action::ActionStatus;
 use crate::replay::Replay;
 use browser::clock;
 use model::{CallOptions, Code, Consistency};
+use view_model::navigation::replays::ReplayInput;
 
 #[derive(Clone, Copy)]
 pub struct Form {
@@ -36,7 +37,7 @@ pub struct Form {
 impl Form {
     /// Clears what the page says about earlier requests.
     pub(super) fn begin_write(self, key: &str) {
-        self.replay.begin_write();
+        self.replay.send(ReplayInput::WriteBegan);
         self.unanswered.set(None);
         self.remark.set(None);
         self.deletes.on_write(key);
@@ -69,14 +70,14 @@ impl Form {
                 self.unanswered.write().take_if(|last| *last == write);
             }
             let w = w?;
-            self.replay.follow(w.index);
+            self.replay.send(ReplayInput::WriteCommitted(w.index));
             self.stored.set(Some(w.index));
             Ok(put_result(self.client, w, start_ms))
         });
     }
 
     pub fn get(self) {
-        self.replay.dismiss();
+        self.replay.send(ReplayInput::ReadBegan);
         self.unanswered.set(None);
         self.remark.set(None);
         let (cluster, key) = (self.client.cluster(), self.key.get_untracked());
@@ -131,7 +132,7 @@ impl Form {
                     cas,
                 )
                 .await?;
-            self.replay.follow(w.index);
+            self.replay.send(ReplayInput::WriteCommitted(w.index));
             let what = match (w.effect, expected) {
                 (true, _) => "Swapped",
                 (false, None) => "Not swapped: the key existed",

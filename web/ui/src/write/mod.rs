@@ -31,6 +31,7 @@ use crate::parts::program::Later;
 use crate::replay::Replay;
 use crate::shown::Shown;
 use model::{Consistency, NodeStatus};
+use view_model::navigation::control::Control;
 use view_model::text::figures;
 
 /// Each put takes the next of these, so that it changes what the nodes show.
@@ -46,7 +47,6 @@ pub fn Write(
     typed: StoredValue<String>,
     list: KeyList,
     requests: Requests,
-    replay: Replay,
     show_steps: impl Fn(u64) + Copy + Send + 'static,
 ) -> impl IntoView {
     let (a_key, a_value) = (Example::new(&["greeting"]), Example::new(EXAMPLE_VALUES));
@@ -58,7 +58,7 @@ pub fn Write(
     let form = Form {
         client,
         requests,
-        replay,
+        replay: Replay::get(),
         key,
         value,
         choice,
@@ -151,7 +151,7 @@ pub fn Write(
                 <div class="fields">
                     <KeyField shown key example=a_key />
                     <ValueField value example=a_value field=value_field />
-                    <button type="submit" data-testid="put" aria-disabled=move || action.disabled()>"Write"</button>
+                    <button type="submit" data-testid=Control::WriteButton.test_id() aria-disabled=move || action.disabled()>"Write"</button>
                     <button type="button" data-testid="get" aria-disabled=move || action.disabled() on:click=move |_| form.get()>"Read"</button>
                     <button class="quiet" type="button" data-testid="write-more" aria-controls="write-panel"
                         aria-expanded=move || more.get().to_string() on:click=move |_| more.update(|open| *open = !*open)>

@@ -9,10 +9,12 @@ use crate::guide::leave::open_lesson;
 use crate::guide::obstacle::{Help, Obstacle};
 use crate::guide::trial::{Phase, Trial};
 use crate::live::Client;
+use crate::parts::control::find;
 use crate::shown::Shown;
 use client::experiments::Experiment;
 use leptos::html;
 use leptos::web_sys::{HtmlElement, MouseEvent};
+use view_model::navigation::control::Control;
 use wasm_bindgen::JsCast;
 
 #[component]
@@ -52,12 +54,9 @@ pub fn Buttons(
     let puts = Memo::new(move |_| {
         phase.get() == Phase::Asks
             && own_button.read().is_none()
-            && trial
-                .progress
-                .read()
-                .now
-                .as_ref()
-                .is_some_and(|now| now.at == "put" && !now.is_detour)
+            && trial.progress.read().now.as_ref().is_some_and(|now| {
+                Control::parse_all(&now.at) == [Control::WriteButton] && !now.is_detour
+            })
     });
     // Browsers open only one tab for each press.
     let opens_tabs = trial.experiment.read_value().portable;
@@ -177,7 +176,7 @@ pub fn Buttons(
 }
 
 fn press_put() {
-    if let Ok(Some(put)) = document().query_selector("[data-testid=put]") {
+    if let Some(put) = find(&Control::WriteButton) {
         put.unchecked_into::<HtmlElement>().click();
     }
 }

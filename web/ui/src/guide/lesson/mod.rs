@@ -16,11 +16,14 @@ use crate::live::{Client, VirtualTime};
 use crate::parts::action::ActionMessage;
 use crate::parts::copy_link::CopyLink;
 use crate::parts::visible_text::sentence;
+use crate::replay::Replay;
 use crate::shown::player::Player;
 use crate::signal::set_if_changed;
 use client::experiments::{Experiment, Finding, Step};
 use leptos::html;
 use view_model::guide::Progress;
+use view_model::navigation::control::Control;
+use view_model::navigation::page;
 
 /// Below this speed of simulated time, *Do it for me* speeds it up, as `play` in `lab.js` says.
 const SPEED_MIN: f64 = 0.2;
@@ -89,8 +92,9 @@ pub fn Lesson(
         false => guide.open(None, false),
     };
     share_progress(guide, trial, runs);
+    let replay = Replay::get();
     // What a step has shown is told only after its replay.
-    let is_held = Memo::new(move |_| phase.get() == Phase::Explains && guide.replays_due.get() > 0);
+    let is_held = Memo::new(move |_| phase.get() == Phase::Explains && replay.is_due());
     // To act at an exact moment, the page itself goes from one event to the next.
     let is_stopped = Memo::new(move |_| {
         let works = phase.get() == Phase::Works;
@@ -177,31 +181,31 @@ fn share_progress(guide: GuideState, trial: Trial, runs: Memo<bool>) {
         .experiment
         .with_value(|experiment| experiment.stoppable || experiment.is_lesson);
     Effect::new(move |_| {
-        let asks = matches!(phase.get(), Phase::Asks | Phase::Announces);
-        guide.asks.set(asks);
-        guide.explains.set(phase.get() == Phase::Explains);
-        guide.skips_replays.set(skips_replays);
-        guide.step.set(trial.progress.with(Progress::step));
-        guide.by_itself.set(runs.get() && !trial.by_hand.get());
+        let progress = trial.progress.read();
+        let at = progress.now.as_ref().map_or("", |now| &now.at);
+        let lesson = page::Lesson {
+            is_open: true,
+            is_running: runs.get(),
+            runs_by_itself: runs.get() && !trial.by_hand.get(),
+            step: progress.step(),
+            asks: matches!(phase.get(), Phase::Asks | Phase::Announces),
+            explains: phase.get() == Phase::Explains,
+            skips_replays,
+            highlighted: Control::parse_all(at),
+        };
+        set_if_changed(guide.lesson, lesson);
+        guide.step.set(progress.step());
         set_if_changed(guide.runs, runs.get());
         let labels = runs
             .get()
             .then(|| trial.experiment.read_value().labels.clone());
         set_if_changed(guide.labels, labels.unwrap_or_default());
     });
-    Effect::new(move |_| {
-        let now = trial.progress.get().now;
-        set_if_changed(guide.pointed, now.map(|now| now.at).unwrap_or_default());
-    });
     on_cleanup(move || {
-        guide.asks.set(false);
-        guide.explains.set(false);
-        guide.skips_replays.set(false);
-        guide.pointed.set(String::new());
+        guide.lesson.set(page::Lesson::default());
         guide.entry.set(None);
         guide.labels.set(Vec::new());
         guide.runs.set(false);
-        guide.by_itself.set(false);
     });
 }
 

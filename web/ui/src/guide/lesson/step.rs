@@ -91,7 +91,7 @@ pub fn Now(
             .then(|| terms.mark(&format!("See also: {}", others.join(", ")), &others))
     };
     view! {
-        <div data-testid="guide-now" role="status" class:detour=move || !is_done() && now().is_detour
+        <div class="current-step" data-testid="guide-now" role="status" class:detour=move || !is_done() && now().is_detour
             data-step=at data-at=move || now().at data-done=is_done>
             <h3>{move || step.get().title}</h3>
             <p class="obstacle" data-testid="guide-notice" hidden=move || is_done() || now().notice.is_empty()>{move || now().notice}</p>

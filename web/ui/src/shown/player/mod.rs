@@ -12,7 +12,6 @@ use tabraft::frame::FrameError;
 
 use super::{Past, Shown};
 use crate::live::Client;
-use crate::panel::OpenPanel;
 use crate::parts::time::write_times_as;
 use crate::signal::set_if_changed;
 use browser::clock;
@@ -31,22 +30,22 @@ const NOW_MS: f64 = 300.0;
 #[derive(Clone, Copy)]
 pub struct Player {
     client: Client,
-    /// It would cover a run.
-    panel: OpenPanel,
     pub shown: Shown,
     /// What is said while a run is being read.
     pub reading: RwSignal<Option<String>>,
+    /// How many saved runs have been opened.
+    pub runs_opened: RwSignal<u64>,
 }
 
 impl Player {
     /// Lets the console save and show runs, too.
-    pub fn new(client: Client, shown: Shown, panel: OpenPanel) -> Self {
+    pub fn new(client: Client, shown: Shown) -> Self {
         let reading = RwSignal::new(None);
         let player = Self {
             client,
-            panel,
             shown,
             reading,
+            runs_opened: RwSignal::new(0),
         };
         client.cluster().runs.set_recorder(Rc::new(player));
         if shown.capabilities.time {
@@ -69,6 +68,11 @@ impl Player {
     /// The history of the saved run, or what was recorded here.
     pub fn history<T>(self, read: impl FnOnce(&History) -> T) -> T {
         self.shown.history(read)
+    }
+
+    /// What was recorded here, even while a saved run is shown.
+    pub fn live_history<T>(self, read: impl FnOnce(&History) -> T) -> T {
+        read(&self.shown.live.history.read_value())
     }
 
     /// The latest moment, in milliseconds since the Unix epoch: now, or the end of the saved run.
@@ -198,7 +202,7 @@ impl Player {
             .map_or(end_ms, |found| found.at_ms);
         write_times_as(verdict.map_or(Times::OfDay, |verdict| verdict.times));
         self.shown.run.set(Some(Arc::new(run)));
-        self.panel.set(None);
+        self.runs_opened.update(|count| *count += 1);
         self.forget_past();
         self.look_at(begin_ms);
     }
