@@ -3,8 +3,8 @@
 use super::Node;
 
 impl Node {
-    /// As [`Node::settle`], but what a successor decides waits for the next turn.
-    pub(super) fn settle_in_first_edition(&mut self) {
+    /// As `run_ready_loop`, but what a successor decides waits for the next turn.
+    pub(super) fn run_first_edition_loop(&mut self) {
         let mut may_apply = self.begin_turn();
         while self.step(&mut may_apply) {}
         self.send_raft();

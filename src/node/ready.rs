@@ -37,11 +37,8 @@ impl LastAppend {
 }
 
 impl Node {
-    /// Does everything that raft-rs wants done now, until nothing is left.
-    pub(super) fn settle(&mut self) {
-        if edition::replays_without(Change::SuccessionInSameTurn) {
-            return self.settle_in_first_edition();
-        }
+    /// The main loop, which runs after each input. It does everything that raft-rs wants done now, until nothing is left.
+    fn run_ready_loop(&mut self) {
         let mut may_apply = self.begin_turn();
         while self.step(&mut may_apply) || self.watch_succession() {}
         self.send_raft();
@@ -226,5 +223,14 @@ impl Node {
             self.last_appends.insert(message.to, append);
         }
         !repeats
+    }
+
+    /// Runs the main loop. Only simulations that were saved with the first edition need another one.
+    pub(super) fn settle(&mut self) {
+        if edition::replays_without(Change::SuccessionInSameTurn) {
+            self.run_first_edition_loop();
+        } else {
+            self.run_ready_loop();
+        }
     }
 }
