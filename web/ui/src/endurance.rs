@@ -10,7 +10,6 @@ use model::settings::Hosting;
 use view_model::endurance::{Chart, describe, duration};
 use view_model::text::figures::{count, grouped};
 
-use crate::guide::GuideState;
 use crate::live::Client;
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::focus::focus_first;
@@ -22,19 +21,20 @@ use crate::parts::styled::Styled;
 pub fn Endurance(
     client: Client,
     board: RwSignal<Option<Board>>,
-    guide: GuideState,
+    /// The id of the experiment that is open in the guide.
+    lesson: RwSignal<Option<String>>,
 ) -> impl IntoView {
     let is_open = Memo::new(move |_| board.read().is_some());
     move || {
         is_open.get().then(|| {
         let board = Memo::new(move |_| board.get().unwrap_or_default());
-        view! { <Styled file="endurance.css"><div id="experiment-view"><Panel client board guide /></div></Styled> }.into_any()
+        view! { <Styled file="endurance.css"><div id="experiment-view"><Panel client board lesson /></div></Styled> }.into_any()
     })
     }
 }
 
 #[component]
-fn Panel(client: Client, board: Memo<Board>, guide: GuideState) -> impl IntoView {
+fn Panel(client: Client, board: Memo<Board>, lesson: RwSignal<Option<String>>) -> impl IntoView {
     let action = ActionStatus::passing();
     let close = move || {
         _ = client
@@ -44,9 +44,9 @@ fn Panel(client: Client, board: Memo<Board>, guide: GuideState) -> impl IntoView
     };
     let is_done = move || board.read().stage == Stage::Done;
     // The board ends when the guide turns to something else.
-    let subject = guide.experiment.get_untracked();
+    let subject = lesson.get_untracked();
     Effect::new(move |_| {
-        if *guide.experiment.read() != subject && is_done() {
+        if *lesson.read() != subject && is_done() {
             close();
         }
     });

@@ -20,6 +20,7 @@
 
 mod app;
 mod bar;
+mod choice;
 mod clusters;
 mod controls;
 mod course;

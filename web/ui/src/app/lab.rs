@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use super::column::Column;
 use super::panels::Panels;
 use super::state::AppState;
+use crate::controls::exercise;
 use crate::controls::stop_time::StopTime;
 use crate::details::DetailsButton;
 use crate::diagram::Diagram;
@@ -12,6 +13,7 @@ use crate::endurance::Endurance;
 use crate::inside::Inside;
 use crate::logs::Logs;
 use crate::map::Map;
+use crate::map::menu::MapForms;
 use crate::measure::Measuring;
 use crate::navigation::Navigation;
 use crate::openers::{DiagramSwitch, Openers};
@@ -46,6 +48,8 @@ pub fn Lab(app: AppState, below_map: ActionStatus) -> impl IntoView {
     let selection = EntrySelection::new(client, shown);
     let time = View::new(player, live);
     let measuring = Measuring::new(client, controls, live);
+    let exercise_form = move |menu| exercise::form(menu, client, live, controls);
+    provide_context(MapForms(Callback::new(exercise_form)));
     let details = RwSignal::new(false);
     let diagram = DiagramSwitch::new(shown);
     if !shown.is_puzzle {
@@ -78,7 +82,7 @@ pub fn Lab(app: AppState, below_map: ActionStatus) -> impl IntoView {
             <Later or=move || capabilities.time || shown.viewing.get() || details.get()>
                 <Diagram player client selection details is_open=diagram.is_open />
             </Later>
-            <Endurance client board=live.endurance guide />
+            <Endurance client board=live.endurance lesson=guide.experiment />
             <Column app marked keys selection measuring diagram />
             <TimeBar player client virtual_time time summary>
                 {capabilities.disks.then(|| view! { <StopTime controls /> })}

@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 
 use super::Controls;
+use crate::live::{Client, Live};
 use crate::parts::action::{ActionMessage, ActionStatus};
 use crate::parts::copy_link::{about_link, copy};
 use crate::parts::draft::Draft;
@@ -12,6 +13,7 @@ use model::logs::{Logs, Table};
 use model::settings::QUESTION_MAX;
 use model::settings::address::RUN;
 use model::{NodeStatus, Role, State, Status};
+use view_model::navigation::open::Menu;
 use view_model::paper::outlook::outlook;
 use view_model::term_colours::TermColours;
 use view_model::text::node_names::nodes;
@@ -37,10 +39,21 @@ fn typed(status: &Status) -> Option<String> {
     Some(lines?.join("\n")).filter(|text| text.parse::<Logs>().is_ok())
 }
 
+/// The title and the content of the form that this menu stands for.
+pub fn form(menu: Menu, client: Client, live: Live, controls: Controls) -> (String, AnyView) {
+    if menu == Menu::Logs {
+        let form = view! { <LogsForm live controls /> };
+        ("Edit logs".to_owned(), form.into_any())
+    } else {
+        let form = view! { <QuestionForm client controls /> };
+        ("Set a question".to_owned(), form.into_any())
+    }
+}
+
 #[component]
-pub fn LogsForm(controls: Controls) -> impl IntoView {
+fn LogsForm(live: Live, controls: Controls) -> impl IntoView {
     // As in the view of the logs, a node that has ended has only the entries that it had stored.
-    let present = controls.live.present;
+    let present = live.present;
     let own = typed(&present.read_untracked());
     let ids = Vec::from_iter(voters(&present.read_untracked()).map(|node| node.id));
     let origin = match own {
@@ -77,7 +90,7 @@ pub fn LogsForm(controls: Controls) -> impl IntoView {
         parameters.retain(|(name, _)| {
             settings.simulation.logs.is_some() && !matches!(*name, "cluster" | "nodes")
         });
-        parameters.extend(untrack(|| fault_parameters(controls, logs.terms().len())));
+        parameters.extend(untrack(|| fault_parameters(live, logs.terms().len())));
         parameters.extend([
             ("engine", "sim".to_owned()),
             ("question", settings.question),
@@ -131,8 +144,8 @@ pub fn LogsForm(controls: Controls) -> impl IntoView {
 }
 
 /// The URL parameters that keep the faults of the first `count` voters, which get the ids from 1.
-fn fault_parameters(controls: Controls, count: usize) -> [(&'static str, String); 4] {
-    let (status, links) = (controls.live.present.read(), controls.live.faults.read());
+fn fault_parameters(live: Live, count: usize) -> [(&'static str, String); 4] {
+    let (status, links) = (live.present.read(), live.faults.read());
     let numbered = || (1_u64..).zip(voters(&status)).take(count);
     let ids = |is_wanted: &dyn Fn(&NodeStatus) -> bool| {
         Vec::from_iter(
@@ -154,11 +167,11 @@ fn fault_parameters(controls: Controls, count: usize) -> [(&'static str, String)
     [
         (
             "down",
-            ids(&|node| !node.is_hosted() && !controls.has_crashed(node.id)),
+            ids(&|node| !node.is_hosted() && !live.has_crashed(node.id)),
         ),
         (
             "crashed",
-            ids(&|node| !node.is_hosted() && controls.has_crashed(node.id)),
+            ids(&|node| !node.is_hosted() && live.has_crashed(node.id)),
         ),
         ("paused", ids(&|node| node.state == State::Paused)),
         ("cut", Vec::from_iter(cuts).join(",")),
@@ -212,8 +225,8 @@ fn discard_button(drafts: Vec<Draft>) -> impl IntoView {
 }
 
 #[component]
-pub fn QuestionForm(controls: Controls) -> impl IntoView {
-    let (action, client) = (ActionStatus::keeping(), controls.client);
+fn QuestionForm(client: Client, controls: Controls) -> impl IntoView {
+    let action = ActionStatus::keeping();
     let linked = controls.settings.get_untracked();
     let drafts = [("question", &linked.question), ("answer", &linked.answer)]
         .map(|(field, text)| Draft::new(field, &linked.question, text.clone()));

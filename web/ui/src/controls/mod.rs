@@ -9,8 +9,7 @@
 //! - [`link_buttons`] and [`link_list`] change single links; [`sides`] separates
 //!   nodes. [`actions`] runs what a menu offers, and closes the menu.
 //! - [`snapshot`] takes snapshots and compacts logs. [`archive`] lists, breaks and wipes the archive.
-//! - [`configure`] changes settings. [`stop_time`] leads to a simulated copy, and [`exercise`] has the forms for
-//!   logs and questions.
+//! - [`configure`] changes settings. [`stop_time`] leads to a simulated copy.
 //! - [`read_target`] chooses the node to ask, and [`simulation`] changes the single events of a
 //!   simulated cluster.
 
@@ -42,7 +41,6 @@ use client::page::address::{self, for_host};
 use model::activity::{Activity, Kind};
 use model::archive::RestoreStep;
 use model::event::EventCode;
-use model::point::Ending;
 use model::settings::Settings;
 use model::settings::layers::Differences;
 use model::{ApiError, Change, FaultyLink, LinkFault};
@@ -252,14 +250,6 @@ impl Controls {
                 action.say(format!("Node {id} crashed, and the page restarted it from its disk. To keep a node down, click it and press Stop."));
             }
         });
-    }
-
-    /// To Raft, the end of a tab is a crash.
-    fn has_crashed(self, id: u64) -> bool {
-        matches!(
-            self.live.history.read_value().ending(id, PRESENT),
-            Ending::Crashed | Ending::TabClosed
-        )
     }
 
     /// The present state of a link.

@@ -13,7 +13,7 @@ pub fn StopTime(controls: Controls) -> impl IntoView {
             &controls.settings.read(),
             &controls.live.status.read(),
             &controls.live.faults.read(),
-            |id| controls.has_crashed(id),
+            |id| controls.live.has_crashed(id),
         )
         .ok()
     };

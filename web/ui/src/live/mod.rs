@@ -25,6 +25,7 @@ use model::inside::DiskPage;
 use model::ledger::Ledger;
 use model::message::Message;
 use model::notice::Notice;
+use model::point::Ending;
 use model::telemetry::Timer;
 
 use model::activity::Activity;
@@ -185,6 +186,14 @@ impl Live {
             status.leader,
             numbers.fold(0, |sum, number| sum.wrapping_mul(31).wrapping_add(number)),
             self.faults.read().len(),
+        )
+    }
+
+    /// Whether a node has crashed. To Raft, the end of a tab is a crash.
+    pub fn has_crashed(self, id: u64) -> bool {
+        matches!(
+            self.history.read_value().ending(id, PRESENT),
+            Ending::Crashed | Ending::TabClosed
         )
     }
 

@@ -6,7 +6,6 @@ use leptos::prelude::*;
 use super::fields::{MessageFields, NodeFields};
 use crate::controls::Controls;
 use crate::controls::archive::ArchiveMenu;
-use crate::controls::exercise::{LogsForm, QuestionForm};
 use crate::controls::link_buttons::LinkMenu;
 use crate::shown::marked::Marked;
 use view_model::history::moment::PRESENT;
@@ -30,6 +29,10 @@ use view_model::navigation::open::{Layer, Menu};
 use view_model::text::bidi::isolated;
 use view_model::text::node_names::name;
 
+/// Makes the title and the content of the forms that lessons open over the map. The page provides it as a context.
+#[derive(Clone, Copy)]
+pub struct MapForms(pub Callback<Menu, (String, AnyView)>);
+
 /// The menu that is open, if any. It closes when an action has succeeded, and `below` says what was done.
 #[component]
 pub fn MapMenu(
@@ -41,6 +44,7 @@ pub fn MapMenu(
     below: ActionStatus,
 ) -> impl IntoView {
     let navigation = Navigation::get();
+    let forms = use_context::<MapForms>();
     let is_member = move |id: u64| shown.members.with(|all| all.contains(&id));
     move || {
         let it = navigation
@@ -96,14 +100,7 @@ pub fn MapMenu(
                 "Inside the archive".to_owned(),
                 view! { <ArchiveMenu controls action=actions.inside /> }.into_any(),
             ),
-            Menu::Logs => (
-                "Edit logs".to_owned(),
-                view! { <LogsForm controls /> }.into_any(),
-            ),
-            Menu::Question => (
-                "Set a question".to_owned(),
-                view! { <QuestionForm controls /> }.into_any(),
-            ),
+            Menu::Logs | Menu::Question => forms?.0.run(it),
         };
         Some(view! { <Popover title it redrawn>{inside}</Popover> })
     }

@@ -15,7 +15,7 @@ mod heartbeats;
 mod in_flight;
 pub mod label;
 pub mod links;
-mod menu;
+pub mod menu;
 mod messages;
 mod moves;
 pub mod node;

@@ -20,7 +20,7 @@ use leptos::task::spawn_local;
 
 use self::own::OwnKeys;
 use super::Shown;
-use crate::controls::read_target::Choice;
+use crate::choice::Choice;
 use crate::live::Client;
 use crate::signal::set_if_changed;
 use browser::clock;
