@@ -1,6 +1,7 @@
 //! How the page is served, loaded, stored for offline use and updated.
 
 pub mod builds;
+pub mod download;
 pub mod service_worker;
 pub mod split;
 pub mod static_hosts;
@@ -17,6 +18,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, service_worker::worker_missing),
     entry!(CHROMIUM of ALL, service_worker::rebuilt_under_an_open_page),
     // Only a release build is split.
+    entry!(CHROMIUM, download::first_download_is_within_budget).quick(),
     entry!(WITHOUT_FIREFOX, split::program_in_parts).quick(),
     entry!(WITHOUT_FIREFOX, split::undisturbed_loading),
     entry!(CHROMIUM, split::views_before_the_rest),

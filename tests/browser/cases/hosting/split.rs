@@ -12,7 +12,7 @@ use tabraft_browser_tests::server::{MOUNT, Server, file, with_collector};
 
 use super::builds::Build;
 
-const REST: &str = "_rest.wasm";
+pub const REST: &str = "_rest.wasm";
 /// Never answers the page's request for the second file, which it makes when it is idle.
 const NEVER: &str = "window.waitsForRest = true;
     const really = fetch;
@@ -135,7 +135,7 @@ fn is_split() -> Result<bool> {
         .any(|it| it.ends_with(REST)))
 }
 
-fn needs_split() -> Result<()> {
+pub fn needs_split() -> Result<()> {
     let lack = || Missing("this build isn't split: run `make build`".into());
     Ok(is_split()?.then_some(()).ok_or_else(lack)?)
 }
