@@ -1,68 +1,33 @@
-//! The page, built with Leptos. A component takes the signals that it uses, or these handles:
+//! The page, built with Leptos. It is a thin layer: what needs no browser is in [`view_model`], with its tests.
 //!
-//! - [`shown`]: the moment that is shown, and nothing else. Its `player` chooses that moment.
-//! - [`controls`]: buttons that act on nodes and links. They tell views nothing.
-//! - [`live`]: the cluster as it is now, and its client.
-//! - [`replay`]: slow motion, told by the [`narrator`] and summed up by [`last_result`]. The [`guide`] shares a small state with [`learn`].
+//! Each folder may import only those that are listed below it:
 //!
-//! [`app`] puts the page together.
-//! Each panel has a module. [`bar`] describes the cluster in a sentence, beside the menu of [`clusters`]. [`map`], [`logs`] and
-//! [`diagram`] draw it, with more [`details`] on request, and [`inside`] one node's memory and disk.
-//! [`openers`] has the buttons for the last two. Beside them are the guide,
-//! [`write`](mod@write) and [`keys`], and below them the bar of [`timeline`]. The bar opens one [`panel`] at a time:
-//! [`settings`], [`inspect`] with the [`nodes`], [`measure`] with the [`load`], [`files`], [`help`] or the [`room`]. [`parts`] has what
-//! several panels use.
-//! A [`story`] and a [`node_view`] have pages of their own, and the [`endurance`] run a board.
-//! What needs no browser is in [`view_model`].
+//! - [`app`] puts the page together, with its bar and the view of a single node.
+//! - [`lessons`]: guided experiments, the course, stories and puzzles
+//! - [`experiments`]: measurements, loads and their results
+//! - [`panels`]: settings, files and the other panels of the bar
+//! - [`data`]: the form that writes, and the lists of keys
+//! - [`cluster`]: the map, the logs and the other views of the nodes, and the buttons that act on them
+//! - [`state`]: the signals that views draw from
+//! - [`widgets`]: small parts that several views use
 //!
-//! `tests/core/imports.rs` checks that modules don't import each other in a circle, and that those
-//! which draw the cluster import nothing live.
+//! For the demo alone, read [`cluster`] and [`data`]. `tests/core/imports.rs` checks these rules, and lists the views that
+//! may read the live cluster instead of the moment that is shown.
 
 mod app;
-mod bar;
-mod choice;
-mod clusters;
-mod controls;
-mod course;
-mod details;
-mod diagram;
-mod endurance;
-mod files;
-mod guide;
-mod help;
-mod inside;
-mod inspect;
-mod keys;
-mod last_result;
-mod learn;
-mod live;
-mod load;
-mod logs;
-mod map;
-mod measure;
-mod narrator;
-mod navigation;
-mod node_view;
-mod nodes;
-mod openers;
-mod panel;
-mod parts;
-mod preference;
-mod puzzle;
-mod replay;
-mod room;
-mod settings;
-mod shown;
-mod signal;
-mod story;
-mod timeline;
-mod write;
+mod cluster;
+mod data;
+mod experiments;
+mod lessons;
+mod panels;
+mod state;
+mod widgets;
 
 use leptos::prelude::*;
 
 use self::app::App;
-use self::live::Client;
-use self::story::StoryPage;
+use self::lessons::story::StoryPage;
+use self::state::live::Client;
 use client::Cluster;
 use model::settings::View;
 use model::story::StoryLink;
@@ -99,7 +64,7 @@ fn mount(cluster: Cluster) {
     if let Some(loading) = document().get_element_by_id("loading") {
         loading.remove();
     }
-    parts::input::guard_input_methods();
+    widgets::input::guard_input_methods();
     match cluster.page.settings().simulation.story {
         Some(link) => mount_story(cluster, link),
         None => mount_to_body(move || view! { <App client=Client::new(cluster) /> }),

@@ -3,24 +3,24 @@
 use leptos::prelude::*;
 
 use super::state::AppState;
-use crate::guide::Guide;
-use crate::keys::recent::{KeyList, RecentKeys};
-use crate::last_result::LastResult;
-use crate::logs::entry::Entry;
-use crate::measure::Measuring;
-use crate::narrator::Narrator;
-use crate::openers::DiagramSwitch;
-use crate::parts::program;
-use crate::parts::program::Later;
-use crate::puzzle::PuzzlePanel;
-use crate::replay::Replay;
-use crate::shown::entry::EntrySelection;
-use crate::shown::keys::KeySource;
-use crate::shown::marked::Marked;
-use crate::timeline::verdict::Findings;
-use crate::write::Write;
-use crate::write::counter::Counter;
-use crate::write::judge::Verdict;
+use crate::app::openers::DiagramSwitch;
+use crate::cluster::logs::entry::Entry;
+use crate::cluster::timeline::verdict::Findings;
+use crate::data::keys::recent::{KeyList, RecentKeys};
+use crate::data::write::Write;
+use crate::data::write::counter::Counter;
+use crate::data::write::judge::Verdict;
+use crate::experiments::last_result::LastResult;
+use crate::experiments::measure::Measuring;
+use crate::lessons::guide::Guide;
+use crate::lessons::narrator::Narrator;
+use crate::lessons::puzzle::PuzzlePanel;
+use crate::state::replay::Replay;
+use crate::state::shown::entry::EntrySelection;
+use crate::state::shown::keys::KeySource;
+use crate::state::shown::marked::Marked;
+use crate::widgets::program;
+use crate::widgets::program::Later;
 
 #[component]
 pub fn Column(

@@ -1,7 +1,11 @@
 //! Puts the page together: the bar, and below it the [`lab`] with its side [`column`](mod@column) and its [`panels`].
 
+mod bar;
+mod clusters;
 mod column;
 mod lab;
+mod node_view;
+mod openers;
 mod panels;
 mod state;
 
@@ -9,26 +13,27 @@ use leptos::prelude::*;
 
 use self::lab::Lab;
 use self::state::AppState;
-use crate::bar::Bar;
-use crate::bar::entries::Entries;
-use crate::bar::notices::Notices;
-use crate::bar::shortcuts::{Shortcuts, ShortcutsDialog};
-use crate::clusters::Clusters;
-use crate::controls::windows::WindowBar;
-use crate::files::open::open_dropped;
-use crate::files::reset::ResetScreen;
-use crate::guide::pointer;
-use crate::learn::{Learn, LearnButton};
-use crate::live::Client;
-use crate::navigation::Navigation;
-use crate::node_view::NodeView;
-use crate::parts::action::ActionStatus;
-use crate::parts::program;
-use crate::parts::program::Later;
-use crate::puzzle::PuzzleBar;
-use crate::room::RoomBar;
-use crate::timeline::run_bar::RunBar;
-use crate::{parts, shown};
+use crate::app::bar::Bar;
+use crate::app::bar::entries::Entries;
+use crate::app::bar::shortcuts::{Shortcuts, ShortcutsDialog};
+use crate::app::clusters::Clusters;
+use crate::app::node_view::NodeView;
+use crate::cluster::controls::windows::WindowBar;
+use crate::cluster::notices::Notices;
+use crate::cluster::timeline::run_bar::RunBar;
+use crate::lessons::guide::pointer;
+use crate::lessons::learn::{Learn, LearnButton};
+use crate::lessons::puzzle::PuzzleBar;
+use crate::panels::files::open::open_dropped;
+use crate::panels::files::reset::ResetScreen;
+use crate::panels::room::RoomBar;
+use crate::state::live::Client;
+use crate::state::navigation::Navigation;
+use crate::state::shown;
+use crate::widgets;
+use crate::widgets::action::ActionStatus;
+use crate::widgets::program;
+use crate::widgets::program::Later;
 use wasm_bindgen_futures::spawn_local;
 
 #[component]
@@ -98,7 +103,7 @@ fn ClusterPage(app: AppState) -> impl IntoView {
         {room.map(|room| view! { <RoomBar shown room /> })}
         <WindowBar controls />
         <RunBar player />
-        <Later>{untrack(|| shown::heartbeats::sample(client, shown))}{parts::input::guard_behind_dialogs()}</Later>
+        <Later>{untrack(|| shown::heartbeats::sample(client, shown))}{widgets::input::guard_behind_dialogs()}</Later>
         <Lab app below_map />
         {(capabilities.control && !shown.is_puzzle).then(|| view! { <Learn guide client shown /> })}
         <Show when=all><ShortcutsDialog shortcuts /></Show>

@@ -3,21 +3,21 @@
 use leptos::prelude::*;
 
 use super::state::AppState;
-use crate::files::moving::Moving;
-use crate::files::reset::Reset;
-use crate::files::{ClusterFiles, Link, Runs};
-use crate::help::About;
-use crate::help::glossary::Glossary;
-use crate::inspect::Inspect;
-use crate::measure::{Measure, Measuring};
-use crate::navigation::Navigation;
-use crate::panel::{Lazy, PanelFrame};
-use crate::room::{RoomPanel, RoomReset};
-use crate::settings::SettingsForm;
-use crate::settings::break_raft::BreakRaft;
-use crate::shown::keys::KeySource;
-use crate::timeline::View;
-use crate::write::judge::History;
+use crate::cluster::timeline::View;
+use crate::data::write::judge::History;
+use crate::experiments::measure::{Measure, Measuring};
+use crate::panels::files::moving::Moving;
+use crate::panels::files::reset::Reset;
+use crate::panels::files::{ClusterFiles, Link, Runs};
+use crate::panels::frame::{Lazy, PanelFrame};
+use crate::panels::help::About;
+use crate::panels::help::glossary::Glossary;
+use crate::panels::inspect::Inspect;
+use crate::panels::room::{RoomPanel, RoomReset};
+use crate::panels::settings::SettingsForm;
+use crate::panels::settings::break_raft::BreakRaft;
+use crate::state::navigation::Navigation;
+use crate::state::shown::keys::KeySource;
 use view_model::navigation::panel::Panel;
 
 #[component]

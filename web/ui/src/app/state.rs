@@ -2,17 +2,18 @@
 
 use leptos::prelude::*;
 
-use crate::bar::{summary, title};
-use crate::controls::Controls;
-use crate::guide::GuideState;
-use crate::live::{Client, Live, Reports, updates};
-use crate::navigation::Navigation;
-use crate::parts::action::{Situation, Viewing};
-use crate::parts::{focus, program};
-use crate::shown::Shown;
-use crate::shown::player::Player;
-use crate::write::requests::Requests;
-use crate::{live, room};
+use crate::app::bar::{summary, title};
+use crate::cluster::controls::Controls;
+use crate::data::write::requests::Requests;
+use crate::lessons::guide::GuideState;
+use crate::panels::room;
+use crate::state::live;
+use crate::state::live::{Client, Live, Reports, updates};
+use crate::state::navigation::Navigation;
+use crate::state::shown::Shown;
+use crate::state::shown::player::Player;
+use crate::widgets::action::{Situation, Viewing};
+use crate::widgets::{focus, program};
 use client::kinds::room::server::Room;
 use view_model::summary::Summary;
 

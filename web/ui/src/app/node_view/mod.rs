@@ -1,0 +1,98 @@
+//! A node's view: its [`own`] state, the buttons and the [`menu`] that act on it, and a strip with the cluster from [`outside`].
+
+mod menu;
+mod outside;
+mod own;
+
+use leptos::prelude::*;
+
+use self::menu::NodeMenu;
+use self::outside::Outside;
+use self::own::{Data, Log, Role};
+use crate::cluster::controls::Controls;
+use crate::cluster::controls::card_buttons::NodeViewButtons;
+use crate::cluster::map::node::LoneNode;
+use crate::cluster::notices::Notices;
+use crate::data::write::here::WriteHere;
+use crate::state::live::{Client, Live};
+use crate::state::shown::Shown;
+use crate::widgets::action::{ActionMessage, ActionStatus};
+use model::NodeStatus;
+use model::notice::Notice;
+use view_model::node_view::outside::link_fault;
+use view_model::node_view::own::{Host, OwnState};
+use view_model::nodes::look::disk_fault;
+use view_model::summary::Summary;
+
+#[component]
+pub fn NodeView(
+    id: u64,
+    client: Client,
+    live: Live,
+    shown: Shown,
+    controls: Controls,
+    summary: Memo<Summary>,
+    notices: RwSignal<Vec<Notice>>,
+) -> impl IntoView {
+    // The record would add what the other nodes imply about this one.
+    let node = Memo::new(move |_| {
+        live.status
+            .read()
+            .node(id)
+            .cloned()
+            .unwrap_or_else(|| NodeStatus::unknown(id))
+    });
+    let own = Memo::new(move |_| {
+        let members = live.members.read();
+        let is_unknown = live.status.read().node(id).is_none() && !members.is_empty();
+        let host = Host {
+            is_starting: members.is_empty() || live.starting.read().contains(&id),
+            is_unknown,
+            is_wiped: shown.is_wiped(id),
+            ending: shown.ending(id),
+        };
+        OwnState::new(&node.read(), host, &live.history.read_value().commands)
+    });
+    Effect::new(move |_| {
+        let entries = &own.read().entries;
+        shown.want_commands(
+            entries
+                .first()
+                .zip(entries.last())
+                .map(|(first, last)| (first.index, last.index)),
+        );
+    });
+    // The windows make room for a new member.
+    Effect::new(move |had_members| {
+        if let (Some(true), Ok(control)) = (had_members, client.cluster().control())
+            && live.members.read().contains(&id)
+        {
+            control.windows.move_to_place();
+        }
+        !live.members.read().is_empty()
+    });
+    let faults = Memo::new(move |_| {
+        let of_links = link_fault(id, &live.members.read(), &live.faults.read());
+        Vec::from_iter(
+            of_links
+                .into_iter()
+                .chain(shown.status(|status| disk_fault(status.node(id)?))),
+        )
+    });
+    let (look, node_controls) = (Memo::new(move |_| own.read().look), controls.node(id));
+    let [written, action] = [(); 2].map(|()| ActionStatus::passing().until_any_action());
+    view! {
+        <main class="node-view">
+            <Notices client notices />
+            <div class="own">
+                <Role id own faults><LoneNode shown node look /></Role>
+                <Data own />
+                <Log own />
+                <WriteHere client shown controls node action=written />
+                <div class="own-results"><ActionMessage action=written hook="result" /><ActionMessage action hook="node-told" /></div>
+                <div class="own-buttons"><NodeViewButtons node=node_controls action /><NodeMenu node=node_controls below=action /></div>
+            </div>
+            <Outside id client shown controls summary ledger=live.ledger />
+        </main>
+    }
+}

@@ -1,0 +1,135 @@
+//! The buttons in the heading of the logs, which open the diagram of messages and the inside of a node.
+
+use leptos::prelude::*;
+
+use crate::state::live::VirtualTime;
+use crate::state::navigation::Navigation;
+use crate::state::replay::Replay;
+use crate::state::shown::Shown;
+use crate::widgets::program;
+use crate::widgets::signal::set_if_changed;
+use crate::widgets::size::is_phone;
+use browser::web_storage;
+use model::settings::Settings;
+use model::storage_keys::session;
+
+#[derive(Clone, Copy, PartialEq)]
+enum State {
+    Closed,
+    /// The page has opened it. That doesn't count on a phone, where it would hide the logs and the form.
+    Needed,
+    /// A person has opened it.
+    Chosen,
+}
+
+/// Whether the diagram is open. A tab remembers that across reloads.
+#[derive(Clone, Copy)]
+pub struct DiagramSwitch {
+    state: StoredValue<State>,
+    pub is_open: RwSignal<bool>,
+}
+
+impl DiagramSwitch {
+    pub fn new(shown: Shown) -> Self {
+        let stored =
+            web_storage::session().and_then(|storage| storage.get_item(session::MESSAGES).ok()?);
+        let state = match stored.as_deref() {
+            // etcd has no logs to show instead.
+            _ if !shown.capabilities.logs => State::Chosen,
+            Some("closed") => State::Closed,
+            Some("needed") => State::Needed,
+            Some("chosen") => State::Chosen,
+            _ => State::Closed,
+        };
+        let switch = Self {
+            state: StoredValue::new(state),
+            is_open: RwSignal::new(false),
+        };
+        switch.apply();
+        window_event_listener_untyped("resize", move |_| switch.apply());
+        switch
+    }
+
+    /// Opens it for an exercise, a saved run, single steps, and a replay that a person has asked for.
+    /// Each does so when it begins, so that people can close it again.
+    pub fn open_when_needed(
+        self,
+        shown: Shown,
+        settings: RwSignal<Settings>,
+        virtual_time: VirtualTime,
+    ) {
+        let replay = Replay::get();
+        if settings.with_untracked(|settings| {
+            !settings.question.is_empty() || settings.simulation.logs.is_some()
+        }) {
+            self.need();
+        }
+        Effect::new(move |before: Option<[bool; 3]>| {
+            let [was_run, was_stepped, was_replay] = before.unwrap_or_default();
+            let (is_run, is_replay) = (shown.viewing.get(), replay.is_on());
+            let is_stepped = virtual_time.with(|moment| moment.is_copy || !moment.step.is_empty());
+            if is_run && !was_run
+                || is_stepped && !was_stepped
+                || is_replay && !was_replay && replay.is_chosen()
+            {
+                self.need();
+            }
+            [is_run, is_stepped, is_replay]
+        });
+    }
+
+    /// Opens it, because the page is about to show something there.
+    pub fn need(self) {
+        if self.state.get_value() == State::Closed {
+            self.set(State::Needed);
+        }
+    }
+
+    fn toggle(self) {
+        program::whole().set(true);
+        self.set(if self.is_open.get_untracked() {
+            State::Closed
+        } else {
+            State::Chosen
+        });
+    }
+
+    fn set(self, state: State) {
+        self.state.set_value(state);
+        self.apply();
+        let word = match state {
+            State::Closed => "closed",
+            State::Needed => "needed",
+            State::Chosen => "chosen",
+        };
+        if let Some(storage) = web_storage::session() {
+            storage.set_item(session::MESSAGES, word).ok();
+        }
+    }
+
+    fn apply(self) {
+        let state = self.state.get_value();
+        set_if_changed(
+            self.is_open,
+            state == State::Chosen || state == State::Needed && !is_phone(),
+        );
+    }
+}
+
+#[component]
+pub fn Openers(shown: Shown, diagram: DiagramSwitch) -> impl IntoView {
+    let navigation = Navigation::get();
+    let look_inside = move |_| {
+        let node = untrack(|| {
+            shown.status(|status| Some(status.node(status.leader).or(status.nodes.first())?.id))
+        });
+        if let Some(id) = node {
+            navigation.look_inside(id);
+        }
+    };
+    view! {
+        <button type="button" data-testid="show-diagram" aria-controls="diagram"
+            aria-expanded=move || diagram.is_open.get().to_string() on:click=move |_| diagram.toggle()>"Messages"</button>
+        <button type="button" class="show-inside" data-testid="show-inside" hidden=move || !shown.has_inside() on:click=look_inside>"Inside a node"</button>
+    }
+}

@@ -1,0 +1,44 @@
+//! Adds a voter or a learner, and leads to the removal of a node.
+
+use leptos::prelude::*;
+
+use super::Controls;
+use super::actions::Actions;
+use crate::widgets::input::once_per_click;
+use model::membership::Goal;
+use model::{ApiError, Code};
+use view_model::navigation::open::Menu;
+
+#[component]
+pub fn AddNodes(controls: Controls, actions: Actions) -> impl IntoView {
+    let add = move |learner: bool| {
+        if !controls.live.status.read_untracked().has_working_majority() {
+            return actions.inside.fail(ApiError::new(
+                Code::NoQuorum,
+                "A majority must commit the new member. Repair the cluster first.",
+            ));
+        }
+        actions.run(async move {
+            let id = controls
+                .client
+                .cluster()
+                .control()?
+                .members
+                .change(Goal::Add { id: None, learner })
+                .await?;
+            Ok(format!(
+                "Node {id} has joined as a {}.",
+                if learner { "learner" } else { "voter" }
+            ))
+        });
+    };
+    view! {
+        <button type="button" data-testid="add-node" title="It copies the data as a learner, then becomes a voter" on:click=once_per_click(move || add(false))>"Add a node"</button>
+        <button type="button" data-testid="add-learner" on:click=once_per_click(move || add(true))>"Add a learner"<small>"it has no vote"</small></button>
+        <button type="button" data-testid="remove-node" hidden=move || controls.live.members.read().len() < 2 on:click=move |_| {
+            if let Some(id) = controls.live.members.read_untracked().last() {
+                actions.navigation.open_menu(Menu::Node(*id));
+            }
+        }>"Remove a node"<small>"in its menu"</small></button>
+    }
+}

@@ -1,0 +1,190 @@
+//! Time: the bar at the foot of the page, and the timeline of writes under *Measure*. A person can
+//! choose a moment, and the other views then show it.
+//!
+//! - [`bar`] is that bar, with the buttons of [`transport`] and the [`runs`] of a simulated cluster.
+//!   [`scrub`] lets people choose a moment, also in the [`charts`].
+//! - [`run_bar`] is shown while a saved run is open. [`verdict`] is for the runs of other programs.
+//! - [`events`] lists the events.
+
+pub mod bar;
+mod charts;
+pub mod events;
+pub mod run_bar;
+mod runs;
+pub mod scrub;
+mod transport;
+pub mod verdict;
+
+use std::time::Duration;
+
+use leptos::html;
+use leptos::prelude::*;
+
+use self::charts::{Bands, Charts, Times, WriteDots};
+use self::scrub::Pointer;
+use crate::state::live::Live;
+use crate::state::shown::player::Player;
+use crate::widgets::program;
+use crate::widgets::signal::set_if_changed;
+use crate::widgets::time::time_of_day;
+use crate::widgets::visibility::in_sight;
+use browser::clock;
+use view_model::timeline::axis::Zoom;
+use view_model::timeline::dots::Dots;
+use view_model::timeline::faults;
+use view_model::timeline::picture::Picture;
+
+/// Minimum time between two redraws, unless a person does something.
+const DRAW_EVERY: Duration = Duration::from_millis(500);
+/// The same while the cluster is busy, in milliseconds.
+const DRAW_EVERY_BUSY_MS: f64 = 2_000.0;
+/// The same while nothing but the time changes.
+const DRAW_EVERY_IDLE_MS: f64 = 4_000.0;
+/// Redraw only when time has moved on by this share of the width, because less wouldn't be visible.
+const PIXEL: f64 = 1.0 / 600.0;
+
+/// Which part of the history is in view, and what it looks like. The time bar and the timeline
+/// share it.
+#[derive(Clone, Copy)]
+pub struct View {
+    pub zoom: RwSignal<Zoom>,
+    pub picture: RwSignal<Picture>,
+}
+
+impl View {
+    pub fn new(player: Player, live: Live) -> Self {
+        let (zoom, picture) = (
+            RwSignal::new(Zoom::Minutes10),
+            RwSignal::new(Picture::default()),
+        );
+        // A run that is over looks the same at each of its moments.
+        let drawn = StoredValue::new(None::<Zoom>);
+        let is_shown = program::whole();
+        let draw = move || {
+            if !is_shown.get_untracked() && untrack(|| !player.shown.is_past()) {
+                return;
+            }
+            let whole = player
+                .shown
+                .foreign
+                .get_untracked()
+                .then(|| zoom.get_untracked());
+            if whole == Some(Zoom::All) && drawn.get_value() == whole {
+                return;
+            }
+            drawn.set_value(whole);
+            let (before, past) = (
+                picture.with_untracked(|p| p.span),
+                untrack(|| player.shown.past_ms()),
+            );
+            let (zoom, now) = (zoom.get_untracked(), player.latest_ms());
+            let next = player.history(|h| Picture::new(h, zoom, now, past, before, time_of_day));
+            set_if_changed(picture, next);
+        };
+        Effect::new(move |_| {
+            zoom.track();
+            // Draw again at every moment of the past.
+            player.shown.past_ms();
+            draw();
+        });
+        Effect::new(move |_| {
+            // And for every run.
+            player.run();
+            drawn.set_value(None);
+            draw();
+        });
+        Effect::new(move |_| {
+            if player.shown.viewing.get() {
+                zoom.set(Zoom::All);
+            }
+        });
+        let has_news = StoredValue::new(true);
+        Effect::new(move |_| {
+            live.status.track();
+            live.faults.track();
+            live.events.track();
+            live.pace.track();
+            is_shown.track();
+            live.virtual_time.with(|_| ());
+            has_news.set_value(true);
+        });
+        let tick = move || {
+            // While the past is shown, the timeline stands still.
+            let stands = untrack(|| player.shown.is_past());
+            let span = picture.with_untracked(|p| p.span);
+            let least_ms = match (live.busy.get_untracked(), has_news.get_value()) {
+                (true, _) => DRAW_EVERY_BUSY_MS,
+                (_, true) => 0.0,
+                (_, false) => DRAW_EVERY_IDLE_MS,
+            };
+            let gone_on =
+                clock::cluster_ms() - span.to_ms >= least_ms.max(span.length_ms() * PIXEL);
+            // Simulated time may stand still, or go back.
+            let gone_on = gone_on || player.shown.capabilities.time && has_news.get_value();
+            // Until a node is drawn, the panel doesn't have its final height.
+            let no_node = picture.with_untracked(|p| p.rows.len() < 2);
+            if !stands && (no_node || (gone_on && !document().hidden())) {
+                has_news.set_value(false);
+                draw();
+            }
+        };
+        set_interval(tick, DRAW_EVERY);
+        Self { zoom, picture }
+    }
+}
+
+/// While there are `dots` of trials, it shows those.
+#[component]
+pub fn Timeline(player: Player, time: View, dots: RwSignal<Option<Dots>>) -> impl IntoView {
+    let zoom = time.zoom;
+    // Drawn only while it is in view.
+    let panel = NodeRef::<html::Section>::new();
+    let seen = in_sight(panel);
+    let picture = RwSignal::new(Picture::default());
+    let (wants_dots, has_trials) = (
+        RwSignal::new(true),
+        Memo::new(move |_| dots.read().is_some()),
+    );
+    Effect::new(move |_| {
+        has_trials.track();
+        wants_dots.set(true);
+    });
+    let has_dots = Memo::new(move |_| has_trials.get() && wants_dots.get());
+    Effect::new(move |_| {
+        if seen.get() && !has_dots.get() {
+            picture.set(time.picture.get());
+        }
+    });
+    let bands = Memo::new(move |_| {
+        let span = picture.read().span;
+        faults::bands(
+            &player.history(|history| faults::recorded(history, span)),
+            span,
+        )
+    });
+    view! {
+        <section class="timeline" aria-labelledby="timeline-title" node_ref=panel>
+            <div class="head">
+                <h3 id="timeline-title">{move || if has_dots.get() { "Each write's latency" } else { "This page's writes" }}</h3>
+                <span class="count" hidden=move || !has_dots.get()>"last 15 s of trials"</span>
+                <div class="zooms" role="group" aria-label="Visible time span">
+                    <button type="button" hidden=move || !has_trials.get() aria-pressed=move || has_dots.get().to_string() on:click=move |_| wants_dots.set(true)>"Trials"</button>
+                    {Zoom::ALL.map(|it| view! {
+                        <button type="button" data-testid=it.hook() on:click=move |_| { wants_dots.set(false); zoom.set(it); }
+                            aria-pressed=move || (zoom.get() == it && !has_dots.get()).to_string()>
+                            {it.label()}
+                        </button>
+                    }).collect_view()}
+                </div>
+            </div>
+            <Show when=move || has_dots.get()><WriteDots dots /></Show>
+            <div class="plot" hidden=has_dots>
+                <Bands bands />
+                <Charts picture />
+                <Times picture />
+                <Pointer player picture />
+            </div>
+
+        </section>
+    }
+}

@@ -1,0 +1,78 @@
+//! *Keep writing*: its switch, a bar for each second, and how many writes were saved or lost.
+
+use leptos::prelude::*;
+
+use crate::state::live::Client;
+use crate::state::shown::Shown;
+use crate::widgets::action::{ActionMessage, ActionStatus};
+use model::ledger::{Ledger, Outcome};
+use view_model::counter::{Doubt, Verdict, bars, remark, total};
+use view_model::summary::{Help, Summary};
+
+/// `is_guided` says whether an experiment runs. It needs the log for itself.
+#[component]
+pub fn Counter(
+    client: Client,
+    shown: Shown,
+    ledger: RwSignal<Ledger>,
+    summary: Memo<Summary>,
+    is_guided: RwSignal<bool>,
+) -> impl IntoView {
+    let action = ActionStatus::passing();
+    let is_on = Memo::new(move |_| ledger.read().is_on);
+    let switch = move |is_on| {
+        action.run(async move {
+            client.cluster().control()?.counter.switch(is_on).await?;
+            Ok(String::new())
+        })
+    };
+    Effect::new(move |_| {
+        if is_guided.get() && is_on.get_untracked() {
+            switch(false);
+        }
+    });
+    let doubt = Memo::new(move |last: Option<&Doubt>| {
+        let is_majority_lost =
+            matches!(summary.read().help, Some(Help::Continue(_) | Help::Restore));
+        last.copied()
+            .unwrap_or_default()
+            .next(&ledger.read(), is_majority_lost)
+    });
+    let verdict = Memo::new(move |_| {
+        doubt
+            .get()
+            .verdict(&ledger.read(), browser::clock::wall_ms())
+    });
+    let tone = move || match verdict.get() {
+        Verdict::Lost(_) => "bad",
+        _ if ledger.read().is_waiting() => "warn",
+        Verdict::NoneLost => "good",
+        _ => "",
+    };
+    let claims = move || {
+        ledger.with(|ledger| {
+            format!(
+                "on={} saved={} lost={} {:?} {:?}",
+                ledger.is_on,
+                ledger.saved,
+                ledger.lost,
+                ledger.periods.back().map(|last| last.0),
+                verdict.get()
+            )
+        })
+    };
+    let bar = |outcome: Outcome| view! { <i class:waits=outcome.is_wait() class:skipped=outcome == Outcome::Skipped class:lost=outcome == Outcome::Lost></i> };
+    view! {
+        <div class="counter" class:past=move || shown.is_past() data-testid="counter" data-claims=claims>
+            <button class="bare" type="button" role="switch" aria-checked=move || is_on.get().to_string() aria-disabled=move || action.disabled()
+                data-testid="keep-writing" title="Counts up once a second, and checks that no saved number is lost"
+                on:click=move |_| switch(!is_on.get_untracked())>"Keep writing"</button>
+            <Show when=move || { is_on.get() || !ledger.read().periods.is_empty() || ledger.read().saved > 0 }>
+                <b class=tone>{move || total(&ledger.read(), verdict.get())}</b>
+                <p class="seconds" aria-hidden="true">{move || bars(&ledger.read()).into_iter().map(bar).collect_view()}</p>
+                <p class="wait">{move || remark(&ledger.read(), browser::clock::wall_ms())}</p>
+            </Show>
+            <ActionMessage action />
+        </div>
+    }
+}

@@ -1,0 +1,182 @@
+//! Deletes a key, and restores it if the visitor undoes that.
+
+use leptos::prelude::*;
+
+use super::form::Form;
+use super::requests::with_verb;
+use super::result::{timed, written};
+use crate::cluster::map::client::Outcome;
+use crate::widgets::action::Said;
+use model::command::key_end;
+use model::{ApiError, CallOptions, Consistency};
+use view_model::keys::edit::quoted_key;
+use view_model::navigation::replays::ReplayInput;
+use view_model::text::bidi::isolated;
+use view_model::text::invisible::plain;
+
+/// How long the form's own *Delete* waits for the value before it deletes without an offer to undo.
+const BRIEF_READ_MS: f64 = 1_000.0;
+
+/// Maximum length of the key on the button that undoes a delete, in characters.
+const KEY_ON_BUTTON: usize = 12;
+
+/// The form's deletes. Each one first reads the key's value, so that it can be undone.
+#[derive(Clone, Copy, Default)]
+pub struct Deletes {
+    /// The keys whose values are being read.
+    reading: StoredValue<Vec<String>>,
+    last: RwSignal<Option<Deleted>>,
+}
+
+/// A key and the value that it had just before it was deleted.
+#[derive(Clone, PartialEq)]
+struct Deleted {
+    key: String,
+    value: Vec<u8>,
+}
+
+impl Deletes {
+    /// Call this when the visitor writes a key. An earlier delete of that key that is still reading is dropped, because it
+    /// would otherwise follow the write and remove it.
+    pub fn on_write(self, key: &str) {
+        self.reading.write_value().retain(|other| other != key);
+        self.last.set(None);
+    }
+
+    /// The label of the button that undoes the last delete. `None` if there is nothing to undo.
+    pub fn undo_label(self) -> Option<String> {
+        let key = key_end(&self.last.read().as_ref()?.key, KEY_ON_BUTTON);
+        Some(format!("Undo: restore “{}”", isolated(&plain(&key))))
+    }
+}
+
+impl Form {
+    /// Deletes a key of the list. A click there can be a slip, so nothing is deleted that couldn't be restored.
+    pub fn delete_listed(self, key: String) {
+        self.delete(key, true);
+    }
+
+    /// Deletes the key in the form. Visitors also use this button to watch a delete fail, so it is sent even if the
+    /// value can't be read.
+    pub fn delete_typed(self) {
+        self.delete(self.key.get_untracked(), false);
+    }
+
+    fn delete(self, key: String, must_be_undoable: bool) {
+        if !self.action.may_act() {
+            return;
+        }
+        self.begin_write(&key);
+        self.deletes.reading.write_value().push(key.clone());
+        let options = self.choice.options();
+        self.action.run(async move {
+            let read = self.read_for_undo(&key, must_be_undoable, options).await;
+            let mut reading = self.deletes.reading.get_value();
+            if !reading.contains(&key) {
+                // The result of the later request is shown.
+                return Ok(String::new().into());
+            }
+            reading.retain(|other| *other != key);
+            self.deletes.reading.set_value(reading);
+            match read {
+                Err(error) if must_be_undoable => Err(not_deleted(&key, error)),
+                read => self.send_delete(key, read.ok().flatten(), options).await,
+            }
+        });
+    }
+
+    /// Restores the key that was deleted last, unless somebody has written it since. If the request fails, the offer stays.
+    pub fn undo_delete(self) {
+        let Some(deleted) = self.deletes.last.get_untracked() else {
+            return;
+        };
+        self.replay.send(ReplayInput::WriteBegan);
+        self.remark.set(None);
+        let options = self.choice.options();
+        self.action.run(timed(self.client, async move {
+            let Deleted { key, value } = &deleted;
+            let cluster = self.client.cluster();
+            let restore = cluster.data.cas(key, None, value.clone().into(), options);
+            let label = with_verb("restore", key);
+            let result = self
+                .requests
+                .track(label, options.node, Outcome::Answered, restore)
+                .await?;
+            self.deletes.last.write().take_if(|last| *last == deleted);
+            self.replay.send(ReplayInput::WriteCommitted(result.index));
+            let key = quoted_key(key);
+            let what = if result.effect {
+                format!("Restored {key}")
+            } else {
+                format!("Not restored: {key} already had a value")
+            };
+            Ok(written(self.client, &what, result))
+        }));
+    }
+
+    async fn read_for_undo(
+        self,
+        key: &str,
+        is_required: bool,
+        mut options: CallOptions,
+    ) -> Result<Option<Vec<u8>>, ApiError> {
+        if !is_required {
+            // A simulation can be rewound, and a read would add messages to those that the visitor wants to watch.
+            if self.client.capabilities().time {
+                return Ok(None);
+            }
+            options.timeout_ms = BRIEF_READ_MS;
+        }
+        // A stale read could return an older value than the one that is deleted.
+        options.consistency = Consistency::Linearizable;
+        let value = self.client.cluster().data.get(key, options).await?;
+        Ok(value.map(Vec::from))
+    }
+
+    async fn send_delete(
+        self,
+        key: String,
+        value: Option<Vec<u8>>,
+        options: CallOptions,
+    ) -> Result<Said, ApiError> {
+        let cluster = self.client.cluster();
+        let label = with_verb("delete", &key);
+        let quoted = quoted_key(&key);
+        timed(self.client, async move {
+            let delete = cluster.data.delete(&key, options);
+            let result = self
+                .requests
+                .track(label, options.node, Outcome::Saved, delete)
+                .await;
+            // A delete that has timed out may still take effect.
+            let may_have_deleted = match &result {
+                Ok(result) => result.effect,
+                Err(error) => !error.says_nothing_happened(),
+            };
+            if let Some(value) = value.filter(|_| may_have_deleted) {
+                self.deletes.last.set(Some(Deleted { key, value }));
+            }
+            let result = result?;
+            self.replay.send(ReplayInput::WriteCommitted(result.index));
+            let what = if result.effect {
+                format!("Deleted {quoted}")
+            } else {
+                format!("Nothing to delete: {quoted} did not exist")
+            };
+            Ok(written(self.client, &what, result))
+        })
+        .await
+    }
+}
+
+fn not_deleted(key: &str, read_error: ApiError) -> ApiError {
+    let key = quoted_key(key);
+    let explained = |cause: String| {
+        format!("{key} was not deleted, because its value could not be read first. {cause}")
+    };
+    ApiError {
+        message: explained(read_error.message),
+        past: read_error.past.map(explained),
+        ..read_error
+    }
+}

@@ -1,0 +1,158 @@
+//! Chooses the request that the map shows: the last one of a person or an experiment, or that of *Keep writing*.
+
+use std::time::Duration;
+
+use leptos::prelude::*;
+
+use crate::cluster::map::client::{Outcome, Request};
+use crate::state::live::Client;
+use crate::state::shown::Shown;
+use model::ApiError;
+use model::command::key_end;
+use model::ledger::Ledger;
+use model::message::shortened;
+use view_model::text::bidi::isolated;
+use view_model::text::invisible::plain;
+
+/// How long a person's answer stays before the counter's replace it.
+const SHOWN_FOR: Duration = Duration::from_secs(4);
+/// An experiment sends this to the window when it has read a key. Its `detail` has the key, and the node if it chose one.
+const READ: &str = "tabraftread";
+const LETTERS: usize = 10;
+
+#[derive(Clone, Copy)]
+pub struct Requests {
+    client: Client,
+    own: RwSignal<Option<Request>>,
+    is_recent: RwSignal<bool>,
+    sent: StoredValue<u64>,
+    /// Requests aren't recorded, so the past has none.
+    pub shown: Memo<Option<Request>>,
+}
+
+impl Requests {
+    pub fn new(client: Client, shown: Shown, ledger: RwSignal<Ledger>) -> Self {
+        let (own, is_recent) = (RwSignal::new(None::<Request>), RwSignal::new(false));
+        let is_counting = Memo::new(move |_| ledger.read().is_on);
+        Effect::new(move |_| {
+            shown.track_jumps();
+            is_counting.with(|_| ());
+            own.set(None);
+        });
+        // After an election, the line would point at an old leader.
+        let leader =
+            Memo::new(
+                move |last: Option<&u64>| match shown.status(|status| status.leader) {
+                    leader if leader != 0 && !shown.is_past() => leader,
+                    _ => last.copied().unwrap_or_default(),
+                },
+            );
+        Effect::new(move |_| {
+            let leader = leader.get();
+            own.write()
+                .take_if(|request| request.outcome != Outcome::Waiting && request.node != leader);
+        });
+        window_event_listener_untyped(READ, move |event| {
+            let detail = js_sys::Reflect::get(&event, &"detail".into()).unwrap_or_default();
+            if let Ok((key, node)) = serde_wasm_bindgen::from_value::<(String, Option<u64>)>(detail)
+            {
+                own.set(Some(Request {
+                    text: isolated(&plain(&with_verb("read", &key))),
+                    node: node.unwrap_or(asked_node(client)),
+                    outcome: Outcome::Answered,
+                }));
+            }
+        });
+        let shown = Memo::new(move |_| {
+            if shown.is_past() {
+                return None;
+            }
+            if is_counting.get() && !(is_recent.get() && own.read().is_some()) {
+                return of_counter(&ledger.read());
+            }
+            let mut request = own.get()?;
+            if (request.node, request.outcome) == (0, Outcome::Waiting) {
+                // The client turns to another node when the status changes.
+                request.node = shown.status(|_| asked_node(client));
+            }
+            Some(request)
+        });
+        Self {
+            client,
+            own,
+            is_recent,
+            sent: StoredValue::new(0),
+            shown,
+        }
+    }
+
+    /// Shows a call while it waits, and then its outcome. `node` is the one that a person has chosen.
+    pub async fn track<T>(
+        self,
+        text: String,
+        node: Option<u64>,
+        success: Outcome,
+        call: impl Future<Output = Result<T, ApiError>>,
+    ) -> Result<T, ApiError> {
+        let (number, text) = (self.sent.get_value() + 1, isolated(&plain(&text)));
+        self.sent.set_value(number);
+        self.is_recent.set(true);
+        self.own.set(Some(Request {
+            text: text.clone(),
+            node: node.unwrap_or(0),
+            outcome: Outcome::Waiting,
+        }));
+        let result = call.await;
+        let is_last = move || self.sent.get_value() == number;
+        let asked = node.unwrap_or(asked_node(self.client));
+        let (outcome, node) = match &result {
+            Ok(_) => (success, asked),
+            Err(error) if error.says_nothing_happened() => (Outcome::Failed, node.unwrap_or(0)),
+            Err(_) => (Outcome::Unknown, asked),
+        };
+        if is_last() {
+            self.own.set(Some(Request {
+                text,
+                node,
+                outcome,
+            }));
+        }
+        set_timeout(
+            move || {
+                if is_last() {
+                    self.is_recent.set(false);
+                }
+            },
+            SHOWN_FOR,
+        );
+        result
+    }
+}
+
+pub fn pair(key: &str, value: &str) -> String {
+    format!("{} = {}", key_end(key, LETTERS), shortened(value, LETTERS))
+}
+
+pub fn with_verb(verb: &str, key: &str) -> String {
+    format!("{verb} {}", key_end(key, LETTERS))
+}
+
+fn asked_node(client: Client) -> u64 {
+    client
+        .cluster()
+        .control()
+        .map_or(0, |control| control.asked_node())
+}
+
+fn of_counter(ledger: &Ledger) -> Option<Request> {
+    let (count, outcome) = if ledger.is_waiting() {
+        (ledger.count + 1, Outcome::Waiting)
+    } else {
+        (ledger.stored_count()?, Outcome::Saved)
+    };
+    Some(Request {
+        text: pair(&ledger.key(), &count.to_string()),
+        node: ledger.node,
+        outcome,
+    })
+}

@@ -1,0 +1,327 @@
+//! Sets up a row, or starts the rows of a question.
+
+use leptos::prelude::*;
+
+use super::Measuring;
+use crate::panels::copy_link::copy;
+use crate::panels::settings::fields::{NumberField, SettingField, TIMING};
+use crate::state::shown::Shown;
+use crate::widgets::action::{ActionMessage, ActionStatus};
+use crate::widgets::focus::focus_first;
+use crate::widgets::input::once_per_click;
+use client::measure::rows;
+use model::ApiError;
+use model::measure::fault::{Failure, Fault, Who};
+use model::measure::plan::{Plan, Planned, Question, SetUp, TRIALS};
+use model::settings::{Behaviour, Setting};
+use view_model::measure::{repairs, words};
+use view_model::navigation::panel::Panel;
+use view_model::settings::{disk_delay_ms, whole};
+use view_model::text::number;
+
+const FORM: &str = "measure";
+
+/// Leads to a field whose text was refused, if there is one. A measurement would use its old value.
+fn focus_refused_field() -> bool {
+    focus_first("#measure .setting:has(.bad) input")
+}
+
+/// The row that the form describes. The first run of a size also measures the machine's noise.
+fn own_plan(measuring: Measuring, shown: Shown) -> Plan {
+    let SetUp {
+        who,
+        fault,
+        trials,
+        delay_ms,
+        ..
+    } = measuring.set_up.get();
+    let mut rows =
+        Vec::from_iter(who.map(|who| Planned::new(Failure::new(who, fault, delay_ms), trials)));
+    let nodes = shown.members.read().len();
+    let knows_noise = || {
+        rows::list()
+            .iter()
+            .any(|row| (row.failure.fault, row.conditions.nodes) == (Fault::None, nodes))
+    };
+    if who.is_some() && fault != Fault::None && !knows_noise() {
+        let noise = Planned::nothing_fails();
+        rows.insert(
+            0,
+            Planned {
+                trials: noise.trials.min(trials),
+                ..noise
+            },
+        );
+    }
+    Plan {
+        rows,
+        question: None,
+    }
+}
+
+fn start(measuring: Measuring, shown: Shown) {
+    if !focus_refused_field() {
+        measuring.start(untrack(|| own_plan(measuring, shown)));
+    }
+}
+
+#[component]
+pub fn Form(measuring: Measuring, shown: Shown) -> impl IntoView {
+    let Measuring {
+        controls, set_up, ..
+    } = measuring;
+    let is_by_hand = Memo::new(move |_| set_up.read().who.is_none());
+    let only_writes = Memo::new(move |_| is_by_hand.get() && measuring.question.get().is_none());
+    let is_locked = Memo::new(move |_| measuring.runs() || shown.viewing.get());
+    view! {
+        <fieldset class="part settings" class:asked=move || measuring.question.get().is_some() disabled=is_locked>
+            <div class="part own-row">
+                <FailureFields set_up is_by_hand />
+                <b>{move || measuring.question.get().map(|(question, fault)| words::question(question, fault))}</b>
+            </div>
+            <BehaviourField measuring />
+            {Setting::live().filter(|setting| TIMING.contains(&setting.name)).map(|setting| view! { <SettingField controls setting form=FORM /> }).collect_view()}
+        </fieldset>
+        <Start measuring shown is_locked only_writes />
+        <Questions measuring shown is_locked />
+    }
+}
+
+#[component]
+fn Start(
+    measuring: Measuring,
+    shown: Shown,
+    is_locked: Memo<bool>,
+    only_writes: Memo<bool>,
+) -> impl IntoView {
+    let Measuring {
+        client,
+        controls,
+        set_up,
+        action,
+        progress,
+        ..
+    } = measuring;
+    let press = move || {
+        if untrack(|| measuring.runs()) {
+            client.cluster().measure.stop()
+        } else {
+            start(measuring, shown)
+        }
+    };
+    let stage = Memo::new(move |_| {
+        let progress = progress.get()?;
+        Some(match progress.total {
+            _ if progress.is_stopping => "cleaning up…".to_owned(),
+            Some(total) => format!("trial {} of {total}", total.min(progress.done + 1)),
+            None => format!("waiting for failure {}", progress.done + 1),
+        })
+    });
+    let estimate = move || match progress.get() {
+        _ if only_writes.get() || measuring.navigation.panel() != Some(Panel::Measure) => None,
+        Some(progress) => {
+            (!progress.is_stopping).then(|| format!("{} left", words::about(progress.left_ms)))
+        }
+        None => Some(words::about(
+            own_plan(measuring, shown).estimate_ms(&controls.editable.read()),
+        )),
+    };
+    let copy_link = move |_| {
+        let links = client.cluster().page.layers().own().all_links;
+        let set_up = SetUp {
+            link_delay_ms: links.delay_ms,
+            loss_pct: links.loss_pct,
+            ..set_up.get_untracked()
+        };
+        action.run_anyway(async move {
+            Ok(copy(format!(
+                "{}&measure={set_up}",
+                client.cluster().kind.link(None).await?
+            ))
+            .await)
+        });
+    };
+    let method = move || {
+        if only_writes.get() {
+            "The page only writes. Crash a node, cut a link or close a tab."
+        } else if measuring.question.get().is_some() {
+            "This question sets the conditions that its rows name. Your settings return afterwards."
+        } else {
+            "The page keeps writing, causes the failure, and repairs it. Then it reads every write back."
+        }
+    };
+    let repair_notice = Memo::new(move |_| {
+        if measuring.runs() {
+            repairs::report(&client.cluster().measure.repaired())
+        } else if only_writes.get() {
+            // *Start* repairs nothing if the visitor causes the failures.
+            measuring.announce_repairs("A preset question")
+        } else {
+            measuring.announce_repairs("Measuring")
+        }
+    });
+    view! {
+        <div class="start">
+            <button class="primary" type="button" data-testid="measure-start" aria-disabled=move || action.disabled() on:click=once_per_click(press)>
+                {move || if measuring.runs() { "Stop" } else { "Start" }}
+            </button>
+            <span class="hint run-stage"><span role="status" data-testid="measure-stage">{stage}</span><span data-testid="measure-estimate">{estimate}</span></span>
+            <button type="button" data-testid="measure-link" title="It opens this set-up, ready to start" hidden=is_locked on:click=copy_link>"Copy link"</button>
+            <div class="notes" role="group" aria-label="About this run" tabindex="0">
+                <p class="hint repairs" data-testid="measure-repairs" hidden=move || repair_notice.read().is_none()>{repair_notice}</p>
+                <Show when=move || only_writes.get()><MoveLeader measuring shown /></Show>
+                <ActionMessage action hook="measure-told" />
+                <p class="hint method">{method}</p>
+            </div>
+        </div>
+    }
+}
+
+#[component]
+fn Questions(measuring: Measuring, shown: Shown, is_locked: Memo<bool>) -> impl IntoView {
+    let disabled = move || is_locked.get().then_some("true");
+    let question = move |(place, question): (usize, Question)| {
+        let estimate = move || {
+            let settings = measuring.controls.editable.read();
+            format!(
+                "Takes {}",
+                words::about(
+                    question
+                        .plan(&settings, Fault::Crash)
+                        .estimate_ms(&settings)
+                )
+            )
+        };
+        let ask = move || {
+            if !focus_refused_field() {
+                measuring.ask(question, Fault::Crash)
+            }
+        };
+        view! {
+            <button class="link" type="button" data-testid=format!("question-{place}") aria-disabled=disabled title=estimate
+                aria-current=move || (measuring.question.get() == Some((question, Fault::Crash))).then_some("true")
+                on:click=once_per_click(ask)>{words::question(question, Fault::Crash)}</button>
+        }
+    };
+    let start_by_hand = move || {
+        if !is_locked.get_untracked() {
+            measuring.set_up.write().who = None;
+            start(measuring, shown);
+        }
+    };
+    view! {
+        <div class="part questions">
+            <h3>"Or start from a question"</h3>
+            {Question::ALL.into_iter().enumerate().map(question).collect_view()}
+            <button class="link" type="button" data-testid="question-by-hand" aria-disabled=disabled on:click=once_per_click(start_by_hand)>"What if I close a tab myself?"</button>
+        </div>
+    }
+}
+
+#[component]
+fn FailureFields(set_up: RwSignal<SetUp>, is_by_hand: Memo<bool>) -> impl IntoView {
+    let subjects = [
+        (Some(Who::Leader), "The leader"),
+        (Some(Who::Follower), "A follower"),
+        (None, "By hand"),
+    ];
+    let choose_who = move |event| {
+        set_up.write().who = Who::ALL
+            .into_iter()
+            .find(|who| who.name() == event_target_value(&event))
+    };
+    let choose_fault = move |event| {
+        if let Some(fault) = Fault::ALL
+            .into_iter()
+            .find(|fault| fault.name() == event_target_value(&event))
+        {
+            set_up.write().fault = fault;
+        }
+    };
+    let number = move |label,
+                       hook: &'static str,
+                       unit: &str,
+                       field: fn(&mut SetUp) -> &mut u64,
+                       parse: fn(&str) -> Result<u64, String>| {
+        let apply = move |typed: String| async move {
+            *field(&mut set_up.write()) = parse(&typed).map_err(ApiError::bad_argument)?;
+            Ok(String::new())
+        };
+        view! { <NumberField label hook unit=unit.to_owned() value=Memo::new(move |_| field(&mut set_up.get()).to_string()) apply /> }
+    };
+    view! {
+        <div class="failure">
+            <select data-testid="measure-who" aria-label="Who fails" on:change=choose_who>
+                {subjects.map(|(who, label)| view! { <option value=who.map_or(SetUp::BY_HAND, Who::name) prop:selected=move || set_up.read().who == who>{label}</option> })}
+            </select>
+            <select data-testid="measure-fault" aria-label="Fault" hidden=is_by_hand on:change=choose_fault>
+                {Fault::ALL.map(|fault| view! { <option value=fault.name() prop:selected=move || set_up.read().fault == fault>{words::verb(fault)}</option> })}
+            </select>
+        </div>
+        <p class="hint" data-testid="measure-meaning">{move || words::meaning(if is_by_hand.get() { Fault::ClosedTab } else { set_up.read().fault })}</p>
+        <Show when=move || !is_by_hand.get() fallback=|| view! { <div class="setting"></div> }>
+            <Show when=move || set_up.read().fault == Fault::SlowDisk>{number("Delay of each disk write", "measure-disk-delay", "ms", |set_up| &mut set_up.delay_ms, disk_delay_ms)}</Show>
+            {number("Trials", "measure-trials", "", |set_up| &mut set_up.trials, |typed| whole(typed, number::COUNT, &TRIALS))}
+        </Show>
+    }
+}
+
+/// Unlike in *Settings*, the timeout stays, so that only one condition changes.
+#[component]
+fn BehaviourField(measuring: Measuring) -> impl IntoView {
+    let (controls, action) = (measuring.controls, ActionStatus::keeping());
+    let current = Memo::new(move |_| controls.editable.read().behaviour());
+    let choose = move |event| {
+        if let Some(behaviour) = Behaviour::ALL
+            .into_iter()
+            .find(|behaviour| behaviour.name() == event_target_value(&event))
+        {
+            action.run(
+                controls.configure(
+                    controls
+                        .editable
+                        .get_untracked()
+                        .change_only_behaviour(behaviour),
+                ),
+            );
+        }
+    };
+    view! {
+        <div class="setting conditions">
+            <label>
+                <span>"Nodes behave like"</span>
+                <select data-testid="measure-behaviour" on:change=choose>
+                    {Behaviour::ALL.map(|behaviour| view! { <option value=behaviour.name() prop:selected=move || current.get() == Some(behaviour)>{behaviour.label()}</option> })}
+                    <option value="" hidden disabled prop:selected=move || current.get().is_none()>"Custom"</option>
+                </select>
+            </label>
+            <ActionMessage action />
+        </div>
+    }
+}
+
+/// Closing this tab would end the measurement, so the leader needs another one.
+#[component]
+fn MoveLeader(measuring: Measuring, shown: Shown) -> impl IntoView {
+    let action = ActionStatus::keeping();
+    let is_here =
+        move || shown.status(|status| status.node(status.leader).is_some_and(|leader| leader.here));
+    let press = move || {
+        action.run(async move {
+            measuring
+                .client
+                .cluster()
+                .measure
+                .move_leader()
+                .await
+                .map(|()| String::new())
+        })
+    };
+    view! {
+        <p class="hint" hidden=move || !is_here()>
+            "The leader runs in this tab, which must stay open. "
+            <button class="link" type="button" data-testid="measure-move" on:click=once_per_click(press)>"Move the leader to another tab"</button>
+        </p>
+        <ActionMessage action />
+    }
+}

@@ -1,0 +1,197 @@
+//! *Measure*: the [`form`] that starts trials, the chart, the [`results`] with a [`table`] for each run, and one [`trial`] in detail.
+
+mod form;
+mod results;
+mod table;
+mod trial;
+
+use std::time::Duration;
+
+use leptos::prelude::*;
+
+use self::form::Form;
+use self::results::Results;
+use crate::cluster::controls::Controls;
+use crate::cluster::timeline::{Timeline, View};
+use crate::experiments::load::Load;
+use crate::experiments::load::speed::Speed;
+use crate::panels::frame::PanelFrame;
+use crate::state::live::{Client, Live};
+use crate::state::navigation::Navigation;
+use crate::state::shown::player::Player;
+use crate::widgets::action::ActionStatus;
+use client::measure::Progress;
+use model::measure::fault::Fault;
+use model::measure::plan::{Plan, Question, SetUp};
+use model::measure::repairs::Repairs;
+use model::speed;
+use view_model::measure::{repairs, words};
+use view_model::navigation::panel::Panel;
+use view_model::timeline::dots::Dots;
+
+/// Drawing takes time from the writes that are measured.
+const DRAW_EVERY: Duration = Duration::from_millis(500);
+
+/// Starts measurements. Cheap to copy.
+#[derive(Clone, Copy)]
+pub struct Measuring {
+    client: Client,
+    controls: Controls,
+    navigation: Navigation,
+    progress: RwSignal<Option<Progress>>,
+    /// What a measurement would repair if it started now.
+    needed_repairs: Memo<Repairs>,
+    set_up: RwSignal<SetUp>,
+    /// The question that is being answered.
+    question: RwSignal<Option<(Question, Fault)>>,
+    action: ActionStatus,
+}
+
+impl Measuring {
+    /// Opens the panel if the page's address has a set-up.
+    pub fn new(client: Client, controls: Controls, live: Live) -> Self {
+        let linked = client
+            .cluster()
+            .page
+            .settings()
+            .measure
+            .filter(|_| client.capabilities().disks);
+        let action = ActionStatus::keeping();
+        let navigation = Navigation::get();
+        if linked.is_some() {
+            navigation.open_panel(Panel::Measure);
+        }
+        // A measurement acts on the present, even if the page shows the past.
+        let needed_repairs = Memo::new(move |_| {
+            let activities = controls.activities.read();
+            // The faults of a running measurement or experiment aren't the visitor's.
+            if activities
+                .iter()
+                .any(|activity| activity.kind.is_exclusive())
+            {
+                return Repairs::default();
+            }
+            Repairs::find(&live.status.read(), &live.faults.read())
+        });
+        Self {
+            client,
+            controls,
+            navigation,
+            progress: live.measuring,
+            needed_repairs,
+            set_up: RwSignal::new(linked.unwrap_or_default()),
+            question: RwSignal::new(None),
+            action,
+        }
+    }
+
+    /// Repeats a failover that a person has just seen. If its fault isn't known, this only opens the panel.
+    pub fn repeat(self, fault: Option<Fault>) {
+        self.navigation.open_panel(Panel::Measure);
+        if let Some(fault) = fault {
+            self.set_up.set(SetUp {
+                fault,
+                ..SetUp::default()
+            });
+            self.ask(Question::Servers, fault);
+        }
+    }
+
+    /// Says which faults a measurement would repair first. Show it beside every control that starts one.
+    pub fn announce_repairs(self, subject: &str) -> Option<String> {
+        repairs::announcement(subject, &self.needed_repairs.read())
+    }
+
+    fn ask(self, question: Question, fault: Fault) {
+        self.start(question.plan(&self.controls.editable.get_untracked(), fault));
+    }
+
+    fn start(self, plan: Plan) {
+        let measure = self.client.cluster().measure;
+        if measure.progress().is_some() {
+            return;
+        }
+        let fault = plan.rows.last().map(|row| row.failure.fault);
+        self.question.set(plan.question.zip(fault));
+        self.action.run(async move {
+            let repairs = !plan.rows.is_empty();
+            let rows = measure.run(&plan, repairs, &|| false).await;
+            self.question.set(None);
+            Ok(words::summary(&rows?))
+        });
+    }
+
+    fn runs(self) -> bool {
+        self.progress.read().is_some()
+    }
+}
+
+#[component]
+pub fn Measure(
+    measuring: Measuring,
+    player: Player,
+    time: View,
+    speed: RwSignal<Option<(speed::Load, speed::Figures)>>,
+) -> impl IntoView {
+    let (
+        Measuring {
+            client, navigation, ..
+        },
+        shown,
+    ) = (measuring, player.shown);
+    let has_trials = shown.capabilities.disks;
+    let is_open = Memo::new(move |_| navigation.panel() == Some(Panel::Measure));
+    let (dots, has_load) = (RwSignal::new(None), RwSignal::new(!has_trials));
+    let draws = Memo::new(move |_| is_open.get() && shown.is_visible.get() && measuring.runs());
+    Effect::new(move |drew: Option<bool>| {
+        let draw = move || {
+            dots.set(
+                Some(client.cluster().measure.trace())
+                    .filter(|trace| trace.now_ms > 0.0)
+                    .as_ref()
+                    .map(Dots::new),
+            )
+        };
+        if draws.get() {
+            if let Ok(timer) = set_interval_with_handle(
+                move || {
+                    if !client.cluster().measure.trace().is_failing_over() {
+                        draw()
+                    }
+                },
+                DRAW_EVERY,
+            ) {
+                on_cleanup(move || timer.clear());
+            }
+        } else if !is_open.get() || has_load.get() {
+            dots.set(None);
+        } else if drew == Some(true) {
+            draw();
+        }
+        draws.get()
+    });
+    let toggle_load = move |event: leptos::ev::MouseEvent| {
+        has_load.update(|has| *has = !*has);
+        let button = event_target::<web_sys::Element>(&event);
+        request_animation_frame(move || button.scroll_into_view());
+    };
+    let title = view! { <p class="title">{if has_trials { "What does a failure cost?" } else { "Measure" }}</p> };
+    view! {
+        <PanelFrame panel=Panel::Measure viewing=shown.viewing tabs=title.into_any()>
+            <div class="set-up" class:running=move || measuring.runs()>
+                {has_trials.then(|| view! {
+                    <Form measuring shown />
+                    <div class="part">
+                        <button class="quiet disclose" type="button" data-testid="load-open" aria-controls="load" aria-expanded=move || has_load.get().to_string()
+                            on:click=toggle_load>"Load and speed test"</button>
+                    </div>
+                })}
+                <div id="load" hidden=move || !has_load.get()><Load client /><Speed client measured=speed /></div>
+            </div>
+            <div class="results">
+                <Timeline player time dots />
+                <Show when=move || has_trials && is_open.get()><Results measuring /></Show>
+            </div>
+        </PanelFrame>
+    }
+}

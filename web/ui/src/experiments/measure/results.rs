@@ -1,0 +1,148 @@
+//! All runs, each with its answer. The newest is open, and older ones are folded.
+
+use leptos::prelude::*;
+
+use super::Measuring;
+use super::table::RowTable;
+use crate::cluster::controls::question::Question;
+use crate::widgets::action::{ActionMessage, ActionStatus};
+use crate::widgets::focus::focus_first;
+use crate::widgets::highlight;
+use crate::widgets::input::once_per_click;
+use crate::widgets::save::save_text;
+use crate::widgets::size::is_phone;
+use client::measure::rows;
+use model::measure::row::RowId;
+use view_model::measure::files;
+use view_model::measure::group::Group;
+
+#[component]
+pub fn Results(measuring: Measuring) -> impl IntoView {
+    let changed = Trigger::new();
+    let listener = window_event_listener_untyped("storage", move |_| changed.notify());
+    on_cleanup(move || listener.remove());
+    let all = Memo::new(move |_| {
+        changed.track();
+        measuring.progress.track();
+        rows::list()
+    });
+    let groups = Memo::new(move |_| Group::all(&all.read()));
+    let runs = Memo::new(move |_| measuring.runs());
+    keep_in_view(runs);
+    let delete = Callback::new(move |id| {
+        rows::delete(id);
+        changed.notify();
+        focus_first("#runs");
+    });
+    let is_asking = RwSignal::new(false);
+    let answer = Callback::new(move |is_confirmed| {
+        is_asking.set(false);
+        if is_confirmed {
+            all.get_untracked()
+                .iter()
+                .for_each(|row| delete.run(row.id()));
+        }
+    });
+    let is_empty = move || all.read().is_empty();
+    view! {
+        <div class="scroll" id="runs" role="group" aria-label="Results" tabindex="-1">
+            <p class="hint" hidden=move || !is_empty() || runs.get()>"No trials yet. Press Start, or choose a question."</p>
+            <For each=move || Vec::from_iter(groups.read().iter().map(|group| group.id)) key=|id| *id let:id><Run id groups measuring delete /></For>
+            <div class="all-runs" hidden=is_empty>
+                <Show when=move || groups.read().get(1).is_some()><Save label="Save all" hook="save-all" groups /></Show>
+                <button class="quiet" type="button" data-testid="delete-rows" class:idle=runs on:click=move |_| is_asking.set(true)>"Clear…"</button>
+            </div>
+            <Show when=move || is_asking.get()><Question text="Delete all rows?".to_owned() verb="Delete" hook="rows" answer /></Show>
+        </div>
+    }
+}
+
+/// Scrolls to the newest run when it begins. On a phone, the form returns above it when it ends.
+fn keep_in_view(runs: Memo<bool>) {
+    Effect::new(move |ran: Option<bool>| {
+        if runs.get() {
+            highlight::all("#measure :is(.content, .scroll)")
+                .iter()
+                .for_each(|part| part.set_scroll_top(0));
+        } else if ran == Some(true) && is_phone() {
+            request_animation_frame(|| {
+                highlight::all("#measure:not(:has(.start .bad)) #runs")
+                    .iter()
+                    .for_each(|runs| runs.scroll_into_view())
+            });
+        }
+        runs.get()
+    });
+}
+
+#[component]
+fn Run(
+    id: u64,
+    groups: Memo<Vec<Group>>,
+    measuring: Measuring,
+    delete: Callback<RowId>,
+) -> impl IntoView {
+    let group = Memo::new(move |_| {
+        groups
+            .read()
+            .iter()
+            .find(|group| group.id == id)
+            .cloned()
+            .unwrap_or_default()
+    });
+    let is_newest = Memo::new(move |_| groups.read().first().is_some_and(|group| group.id == id));
+    let is_open = RwSignal::new(is_newest.get_untracked());
+    Effect::new(move |_| is_open.set(is_newest.get()));
+    let runs = Memo::new(move |_| {
+        measuring
+            .controls
+            .activities
+            .read()
+            .iter()
+            .any(|activity| activity.id.0 == id)
+    });
+    // A rank test that is repeated after each trial would find differences too often.
+    let answer = move || {
+        let group = group.read();
+        if runs.get() && group.rows.iter().all(|row| !row.by_hand) {
+            "The answer comes after the last trial.".to_owned()
+        } else {
+            group.answer.clone()
+        }
+    };
+    view! {
+        <article class="measured" data-testid="group">
+            <div class="head">
+                <h3><button class="bare disclose" type="button" data-testid="group-title" aria-expanded=move || is_open.get().to_string()
+                    on:click=move |_| is_open.update(|is_open| *is_open = !*is_open)>{move || group.read().title.clone()}</button></h3>
+                <span class="count">{move || group.read().conditions.join(", ")}</span>
+            </div>
+            <p  data-testid="group-answer">{answer}</p>
+            <Show when=move || is_open.get()>
+                <RowTable group runs delete><Save label="Save" hook="save" groups=Memo::new(move |_| vec![group.get()]) /></RowTable>
+            </Show>
+        </article>
+    }
+}
+
+#[component]
+fn Save(label: &'static str, hook: &'static str, groups: Memo<Vec<Group>>) -> impl IntoView {
+    let action = ActionStatus::passing();
+    let button = move |name: &'static str,
+                       extension: &'static str,
+                       write: fn(&[Group]) -> String| {
+        let press = move || {
+            action.run_anyway(std::future::ready(save_text(
+                &format!("tabraft-measurements.{extension}"),
+                write(&groups.read_untracked()),
+            )))
+        };
+        view! { <button type="button" data-testid=format!("{hook}-{extension}") aria-label=format!("{label}: {name}") on:click=once_per_click(press)>{name}</button> }
+    };
+    view! {
+        <div class="save">
+            <ActionMessage action hook="rows-told" />
+            {label}{button("CSV", "csv", files::csv)}{button("Markdown", "md", files::markdown)}{button("SVG", "svg", files::svg)}
+        </div>
+    }
+}

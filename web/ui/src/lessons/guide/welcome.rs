@@ -1,0 +1,181 @@
+//! What the guide shows without an experiment: a welcome or the link's question, and remarks on what has just happened.
+
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+
+use super::leave::follow_link;
+use super::{GuideState, exercises};
+use crate::cluster::controls::Controls;
+use crate::cluster::controls::windows::SideBySide;
+use crate::state::live::Client;
+use crate::state::navigation::Navigation;
+use crate::state::shown::Shown;
+use crate::state::shown::marked::Marked;
+use crate::widgets::action::{ActionMessage, ActionStatus};
+use crate::widgets::input::is_touch_screen;
+use crate::widgets::program::Later;
+use client::page::reload::is_reload;
+use model::refusal;
+use model::settings::Settings;
+use view_model::navigation::open::{Layer, Menu};
+use view_model::summary::Summary;
+
+/// The experiment that the button starts, and its label: with several tabs, and in one.
+const FIRST: [(&str, &str); 2] = [
+    ("close-tab", "Try it: lose a tab, keep the data"),
+    ("leader-crash", "Try it: lose a node, keep the data"),
+];
+/// How many refusals are explained at once.
+const REFUSALS_MAX: usize = 3;
+
+#[component]
+pub fn Welcome(
+    client: Client,
+    controls: Controls,
+    guide: GuideState,
+    shown: Shown,
+    summary: Memo<Summary>,
+    settings: Settings,
+    /// The link's question is about no other cluster.
+    has_opened_link: Memo<bool>,
+    marked: Marked,
+) -> impl IntoView {
+    let navigation = Navigation::get();
+    // Phones and tablets freeze hidden tabs, and with them their nodes.
+    let (first, label) = FIRST[usize::from(!shown.capabilities.disks || is_touch_screen())];
+    let action = ActionStatus::passing().until_any_action();
+    let has_question = !settings.question.is_empty();
+    let is_exercise = move || has_question || shown.is_paper.get();
+    let hint = Memo::new(move |_| {
+        let hint = summary
+            .read()
+            .hint
+            .filter(|_| !shown.is_past() && !is_exercise() && !controls.is_measuring())?;
+        Some(format!("Try this: {}", hint.sentence()))
+    });
+    let title = move || {
+        // The past may have had other rules.
+        if shown.has_only_paper_rules.get() && !shown.is_past() {
+            "Raft as in the paper"
+        } else {
+            "A Raft cluster in your browser"
+        }
+    };
+    let advice = move || match shown.simulation(|moment| !moment.plays) {
+        true if shown.simulation(|moment| !moment.violation.is_empty()) => "",
+        true => {
+            "Time stands still. Click a node to time it out, or a message to deliver it. ▶ lets time pass."
+        }
+        false if shown.is_paper.get() => "Click a node or a message to see its fields.",
+        false => "",
+    };
+    let form = move |it: Menu, label: &'static str| {
+        view! { <button class="opens-form" type="button" data-testid=Layer::Menu(it).opener().test_id() aria-haspopup="dialog" on:click=move |_| navigation.toggle_menu(it)>{label}</button> }
+    };
+    let has_started_over = shown.capabilities.time && is_reload();
+    let copied = Some(settings.simulation.copy).filter(|name| !name.is_empty());
+    view! {
+        <div class="welcome" class:brief=move || !is_exercise() && !shown.capabilities.time>
+            <div class="page" tabindex=move || (is_exercise() || hint.read().is_some()).then_some("0")>
+                {has_question.then_some(move || has_opened_link.get().then(|| view! { <Question question=settings.question.clone() answer=settings.answer.clone() /> }))}
+                <h2 class="intro" hidden=has_question>{title}</h2>
+                <p class="intro" hidden=is_exercise>
+                    "Raft keeps copies of your data in agreement, even when a machine fails. "{shown.capabilities.words.nodes}
+                </p>
+                <div class="offers" hidden=is_exercise>
+                    <button class="primary main" type="button" data-testid="guide-me" on:click=move |_| guide.open(Some(first.to_owned()), true)>
+                        {label}
+                    </button>
+                    <SideBySide controls action hook="side-by-side" />
+                    <a class="button" data-testid="story" href="?story=raft" target="_blank" rel="noopener" on:click=move |event| follow_link(&event, client, guide, shown)>
+                        "New to Raft? Start from zero"
+                    </a>
+                </div>
+                <p class="intro advice" class:hint=has_question hidden=move || advice().is_empty()>{advice}</p>
+                <p class="hint" data-testid="reloaded" hidden=!has_started_over>"The simulation started over when this page was reloaded."</p>
+                <div class="asides">
+                    <ActionMessage action hook="welcome-told" />
+                    <p class="hint" data-testid="hint">{hint}</p>
+                    <Later><Remarks shown marked /></Later>
+                </div>
+                {copied.map(|name| view! {
+                    <p class="hint">
+                        <span hidden=move || !shown.simulation(|moment| moment.is_copy)>
+                            "This is a copy. Your real cluster keeps its data. "
+                        </span>
+                        <a class="real-cluster" data-testid="real-cluster" href=format!("?cluster={name}")>"Back to the real cluster"</a>
+                    </p>
+                })}
+            </div>
+            <Show when=move || (is_exercise() || shown.capabilities.time) && !shown.viewing.get()>
+                <div class="exercise">{form(Menu::Logs, "Edit logs")}{form(Menu::Question, "Set a question")}
+                    {(has_question && shown.capabilities.time).then(|| view! {
+                        <button type="button" data-testid="start-over" title="Opens the link again, with its own logs and settings" on:click=|_| _ = window().location().reload()>"Start over"</button>
+                    })}
+                </div>
+            </Show>
+        </div>
+    }
+}
+
+#[component]
+fn Question(question: String, answer: String) -> impl IntoView {
+    let asked = question.clone();
+    let finish = move |_| spawn_local(exercises::finish(asked.clone()));
+    view! {
+        <h2>"This link's question"</h2>
+        <p class="typed" dir="auto" data-testid="question">{question}</p>
+        {(!answer.is_empty()).then(|| view! {
+            <details><summary data-testid="show-answer" on:click=finish>"Show its answer"</summary><p class="typed" dir="auto" data-testid="answer">{answer}</p></details>
+        })}
+    }
+}
+
+#[component]
+fn Remarks(shown: Shown, marked: Marked) -> impl IntoView {
+    let differences = Memo::new(move |_| {
+        let all = if shown.is_visible.get() && !shown.is_paper.get() {
+            shown.differences()
+        } else {
+            Vec::new()
+        };
+        Vec::from_iter(all.into_iter().map(|(difference, node)| {
+            (
+                format!("{difference:?} {{ node: {node} }}"),
+                difference.sentence(node),
+            )
+        }))
+    });
+    let refusals =
+        Memo::new(move |_| {
+            Vec::from_iter(marked.standing.get().iter().take(REFUSALS_MAX).map(
+                |(node, refused)| {
+                    (
+                        format!("Refuses {{ node: {node}, refused: {refused:?} }}"),
+                        refusal::sentence(*node, refused),
+                    )
+                },
+            ))
+        });
+    let list = |title: &'static str, hook: &'static str, sentences: Memo<Vec<(String, String)>>| {
+        move || {
+            (!sentences.read().is_empty()).then(|| {
+                let (claims, sentences): (Vec<_>, Vec<_>) = sentences.get().into_iter().unzip();
+                view! {
+                    <div class="remarks" data-testid=hook data-claims=claims.join(", ") tabindex="0" role="note">
+                        <b>{title}</b>
+                        {sentences.into_iter().map(|sentence| view! { <p>{sentence}</p> }).collect_view()}
+                    </div>
+                }
+            })
+        }
+    };
+    (
+        list(
+            "Beyond basic Raft: see Settings",
+            "differences",
+            differences,
+        ),
+        list("Why requests were refused", "refusals", refusals),
+    )
+}

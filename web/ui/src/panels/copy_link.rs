@@ -1,0 +1,71 @@
+//! The button that copies a link to a cluster like this one.
+
+use js_sys::Promise;
+use leptos::prelude::*;
+use wasm_bindgen::prelude::*;
+use wasm_bindgen_futures::JsFuture;
+
+use crate::state::live::Client;
+use crate::widgets::action::{ActionStatus, Said};
+use client::page::address;
+
+#[wasm_bindgen]
+extern "C" {
+    #[wasm_bindgen(js_namespace = ["navigator", "clipboard"], js_name = writeText, catch)]
+    fn write_text(text: &str) -> Result<Promise, JsValue>;
+}
+
+/// What people should know before they pass the link on.
+pub fn about_link(client: Client) -> String {
+    let local =
+        address::other_name().map(|_| " It only opens on this machine, while this server runs.");
+    format!(
+        "{}{}",
+        client.capabilities().words.link,
+        local.unwrap_or_default()
+    )
+}
+
+/// Copies the link and also shows it, because a browser may refuse to copy.
+pub async fn copy(link: String) -> Said {
+    let copied = match write_text(&link) {
+        Ok(copying) => JsFuture::from(copying).await.is_ok(),
+        Err(_) => false,
+    };
+    let sentence = if copied { "Copied:" } else { "Copy this link:" };
+    let warning =
+        (link.len() > address::LINK_MAX).then_some("Mail and chats may cut a link this long. ");
+    Said {
+        sentence: format!("{}{sentence}", warning.unwrap_or_default()),
+        link: Some((link.clone(), link)),
+        entry: None,
+        next: None,
+        is_unchanged: false,
+    }
+}
+
+#[component]
+pub fn CopyLink(
+    client: Client,
+    /// The open experiment.
+    experiment: RwSignal<Option<String>>,
+    action: ActionStatus,
+    hook: &'static str,
+    /// Whether the result includes [`about_link`], because there is no room for it beside the button.
+    #[prop(optional)]
+    explains: bool,
+) -> impl IntoView {
+    let share = move |_| {
+        let experiment = experiment.get_untracked();
+        let cluster = client.cluster();
+        action.run_anyway(async move {
+            let link = cluster.kind.link(experiment.as_deref()).await?;
+            let mut said = copy(link).await;
+            if explains {
+                said.sentence = format!("{} {}", about_link(client), said.sentence);
+            }
+            Ok(said)
+        });
+    };
+    view! { <button type="button" data-testid=hook title=about_link(client) on:click=share>"Copy a link to this"</button> }
+}

@@ -1,0 +1,121 @@
+//! What a person can take away or delete: the data and this run as files, a link to a cluster like this
+//! one, and everything that tabraft stores in this browser.
+
+mod kept;
+pub mod moving;
+pub mod open;
+pub mod reset;
+mod restore;
+
+use leptos::html;
+use leptos::prelude::*;
+
+use self::kept::Kept;
+use self::open::files_of;
+use self::restore::Restore;
+use crate::panels::copy_link::{CopyLink, about_link};
+use crate::state::live::Client;
+use crate::widgets::action::{ActionMessage, ActionStatus, Said};
+use crate::widgets::input::once_per_click;
+use crate::widgets::progress::Working;
+use crate::widgets::save;
+use crate::widgets::time::time_of_day;
+use browser::clock;
+use model::Work;
+use view_model::history::History;
+use view_model::navigation::control::Control;
+
+/// Saves the cluster's data, and restores it as a new cluster.
+#[component]
+pub fn ClusterFiles(client: Client, work: RwSignal<Option<Work>>) -> impl IntoView {
+    let action = ActionStatus::keeping();
+    view! {
+        <div class="item" role="group" aria-labelledby="data-title">
+            <h3 id="data-title">"The data"</h3>
+            <p class="hint">"Saves all keys and values as a file."</p>
+            <div class="acts">
+                <button type="button" data-testid="export" aria-disabled=move || action.disabled()
+                    on:click=once_per_click(move || action.run(save::save(client.cluster(), None)))>
+                    "Save snapshot"
+                </button>
+            </div>
+            <ActionMessage action hook="cluster-told" />
+            <Working work />
+            <Kept client />
+        </div>
+        <div class="item" role="group" aria-labelledby="restore-title">
+            <h3 id="restore-title">"Restore"</h3>
+            <Restore client />
+        </div>
+    }
+}
+
+#[component]
+pub fn Runs(client: Client, history: StoredValue<History>) -> impl IntoView {
+    let action = ActionStatus::keeping();
+    let file = NodeRef::<html::Input>::new();
+    let save =
+        once_per_click(move || action.run(async move { save::save_run(&client.cluster()).await }));
+    let choose = move |_| {
+        if let Some(input) = file.get_untracked() {
+            // So that the same file can be chosen again.
+            input.set_value("");
+            input.click();
+        }
+    };
+    let open = move |_| {
+        let chosen = file
+            .get_untracked()
+            .map_or_else(Vec::new, |input| files_of(&input));
+        if chosen.is_empty() {
+            return;
+        }
+        let cluster = client.cluster();
+        action.run_anyway(async move {
+            open::open(&cluster, &chosen).await?;
+            Ok(Said::from("The run is shown.".to_owned()))
+        });
+    };
+    // Clears messages about a saved run once it is closed.
+    Effect::new(move |before: Option<bool>| {
+        let viewing = action.is_refused();
+        if before == Some(true) && !viewing {
+            action.clear();
+        }
+        viewing
+    });
+    let since = history.with_value(|h| h.first_ms());
+    let since = time_of_day(since.unwrap_or_else(clock::wall_ms));
+    view! {
+        <div class="item" role="group" aria-labelledby="runs-title">
+            <h3 id="runs-title">"This run"</h3>
+            <p class="hint">
+                {format!("Saves what this page has seen since {since}, including keys and values.")}
+            </p>
+            <p class="hint">
+                "You can also open or drop the run of another Raft to check it."
+            </p>
+            <div class="acts">
+                <button type="button" data-testid="save-run" on:click=save
+                    aria-disabled=move || action.disabled()>"Save this run"</button>
+                <button type="button" data-testid=Control::OpenRun.test_id() on:click=choose>"Open a run"</button>
+                <input type="file" multiple hidden data-testid="run-file" aria-label="A saved run"
+                    node_ref=file on:change=open />
+            </div>
+            <ActionMessage action hook="run-told" />
+        </div>
+    }
+}
+
+#[component]
+pub fn Link(client: Client, experiment: RwSignal<Option<String>>) -> impl IntoView {
+    let action = ActionStatus::keeping();
+    view! {
+        <div class="item" role="group" aria-labelledby="link-title">
+            <h3 id="link-title">"A link"</h3>
+            <p class="hint">{about_link(client)}</p>
+            <div class="acts"><CopyLink client experiment action hook="share" /></div>
+            <ActionMessage action hook="share-told" />
+        </div>
+    }
+}

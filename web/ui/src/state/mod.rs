@@ -1,0 +1,12 @@
+//! The signals that views draw from. Nothing here draws anything.
+//!
+//! - [`live`]: the cluster as it is now, and its client
+//! - [`shown`]: the moment that is shown, and nothing else. Its `player` chooses that moment.
+//! - [`navigation`]: what is open, highlighted or announced; [`replay`]: slow motion
+//! - [`choice`]: which node a form asks
+
+pub mod choice;
+pub mod live;
+pub mod navigation;
+pub mod replay;
+pub mod shown;
