@@ -74,6 +74,7 @@ pub mod refusal;
 pub mod report;
 pub mod reset;
 pub mod revival;
+pub mod set_up;
 pub mod settings;
 pub mod simulated;
 pub mod speed;

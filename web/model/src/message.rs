@@ -340,14 +340,6 @@ fn reply_content(replies: &[Reply]) -> Option<Content> {
     Some((MessageKind::Client, Some(agrees), entries, label.to_owned()))
 }
 
-/// At most `max` characters, and an ellipsis if there are more.
-pub fn shortened(text: &str, max: usize) -> String {
-    match text.char_indices().nth(max) {
-        Some((end, _)) => format!("{}…", &text[..end]),
-        None => text.to_owned(),
-    }
-}
-
 #[test]
 fn a_failed_write_is_not_answered_with_done() {
     let outcomes = [

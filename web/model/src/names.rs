@@ -1,7 +1,7 @@
 //! The names of channels, locks and databases, by which the tabs of an origin find each other.
 
-use crate::activity::ActivityId;
-use crate::simulated::PLACE;
+/// Where the nodes of a simulation run, in place of a tab's name.
+pub const PLACE: &str = "simulation";
 
 /// Identifies a tab: its name, a dash, and a random number that is chosen when it opens.
 pub type TabId = String;
@@ -121,7 +121,7 @@ pub fn window(cluster: &str, node: u64) -> String {
 }
 
 /// Held while an activity runs. Other tabs wait for it, to learn of its end.
-pub fn activity_lock(cluster: &str, (began_ms, tab): &ActivityId) -> String {
+pub fn activity_lock(cluster: &str, (began_ms, tab): &(u64, TabId)) -> String {
     format!("tabraft:{cluster}:activity:{began_ms}:{tab}")
 }
 

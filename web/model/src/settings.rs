@@ -22,9 +22,9 @@ pub use self::rules::{RULE_NAMES, SlowLinks};
 pub use self::table::{ALL, Setting, Values};
 use crate::LinkFault;
 use crate::logs::Logs;
-use crate::measure::plan::SetUp;
 use crate::puzzle::Position;
-use crate::simulated::SLOW;
+use crate::set_up::SetUp;
+use crate::status::NODES_MAX;
 use crate::story::StoryLink;
 
 /// When a disk write counts as complete.
@@ -213,8 +213,8 @@ impl Default for Settings {
 
 /// The largest seed of a scenario. JavaScript can't represent larger numbers exactly.
 const SCENARIO_MAX: u64 = (1 << 53) - 1;
-/// The most nodes with which a cluster can begin.
-pub const NODES_MAX: u64 = 9;
+/// Up to this speed of a simulation, people can follow single events, so it lists them.
+pub const SLOW: f64 = 0.1;
 const CLUSTER_NAME_MAX: usize = 64;
 /// The most characters in a question, and in its answer.
 pub const QUESTION_MAX: usize = 1_000;
@@ -396,8 +396,8 @@ impl Settings {
             "crashed" => self.simulation.crashed = node_ids(value)?,
             "paused" => self.simulation.paused = node_ids(value)?,
             "cut" => self.simulation.cut = directions(value)?,
-            "question" => self.question = crate::message::shortened(value.trim(), QUESTION_MAX),
-            "answer" => self.answer = crate::message::shortened(value.trim(), QUESTION_MAX),
+            "question" => self.question = crate::command::shortened(value.trim(), QUESTION_MAX),
+            "answer" => self.answer = crate::command::shortened(value.trim(), QUESTION_MAX),
             "endpoints" => self.endpoints = endpoints(value)?,
             "host" => self.host = hosting(value)?,
             // A dot at the end belongs to the sentence around the link, not to the name.

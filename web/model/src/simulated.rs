@@ -10,6 +10,7 @@ use tabraft::sim::meddling::Meddling;
 use crate::change::{Conditions, Live};
 use crate::message::Message;
 use crate::puzzle::{GameView, Move, Position};
+use crate::settings::SLOW;
 use crate::story::Script;
 use crate::story::scene::Scene;
 use crate::turn::AsOf;
@@ -21,14 +22,8 @@ pub const CHANNEL: &str = "simulation";
 /// The identity of every simulated cluster, as in `make sim`.
 pub const IDENTITY: u64 = 0xc1;
 
-/// Where the nodes run, in place of a tab's name.
-pub const PLACE: &str = "simulation";
-
 /// How long people postpone an event if they don't say otherwise, in milliseconds.
 pub const DELAY_MS: u64 = 100;
-
-/// Up to this speed, people can follow single events, so the simulation lists them.
-pub const SLOW: f64 = 0.1;
 
 /// What the page calls the cluster, and when it began. This doesn't influence the run.
 #[derive(Clone, Debug, Serialize, Deserialize)]

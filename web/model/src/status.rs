@@ -9,6 +9,9 @@ use crate::preview::Preview;
 use crate::turn::AsOf;
 use crate::{Code, DiskFault, DiskFaultKind};
 
+/// The most nodes with which a cluster can begin.
+pub const NODES_MAX: u64 = 9;
+
 /// The state of a node's host, independent of its Raft role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]

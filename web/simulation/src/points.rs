@@ -10,10 +10,10 @@ use tabraft::wire::{Address, Envelope, NodeId};
 use super::stage::Stage;
 use model::host::recorder::{Recorder, is_for};
 use model::message::{CLIENT, Message};
+use model::names::PLACE;
 use model::point::{Ending, Point, What};
 use model::protocol::TabMessage;
 use model::report::occurrence_of;
-use model::simulated::PLACE;
 use model::turn::Stamp;
 use model::{FaultyLink, LinkFault, State};
 

@@ -13,8 +13,9 @@ use crate::port;
 use model::FaultyLink;
 use model::change::{Change, Live};
 use model::protocol::{Action, NodeCommand};
-use model::settings::{NODES_MAX, Settings};
+use model::settings::Settings;
 use model::simulated::Start;
+use model::status::NODES_MAX;
 
 /// How long a saved run may take to repeat, in milliseconds.
 const PATIENCE_MS: f64 = 30_000.0;

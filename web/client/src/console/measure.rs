@@ -6,7 +6,8 @@ use web_sys::AbortSignal;
 use super::Api;
 use super::results::plain;
 use model::measure::fault::{Failure, Fault, Who};
-use model::measure::plan::{DEFAULT_TRIALS, Plan, Planned, TRIALS};
+use model::measure::plan::{Plan, Planned};
+use model::set_up::{DEFAULT_TRIALS, TRIALS};
 use model::{ApiError, DiskFault};
 
 pub fn install(api: &Api) {

@@ -9,7 +9,7 @@ use super::results::{file, number, object};
 use crate::control::{Control, snapshots};
 use model::ApiError;
 use model::membership::{self, Goal};
-use model::settings::NODES_MAX;
+use model::status::NODES_MAX;
 
 const ADD: Options = Options {
     decisive: &["learner"],

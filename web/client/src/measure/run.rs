@@ -26,11 +26,12 @@ use model::event::EventCode;
 use model::ledger::writes::Writes;
 use model::measure::conditions::Conditions;
 use model::measure::fault::{Failure, Target};
-use model::measure::plan::{Plan, Planned, TRIALS};
+use model::measure::plan::{Plan, Planned};
 use model::measure::row::{Discarded, Ending, Row};
 use model::measure::trial::{GIVE_UP_TIMEOUTS, TrialResult, WRITE_EVERY_MS};
 use model::measure::undo::Undo;
 use model::protocol::{CommandResult, NodeCommand};
+use model::set_up::TRIALS;
 use model::{ApiError, CallOptions, Change, Code, Update};
 
 /// If the timer's worker doesn't run, the page's own timer ends the trials, which then don't count.

@@ -3,7 +3,7 @@
 use tabraft::client::{DATA_BYTES_MAX, Error, RequestKind};
 
 use super::ClusterState;
-use crate::simulated::PLACE;
+use crate::names::PLACE;
 use crate::{ApiError, Code, State};
 
 /// A node that has sent no status for this long is the reason for a timeout, in milliseconds.

@@ -4,8 +4,8 @@
 use super::header::take_header;
 use super::line::{Line, NODE_WORDS, ROLE_WORDS, has_word, numbered};
 use super::split::{self, is_blank, number, unwrapped};
-use crate::message::shortened;
-use crate::settings::NODES_MAX;
+use crate::command::shortened;
+use crate::status::NODES_MAX;
 
 const TEXT_MAX: usize = 4_000;
 const ENTRIES_MAX: usize = 40;

@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 
 use super::conditions::Conditions;
 use super::fault::{Failure, Fault, Target, Who};
-use super::plan::{Question, SetUp};
+use super::plan::Question;
 use super::row::{Discarded, Outcome, Row};
 use super::trace::Trace;
 use super::trial::{Observed, Output, Trial};
+use crate::set_up::SetUp;
 use crate::settings::Settings;
 use crate::{FaultyLink, LinkFault, NodeStatus, Role, State, Status};
 

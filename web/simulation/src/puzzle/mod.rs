@@ -23,7 +23,7 @@ use self::list::{ALL, Puzzle};
 use self::words::{Visible, describe};
 use super::board::Board;
 use super::stage::Stage;
-use model::message::shortened;
+use model::command::shortened;
 use model::puzzle::{GameView, Move, Position, parse};
 
 impl Board for Stage {

@@ -5,7 +5,7 @@ use tabraft::wire::{Answer, Read};
 
 use super::player::Player;
 use crate::board::nodes;
-use model::message::shortened;
+use model::command::shortened;
 use model::story::scene::Choice;
 use model::word;
 

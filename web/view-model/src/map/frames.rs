@@ -2,7 +2,7 @@
 
 use super::hull::Hull;
 use super::ring::{Area, Ring};
-use model::simulated::PLACE;
+use model::names::PLACE;
 
 /// Where a node runs, or ran last.
 #[derive(Clone, Debug, Default, PartialEq)]

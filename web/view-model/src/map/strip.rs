@@ -2,7 +2,7 @@
 
 use crate::text::invisible;
 use model::command::key_end;
-use model::message::shortened;
+use model::command::shortened;
 use model::preview::Preview;
 
 #[derive(Clone, Debug, Default, PartialEq)]

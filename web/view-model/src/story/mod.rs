@@ -7,7 +7,7 @@ use tabraft::wire::Address;
 
 use crate::map::card::Card;
 use crate::map::ring::{Area, Link, Point, Ring};
-use model::message::shortened;
+use model::command::shortened;
 use model::story::scene::{Fate, Frame, MessageView};
 use model::story::{Story, StoryLink};
 

@@ -7,8 +7,9 @@ use crate::control::Control;
 use crate::data::Data;
 use browser::clock::{self, ticking_ms, wall_ms};
 use model::cluster::{ClusterRecord, ClusterState};
+use model::names::PLACE;
 use model::notice::Cause;
-use model::simulated::{IDENTITY, Jump, PLACE};
+use model::simulated::{IDENTITY, Jump};
 use model::{Change, FaultyLink, NodeStatus, Update, merged};
 use storage::registry::record::keep_unstored;
 

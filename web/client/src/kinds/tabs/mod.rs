@@ -23,7 +23,8 @@ use browser::frame;
 use model::event::Occurrence;
 use model::notice::Cause;
 use model::settings::Durability;
-use model::settings::{Hosting, NODES_MAX, Settings};
+use model::settings::{Hosting, Settings};
+use model::status::NODES_MAX;
 use model::{ApiError, Change, Code};
 use storage::{registry, rotation};
 

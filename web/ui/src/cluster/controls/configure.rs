@@ -2,7 +2,8 @@
 
 use super::Controls;
 use crate::widgets::signal::set_if_changed;
-use model::simulated::{SLOW, ToSimulation};
+use model::settings::SLOW;
+use model::simulated::ToSimulation;
 use model::{ApiError, Change};
 
 impl Controls {

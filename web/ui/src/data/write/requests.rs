@@ -9,8 +9,8 @@ use crate::state::live::Client;
 use crate::state::shown::Shown;
 use model::ApiError;
 use model::command::key_end;
+use model::command::shortened;
 use model::ledger::Ledger;
-use model::message::shortened;
 use view_model::text::bidi::isolated;
 use view_model::text::invisible::plain;
 

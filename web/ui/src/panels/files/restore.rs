@@ -8,7 +8,8 @@ use leptos::web_sys::SubmitEvent;
 use super::open::files_of;
 use crate::state::live::Client;
 use crate::widgets::action::{ActionMessage, ActionStatus, Said};
-use model::settings::{NODES_MAX, cluster_name};
+use model::settings::cluster_name;
+use model::status::NODES_MAX;
 use view_model::text::figures;
 use view_model::text::number::{self, COUNT};
 

@@ -3,7 +3,8 @@
 use tabraft::check::trace::{Call, CallKind, Fate, Told};
 
 use super::Reader;
-use model::message::{Message, MessageKind, entries_label, shortened};
+use model::command::shortened;
+use model::message::{Message, MessageKind, entries_label};
 use model::point::{Point, What};
 use model::turn::Stamp;
 
