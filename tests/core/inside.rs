@@ -1,7 +1,7 @@
 //! Compares the picture of a node's memory and disk with the simulated node, its disk, and what a
 //! replay of that disk gives. `crash_points.rs` does this around every crash.
 
-use model::inside::{DiskPage, DiskQuery, Memory, PAIRS_MAX, Pair};
+use model::worker::inside::{DiskPage, DiskQuery, Memory, PAIRS_MAX, Pair};
 use tabraft::kv::{Command, Op, Store};
 use tabraft::node::Input;
 use tabraft::sim::World;

@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 
 use base64::prelude::{BASE64_STANDARD, Engine};
 use model::archive::{Head, is_damaged, remains};
-use model::ledger::Ledger;
-use model::measure::row::Row;
+use model::experiments::ledger::Ledger;
+use model::experiments::measure::row::Row;
 use serde_json::Value;
 use tabraft::check::edn::read;
 use tabraft::check::linear::{Verdict, check};

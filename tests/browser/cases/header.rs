@@ -1,6 +1,6 @@
 //! Reads the status line and the notices as the page's own types. A check of a fact that no longer exists doesn't compile.
 
-use model::notice::Cause;
+use model::api::notice::Cause;
 use tabraft_browser_tests::prelude::*;
 use view_model::summary::{Absence, Claim};
 

@@ -1,4 +1,4 @@
-//! The one guard of measurements, experiments, loads and speed tests. [`model::activity`] says which may run together.
+//! The one guard of measurements, experiments, loads and speed tests. [`model::settings::activity`] says which may run together.
 //!
 //! Each activity holds a lock of its own. Its conditions (temporary settings) are never stored, and end with that lock
 //! in every tab, so they need no undo.
@@ -14,10 +14,10 @@ use crate::page::experiment_note::unfinished_experiment;
 use crate::state::PageState;
 use browser::clock::{wall_ms, within};
 use browser::lock::{self, Held, Mode};
-use model::activity::{ActivityId, Kind};
-use model::names::{self, TabId};
+use model::api::speed::Disturbance;
+use model::protocol::names::{self, TabId};
+use model::settings::activity::{ActivityId, Kind};
 use model::settings::layers::Message;
-use model::speed::Disturbance;
 use model::{ApiError, Change, Code, Update};
 use storage::registry::RegistryError;
 

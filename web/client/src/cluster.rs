@@ -18,7 +18,7 @@ use crate::reset::Reset;
 use crate::runs::Runs;
 use crate::state::PageState;
 use crate::time::Time;
-use model::notice::Cause;
+use model::api::notice::Cause;
 use model::settings::{self, layers::Layers};
 use model::{ApiError, Status, Update};
 

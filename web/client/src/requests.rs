@@ -16,7 +16,8 @@ use crate::leak;
 use browser::channel::{Channel, bytes_of};
 use browser::clock::cluster_ms;
 use browser::deadline::call_clock_ms;
-use model::{Traffic, names};
+use model::Traffic;
+use model::protocol::names;
 
 const TICK_MS: u32 = 25;
 

@@ -9,7 +9,7 @@ use crate::control::timer::Timer;
 use crate::error::browser_error;
 use browser::clock::wall_ms;
 use model::ApiError;
-use model::measure::trial::SUSPENDED_MS;
+use model::experiments::measure::trial::SUSPENDED_MS;
 
 const TICK_MS: f64 = 250.0;
 const RETRIES_MAX: usize = 10;

@@ -6,10 +6,10 @@ use wasm_bindgen_futures::spawn_local;
 
 use super::replica::Replica;
 use super::to_page::reply;
-use model::host::{effect, entry};
-use model::inside::Memory;
-use model::load::test_keys;
-use model::protocol::{CommandResult, NodeCommand, WorkerCall};
+use model::experiments::load::test_keys;
+use model::protocol::messages::{CommandResult, NodeCommand, WorkerCall};
+use model::worker::inside::Memory;
+use model::worker::{effect, entry};
 use model::{ApiError, Code};
 use storage::disk;
 

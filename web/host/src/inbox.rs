@@ -11,8 +11,8 @@ use wasm_bindgen::JsValue;
 
 use super::links::Links;
 use browser::channel::{Channel, length_of};
-use model::host::budget::Budget;
-use model::names;
+use model::protocol::names;
+use model::worker::host::budget::Budget;
 
 /// The most messages to keep while the node is being opened. Further ones are lost, as can happen on any
 /// channel.

@@ -19,8 +19,8 @@ use wasm_bindgen::{JsCast, JsValue};
 
 use browser::channel::Channel;
 use browser::clock::ticking_ms;
-use model::names;
-use model::turn::Turn;
+use model::protocol::names;
+use model::recording::turn::Turn;
 
 /// How long after its last message another node is expected to have its end open, in milliseconds. One that is
 /// restarted opens it with the first message that it gets or sends.

@@ -12,9 +12,9 @@ use wasm_bindgen::JsValue;
 use super::links::{Group, Links};
 use browser::channel::Channel;
 use browser::clock;
-use model::host::budget::Budget;
-use model::names;
-use model::turn::Turn;
+use model::protocol::names;
+use model::recording::turn::Turn;
+use model::worker::host::budget::Budget;
 use model::{FaultyLink, LinkFault};
 
 /// The most channels to clients that are kept open.

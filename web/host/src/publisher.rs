@@ -15,15 +15,15 @@ use wasm_bindgen::JsValue;
 use browser::channel::Channel;
 use browser::clock;
 use model::ApiError;
-use model::event::Occurrence;
-use model::names::{self, TabId};
-use model::point::Point;
-use model::protocol::{
+use model::protocol::messages::{
     Assignment, TAB_PROTOCOL, TabEnvelope, TabMessage, WANTS_HEARTBEATS, WANTS_SAMPLE,
 };
-use model::report::{occurrence_of, status_of};
-use model::telemetry::{Heartbeat, Telemetry};
-use model::turn::AsOf;
+use model::protocol::names::{self, TabId};
+use model::recording::event::Occurrence;
+use model::recording::point::Point;
+use model::recording::telemetry::{Heartbeat, Telemetry};
+use model::recording::turn::AsOf;
+use model::worker::report::{occurrence_of, status_of};
 use model::{NodeStatus, State};
 
 /// Minimum time between two statuses for pages that follow the node, in milliseconds.

@@ -4,8 +4,8 @@
 use std::cell::RefCell;
 use std::collections::VecDeque;
 
-use model::inside::{DiskPage, SnapshotRow};
-use model::protocol::DiskRequest;
+use model::protocol::messages::DiskRequest;
+use model::worker::inside::{DiskPage, SnapshotRow};
 use model::{ApiError, Code};
 use storage::disk::DiskReader;
 use storage::disk::read_ahead::Stamp;

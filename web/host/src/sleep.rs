@@ -5,7 +5,7 @@ use tabraft::node::Input;
 use super::replica::Replica;
 use super::to_page::send;
 use browser::clock;
-use model::protocol::FromWorker;
+use model::protocol::messages::FromWorker;
 
 impl Replica {
     /// Tells the node how much time it has missed, before it handles anything else. Returns `false` if that

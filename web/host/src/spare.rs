@@ -11,8 +11,8 @@ use wasm_bindgen_futures::spawn_local;
 
 use super::hosting::{self, Took};
 use browser::lock::{self, Held, Mode};
-use model::names;
-use model::protocol::{Assignment, Order};
+use model::protocol::messages::{Assignment, Order};
+use model::protocol::names;
 use storage::disk::DiskReader;
 
 /// How often to read what the hosts have written, in milliseconds. When one of them dies, at most this much

@@ -7,7 +7,7 @@ use tabraft::node::Input;
 use super::replica::{Life, Replica};
 use super::to_page::reply;
 use browser::clock::ticking_ms;
-use model::protocol::CommandResult;
+use model::protocol::messages::CommandResult;
 
 /// How long a stopping leader tries to hand over leadership: in ticks, and at most in milliseconds, because the page that
 /// stops it waits only five seconds.

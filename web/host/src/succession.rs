@@ -14,8 +14,9 @@ use wasm_bindgen_futures::spawn_local;
 
 use super::replica::{Replica, Watched};
 use browser::lock::{self, Held, Mode};
-use model::event::Occurrence;
-use model::{ApiError, Code, names};
+use model::protocol::names;
+use model::recording::event::Occurrence;
+use model::{ApiError, Code};
 use storage::disk::DiskError;
 use storage::disk::reader::{DiskReader, Tail};
 

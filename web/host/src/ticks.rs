@@ -6,7 +6,7 @@ use tabraft::node::ticker::{Awaited, Ticker};
 
 use super::replica::Replica;
 use browser::clock::ticking_ms;
-use model::turn::Turn;
+use model::recording::turn::Turn;
 
 /// Nodes often start at once, and get a new tick at once. If they then ticked in step, they would split more votes.
 pub(super) fn with_random_phase(tick_ms: u32) -> Ticker {

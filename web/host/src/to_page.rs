@@ -4,7 +4,7 @@ use serde::Serialize;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::DedicatedWorkerGlobalScope;
 
-use model::protocol::{FromWorker, Reply};
+use model::protocol::messages::{FromWorker, Reply};
 
 pub fn reply(call: u64, reply: Reply) {
     send(&FromWorker::Reply(call, reply));

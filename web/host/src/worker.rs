@@ -12,7 +12,9 @@ use super::hosting::{self, Took};
 use super::replica::Replica;
 use super::spare::Spare;
 use super::to_page::{reply, send};
-use model::protocol::{Assignment, BUILD, CommandResult, FromWorker, START_CALL, ToWorker};
+use model::protocol::messages::{
+    Assignment, BUILD, CommandResult, FromWorker, START_CALL, ToWorker,
+};
 use model::{ApiError, Code};
 
 /// The node, once it is running.

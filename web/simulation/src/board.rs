@@ -8,7 +8,7 @@ use tabraft::sim::{Settings, World};
 use tabraft::wal::Record;
 use tabraft::wire::{Address, Ask, Body, ClientId, Envelope, Read, Request};
 
-use model::simulated::IDENTITY;
+use model::protocol::simulated::IDENTITY;
 
 /// The only key.
 pub const KEY: &str = "x";

@@ -1,6 +1,6 @@
 //! The bugs that people can plant. Only this program has them.
 
-use model::simulated::{Mistake, Start};
+use model::protocol::simulated::{Mistake, Start};
 use tabraft::planted::{self, Bug};
 
 fn mistake(bug: &Bug) -> Mistake {

@@ -9,7 +9,7 @@ use tabraft::sim::meddling::Meddling;
 use tabraft::wire::{Envelope, NodeId};
 
 use super::stage::Stage;
-use model::change::Conditions;
+use model::settings::change::Conditions;
 
 /// How long messages take. In a browser it is less, but then hardly any would be on their way at a given moment.
 const DELAY_MS: RangeInclusive<u64> = 2..=8;
@@ -43,7 +43,7 @@ impl Stage {
             bytes: envelope.encode(),
             sent_at: self.world.agenda.now(),
         };
-        self.record_arrival(&arrival, model::point::What::Received);
+        self.record_arrival(&arrival, model::recording::point::What::Received);
         self.world.input(to, Input::Receive(envelope));
         self.finish_writes(to);
     }

@@ -11,13 +11,13 @@ use tabraft::wire::NodeId;
 use super::events::sent_message;
 use super::recording::Act;
 use super::stage::{ONLY_MOVES, Stage};
-use model::event::Occurrence;
-use model::host::{effect, entry};
-use model::inside::{DiskPage, Memory};
-use model::load::test_keys;
-use model::names::TabId;
-use model::protocol::{Action, CommandResult, NodeCommand, Reply, TabMessage};
-use model::simulated::IDENTITY;
+use model::experiments::load::test_keys;
+use model::protocol::messages::{Action, CommandResult, NodeCommand, Reply, TabMessage};
+use model::protocol::names::TabId;
+use model::protocol::simulated::IDENTITY;
+use model::recording::event::Occurrence;
+use model::worker::inside::{DiskPage, Memory};
+use model::worker::{effect, entry};
 use model::{ApiError, Code, DiskFault};
 
 /// A call that waits for its answer.

@@ -15,8 +15,8 @@ use super::stage::Stage;
 use super::travel::Repetition;
 use crate::port;
 use model::FaultyLink;
-use model::change::Live;
-use model::host::steps::Steps;
+use model::settings::change::Live;
+use model::worker::steps::Steps;
 
 /// The most checkpoints.
 const KEPT_MAX: u64 = 8;
@@ -176,8 +176,8 @@ mod tests {
     use super::*;
     use crate::recording::Act;
     use crate::stage::tests::{run, stage};
-    use model::protocol::Action;
-    use model::simulated::ToSimulation;
+    use model::protocol::messages::Action;
+    use model::protocol::simulated::ToSimulation;
 
     fn times(stage: &Stage) -> Vec<u64> {
         let mut times: Vec<_> = stage.checkpoints.all.iter().map(|it| it.ms).collect();

@@ -13,8 +13,8 @@ use tabraft::wire::{
 use super::points::arriving;
 use super::recording::Place;
 use super::stage::Stage;
-use model::message::{CLIENT, Message};
-use model::simulated::Coming;
+use model::protocol::simulated::Coming;
+use model::recording::message::{CLIENT, Message};
 
 /// The most future events to list.
 const COMING_MAX: usize = 40;
@@ -292,7 +292,7 @@ fn reply(reply: &Reply) -> String {
 mod tests {
     use super::*;
     use crate::stage::tests::stage;
-    use model::simulated::ToSimulation;
+    use model::protocol::simulated::ToSimulation;
 
     #[test]
     fn events_are_told_in_words() {

@@ -8,13 +8,13 @@ use tabraft::sim::loss::Loss;
 use tabraft::wire::{Address, Envelope, NodeId};
 
 use super::stage::Stage;
-use model::host::recorder::{Recorder, is_for};
-use model::message::{CLIENT, Message};
-use model::names::PLACE;
-use model::point::{Ending, Point, What};
-use model::protocol::TabMessage;
-use model::report::occurrence_of;
-use model::turn::Stamp;
+use model::protocol::messages::TabMessage;
+use model::protocol::names::PLACE;
+use model::recording::message::{CLIENT, Message};
+use model::recording::point::{Ending, Point, What};
+use model::recording::turn::Stamp;
+use model::worker::host::recorder::{Recorder, is_for};
+use model::worker::report::occurrence_of;
 use model::{FaultyLink, LinkFault, State};
 
 /// The most points that are sent to the page at once. Older ones are dropped.
@@ -348,8 +348,8 @@ mod tests {
     use super::*;
     use crate::recording::Act;
     use crate::stage::tests::{run, stage};
-    use model::protocol::Action;
-    use model::simulated::ToSimulation;
+    use model::protocol::messages::Action;
+    use model::protocol::simulated::ToSimulation;
 
     #[test]
     fn a_message_that_is_delivered_now_arrives() {

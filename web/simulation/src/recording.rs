@@ -1,4 +1,4 @@
-//! What people did in a run. Together with its [`Beginning`](model::simulated::Beginning), this
+//! What people did in a run. Together with its [`Beginning`](model::protocol::simulated::Beginning), this
 //! determines every byte, so going back means running it again.
 
 use serde::{Deserialize, Serialize};
@@ -7,9 +7,9 @@ use tabraft::sim::meddling::Meddling;
 use tabraft::wire::NodeId;
 
 use model::FaultyLink;
-use model::change::{Conditions, Live};
-use model::protocol::Action;
-use model::simulated::RunName;
+use model::protocol::messages::Action;
+use model::protocol::simulated::RunName;
+use model::settings::change::{Conditions, Live};
 
 /// The most runs that are kept. Beyond that, the oldest is dropped.
 const RUNS_MAX: usize = 12;

@@ -8,15 +8,15 @@ use tabraft::wire::NodeId;
 
 use super::stage::Stage;
 use crate::port;
-use model::event::Occurrence;
-use model::inside::RecordRow;
-use model::names;
-use model::names::PLACE;
-use model::protocol::{TAB_PROTOCOL, TabEnvelope, TabMessage};
-use model::report::status_of;
-use model::simulated::{CHANNEL, FromSimulation, IDENTITY, Moment, Reported};
-use model::telemetry::Telemetry;
-use model::turn::{AsOf, Stamp, Turn};
+use model::protocol::messages::{TAB_PROTOCOL, TabEnvelope, TabMessage};
+use model::protocol::names;
+use model::protocol::names::PLACE;
+use model::protocol::simulated::{CHANNEL, FromSimulation, IDENTITY, Moment, Reported};
+use model::recording::event::Occurrence;
+use model::recording::telemetry::Telemetry;
+use model::recording::turn::{AsOf, Stamp, Turn};
+use model::worker::inside::RecordRow;
+use model::worker::report::status_of;
 use model::{ApiError, Code, DiskFault};
 use model::{NodeStatus, State};
 

@@ -11,11 +11,11 @@ use super::stage::Stage;
 use super::travel::TOO_LONG;
 use crate::port;
 use model::FaultyLink;
-use model::change::{Change, Live};
-use model::protocol::{Action, NodeCommand};
+use model::api::status::NODES_MAX;
+use model::protocol::messages::{Action, NodeCommand};
+use model::protocol::simulated::Start;
 use model::settings::Settings;
-use model::simulated::Start;
-use model::status::NODES_MAX;
+use model::settings::change::{Change, Live};
 
 /// How long a saved run may take to repeat, in milliseconds.
 const PATIENCE_MS: f64 = 30_000.0;
@@ -112,7 +112,7 @@ fn is_sound(image: &Image) -> bool {
         && start.leaders.len() + start.candidates.len() + start.precandidates.len()
             <= start.disks.len().max(NODES_MAX as usize)
         && start.volatile.len() <= start.disks.len().max(NODES_MAX as usize)
-        && (start.logs.is_empty() || start.logs.parse::<model::logs::Logs>().is_ok())
+        && (start.logs.is_empty() || start.logs.parse::<model::lessons::logs::Logs>().is_ok())
         && is_live(&start.live)
         && in_order
         && image.acts.iter().all(|(_, act)| is_act(act))
@@ -219,7 +219,7 @@ mod tests {
             .world
             .hosts
             .values()
-            .map(|host| model::simulated::CopiedDisk {
+            .map(|host| model::protocol::simulated::CopiedDisk {
                 node: host.id,
                 records: rows(&host.disk.tables.records),
                 snapshots: rows(&host.disk.tables.snapshots),

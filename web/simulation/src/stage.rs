@@ -28,15 +28,15 @@ use super::reports::Reports;
 use super::travel::Repetition;
 use crate::port;
 use model::FaultyLink;
-use model::change::{Conditions, Live};
-use model::host::steps::Steps;
-use model::logs::Logs;
-use model::message::CLIENT;
-use model::point;
-use model::settings::SPEEDS;
-use model::simulated::{
+use model::lessons::logs::Logs;
+use model::protocol::simulated::{
     Beginning, CopiedDisk, FromSimulation, IDENTITY, Moment, Start, ToSimulation,
 };
+use model::recording::message::CLIENT;
+use model::recording::point;
+use model::settings::SPEEDS;
+use model::settings::change::{Conditions, Live};
+use model::worker::steps::Steps;
 
 /// How long the simulation may work in one frame, in milliseconds. If it needs more, time passes more slowly.
 const WORK_MAX_MS: f64 = 10.0;
@@ -547,7 +547,7 @@ pub(super) fn fault_of(link: &FaultyLink) -> ((NodeId, NodeId), LinkFault) {
 #[cfg(test)]
 pub mod tests {
     use super::*;
-    use model::protocol::Action;
+    use model::protocol::messages::Action;
     use model::settings::Settings;
 
     pub fn stage() -> Stage {

@@ -13,8 +13,8 @@ use super::recording::{Place, Runs};
 use super::reports::status;
 use super::stage::Stage;
 use crate::port;
-use model::protocol::TabMessage;
-use model::simulated::{FromSimulation, Jump, Reported, Start};
+use model::protocol::messages::TabMessage;
+use model::protocol::simulated::{FromSimulation, Jump, Reported, Start};
 
 /// What is said if a run had too many acts to keep them.
 pub const TOO_LONG: &str = "This run is too long to go back.";

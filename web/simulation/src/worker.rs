@@ -13,7 +13,7 @@ use super::stage::Stage;
 use super::{bugs, port};
 use browser::channel::bytes_of;
 use browser::clock;
-use model::simulated::{CHANNEL, FromSimulation, ToSimulation};
+use model::protocol::simulated::{CHANNEL, FromSimulation, ToSimulation};
 
 /// How often time moves on, in milliseconds: about once per frame.
 const FRAME_MS: u32 = 16;

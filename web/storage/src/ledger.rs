@@ -13,10 +13,10 @@ use crate::error::DiskError;
 use crate::idb::{self, Connection};
 use crate::registry::record::{self, META, STORES};
 use crate::registry::{RegistryError, database_name};
-use model::ledger::Ledger;
-use model::ledger::deaths::Deaths;
-use model::ledger::writes::Writes;
-use model::measure::undo::Undo;
+use model::experiments::ledger::Ledger;
+use model::experiments::ledger::deaths::Deaths;
+use model::experiments::ledger::writes::Writes;
+use model::experiments::measure::undo::Undo;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 

@@ -23,7 +23,7 @@ use wasm_bindgen::JsValue;
 use super::error::DiskError;
 use super::idb::{self, Connection};
 use browser::lock;
-use model::names::{PAGES_LOCK, ROTATION_DATABASE};
+use model::protocol::names::{PAGES_LOCK, ROTATION_DATABASE};
 use model::settings::Durability;
 
 const STORE: &str = "bytes";

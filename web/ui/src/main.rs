@@ -29,8 +29,8 @@ use self::app::App;
 use self::lessons::story::StoryPage;
 use self::state::live::Client;
 use client::Cluster;
+use model::lessons::story::StoryLink;
 use model::settings::View;
-use model::story::StoryLink;
 
 /// What a page without views says.
 const PLAIN: &str = "Views are off (view=none). Use window.tabraft in the \

@@ -1,8 +1,8 @@
 //! What the map shows of the archive.
 
 use model::archive::{ArchiveState, ArchiveStatus, RestoreStep};
-use model::inside::{DiskPage, Entry, SnapshotContent};
-use model::preview::Preview;
+use model::recording::preview::Preview;
+use model::worker::inside::{DiskPage, Entry, SnapshotContent};
 
 use crate::map::strip::Strip;
 

@@ -3,7 +3,7 @@
 use std::iter::repeat_n;
 
 use crate::text::figures::grouped;
-use model::ledger::{Ledger, Outcome, PERIODS_MAX, TICK_MS};
+use model::experiments::ledger::{Ledger, Outcome, PERIODS_MAX, TICK_MS};
 
 /// One for each of the last seconds, oldest first.
 pub fn bars(ledger: &Ledger) -> Vec<Outcome> {

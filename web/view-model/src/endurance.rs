@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use model::ledger::deaths::{Death, Figures, Kind};
+use model::experiments::ledger::deaths::{Death, Figures, Kind};
 
 use crate::text::figures::grouped;
 

@@ -3,7 +3,7 @@
 use crate::text::figures::{count, duration, grouped};
 use crate::text::number::{self, PERCENT};
 use model::ApiError;
-use model::load::{Figures, Mix, OperationKind, Speed};
+use model::experiments::load::{Figures, Mix, OperationKind, Speed};
 
 /// Below this share of the wanted rate, the cluster doesn't keep up.
 const KEPT_UP: f64 = 0.95;

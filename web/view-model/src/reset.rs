@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use crate::text::figures;
-use model::names::{OURS, ROTATION_DATABASE};
-use model::reset::{Deleted, Kept, Stage};
-use model::storage_keys::local;
+use model::api::reset::{Deleted, Kept, Stage};
+use model::protocol::names::{OURS, ROTATION_DATABASE};
+use model::protocol::storage_keys::local;
 
 /// What will be lost, line by line.
 pub fn lines(kept: &Kept) -> Vec<String> {
@@ -123,7 +123,7 @@ fn counts(deleted: &Deleted) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use model::reset::Left;
+    use model::api::reset::Left;
 
     fn texts(all: &[&str]) -> Vec<String> {
         all.iter().map(|text| (*text).to_owned()).collect()

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 
 use crate::history::events::EVENTS_MAX;
 use crate::history::pace::Meter;
-use model::measure::trial::VIEWS_REST_MS;
-use model::telemetry::Timer;
+use model::experiments::measure::trial::VIEWS_REST_MS;
+use model::recording::telemetry::Timer;
 use model::{Event, NodeStatus, Status, Update};
 
 /// How long nothing is drawn after a node's death.

@@ -1,7 +1,7 @@
 //! The results of a speed test, as rows and as a sentence.
 
 use crate::text::figures::{duration, grouped};
-use model::speed::{Disturbance, Figures, Kind, Load};
+use model::api::speed::{Disturbance, Figures, Kind, Load};
 
 pub struct Row {
     pub what: String,
@@ -89,7 +89,7 @@ pub fn sentence(load: Load, figures: &Figures) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use model::speed::{Beside, Floor, Plain};
+    use model::api::speed::{Beside, Floor, Plain};
 
     #[test]
     fn what_was_measured_is_a_sentence() {

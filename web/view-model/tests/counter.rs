@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use model::ledger::{Ledger, Outcome, TICK_MS};
+use model::experiments::ledger::{Ledger, Outcome, TICK_MS};
 use view_model::counter::{Doubt, Verdict};
 
 struct Entry {

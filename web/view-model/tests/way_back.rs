@@ -7,9 +7,9 @@ use tabraft::wire::{Answer, Ask};
 
 use self::Fault::*;
 use model::archive::{ArchiveState, ArchiveStatus};
-use model::membership::simulated_tab::Tab;
-use model::membership::{Goal, TIMEOUT_MS};
-use model::point::Ending;
+use model::cluster::membership::simulated_tab::Tab;
+use model::cluster::membership::{Goal, TIMEOUT_MS};
+use model::recording::point::Ending;
 use model::{ApiError, Code, FaultyLink, LinkFault, State};
 use view_model::summary::{Badge, Claim, Faults, Help, Summary, diagnose};
 

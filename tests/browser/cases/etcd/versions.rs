@@ -8,7 +8,7 @@ use tabraft_browser_tests::prelude::*;
 
 use super::client::{leave, open};
 use crate::header::Header;
-use model::notice::Cause;
+use model::api::notice::Cause;
 use view_model::summary::{Claim, Observation};
 
 const RANGE: &str = "/v3/kv/range";

@@ -3,7 +3,7 @@
 use std::process::Command;
 
 use crate::header::Header;
-use model::notice::Cause;
+use model::api::notice::Cause;
 use tabraft_browser_tests::prelude::*;
 use view_model::summary::Absence;
 

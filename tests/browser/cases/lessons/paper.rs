@@ -1,7 +1,7 @@
 //! Homework with the paper's rules.
 
 use crate::header::Header;
-use model::notice::Cause;
+use model::api::notice::Cause;
 use tabraft_browser_tests::case::workspace;
 use tabraft_browser_tests::prelude::*;
 use view_model::summary::Claim;

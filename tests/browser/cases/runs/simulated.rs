@@ -1,7 +1,7 @@
 //! A simulated cluster behind the same page and the same calls.
 
 use crate::header::Header;
-use model::notice::Cause;
+use model::api::notice::Cause;
 use tabraft_browser_tests::prelude::*;
 use view_model::summary::Absence;
 

@@ -163,7 +163,7 @@ pub async fn archive_is_refused(case: &Case) -> Result<()> {
     // The last finds the cluster that the one before has made.
     for query in ["&engine=sim", "&durability=relaxed", ""] {
         let tab = case.open("main", &format!("{ON}{query}")).await?;
-        tab.shows_notices(&[model::notice::Cause::BadParameter])
+        tab.shows_notices(&[model::api::notice::Cause::BadParameter])
             .await?;
         tab.refuses("breakArchive", json!([]), "UNSUPPORTED")
             .await?;

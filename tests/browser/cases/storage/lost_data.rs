@@ -4,7 +4,7 @@ use std::fs;
 use std::path::PathBuf;
 
 use crate::header::Header;
-use model::notice::Cause;
+use model::api::notice::Cause;
 use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::storage;
 

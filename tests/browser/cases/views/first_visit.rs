@@ -1,7 +1,7 @@
 //! The first visit of a new user, and what the page remembers at the next visit.
 
 use crate::header::Header;
-use model::notice::Cause;
+use model::api::notice::Cause;
 use tabraft_browser_tests::prelude::*;
 
 /// A new user only has the page's text. The first write takes one click, the page offers help after a crash,

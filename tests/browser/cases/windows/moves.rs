@@ -3,7 +3,7 @@
 use super::{are_closed, open_all, open_first};
 use crate::failures::tabs::signal;
 use crate::header::Header;
-use model::notice::Cause;
+use model::api::notice::Cause;
 use tabraft_browser_tests::prelude::*;
 
 /// How long a silent node takes to be shown as paused in a frozen tab, and a little more.

@@ -11,7 +11,7 @@ use super::arguments::Arguments;
 use super::results::{done, number, plain};
 use crate::activities::Guard;
 use model::ApiError;
-use model::activity::Kind;
+use model::settings::activity::Kind;
 use storage::ledger::{self, Experiment};
 
 pub fn install(api: &Api) {

@@ -33,7 +33,7 @@ fn shape(args: &Arguments, at: u32) -> Result<fn(&[u8]) -> JsValue, ApiError> {
 struct WholeEvent<'a> {
     #[serde(flatten)]
     event: &'a Event,
-    code: Option<model::event::EventCode>,
+    code: Option<model::recording::event::EventCode>,
     #[serde(flatten)]
     recovery: Option<Recovery>,
     #[serde(skip_serializing_if = "Option::is_none")]

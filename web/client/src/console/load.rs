@@ -6,9 +6,11 @@ use super::Api;
 use super::arguments::Arguments;
 use super::results::plain;
 use model::ApiError;
-use model::load::plan::{IN_FLIGHT_MAX, KEYS_MAX, Plan, RATE_MAX, SECONDS_MAX, VALUE_BYTES_MAX};
-use model::load::{Mix, OperationKind};
-use model::speed::{Kind, Load};
+use model::api::speed::{Kind, Load};
+use model::experiments::load::plan::{
+    IN_FLIGHT_MAX, KEYS_MAX, Plan, RATE_MAX, SECONDS_MAX, VALUE_BYTES_MAX,
+};
+use model::experiments::load::{Mix, OperationKind};
 
 /// How long a load runs by default, in seconds.
 const SECONDS: f64 = 10.0;

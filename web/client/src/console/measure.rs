@@ -5,9 +5,9 @@ use web_sys::AbortSignal;
 
 use super::Api;
 use super::results::plain;
-use model::measure::fault::{Failure, Fault, Who};
-use model::measure::plan::{Plan, Planned};
-use model::set_up::{DEFAULT_TRIALS, TRIALS};
+use model::experiments::fault::{Failure, Fault, Who};
+use model::experiments::measure::plan::{Plan, Planned};
+use model::experiments::set_up::{DEFAULT_TRIALS, TRIALS};
 use model::{ApiError, DiskFault};
 
 pub fn install(api: &Api) {

@@ -8,8 +8,8 @@ use super::arguments::{Arguments, Options, TIMED};
 use super::results::{file, number, object};
 use crate::control::{Control, snapshots};
 use model::ApiError;
-use model::membership::{self, Goal};
-use model::status::NODES_MAX;
+use model::api::status::NODES_MAX;
+use model::cluster::membership::{self, Goal};
 
 const ADD: Options = Options {
     decisive: &["learner"],

@@ -8,9 +8,9 @@ use super::Api;
 use super::arguments::WHOLE_MAX;
 use super::results::object;
 use model::ApiError;
-use model::logs::Logs;
+use model::lessons::logs::Logs;
+use model::protocol::simulated::{Coming, DELAY_MS, Moment, ToSimulation};
 use model::settings::SPEEDS;
-use model::simulated::{Coming, DELAY_MS, Moment, ToSimulation};
 
 const OPTIONS: [&str; 11] = [
     "logs", "plays", "speed", "step", "stepBack", "to", "run", "event", "action", "delayMs",

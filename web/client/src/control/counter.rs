@@ -17,10 +17,10 @@ use crate::data::store::Store;
 use crate::error::browser_error;
 
 use browser::clock::wall_ms;
-use model::ledger::{Ledger, Outcome, Step, TICK_MS};
-use model::names::TabId;
-use model::notice::Cause;
-use model::protocol::TabMessage;
+use model::api::notice::Cause;
+use model::experiments::ledger::{Ledger, Outcome, Step, TICK_MS};
+use model::protocol::messages::TabMessage;
+use model::protocol::names::TabId;
 use model::{ApiError, CallOptions, Update};
 use storage::registry::RegistryError;
 
@@ -59,7 +59,7 @@ impl Counter {
         }));
         // A failover can be shorter than the second between two writes, so one begins with each fault.
         self.peers.page.updates.subscribe(Rc::new(|update| {
-            use model::event::EventCode::{Crashed, Disk, Links, Paused, TabClosed};
+            use model::recording::event::EventCode::{Crashed, Disk, Links, Paused, TabClosed};
             if let Update::TabEnded(tab) = update
                 && self.is_on()
                 && self.ledger.borrow().writer() == tab

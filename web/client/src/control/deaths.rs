@@ -12,8 +12,10 @@ use super::peers::Peers;
 use crate::workers::{Phase, Workers};
 use browser::lock::{self, Mode};
 use model::Code;
-use model::notice::Cause;
-use model::{Update, names, revival};
+use model::Update;
+use model::api::notice::Cause;
+use model::cluster::revival;
+use model::protocol::names;
 
 /// Resolves when a host has died. Its result is an error, because the sender is simply dropped.
 pub type Death = oneshot::Receiver<()>;

@@ -7,9 +7,9 @@ use crate::tabs::CALL_TIMEOUT_MS;
 use crate::workers::reader::Reader;
 use browser::clock::within;
 use model::archive::ARCHIVE;
-use model::event::Occurrence;
-use model::inside::{DiskPage, DiskQuery, RecordRow};
-use model::protocol::{Action, CommandResult, DiskRequest, NodeCommand, Reply};
+use model::protocol::messages::{Action, CommandResult, DiskRequest, NodeCommand, Reply};
+use model::recording::event::Occurrence;
+use model::worker::inside::{DiskPage, DiskQuery, RecordRow};
 use model::{ApiError, Code, DiskFault, Place, Stored};
 use storage::disk;
 

@@ -8,9 +8,10 @@ use wasm_bindgen_futures::spawn_local;
 use super::peers::Peers;
 use browser::clock::wall_ms;
 use browser::lock::{self, Mode};
-use model::point::{Ending, Point, What};
-use model::protocol::TabMessage;
-use model::{Update, names};
+use model::Update;
+use model::protocol::messages::TabMessage;
+use model::protocol::names;
+use model::recording::point::{Ending, Point, What};
 
 /// The last epoch of a node that this page has heard of.
 #[derive(Clone, Copy)]

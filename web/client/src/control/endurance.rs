@@ -7,9 +7,9 @@ use std::rc::Rc;
 
 use browser::clock::wall_ms;
 use futures_util::lock::Mutex;
-use model::ledger::TICK_MS;
-use model::ledger::deaths::{Deaths, Ends, Figures};
-use model::ledger::writes::{Waits, Writes};
+use model::experiments::ledger::TICK_MS;
+use model::experiments::ledger::deaths::{Deaths, Ends, Figures};
+use model::experiments::ledger::writes::{Waits, Writes};
 use model::{ApiError, CallOptions, Code, Status, Update};
 use serde::Deserialize;
 use storage::ledger::{self, Row};
@@ -20,7 +20,7 @@ use super::timer::Timer;
 use crate::data::Data;
 use crate::error::browser_error;
 use crate::leak;
-use model::event::EventCode;
+use model::recording::event::EventCode;
 
 /// A killed node may return in any tab. So after a node has moved, people get this many milliseconds to close its tab.
 const PAUSE_MS: f64 = 10_000.0;

@@ -4,11 +4,13 @@ use super::nodes::Nodes;
 use super::peers::Peers;
 use crate::page::reload;
 use browser::clock::wall_ms;
-use model::event::Occurrence;
-use model::message::CLIENT;
-use model::point::{Point, What};
-use model::protocol::TabMessage;
-use model::{ApiError, FaultyLink, LinkFault, Update, merged, revival};
+use model::cluster::revival;
+use model::protocol::messages::TabMessage;
+use model::recording::event::Occurrence;
+use model::recording::message::CLIENT;
+use model::recording::point::{Point, What};
+use model::settings::merged;
+use model::{ApiError, FaultyLink, LinkFault, Update};
 
 /// Its calls return once every running node knows of the change.
 #[derive(Clone, Copy)]

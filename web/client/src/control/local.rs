@@ -10,10 +10,10 @@ use crate::page::{address, reload, window};
 use crate::workers::{Phase, Workers};
 use browser::clock::within;
 use browser::running_time::running_ms;
-use model::event::Occurrence;
-use model::notice::Cause;
-use model::point::Ending;
-use model::protocol::{Action, Assignment, CommandResult, Reply, TabMessage, WorkerCall};
+use model::api::notice::Cause;
+use model::protocol::messages::{Action, Assignment, CommandResult, Reply, TabMessage, WorkerCall};
+use model::recording::event::Occurrence;
+use model::recording::point::Ending;
 use model::settings::Hosting;
 use model::{ApiError, Code};
 

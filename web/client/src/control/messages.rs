@@ -7,12 +7,13 @@ use wasm_bindgen_futures::spawn_local;
 use super::Control;
 use crate::workers::WorkerEvent;
 use browser::clock::within;
-use model::event::Occurrence;
-use model::names::TabId;
-use model::point::Point;
-use model::protocol::{Action, TabMessage};
-use model::telemetry::Timer;
-use model::{ApiError, Code, Event, Update, revival};
+use model::cluster::revival;
+use model::protocol::messages::{Action, TabMessage};
+use model::protocol::names::TabId;
+use model::recording::event::Occurrence;
+use model::recording::point::Point;
+use model::recording::telemetry::Timer;
+use model::{ApiError, Code, Event, Update};
 
 impl Control {
     pub(crate) fn on_message(&'static self, from: TabId, message: TabMessage) {
@@ -188,7 +189,7 @@ impl Control {
                 // If this fails, the node reports its removal again when it is next started.
                 spawn_local(
                     self.members
-                        .record_removal(id, model::membership::TIMEOUT_MS),
+                        .record_removal(id, model::cluster::membership::TIMEOUT_MS),
                 );
                 self.local.on_ended(id, None);
             }

@@ -63,9 +63,9 @@ use crate::tabs::Tabs;
 use crate::time::Time;
 use browser::clock::ticking_ms;
 use browser::random::random_number;
-use model::cluster::ClusterRecord;
-use model::names::tab_name;
-use model::protocol::TabMessage;
+use model::cluster::state::ClusterRecord;
+use model::protocol::messages::TabMessage;
+use model::protocol::names::tab_name;
 use model::{ApiError, Status, Traffic};
 
 /// How often to ask the browser which nodes are hosted, in milliseconds. While all of them run, this is

@@ -19,15 +19,16 @@ use crate::time::Time;
 use browser::clock::{cluster_ms, ticking_ms};
 use browser::lock::{self, LockState};
 use model::Code;
-use model::cluster::ClusterState;
-use model::event::Occurrence;
-use model::names::{self, TabId};
-use model::notice::Cause;
-use model::point::Ending;
-use model::protocol::TabMessage;
-use model::report::status_of;
-use model::simulated::ToSimulation;
-use model::{ApiError, Event, FaultyLink, NodeStatus, State, Update, revival};
+use model::api::notice::Cause;
+use model::cluster::revival;
+use model::cluster::state::ClusterState;
+use model::protocol::messages::TabMessage;
+use model::protocol::names::{self, TabId};
+use model::protocol::simulated::ToSimulation;
+use model::recording::event::Occurrence;
+use model::recording::point::Ending;
+use model::worker::report::status_of;
+use model::{ApiError, Event, FaultyLink, NodeStatus, State, Update};
 use storage::registry;
 
 /// How long to wait for a node's status before using the last known one, in milliseconds.

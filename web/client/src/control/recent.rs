@@ -4,7 +4,8 @@ use super::Control;
 use crate::error::{no_channel, warn_if_failed};
 use crate::leak;
 use browser::channel::{Channel, bytes_of};
-use model::{ApiError, names};
+use model::ApiError;
+use model::protocol::names;
 
 /// What a tab's views have recorded.
 pub trait RecentRecord {

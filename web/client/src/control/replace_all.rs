@@ -13,9 +13,10 @@ use crate::page::{address, clusters, lost_cluster, reload, stored_data, window};
 use browser::deadline::Deadline;
 use browser::lock::{self, Mode};
 use model::archive::ARCHIVE;
-use model::protocol::TabMessage;
+use model::protocol::messages::TabMessage;
+use model::protocol::names;
 use model::settings::Hosting;
-use model::{ApiError, Code, Continued, State, names};
+use model::{ApiError, Code, Continued, State};
 use storage::registry::{self, ClusterRecord, RegistryError};
 
 /// How long to wait for the old nodes to end, and how often to look, in milliseconds. Those of a frozen tab don't end.

@@ -9,9 +9,9 @@ use wasm_bindgen_futures::spawn_local;
 use super::local::LocalNodes;
 use super::peers::Peers;
 use browser::clock::ticking_ms;
-use model::event::Occurrence;
-use model::protocol::{Order, WorkerCall};
-use model::revival::{Input, Output, Revival, Tab};
+use model::cluster::revival::{Input, Output, Revival, Tab};
+use model::protocol::messages::{Order, WorkerCall};
+use model::recording::event::Occurrence;
 
 /// How long a node that has started has the disk to itself, in milliseconds.
 const READ_RECORD_AFTER_MS: u32 = 100;

@@ -11,12 +11,13 @@ use super::peers::Peers;
 use crate::page::{address, reload, stored_settings};
 use browser::clock::wall_ms;
 use browser::lock::{self, Mode};
-use model::activity::{Activity, Kind};
-use model::event::Occurrence;
-use model::notice::Cause;
-use model::protocol::TabMessage;
+use model::api::notice::Cause;
+use model::protocol::messages::TabMessage;
+use model::protocol::names;
+use model::recording::event::Occurrence;
+use model::settings::activity::{Activity, Kind};
 use model::settings::layers::{Differences, Message};
-use model::{ApiError, Change, Update, names};
+use model::{ApiError, Change, Update};
 
 /// How long the conditions of a portable experiment outlast its tab, so that the next tab can take it over.
 const TAKE_OVER_MS: u32 = 3_000;

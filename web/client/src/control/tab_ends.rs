@@ -8,10 +8,10 @@ use wasm_bindgen_futures::spawn_local;
 use super::peers::Peers;
 use browser::clock::wall_ms;
 use browser::lock::{self, Mode};
-use model::event::Occurrence;
-use model::names::{self, TabId};
-use model::point::{Ending, Point, What};
-use model::protocol::TabMessage;
+use model::protocol::messages::TabMessage;
+use model::protocol::names::{self, TabId};
+use model::recording::event::Occurrence;
+use model::recording::point::{Ending, Point, What};
 use model::{Event, Update};
 
 impl Peers {

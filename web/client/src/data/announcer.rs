@@ -18,7 +18,7 @@ use wasm_bindgen_futures::spawn_local;
 use crate::error::warn_if_failed;
 use browser::channel::{Channel, bytes_of};
 use browser::clock;
-use model::names;
+use model::protocol::names;
 
 /// The answer to a question names the writes that have returned during this time, in microseconds.
 /// A busy tab may notice the question late.

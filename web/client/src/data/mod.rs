@@ -21,7 +21,7 @@ use self::checker::Checker;
 use self::store::{Pair, Store, Watch};
 use crate::state::PageState;
 use browser::persistence;
-use model::storage_keys::local;
+use model::protocol::storage_keys::local;
 use model::{ApiError, CallOptions, Update, Written};
 
 /// How often to check new operations, in milliseconds.

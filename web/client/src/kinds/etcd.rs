@@ -25,8 +25,8 @@ use crate::state::capabilities::{Capabilities, Words};
 use browser::clock::wall_ms;
 use browser::deadline::Deadline;
 use browser::random::random_number;
-use model::event::Occurrence;
-use model::notice::Cause;
+use model::api::notice::Cause;
+use model::recording::event::Occurrence;
 use model::{ApiError, CallOptions, Code, Event, Role, Status, Update, Written};
 
 /// Timeout for signing in, in milliseconds.

@@ -13,12 +13,13 @@ use crate::error::browser_error;
 use crate::page::files;
 use crate::state::progress::Progress;
 use browser::clock::ticking_ms;
-use model::load::OperationKind;
-use model::load::latencies::Latencies;
-use model::load::plan::{Operation, value};
-use model::load::test_keys::BENCH;
-use model::speed::{Beside, Figures, Kind, Load};
-use model::{ApiError, Update, activity};
+use model::api::speed::{Beside, Figures, Kind, Load};
+use model::experiments::load::OperationKind;
+use model::experiments::load::latencies::Latencies;
+use model::experiments::load::plan::{Operation, value};
+use model::experiments::load::test_keys::BENCH;
+use model::settings::activity;
+use model::{ApiError, Update};
 
 /// How many keys it writes: `bench/0` and so on. They stay in the cluster.
 const KEYS: u64 = 1_000;

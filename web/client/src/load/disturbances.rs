@@ -8,7 +8,7 @@ use crate::state::PageState;
 use crate::state::updates::Subscriber;
 use crate::suspensions::Suspensions;
 use browser::clock::wall_ms;
-use model::speed::{Disturbance, Figures};
+use model::api::speed::{Disturbance, Figures};
 use model::{ApiError, Update};
 
 /// Runs `speed_test`, which belongs to the activity of `guard`, and fills in `disturbed_by` of its figures.

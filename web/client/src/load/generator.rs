@@ -14,12 +14,12 @@ use crate::data::Data;
 use crate::data::checked_store::CheckedStore;
 use crate::state::PageState;
 use browser::clock::ticking_ms;
-use model::activity::Kind;
-use model::load::figures::Meter;
-use model::load::pacer::Pacer;
-use model::load::plan::{Operation, Operations, Place, Plan};
-use model::load::test_keys::{BENCH, LOAD, is_test_key};
-use model::load::{Figures, OperationKind};
+use model::experiments::load::figures::Meter;
+use model::experiments::load::pacer::Pacer;
+use model::experiments::load::plan::{Operation, Operations, Place, Plan};
+use model::experiments::load::test_keys::{BENCH, LOAD, is_test_key};
+use model::experiments::load::{Figures, OperationKind};
+use model::settings::activity::Kind;
 use model::{ApiError, CallOptions, Code};
 
 /// How often to check which operations are due, in milliseconds. This is also checked after every

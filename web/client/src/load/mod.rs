@@ -1,4 +1,4 @@
-//! Generates load and measures it. [`model::load`] chooses the operations and counts the results.
+//! Generates load and measures it. [`model::experiments::load`] chooses the operations and counts the results.
 //!
 //! `generator.rs` runs a load at a rate or for a time, and `bench.rs` a number of operations.
 //! `disturbances.rs` notes what else happened during such a speed test.

@@ -2,8 +2,8 @@
 //! whether it consists of tabs or is etcd.
 
 use crate::data::store::Store;
-use model::load::OperationKind;
-use model::load::plan::Operation;
+use model::experiments::load::OperationKind;
+use model::experiments::load::plan::Operation;
 use model::{ApiError, CallOptions, Consistency};
 
 /// Runs the operation. Returns whether a write had an effect.

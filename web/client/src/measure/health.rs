@@ -2,12 +2,12 @@
 
 use crate::control::Control;
 use model::archive::ArchiveState;
-use model::event::EventCode;
-use model::measure::conditions::{Conditions, all_links};
-use model::measure::fault::Fault;
-use model::measure::repairs::Repairs;
-use model::measure::row::Discarded;
-use model::measure::trial::Observed;
+use model::experiments::fault::Fault;
+use model::experiments::measure::conditions::{Conditions, all_links};
+use model::experiments::measure::repairs::Repairs;
+use model::experiments::measure::row::Discarded;
+use model::experiments::measure::trial::Observed;
+use model::recording::event::EventCode;
 use model::settings::{Durability, Settings};
 use model::{ApiError, Code, DiskFault, FaultyLink, LinkFault, State};
 

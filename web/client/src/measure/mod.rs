@@ -1,4 +1,4 @@
-//! Measures what a failure costs, with the trials of [`model::measure`].
+//! Measures what a failure costs, with the trials of [`model::experiments::measure`].
 //!
 //! `run.rs` takes the trials in turn, and `trial.rs` carries one out. `health.rs` looks at the cluster,
 //! `undo.rs` puts the cluster back, and [`rows`] stores the results.
@@ -19,12 +19,12 @@ use crate::activities::Activities;
 use crate::control::Control;
 use crate::data::Data;
 use crate::state::PageState;
-use model::activity::Kind;
-use model::measure::plan::Plan;
-use model::measure::repairs::Repairs;
-use model::measure::row::Row;
-use model::measure::trace::Trace;
-use model::membership::Goal;
+use model::cluster::membership::Goal;
+use model::experiments::measure::plan::Plan;
+use model::experiments::measure::repairs::Repairs;
+use model::experiments::measure::row::Row;
+use model::experiments::measure::trace::Trace;
+use model::settings::activity::Kind;
 use model::{ApiError, Code, Update};
 
 #[derive(Clone, Copy, Debug, PartialEq)]

@@ -6,8 +6,8 @@ use crate::error::browser_error;
 use crate::page::{json, stored_data};
 use browser::web_storage;
 use model::ApiError;
-use model::measure::row::{Row, RowId};
-use model::storage_keys::local;
+use model::experiments::measure::row::{Row, RowId};
+use model::protocol::storage_keys::local;
 
 const ROWS_MAX: usize = 100;
 

@@ -22,16 +22,16 @@ use crate::tabs::CALL_TIMEOUT_MS;
 use browser::clock::{wall_ms, within};
 use browser::deadline::Deadline;
 use browser::random::random_number;
-use model::event::EventCode;
-use model::ledger::writes::Writes;
-use model::measure::conditions::Conditions;
-use model::measure::fault::{Failure, Target};
-use model::measure::plan::{Plan, Planned};
-use model::measure::row::{Discarded, Ending, Row};
-use model::measure::trial::{GIVE_UP_TIMEOUTS, TrialResult, WRITE_EVERY_MS};
-use model::measure::undo::Undo;
-use model::protocol::{CommandResult, NodeCommand};
-use model::set_up::TRIALS;
+use model::experiments::fault::{Failure, Target};
+use model::experiments::ledger::writes::Writes;
+use model::experiments::measure::conditions::Conditions;
+use model::experiments::measure::plan::{Plan, Planned};
+use model::experiments::measure::row::{Discarded, Ending, Row};
+use model::experiments::measure::trial::{GIVE_UP_TIMEOUTS, TrialResult, WRITE_EVERY_MS};
+use model::experiments::measure::undo::Undo;
+use model::experiments::set_up::TRIALS;
+use model::protocol::messages::{CommandResult, NodeCommand};
+use model::recording::event::EventCode;
 use model::{ApiError, CallOptions, Change, Code, Update};
 
 /// If the timer's worker doesn't run, the page's own timer ends the trials, which then don't count.

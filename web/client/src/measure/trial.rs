@@ -14,10 +14,10 @@ use crate::data::store::Store;
 use crate::state::updates::Subscriber;
 use browser::clock::{unix_ms, wall_ms};
 use browser::random::random_number;
-use model::event::EventCode;
-use model::measure::fault::{Fault, Target};
-use model::measure::trial::{Output, Trial};
-use model::point::Point;
+use model::experiments::fault::{Fault, Target};
+use model::experiments::measure::trial::{Output, Trial};
+use model::recording::event::EventCode;
+use model::recording::point::Point;
 use model::{ApiError, DiskFault, LinkFault, Update};
 
 pub type Shared = Rc<RefCell<Trial>>;

@@ -8,9 +8,10 @@ use crate::control::Control;
 use crate::data::Data;
 use crate::page::experiment_note;
 use browser::lock::{self, Mode};
-use model::measure::fault::Fault;
-use model::measure::undo::Undo;
-use model::{ApiError, CallOptions, DiskFault, FaultyLink, names};
+use model::experiments::fault::Fault;
+use model::experiments::measure::undo::Undo;
+use model::protocol::names;
+use model::{ApiError, CallOptions, DiskFault, FaultyLink};
 use storage::ledger;
 
 const RETRY_MS: u32 = 2_000;

@@ -14,10 +14,11 @@ use crate::kinds::etcd::ETCD;
 use crate::load::{TIMEOUT_MS, measure, perform, with_disturbances};
 use browser::deadline::Deadline;
 use browser::random::random_number;
-use model::load::plan::{Operations, Plan};
-use model::load::{Mix, OperationKind};
-use model::speed::Figures;
-use model::{ApiError, CallOptions, Code, activity};
+use model::api::speed::Figures;
+use model::experiments::load::plan::{Operations, Plan};
+use model::experiments::load::{Mix, OperationKind};
+use model::settings::activity;
+use model::{ApiError, CallOptions, Code};
 
 /// How many keys it uses. They are deleted at the end.
 const KEYS: u64 = 64;

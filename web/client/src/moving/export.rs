@@ -9,7 +9,7 @@ use super::{Move, Moved, REQUEST_MS, etcd_pairs, retry, stopped, tally, verified
 use crate::data::store::Pair;
 use browser::deadline::Deadline;
 use etcd::{Etcd, Keys, Txn};
-use model::difference::{Due, batches, conflict, difference};
+use model::experiments::difference::{Due, batches, conflict, difference};
 use model::{ApiError, CallOptions, Code};
 
 /// How many transactions are in flight.

@@ -10,7 +10,7 @@ use super::Moving;
 use super::{Move, Moved, etcd_pairs, retry, stopped, tally, verified};
 use crate::data::store::{Pair, Store};
 use etcd::Etcd;
-use model::difference::{Due, conflict, difference};
+use model::experiments::difference::{Due, conflict, difference};
 use model::{ApiError, CallOptions, Code};
 
 /// The maximum number of writes in flight, and of bytes in their values.

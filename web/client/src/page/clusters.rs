@@ -4,8 +4,9 @@ pub use super::lost_cluster::was_here;
 use super::stored_data;
 use crate::error::warn_if_failed;
 use browser::{lock, web_storage};
-use model::names::{self, OURS};
-use model::{ApiError, Code, storage_keys};
+use model::protocol::names::{self, OURS};
+use model::protocol::storage_keys;
+use model::{ApiError, Code};
 use storage::registry::RegistryError;
 use storage::{idb, registry};
 

@@ -3,7 +3,8 @@
 use serde::Deserialize;
 
 use super::json;
-use model::{Change, FaultyLink, storage_keys};
+use model::protocol::storage_keys;
+use model::{Change, FaultyLink};
 
 #[derive(Deserialize)]
 struct Note {

@@ -5,7 +5,7 @@ use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Document, Worker};
 
-use model::protocol::BUILD;
+use model::protocol::messages::BUILD;
 
 #[wasm_bindgen]
 extern "C" {

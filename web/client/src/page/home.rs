@@ -2,8 +2,8 @@
 
 use super::{address, lost_cluster};
 use browser::web_storage;
+use model::protocol::storage_keys::HOME;
 use model::settings::address::Address;
-use model::storage_keys::HOME;
 
 /// Without storage, lessons lead back to the default cluster.
 pub fn remember() {

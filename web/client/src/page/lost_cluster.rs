@@ -6,7 +6,7 @@ use js_sys::Reflect;
 use super::window;
 use crate::error::warn_if_failed;
 use browser::web_storage;
-use model::storage_keys::local;
+use model::protocol::storage_keys::local;
 
 /// Remembers a cluster. Returns whether this browser had another one of this name.
 pub fn remember(cluster: &str, identity: u64) -> bool {

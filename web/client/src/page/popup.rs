@@ -9,8 +9,8 @@ use wasm_bindgen::JsValue;
 use super::window;
 use crate::error::warn_if_failed;
 use model::ApiError;
-use model::names::OUR_WINDOWS;
-use model::windows::screen::{Rect, Screen, Size};
+use model::cluster::windows::screen::{Rect, Screen, Size};
+use model::protocol::names::OUR_WINDOWS;
 
 /// How long a window manager takes to resize a window, in milliseconds.
 const RESIZE_MS: u32 = 400;

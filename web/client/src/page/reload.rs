@@ -4,8 +4,8 @@
 
 use crate::error::warn_if_failed;
 use browser::web_storage;
-use model::names::TabId;
-use model::storage_keys::session;
+use model::protocol::names::TabId;
+use model::protocol::storage_keys::session;
 use model::{ApiError, Code};
 
 /// What this tab hosted before it was reloaded, and its number at that time.

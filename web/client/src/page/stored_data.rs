@@ -10,9 +10,9 @@ use browser::clock::within;
 use browser::lock::{self, Mode};
 use browser::web_storage;
 use model::ApiError;
-use model::names::{OUR_CACHES, OURS, ROTATION_DATABASE, caches_lock};
-pub use model::reset::{Deleted, Kept, Left};
-use model::storage_keys::is_ours;
+pub use model::api::reset::{Deleted, Kept, Left};
+use model::protocol::names::{OUR_CACHES, OURS, ROTATION_DATABASE, caches_lock};
+use model::protocol::storage_keys::is_ours;
 use storage::idb;
 
 /// How many times to look for databases. Some may have been in creation when the deletion started.

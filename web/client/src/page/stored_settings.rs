@@ -6,8 +6,8 @@ use super::json;
 use crate::error::warn_if_failed;
 use browser::web_storage;
 use model::Change;
+use model::protocol::storage_keys::local;
 use model::settings::Settings;
-use model::storage_keys::local;
 
 /// Names the cluster that they are for. Without an identity, that cluster is about to be made.
 fn prefix(identity: Option<u64>) -> String {

@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 
 use super::updates::Updates;
-use model::notice::{Cause, Notice};
+use model::api::notice::{Cause, Notice};
 use model::{ApiError, Update};
 
 /// Each is shown until the user dismisses it, or until its cause is gone.

@@ -17,9 +17,9 @@ use crate::error::warn_if_failed;
 use browser::channel::Channel;
 use browser::clock::ticking_ms;
 use browser::running_time::timeout;
-use model::names::{self, TabId};
-use model::protocol::{Action, Reply, TAB_PROTOCOL, TabEnvelope, TabMessage};
-use model::protocol::{WANTS_HEARTBEATS, WANTS_SAMPLE};
+use model::protocol::messages::{Action, Reply, TAB_PROTOCOL, TabEnvelope, TabMessage};
+use model::protocol::messages::{WANTS_HEARTBEATS, WANTS_SAMPLE};
+use model::protocol::names::{self, TabId};
 use model::{ApiError, Code};
 
 /// How long another tab may take to answer a call, in milliseconds.

@@ -3,7 +3,7 @@
 
 use browser::clock::within;
 use browser::lock::{self, LockError, Mode};
-use model::names::{self, TAB_NAMES, nth_tab_name, tab_name};
+use model::protocol::names::{self, TAB_NAMES, nth_tab_name, tab_name};
 
 /// How long a tab waits for the name that it had before a reload, in milliseconds. A duplicate of a
 /// tab waits in vain.

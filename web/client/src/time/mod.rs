@@ -16,8 +16,8 @@ use crate::error::browser_error;
 use crate::page::files;
 use crate::state::PageState;
 use browser::{channel, clock};
-use model::notice::Cause;
-use model::simulated::{
+use model::api::notice::Cause;
+use model::protocol::simulated::{
     Beginning, CHANNEL, FromSimulation, Jump, Mistake, Moment, Start, ToSimulation,
 };
 use model::{ApiError, Code, Update};

@@ -11,8 +11,8 @@ use super::Time;
 use crate::page::address::{self, LINK_MAX};
 use crate::page::{saved_file, window};
 use browser::deflate;
+use model::protocol::simulated::ToSimulation;
 use model::settings::address::RUN;
-use model::simulated::ToSimulation;
 use model::{ApiError, Code};
 
 /// The longest run in a link that is opened. It may need a thousand times as much memory.

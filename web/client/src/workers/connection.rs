@@ -8,7 +8,7 @@ use web_sys::{ErrorEvent, MessageEvent, Worker};
 
 use crate::error::{browser_error, warn_if_failed};
 use crate::page::files;
-use model::protocol::{BUILD, FromWorker, ToWorker};
+use model::protocol::messages::{BUILD, FromWorker, ToWorker};
 use model::{ApiError, Code};
 
 #[wasm_bindgen]

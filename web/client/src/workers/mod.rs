@@ -13,8 +13,8 @@ use gloo_timers::callback::Timeout;
 use self::connection::Connection;
 pub use self::connection::load_program;
 use self::spare::Spare;
-use model::protocol::{Assignment, FromWorker, Reply, START_CALL, ToWorker, WorkerCall};
-use model::revival::{SPARES_MAX, Slot, Worker};
+use model::cluster::revival::{SPARES_MAX, Slot, Worker};
+use model::protocol::messages::{Assignment, FromWorker, Reply, START_CALL, ToWorker, WorkerCall};
 use model::settings::Settings;
 use model::{ApiError, Code, FaultyLink};
 

@@ -8,7 +8,7 @@ use gloo_timers::callback::Timeout;
 
 use super::connection::Connection;
 use model::ApiError;
-use model::protocol::{CommandResult, DiskRequest, FromWorker, Reply, ToWorker};
+use model::protocol::messages::{CommandResult, DiskRequest, FromWorker, Reply, ToWorker};
 
 /// How long the worker stays after a read, in milliseconds.
 const IDLE_MS: u32 = 5_000;

@@ -4,8 +4,8 @@
 
 use super::connection::Connection;
 use super::{WorkerEvent, Workers};
-use model::protocol::{Assignment, FromWorker, Order, ToWorker};
-use model::revival::{Slot, Spares};
+use model::cluster::revival::{Slot, Spares};
+use model::protocol::messages::{Assignment, FromWorker, Order, ToWorker};
 
 pub(super) struct Spare {
     connection: Connection,

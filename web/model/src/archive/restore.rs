@@ -10,8 +10,8 @@ use super::rows::Batches;
 use super::{
     ARCHIVE, ArchiveState, Content, Head, Request, Response, RestoreStatus, RestoreStep, is_damaged,
 };
-use crate::cluster::{ArchiveRecord, ClusterRecord};
-use crate::preview::Preview;
+use crate::cluster::state::{ArchiveRecord, ClusterRecord};
+use crate::recording::preview::Preview;
 use crate::{ApiError, Code};
 
 /// The databases of a cluster. Each call is one transaction.

@@ -10,9 +10,9 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::{Durability, LINK_NAMES, RULE_NAMES, Setting, Settings};
-use crate::activity::{Activity, ActivityId, Kind};
-use crate::merged::{self, Configured, Stamp};
-use crate::names::TabId;
+use crate::protocol::names::TabId;
+use crate::settings::activity::{Activity, ActivityId, Kind};
+use crate::settings::merged::{self, Configured, Stamp};
 use crate::{ApiError, Change, Code};
 
 /// How many nodes' reports are kept. Ids grow, so the lowest go first.

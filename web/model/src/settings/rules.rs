@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 use tabraft::node::{ELECTION_TICKS, Rules};
 
 use super::{Engine, Revive, Settings};
-use crate::change::{Change, Conditions};
+use crate::settings::change::{Change, Conditions};
 
 /// The settings on which all nodes of a cluster agree, even if only one tab's URL names them.
 pub const RULE_NAMES: [&str; 3] = ["rules", "pre_vote", "check_quorum"];

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use std::task::Poll;
 
 use model::archive::{Head, Owner, Request, Response, Storage, is_damaged};
-use model::cluster::ClusterRecord;
+use model::cluster::state::ClusterRecord;
 use model::{ApiError, Code};
 use tabraft::wal::{Snapshot, Tables, WriteBatch};
 

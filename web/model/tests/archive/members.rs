@@ -1,8 +1,8 @@
 //! A tab that adds nodes, with the [`Change`] of the page. It takes one step for each tick, so restores come in between.
 
-use model::cluster::{ClusterRecord, ClusterState};
-use model::membership::{Change, Context, Goal, Input, Output, Unfinished};
-use model::report::status_of;
+use model::cluster::membership::{Change, Context, Goal, Input, Output, Unfinished};
+use model::cluster::state::{ClusterRecord, ClusterState};
+use model::worker::report::status_of;
 use model::{ApiError, Code, State};
 use tabraft::wire::{Address, Ask, Body, Envelope, Request};
 use tabraft::{node, wal};

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use model::ApiError;
 use model::archive::{Archiver, Request, Response, remains};
-use model::cluster::{ArchiveRecord, ClusterRecord};
+use model::cluster::state::{ArchiveRecord, ClusterRecord};
 use tabraft::client::{self, Target};
 use tabraft::kv::{Applied, Outcome};
 use tabraft::node::{Config, Input, Limits, Node, Output, Rules};

@@ -10,7 +10,7 @@ use tabraft::wire::{Address, Answer, Body, Envelope, RaftKind, Read};
 use super::goal::{Evidence, Goal, has_committed_in_own_term};
 use super::list::{Puzzle, RELEASED_TERMS};
 use crate::board::{self, Board, meddle_all, nodes, revoke_commit};
-use model::puzzle::{MOVES_MAX, Move, Outcome, parse};
+use model::lessons::puzzle::{MOVES_MAX, Move, Outcome, parse};
 
 /// Three new nodes that nobody watches.
 pub fn new_world() -> World {

@@ -6,7 +6,7 @@ use tabraft::kv::Op;
 use tabraft::node::Node;
 use tabraft::node::entry::{Content, Slot};
 
-use model::puzzle::Outcome;
+use model::lessons::puzzle::Outcome;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Goal {

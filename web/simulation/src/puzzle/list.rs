@@ -3,7 +3,7 @@
 use tabraft::planted::Rule;
 
 use super::goal::Goal;
-use model::puzzle::NAMES;
+use model::lessons::puzzle::NAMES;
 
 #[derive(Clone, Copy)]
 pub struct Puzzle {

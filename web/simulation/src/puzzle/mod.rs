@@ -23,8 +23,8 @@ use self::list::{ALL, Puzzle};
 use self::words::{Visible, describe};
 use super::board::Board;
 use super::stage::Stage;
-use model::command::shortened;
-use model::puzzle::{GameView, Move, Position, parse};
+use model::lessons::puzzle::{GameView, Move, Position, parse};
+use model::recording::command::shortened;
 
 impl Board for Stage {
     fn world(&mut self) -> &mut World {

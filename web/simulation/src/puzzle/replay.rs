@@ -7,7 +7,7 @@ use super::goal::value_at;
 use super::list::Puzzle;
 use super::words::Visible;
 use crate::board::nodes;
-use model::puzzle::{Move, Outcome, Replay};
+use model::lessons::puzzle::{Move, Outcome, Replay};
 
 /// A game that nobody watches.
 struct Trial {

@@ -4,8 +4,8 @@ use tabraft::sim::World;
 
 use super::goal::entry_words;
 use crate::points::arriving;
-use model::message::{Message, MessageKind, entries_label};
-use model::puzzle::{Move, Request};
+use model::lessons::puzzle::{Move, Request};
+use model::recording::message::{Message, MessageKind, entries_label};
 
 /// One for each of these moves that delivers something.
 pub fn waiting(world: &World, possible: &[Move]) -> Vec<Request> {

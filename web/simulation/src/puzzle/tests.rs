@@ -8,7 +8,7 @@ use super::goal::Goal;
 use super::replay::replay;
 use super::*;
 use crate::board::nodes;
-use model::puzzle::{NAMES, Outcome, to_text};
+use model::lessons::puzzle::{NAMES, Outcome, to_text};
 
 fn number(name: &str, default: usize) -> usize {
     std::env::var(name).map_or(default, |text| text.parse().unwrap())

@@ -6,9 +6,9 @@ use tabraft::sim::World;
 
 use super::game::Game;
 use crate::board::nodes;
-use model::message::entries_label;
-use model::puzzle::Move;
-use model::refusal;
+use model::lessons::puzzle::Move;
+use model::recording::message::entries_label;
+use model::recording::refusal;
 
 /// What players see of a node, apart from its vote.
 #[derive(PartialEq)]

@@ -7,8 +7,8 @@ use tabraft::{planted, wal};
 use super::moves::Move;
 use super::player::Player;
 use crate::board::{self, nodes};
-use model::simulated::IDENTITY;
-use model::story::Item;
+use model::lessons::story::Item;
+use model::protocol::simulated::IDENTITY;
 
 /// The client that changes the members. It isn't drawn.
 const OPERATOR: u64 = 3;

@@ -5,8 +5,8 @@ use tabraft::wire::{Answer, Read};
 
 use super::player::Player;
 use crate::board::nodes;
-use model::command::shortened;
-use model::story::scene::Choice;
+use model::lessons::story::scene::Choice;
+use model::recording::command::shortened;
 use model::word;
 
 const TRIED_MAX: usize = 40;

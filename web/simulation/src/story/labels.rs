@@ -5,7 +5,7 @@ use tabraft::node::Reason;
 use tabraft::wire::{Address, Answer, Ask, Body, RaftKind, RaftMessage};
 
 use super::player::{Pending, Player};
-use model::story::scene::Tone;
+use model::lessons::story::scene::Tone;
 use model::word;
 
 pub type Label = (String, Tone);

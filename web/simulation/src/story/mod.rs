@@ -20,8 +20,8 @@ use self::player::Player;
 use crate::points::Points;
 use crate::stage::Stage;
 use crate::travel::Repetition;
-use model::story::scene::Scene;
-use model::story::{Script, words};
+use model::lessons::story::scene::Scene;
+use model::lessons::story::{Script, words};
 
 impl Stage {
     /// The step's cluster replaces the stage's, so that `tabraft.status()` describes it.

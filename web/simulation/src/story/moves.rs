@@ -6,7 +6,7 @@ use tabraft::planted::Rule;
 use tabraft::wire::{Address, MemberChange, Membership, Read};
 
 use super::player::Way;
-use model::logs::Logs;
+use model::lessons::logs::Logs;
 
 /// The page has places for this many nodes.
 const NODES_MAX: u64 = 5;

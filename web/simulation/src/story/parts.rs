@@ -1,6 +1,6 @@
 //! What a step makes visible. `docs/story.md` says what each part shows.
 
-use model::story::Item;
+use model::lessons::story::Item;
 
 #[derive(Clone, Copy, Default)]
 pub struct Parts {

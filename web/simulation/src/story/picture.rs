@@ -8,10 +8,10 @@ use super::labels::{self, QUESTION, assignment, write_of};
 use super::player::{Client, Player, TIMEOUT_MAX};
 use crate::board::{KEY, nodes};
 use model::Role;
-use model::report::role_of;
-use model::simulated::IDENTITY;
-use model::story::scene::{ClientView, EntryView, Frame, NodeView, Tone};
+use model::lessons::story::scene::{ClientView, EntryView, Frame, NodeView, Tone};
+use model::protocol::simulated::IDENTITY;
 use model::word;
+use model::worker::report::role_of;
 
 /// The stylesheet's colours for terms, in the order of their use.
 const COLOURS: [usize; 6] = [2, 3, 1, 4, 0, 5];

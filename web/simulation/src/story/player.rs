@@ -12,7 +12,7 @@ use super::labels::{Label, write_of};
 use super::moves::Move;
 use super::parts::Parts;
 use crate::board::{self, meddle_all, nodes};
-use model::story::scene::{Fate, Frame, MessageView};
+use model::lessons::story::scene::{Fate, Frame, MessageView};
 
 /// How long frames are shown: a change, messages with labels, heartbeats, and timers that run down.
 const PAUSE_MS: u32 = 600;

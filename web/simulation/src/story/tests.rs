@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use tabraft::wire::Address;
 
 use super::*;
-use model::story::question::Question;
-use model::story::scene::Fate;
-use model::story::{Story, parse};
+use model::lessons::story::question::Question;
+use model::lessons::story::scene::Fate;
+use model::lessons::story::{Story, parse};
 
 const BOOK: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../www/story.txt");
 
@@ -199,7 +199,7 @@ fn a_wrong_answer_that_is_called_right_is_caught() {
 
 #[test]
 fn the_file_has_all_words_of_the_screen() {
-    let used = BTreeSet::from_iter(model::story::english::ALL.iter().copied());
+    let used = BTreeSet::from_iter(model::lessons::story::english::ALL.iter().copied());
     let book = std::fs::read_to_string(BOOK).unwrap();
     let listed = BTreeSet::from_iter(
         book.lines()
@@ -399,7 +399,7 @@ fn impossible_moves_are_named() {
     ] {
         let text = format!("story: a\nsay: b\nstart: nodes 3\nmoves: {moves}");
         let (scene, _) = play(Script {
-            tried: Some(model::story::list(tried)),
+            tried: Some(model::lessons::story::list(tried)),
             ..parse(&text).unwrap().remove(0).steps.remove(0).script
         });
         assert!(scene.error.contains(wrong), "{wrong}: {}", scene.error);
@@ -418,7 +418,7 @@ fn open_link(stories: &[Story], link: &str) -> String {
     let mut script = story.steps[asked.step.parse::<usize>().unwrap() - 1]
         .script
         .clone();
-    script.tried = asked.tried.as_deref().map(model::story::list);
+    script.tried = asked.tried.as_deref().map(model::lessons::story::list);
     let (scene, player) = play(script);
     assert_eq!(scene.error, "", "{link}");
     let describe = |id: &u64| {

@@ -7,7 +7,7 @@ use browser::clock::wall_ms;
 use indexed_db_futures::prelude::*;
 use model::ApiError;
 use model::archive::{ARCHIVE, Head, Owner, Request, Response, Storage, Swap, is_damaged};
-use model::cluster::ClusterRecord;
+use model::cluster::state::ClusterRecord;
 use tabraft::wal::{Tables, WriteBatch};
 
 use super::archive_owner::{self as owner, BROKEN, DAMAGED, HEAD, LAST_ENTRY, VERIFIED};

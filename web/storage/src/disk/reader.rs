@@ -20,7 +20,7 @@ use super::read_ahead::{Known, Stamp};
 use super::rows::{self, Row, bytes_of, key, whole};
 use super::{DiskError, OWNER, SNAPSHOTS, WAL, existing};
 use crate::idb::Connection;
-use model::inside::{DiskPage, DiskQuery, PAGE_BYTES, SnapshotRow};
+use model::worker::inside::{DiskPage, DiskQuery, PAGE_BYTES, SnapshotRow};
 
 /// How often to begin a page whose records the node deletes meanwhile. The last try returns those that it got.
 const PAGE_TRIES: usize = 8;

@@ -35,7 +35,7 @@ use crate::disk::archive::ArchiveDisk;
 use crate::disk::{self, Durability};
 use crate::error::DiskError;
 use browser::lock::{self, Mode};
-use model::cluster::ArchiveRecord;
+use model::cluster::state::ArchiveRecord;
 
 pub(super) fn lock_name(cluster: &str) -> String {
     format!("tabraft:{cluster}:registry")

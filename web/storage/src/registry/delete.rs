@@ -11,11 +11,11 @@ use crate::{disk, idb, ledger};
 use browser::lock::{self, Mode};
 use futures_util::future::{join, join_all};
 use model::archive::ARCHIVE;
-use model::cluster::ArchiveRecord;
-use model::ledger::Ledger;
-use model::ledger::deaths::Deaths;
-use model::ledger::writes::Writes;
-use model::measure::undo::Undo;
+use model::cluster::state::ArchiveRecord;
+use model::experiments::ledger::Ledger;
+use model::experiments::ledger::deaths::Deaths;
+use model::experiments::ledger::writes::Writes;
+use model::experiments::measure::undo::Undo;
 
 /// Empties the cluster with this `identity`, and begins one with members 1 to `nodes`. Opening it completes it.
 ///

@@ -45,7 +45,7 @@ use super::record::{self, ClusterRecord};
 use super::{ID_MAX, RegistryError, is_foreign};
 use crate::disk::{self, Durability, Opened};
 use browser::lock::{self, Held, Mode};
-use model::names;
+use model::protocol::names;
 
 /// Assigns an id to a new node: the wanted one, or one that was never used. An id that was reserved before
 /// can be reserved again if its node has promised nothing yet.

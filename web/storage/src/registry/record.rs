@@ -16,7 +16,7 @@ use crate::disk::Durability;
 use crate::error::DiskError;
 use crate::idb::{self, Connection};
 use browser::lock::{self, Mode};
-pub use model::cluster::{ArchiveRecord, ClusterRecord};
+pub use model::cluster::state::{ArchiveRecord, ClusterRecord};
 
 pub(crate) const META: &str = "meta";
 pub(crate) const STORES: &[&str] = &[META];

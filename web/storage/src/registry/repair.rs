@@ -11,7 +11,7 @@ use crate::disk::archive::ArchiveDisk;
 use crate::{disk, idb};
 use browser::lock::{self, Mode};
 use model::archive::ARCHIVE;
-use model::cluster::ArchiveRecord;
+use model::cluster::state::ArchiveRecord;
 
 /// The ids of the nodes that have a database.
 pub(super) async fn stored_nodes(cluster: &str) -> Vec<NodeId> {

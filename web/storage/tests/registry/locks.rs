@@ -3,7 +3,7 @@
 use browser::lock::{self, LockState, Mode};
 use futures_util::future::{FutureExt, join3};
 use gloo_timers::future::TimeoutFuture;
-use model::names;
+use model::protocol::names;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::hand::fresh;

@@ -3,7 +3,7 @@
 use browser::lock::{self, Mode};
 use futures_util::future::{join, join_all, join3};
 use gloo_timers::future::TimeoutFuture;
-use model::names;
+use model::protocol::names;
 use storage::disk::{self, DiskError, Durability};
 use storage::idb;
 use storage::registry::{

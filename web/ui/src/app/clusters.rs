@@ -16,7 +16,7 @@ use crate::state::live::Client;
 use crate::state::navigation::Navigation;
 use crate::state::shown::Shown;
 use crate::widgets::action::{ActionMessage, ActionStatus};
-use crate::widgets::control::focus_control;
+use crate::widgets::focus::focus_control;
 use crate::widgets::input::guard_double_clicks;
 use crate::widgets::program::Later;
 use client::page::{address, clusters, stored_settings};

@@ -10,8 +10,8 @@ use crate::widgets::program;
 use crate::widgets::signal::set_if_changed;
 use crate::widgets::size::is_phone;
 use browser::web_storage;
+use model::protocol::storage_keys::session;
 use model::settings::Settings;
-use model::storage_keys::session;
 
 #[derive(Clone, Copy, PartialEq)]
 enum State {

@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use crate::state::live::Client;
 use crate::widgets::focus::focus;
 use crate::widgets::linked_text::linked;
-use model::notice::Notice;
+use model::api::notice::Notice;
 
 #[component]
 pub fn Notices(client: Client, notices: RwSignal<Vec<Notice>>) -> impl IntoView {

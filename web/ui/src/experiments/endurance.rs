@@ -5,7 +5,7 @@ use client::experiments;
 use leptos::ev::{KeyboardEvent, PointerEvent};
 use leptos::html;
 use leptos::prelude::*;
-use model::ledger::deaths::{Death, Figures, Kind};
+use model::experiments::ledger::deaths::{Death, Figures, Kind};
 use model::settings::Hosting;
 use view_model::endurance::{Chart, describe, duration};
 use view_model::text::figures::{count, grouped};

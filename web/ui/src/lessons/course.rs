@@ -7,8 +7,8 @@ use serde::de::DeserializeOwned;
 use browser::web_storage;
 use client::experiments;
 use client::page::{files, home, linked_file};
-use model::course::Course;
-use model::storage_keys::local::VISITED;
+use model::lessons::course::Course;
+use model::protocol::storage_keys::local::VISITED;
 
 /// # Errors
 /// A sentence that says why the file couldn't be read.

@@ -9,7 +9,7 @@ use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::draft::Draft;
 use crate::widgets::focus::focus_first;
 use client::page::address;
-use model::logs::{Logs, Table};
+use model::lessons::logs::{Logs, Table};
 use model::settings::QUESTION_MAX;
 use model::settings::address::RUN;
 use model::{NodeStatus, Role, State, Status};

@@ -10,9 +10,9 @@ use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::focus::focus_first;
 use browser::web_storage;
 use client::page::address;
-use model::puzzle::{GameView, Move, NAMES, Name, Position, parse, to_text};
-use model::simulated::ToSimulation;
-use model::storage_keys::local;
+use model::lessons::puzzle::{GameView, Move, NAMES, Name, Position, parse, to_text};
+use model::protocol::simulated::ToSimulation;
+use model::protocol::storage_keys::local;
 
 /// How many earlier games *Undo* can return to.
 const LEFT_MAX: usize = 32;

@@ -5,7 +5,7 @@ use std::cell::RefCell;
 use leptos::prelude::*;
 
 use browser::web_storage;
-use model::storage_keys::session;
+use model::protocol::storage_keys::session;
 
 thread_local! {
     /// The latest key and text of each field. A frame may have no `sessionStorage`.

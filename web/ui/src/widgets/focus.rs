@@ -9,7 +9,9 @@ use leptos::web_sys::{
 };
 use wasm_bindgen::JsCast;
 
+use super::control::{selector, selector_of_id};
 use model::Status;
+use view_model::navigation::control::Control;
 
 /// Distance between an element that is scrolled into view and the edge.
 const MARGIN: f64 = 24.0;
@@ -40,6 +42,11 @@ pub fn focus_first(selector: &str) -> bool {
 /// The same for the first one that isn't hidden.
 pub fn focus_shown(selector: &str) -> bool {
     focus_element(super::highlight::all(selector).into_iter().find(is_shown))
+}
+
+/// Focuses a control or, if that is hidden, the first visible one that leads to it. Returns whether there is one.
+pub fn focus_control(control: Control) -> bool {
+    control.path().any(|step| focus_shown(&selector(&step)))
 }
 
 pub fn is_shown(element: &Element) -> bool {
@@ -85,10 +92,7 @@ pub fn keep_on_map() {
 
 fn focus_replacement(old: &Element) -> bool {
     let test_id = old.get_attribute("data-testid").unwrap_or_default();
-    focus_first(&format!(
-        ".ring {}",
-        super::control::selector_of_id(&test_id)
-    ))
+    focus_first(&format!(".ring {}", selector_of_id(&test_id)))
 }
 
 /// The element that last had the focus, and what surrounds it.

@@ -4,7 +4,7 @@
 //! - [`chooser`], [`draft`] and [`input`] are for input, [`focus`] for people who use the keyboard, [`swipe`]
 //!   and [`pinch`] for fingers, and [`highlight`] for the pointer.
 //! - [`control`] finds an element, and [`reveal`] shows it if it is hidden.
-//! - [`look`], [`time`], [`visible_text`] and [`linked_text`] draw nodes, times and texts.
+//! - [`look`], [`time`], [`visible_text`] and [`linked_text`] draw nodes, times and texts, and [`disturbance`] a warning about a speed test.
 //! - [`save`] and [`progress`] are for files and long work, and [`preference`] for what a visitor has switched off.
 //! - [`visibility`], [`program`] and [`styled`] say whether a view is worth drawing yet, and [`size`] how large it is.
 //! - [`signal`] helps with Leptos's signals.
@@ -12,6 +12,7 @@
 pub mod action;
 pub mod chooser;
 pub mod control;
+pub mod disturbance;
 pub mod draft;
 pub mod focus;
 pub mod highlight;

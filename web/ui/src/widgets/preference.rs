@@ -1,7 +1,7 @@
 //! What a person has switched off in this browser, for all clusters and later visits.
 
 use browser::web_storage;
-use model::storage_keys::local;
+use model::protocol::storage_keys::local;
 
 /// Has its key in the browser's storage.
 #[derive(Clone, Copy)]

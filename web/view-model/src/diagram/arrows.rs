@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::View;
 use super::columns::{Columns, Placed};
-use model::message::{CLIENT, Message};
-use model::point::What;
-use model::turn::Stamp;
+use model::recording::message::{CLIENT, Message};
+use model::recording::point::What;
+use model::recording::turn::Stamp;
 
 /// How many points after the columns are searched for late arrivals.
 const SEARCHED: usize = 4_096;

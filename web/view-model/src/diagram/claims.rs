@@ -1,7 +1,7 @@
 //! The facts of the diagram's list, which browser cases read in `data-claims`.
 
-use model::message::Message;
-use model::point::{Point, What};
+use model::recording::message::Message;
+use model::recording::point::{Point, What};
 
 pub fn of(point: &Point) -> String {
     let node = point.node;

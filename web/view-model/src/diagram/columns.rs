@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use super::View;
 use crate::history::folding::is_folded;
 use model::Role;
-use model::message::{CLIENT, MessageKind};
-use model::point::{Point, What};
+use model::recording::message::{CLIENT, MessageKind};
+use model::recording::point::{Point, What};
 
 /// How many points after the view are searched for the other ends of its messages.
 const AFTER: usize = 128;

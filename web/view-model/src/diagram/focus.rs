@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::history::History;
 use model::Role;
-use model::message::MessageKind;
-use model::point::{Point, What};
+use model::recording::message::MessageKind;
+use model::recording::point::{Point, What};
 
 /// How many points after a finding still belong to it, because they show the damage.
 const AFTER: usize = 24;

@@ -17,8 +17,8 @@ use self::focus::Focus;
 use crate::history::History;
 use crate::history::folding::is_folded;
 use crate::term_colours::TermColours;
-use model::point::{Point, What};
-use model::simulated::Coming;
+use model::protocol::simulated::Coming;
+use model::recording::point::{Point, What};
 
 /// The width of a column at first, and that of the lanes' names, in pixels.
 const COLUMN: f64 = 54.0;

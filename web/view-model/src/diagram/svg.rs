@@ -11,8 +11,8 @@ use super::labels::{Labels, Line, covered, is_clear};
 use super::{Drawing, LISTED_MAX, NAMES, View, words};
 use crate::text::figures::{duration, short_id};
 use crate::text::markup::escaped;
-use model::message::{CLIENT, Message, MessageKind};
-use model::point::{NodeState, Point, What};
+use model::recording::message::{CLIENT, Message, MessageKind};
+use model::recording::point::{NodeState, Point, What};
 use model::{Role, State};
 
 /// Narrower columns have no labels, and still narrower ones only ticks. In pixels.
@@ -607,7 +607,10 @@ impl<'a> Painter<'a> {
             }
             What::Note(_) | What::Links(_) if point.node == CLIENT => {
                 let text = words::sentence(point);
-                label = Some((1, model::command::shortened(text.trim_end_matches('.'), 28)));
+                label = Some((
+                    1,
+                    model::recording::command::shortened(text.trim_end_matches('.'), 28),
+                ));
                 (
                     format!(
                         "<path class=\"note\" d=\"M{x:.1} 0V{:.0}\"/>",

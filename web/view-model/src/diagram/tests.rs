@@ -3,8 +3,8 @@
 use super::*;
 use crate::history::points::POINTS_MAX;
 use crate::replay::tests::{Script, message};
-use model::message::{Fields, Message, MessageKind};
-use model::point::Ending;
+use model::recording::message::{Fields, Message, MessageKind};
+use model::recording::point::Ending;
 
 fn view(script: &Script) -> View<'_> {
     View {
@@ -194,7 +194,7 @@ fn only_the_round_for_a_get_is_shown() {
     };
     assert_eq!(round(&mut script), 0);
     script.receive(&Message {
-        operation: Some(model::message::Operation::Get),
+        operation: Some(model::recording::message::Operation::Get),
         ..message(0, 1, MessageKind::Client, None, "get a")
     });
     assert_eq!(round(&mut script), 2);
@@ -286,7 +286,7 @@ fn a_moment_is_in_view_however_few_points_share_the_later_columns() {
     let note = |n| {
         Point::new(
             at_ms + f64::from(n),
-            model::message::CLIENT,
+            model::recording::message::CLIENT,
             0,
             What::Note(format!("{n}")),
         )
@@ -410,7 +410,7 @@ fn what_a_fold_hides_happens_at_the_fold() {
 fn a_message_that_left_long_ago_comes_from_the_edge() {
     let mut script = Script::new();
     let late = Message {
-        sent: model::turn::Stamp::from_ms(script.now_ms + 1.0),
+        sent: model::recording::turn::Stamp::from_ms(script.now_ms + 1.0),
         ..raft_message(3, 2, MessageKind::Vote, "vote for me?")
     };
     script.send(&late);
@@ -668,7 +668,7 @@ fn a_focus_has_no_refusal_of_another_append() {
     script.receive(&append(None, 6, (7, 7), "entry 7"));
     script.receive(&append(None, 4, (5, 7), "entries 5–7"));
     let answers = |entries| {
-        Some(model::point::Detail::Answers(
+        Some(model::recording::point::Detail::Answers(
             tabraft::node::facts::AnsweredRequest::new(2, entries, None),
         ))
     };

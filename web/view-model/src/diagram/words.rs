@@ -1,9 +1,9 @@
 //! Describes points: in a label for the diagram, and in a sentence for tooltips and screen readers.
 
 use crate::text::node_names::name;
-use model::event::Occurrence;
-use model::message::{CLIENT, entries_label};
-use model::point::{Detail, Ending, NodeEvent, Point, What};
+use model::recording::event::Occurrence;
+use model::recording::message::{CLIENT, entries_label};
+use model::recording::point::{Detail, Ending, NodeEvent, Point, What};
 use model::{Role, State};
 
 fn who(id: u64) -> String {
@@ -23,7 +23,7 @@ pub fn sentence(point: &Point) -> String {
         .map_or((0, 0, 0), |it| (it.last, it.stored, it.commit));
     let does = match &point.what {
         What::Note(sentence) => return sentence.clone(),
-        What::Refused(refused) => return model::refusal::sentence(point.node, refused),
+        What::Refused(refused) => return model::recording::refusal::sentence(point.node, refused),
         What::Links(links) => return Occurrence::links(links).sentence(CLIENT, 0),
         What::Gap if point.node == CLIENT => {
             return "From here on, not all messages are recorded.".to_owned();

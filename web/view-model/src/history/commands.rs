@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use crate::text::invisible;
-use model::command::{Command, CommandAt};
+use model::recording::command::{Command, CommandAt};
 use model::{NodeStatus, State, Status};
 
 /// Maximum number of commands. Those with the lowest indices are dropped.
@@ -70,7 +70,7 @@ impl KnownCommands {
 
 #[test]
 fn a_cell_leaves_out_the_path_of_a_key_and_shows_its_spaces() {
-    use model::command::Write;
+    use model::recording::command::Write;
     let put = |value: &str| Write::Put(value.to_owned());
     let cas = Write::Cas {
         expected: Some("some/9".to_owned()),

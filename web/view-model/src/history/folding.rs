@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use super::points::Points;
 use model::Role;
-use model::point::{Point, What};
+use model::recording::point::{Point, What};
 
 /// How many points are searched.
 const SEARCHED: usize = 4_096;

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-use model::message::CLIENT;
-use model::point::{Ending, NodeState, Point, What};
-use model::turn::Turn;
+use model::recording::message::CLIENT;
+use model::recording::point::{Ending, NodeState, Point, What};
+use model::recording::turn::Turn;
 use model::{FaultyLink, NodeStatus};
 
 /// The most nodes that get a lane. Files and other tabs may name any number of them.

@@ -6,8 +6,8 @@ use serde::{Deserialize, Serialize};
 
 use super::History;
 use crate::text::node_names::name;
-use model::event::{EventCode, EventKind};
-use model::point::{Ending, Point, What};
+use model::recording::event::{EventCode, EventKind};
+use model::recording::point::{Ending, Point, What};
 use model::{Event, State};
 
 /// Maximum number of marks. The oldest are dropped.

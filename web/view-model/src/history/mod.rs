@@ -29,7 +29,7 @@ use self::previews::Previews;
 use self::rates::Rates;
 use self::readings::Readings;
 use model::Event;
-use model::point::{Point, What};
+use model::recording::point::{Point, What};
 use model::{FaultyLink, NodeStatus, Role, Status};
 
 /// Maximum number of samples. Beyond that, the older ones are thinned out: samples in which only
@@ -196,7 +196,7 @@ impl History {
     /// Marks an event. If the nodes record no points, a change of the members gets one.
     pub fn on_event(&mut self, event: &Event) {
         self.marks.on_event(event);
-        if self.infers_points && event.kind == model::event::EventKind::Conf {
+        if self.infers_points && event.kind == model::recording::event::EventKind::Conf {
             let what = What::Note(event.text.clone());
             self.points
                 .push(Point::new(event.at_ms, event.node, 0, what));

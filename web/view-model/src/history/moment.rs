@@ -10,7 +10,7 @@ use super::lanes::Known;
 use super::marks::{Mark, MarkKind};
 use super::readings::Then;
 use crate::nodes::log_range::is_log_unknown;
-use model::point::{Ending, NodeState, Point, What};
+use model::recording::point::{Ending, NodeState, Point, What};
 use model::{DiskFault, FaultyLink, NodeStatus, Progress, Role, State, Status};
 
 /// The moment after all points.

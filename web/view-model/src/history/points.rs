@@ -1,14 +1,14 @@
 //! The record: the [`Point`]s of all nodes in one order, in which each comes after its causes.
 //!
-//! Reports may arrive late and in any order. Their [turns](model::turn) say where they belong.
+//! Reports may arrive late and in any order. Their [turns](model::recording::turn) say where they belong.
 
 use std::collections::{BTreeMap, VecDeque};
 
 use super::lanes::{Lanes, NODES_MAX};
 use model::NodeStatus;
-use model::message::{CLIENT, Message, MessageKind};
-use model::point::{APART_MS, Ending, NodeState, Point, What};
-use model::turn::{Stamp, Turn};
+use model::recording::message::{CLIENT, Message, MessageKind};
+use model::recording::point::{APART_MS, Ending, NodeState, Point, What};
+use model::recording::turn::{Stamp, Turn};
 
 /// Maximum number of points: enough for 100,000 messages. The oldest are dropped.
 pub const POINTS_MAX: usize = 250_000;

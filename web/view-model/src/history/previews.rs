@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use crate::nodes::log_range::is_log_unknown;
 use model::NodeStatus;
-use model::preview::Preview;
+use model::recording::preview::Preview;
 
 /// Maximum number of previews. The oldest are dropped.
 pub const PREVIEWS_MAX: usize = 4_096;

@@ -1,7 +1,7 @@
 //! Tests what is recorded, and what is thinned out.
 
 use super::*;
-use model::point::Ending;
+use model::recording::point::Ending;
 use model::{LinkFault, State};
 
 /// Three running nodes, one of which leads. None leads if `leader` is 0.
@@ -142,7 +142,12 @@ fn lanes_are_bounded_whatever_the_points_name() {
     let mut points = Points::default();
     for node in 1..=2 * lanes::NODES_MAX as u64 {
         points.push(Point::new(1.0, node, 1, What::Wiped));
-        points.push(Point::new(1.0, model::message::CLIENT, 0, What::Gap));
+        points.push(Point::new(
+            1.0,
+            model::recording::message::CLIENT,
+            0,
+            What::Gap,
+        ));
     }
     assert_eq!(points.lanes.ids().count(), lanes::NODES_MAX);
     assert_eq!(points.lanes.after(1, 0.0).count(), 2);
@@ -164,7 +169,7 @@ fn a_simulation_begins_when_all_its_nodes_have_started() {
 
 #[test]
 fn a_wiped_node_that_refuses_to_start_has_failed_and_has_no_log() {
-    use model::point::{Ending, What};
+    use model::recording::point::{Ending, What};
     let mut script = crate::replay::tests::Script::new();
     script.add(3, What::Started, |_| {});
     script.add(3, What::Ended(Ending::Stopped), |_| {});
@@ -179,7 +184,7 @@ fn a_wiped_node_that_refuses_to_start_has_failed_and_has_no_log() {
 
 #[test]
 fn a_crashed_leader_may_have_stored_what_it_has_sent() {
-    use model::point::{Ending, What};
+    use model::recording::point::{Ending, What};
     let mut script = crate::replay::tests::Script::new();
     let marked = |history: &History| {
         let status = history.status_at(moment::PRESENT, "").unwrap();

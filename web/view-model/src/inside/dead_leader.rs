@@ -3,7 +3,7 @@
 use super::Reading;
 use super::row::{Axis, Row};
 use model::Status;
-use model::inside::{Entry, Memory};
+use model::worker::inside::{Entry, Memory};
 
 /// The most records that are drawn.
 const ROWS_MAX: usize = 2;

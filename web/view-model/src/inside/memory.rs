@@ -5,8 +5,8 @@ use super::recovery::Step;
 use super::row::{Axis, Cell, EARLIER_COLUMN, Row, TERM_COLUMN};
 use super::source::{self, Source};
 use crate::text::figures::{bytes, count, grouped};
-use model::inside::{Memory, Pair};
-use model::point::Ending;
+use model::recording::point::Ending;
+use model::worker::inside::{Memory, Pair};
 use model::{Code, NodeStatus};
 
 #[derive(Clone, Debug, PartialEq)]

@@ -22,8 +22,8 @@ use self::row::{Axis, Row};
 use self::snapshots::SnapshotBox;
 use self::wal::Wal;
 use model::Code;
-use model::command::brief_key;
-use model::inside::{DiskPage, ENTRIES_MAX, Memory, Pair, RecordRow};
+use model::recording::command::brief_key;
+use model::worker::inside::{DiskPage, ENTRIES_MAX, Memory, Pair, RecordRow};
 
 /// The width of a letter in a cell, the room around its text, and the limits of its width.
 const LETTER: f64 = 6.4;
@@ -111,7 +111,7 @@ impl Reading {
         let entries = stored.chain(self.memory.iter().flat_map(|memory| &memory.entries));
         let mut keys = Vec::new();
         for key in entries.rev().filter_map(|entry| entry.key.as_deref()) {
-            if keys.len() < model::preview::PAIRS_MAX && !keys.contains(&key) {
+            if keys.len() < model::recording::preview::PAIRS_MAX && !keys.contains(&key) {
                 keys.push(key);
             }
         }

@@ -6,9 +6,9 @@ use tabraft::wal::HardState;
 use super::Reading;
 use crate::nodes::log_range::is_log_unknown;
 use model::NodeStatus;
-use model::command::Command;
-use model::inside::{Data, DiskPage, ENTRIES_MAX, Entry, Memory, Pair, SnapshotRow};
-use model::preview::Preview;
+use model::recording::command::Command;
+use model::recording::preview::Preview;
+use model::worker::inside::{Data, DiskPage, ENTRIES_MAX, Entry, Memory, Pair, SnapshotRow};
 
 pub fn reading(
     node: &NodeStatus,

@@ -3,7 +3,7 @@
 use super::Reading;
 use super::row::entries_words;
 use crate::text::figures::{count, grouped};
-use model::inside::{Entry, Memory, SnapshotRow, Start};
+use model::worker::inside::{Entry, Memory, SnapshotRow, Start};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Step {

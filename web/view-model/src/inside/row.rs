@@ -4,7 +4,7 @@
 use tabraft::wal::HardState;
 
 use crate::text::figures::{grouped, short_id};
-use model::inside::Entry;
+use model::worker::inside::Entry;
 
 /// Columns count from 1, as in CSS.
 pub const TERM_COLUMN: u64 = 2;

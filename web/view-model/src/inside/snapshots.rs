@@ -4,7 +4,7 @@ use super::Reading;
 use super::recovery::Step;
 use super::row::Axis;
 use crate::text::figures::{bytes, grouped, short_id};
-use model::inside::SnapshotRow;
+use model::worker::inside::SnapshotRow;
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct SnapshotBox {

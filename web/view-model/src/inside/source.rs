@@ -1,7 +1,7 @@
 //! Where the entries and values in memory have come from since a restart. `None` means that the few
 //! entries and pairs that were read don't tell.
 
-use model::inside::{Data, Entry, Memory, Pair};
+use model::worker::inside::{Data, Entry, Memory, Pair};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Source {

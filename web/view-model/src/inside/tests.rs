@@ -4,7 +4,7 @@ use tabraft::wal::{HardState, Record, Tables, bootstrap};
 use tabraft::wire::{EntryKind, LogEntry, Membership};
 
 use super::*;
-use model::inside::DiskQuery;
+use model::worker::inside::DiskQuery;
 
 const VIEWPORT: Viewport = Viewport {
     step: None,
@@ -146,7 +146,7 @@ fn a_dead_leaders_entry_is_lost_only_when_another_is_committed_in_its_place() {
                 vote: 2,
                 commit,
             },
-            entries: vec![model::inside::Entry {
+            entries: vec![model::worker::inside::Entry {
                 index: 2,
                 term,
                 ..Default::default()

@@ -4,7 +4,7 @@ use super::row::{Axis, Cell, Row, TERM_COLUMN, entries_words};
 use super::{Reading, Viewport};
 use crate::text::figures::{bytes, grouped};
 use model::Code;
-use model::inside::{DiskPage, RecordRow};
+use model::worker::inside::{DiskPage, RecordRow};
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Wal {

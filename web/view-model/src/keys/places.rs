@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use crate::history::readings::Pair;
-use model::load::test_keys::is_test_key;
+use model::experiments::load::test_keys::is_test_key;
 
 /// How many keys are listed.
 pub const LISTED: usize = 24;

@@ -1,7 +1,7 @@
 //! Entries that nobody has asked for, and that change no data. The logs draw them narrow.
 
 use model::NodeStatus;
-use model::command::Command;
+use model::recording::command::Command;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Bookkeeping {

@@ -2,7 +2,7 @@
 
 use super::hull::Hull;
 use super::ring::{Area, Ring};
-use model::names::PLACE;
+use model::protocol::names::PLACE;
 
 /// Where a node runs, or ran last.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -3,7 +3,7 @@
 use tabraft::node::{ELECTION_TICKS, Election};
 
 use super::ways::Ways;
-use model::telemetry::Heartbeat;
+use model::recording::telemetry::Heartbeat;
 use model::{FaultyLink, Role, State, Status};
 
 /// A dot moves after its heartbeat has arrived. It must not contradict what has happened since.

@@ -8,7 +8,7 @@ use super::ring::{Area, Link, Point, Ring};
 
 use crate::text::bidi::isolated;
 use crate::text::figures::short_id;
-use model::message::{Message, MessageKind};
+use model::recording::message::{Message, MessageKind};
 use model::{Role, State, Status};
 
 /// Between more nodes than this, there is only room for signs.
@@ -241,7 +241,7 @@ fn labels_never_cover_each_other() {
         operation: None,
         from,
         to,
-        kind: model::message::MessageKind::Vote,
+        kind: model::recording::message::MessageKind::Vote,
         agrees: None,
         term: 2,
         entries: (0, 0),

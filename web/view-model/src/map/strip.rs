@@ -1,9 +1,9 @@
 //! The line of data on a node's card.
 
 use crate::text::invisible;
-use model::command::key_end;
-use model::command::shortened;
-use model::preview::Preview;
+use model::recording::command::key_end;
+use model::recording::command::shortened;
+use model::recording::preview::Preview;
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Strip {

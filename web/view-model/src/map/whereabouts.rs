@@ -3,7 +3,7 @@
 use crate::map::frames::Home;
 use crate::text::node_names::nodes;
 use model::State;
-use model::names::PLACE;
+use model::protocol::names::PLACE;
 use model::{FaultyLink, Status};
 
 /// What this tab is and what closing it will do, if it hosts some of the nodes, but not all. With `revives`, pages restart crashed nodes.

@@ -4,9 +4,9 @@ use super::figure::{self, Figure};
 use super::rank_test::p_value;
 use super::words;
 use crate::text::figures::{grouped, seconds};
-use model::measure::fault::Fault;
-use model::measure::plan::Question;
-use model::measure::row::Row;
+use model::experiments::fault::Fault;
+use model::experiments::measure::plan::Question;
+use model::experiments::measure::row::Row;
 
 /// How often an answer may claim a difference that isn't there. Its comparisons share this (Bonferroni's correction).
 const ERROR_RATE: f64 = 0.05;

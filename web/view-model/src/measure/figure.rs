@@ -1,8 +1,8 @@
 //! The figure that a run was asked for.
 
-use model::measure::fault::Fault;
-use model::measure::plan::Question;
-use model::measure::row::{Outcome, Row};
+use model::experiments::fault::Fault;
+use model::experiments::measure::plan::Question;
+use model::experiments::measure::row::{Outcome, Row};
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Figure {

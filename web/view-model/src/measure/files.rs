@@ -6,8 +6,8 @@ use super::group::Group;
 use super::table::{HEADS, LOST, Table};
 use super::words;
 use crate::text::markup::escaped;
-use model::measure::fault::Fault;
-use model::measure::row::{Election, Outcome, Row};
+use model::experiments::fault::Fault;
+use model::experiments::measure::row::{Election, Outcome, Row};
 use model::settings::Behaviour;
 
 const METHOD: &str = "tabraft started a write every 20 ms. A trial's wait is the longest time in which a write waited and none was acknowledged.";
@@ -295,7 +295,9 @@ pub fn svg(groups: &[Group]) -> String {
 
 #[test]
 fn files_have_each_trial_and_claim_no_unread_write() {
-    use model::measure::{conditions::Conditions, fault::Failure, row::Discarded};
+    use model::experiments::fault::Failure;
+    use model::experiments::measure::conditions::Conditions;
+    use model::experiments::measure::row::Discarded;
     let conditions = Conditions::new(&Default::default(), &crate::history::tests::led(1, 2), &[]);
     let mut row = Row::new((0, 0), Failure::of_leader(Fault::Pause), conditions);
     row.cluster = "-A1".to_owned();

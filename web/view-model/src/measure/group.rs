@@ -2,7 +2,7 @@
 
 use super::answer::Answer;
 use super::words;
-use model::measure::row::{Ending, Row};
+use model::experiments::measure::row::{Ending, Row};
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Group {

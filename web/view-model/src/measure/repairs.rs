@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::text::node_names::nodes;
-use model::measure::repairs::Repairs;
+use model::experiments::measure::repairs::Repairs;
 
 /// Announces the repairs. `subject` names what would start the measurement. `None` if there is nothing to repair.
 pub fn announcement(subject: &str, repairs: &Repairs) -> Option<String> {

@@ -4,7 +4,7 @@ use super::figure::{self, Figure};
 use super::group::Group;
 use super::words;
 use crate::text::figures::{count, grouped, seconds};
-use model::measure::row::{Row, RowId};
+use model::experiments::measure::row::{Row, RowId};
 
 pub const HEADS: [&str; 5] = [
     "median wait",

@@ -5,10 +5,10 @@ use fastrand::Rng;
 use super::answer::Answer;
 use super::group::Group;
 use super::table::{HEADS, Table};
-use model::measure::conditions::Conditions;
-use model::measure::fault::{Failure, Fault, Who};
-use model::measure::plan::{Plan, Planned, Question};
-use model::measure::row::{Outcome, Row};
+use model::experiments::fault::{Failure, Fault, Who};
+use model::experiments::measure::conditions::Conditions;
+use model::experiments::measure::plan::{Plan, Planned, Question};
+use model::experiments::measure::row::{Outcome, Row};
 use model::settings::address::Address;
 
 /// `wait` gets the place of a row.

@@ -1,10 +1,10 @@
 //! The words for faults, conditions and trials.
 
 use crate::text::figures::{count, grouped, seconds};
-use model::measure::fault::{Failure, Fault, Who};
-use model::measure::plan::Question;
-use model::measure::row::{Discarded, Outcome, Row};
-use model::measure::trace::Period;
+use model::experiments::fault::{Failure, Fault, Who};
+use model::experiments::measure::plan::Question;
+use model::experiments::measure::row::{Discarded, Outcome, Row};
+use model::experiments::measure::trace::Period;
 use model::settings::{Behaviour, Settings};
 
 pub const UNTIL_REPAIRED: &str = "until repaired";

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use super::page::Facts;
 use crate::replay::failover::Failover;
 use model::Event;
-use model::event::EventCode;
+use model::recording::event::EventCode;
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum SideResult {

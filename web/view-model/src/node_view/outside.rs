@@ -3,7 +3,7 @@
 use crate::replay::failover::Failover;
 use crate::summary::{Badge, Help, Summary};
 use crate::text::node_names::{nodes, with_verb};
-use model::windows::{NODES, WindowStatus};
+use model::cluster::windows::{NODES, WindowStatus};
 use model::{Code, FaultyLink, State, Status};
 
 /// The node that gets the next window. Those that are down come first.

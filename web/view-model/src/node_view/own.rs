@@ -7,8 +7,8 @@ use crate::map::strip::quoted;
 use crate::nodes::look::Look;
 use crate::text::figures::{count, grouped};
 use crate::text::node_names::with_verb;
-use model::command::Command;
-use model::point::Ending;
+use model::recording::command::Command;
+use model::recording::point::Ending;
 use model::{NodeStatus, State};
 
 /// How many entries are shown.

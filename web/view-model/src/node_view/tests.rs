@@ -3,9 +3,9 @@ use super::own::{Host, OwnState};
 use crate::history::commands::KnownCommands;
 use crate::nodes::look::{Look, is_deposed};
 use crate::summary::Badge;
-use model::cluster::ClusterState;
-use model::point::Ending;
-use model::windows::WindowStatus;
+use model::cluster::state::ClusterState;
+use model::cluster::windows::WindowStatus;
+use model::recording::point::Ending;
 use model::{NodeStatus, Progress, Role, State, Status};
 
 const HOST: Host = Host {

@@ -6,8 +6,8 @@ use tabraft::node::Reason;
 use tabraft::node::facts::CampaignCause;
 
 use crate::history::History;
-use model::message::{CLIENT, Operation};
-use model::point::{Point, What};
+use model::recording::message::{CLIENT, Operation};
+use model::recording::point::{Point, What};
 use model::{Role, State, Status};
 
 /// How many points are searched, and how many differences are told at once.

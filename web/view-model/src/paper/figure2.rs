@@ -1,6 +1,6 @@
 //! Messages and nodes with the names and fields of the paper's figure 2.
 
-use model::message::{Fields, Message, MessageKind};
+use model::recording::message::{Fields, Message, MessageKind};
 use model::{NodeStatus, Role};
 use tabraft::node::{Reason, Refused};
 

@@ -3,7 +3,7 @@
 use tabraft::wire::Quorum;
 
 use crate::text::node_names::nodes;
-use model::logs::Logs;
+use model::lessons::logs::Logs;
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum Claim {

@@ -5,8 +5,8 @@ use tabraft::wire::RaftKind;
 
 use crate::history::History;
 use model::Role;
-use model::message::{Message, MessageKind};
-use model::point::What;
+use model::recording::message::{Message, MessageKind};
+use model::recording::point::What;
 
 /// How many points are searched.
 const SEARCHED: usize = 600;

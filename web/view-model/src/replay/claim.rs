@@ -4,8 +4,8 @@ use tabraft::node::Refused;
 use tabraft::node::facts::CampaignCause;
 
 use crate::text::node_names::{nodes, with_verb};
-use model::point::Ending;
-use model::refusal;
+use model::recording::point::Ending;
+use model::recording::refusal;
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum Claim {

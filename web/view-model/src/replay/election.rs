@@ -8,8 +8,8 @@ use super::{
 };
 use crate::history::History;
 use crate::history::moment::PRESENT;
-use model::message::{Message, MessageKind};
-use model::point::{NodeEvent, Point, What};
+use model::recording::message::{Message, MessageKind};
+use model::recording::point::{NodeEvent, Point, What};
 use model::{Role, State};
 
 /// How many points before a victory are searched for its election.

@@ -5,8 +5,8 @@ use tabraft::node::facts::CampaignCause;
 use super::{Claim, Loss, Scene};
 use crate::text::figures::seconds;
 use crate::text::node_names::nodes;
-use model::measure::fault::Fault;
-use model::point::Ending;
+use model::experiments::fault::Fault;
+use model::recording::point::Ending;
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Failover {

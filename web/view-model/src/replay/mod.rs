@@ -13,8 +13,8 @@ use std::collections::BTreeMap;
 
 pub use self::claim::{Claim, Loss};
 use crate::history::History;
-use model::message::{CLIENT, Message};
-use model::point::{Point, What};
+use model::recording::message::{CLIENT, Message};
+use model::recording::point::{Point, What};
 use tabraft::wire::Quorum;
 
 /// How long each scene is shown, and how much longer for each letter that people read.

@@ -5,7 +5,7 @@ use crate::history::History;
 use crate::summary::Faults;
 use crate::summary::facts::Facts;
 use model::Role;
-use model::point::{Point, What};
+use model::recording::point::{Point, What};
 
 /// A leader that ends this soon after its followers has ended with them, as in a closed tab. In milliseconds.
 const TOGETHER_MS: f64 = 50.0;

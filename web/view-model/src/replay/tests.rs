@@ -3,9 +3,9 @@
 use super::*;
 use crate::history::History;
 use crate::history::tests::led;
-use model::message::MessageKind;
-use model::point::{Detail, Ending, NodeState};
-use model::turn::Stamp;
+use model::recording::message::MessageKind;
+use model::recording::point::{Detail, Ending, NodeState};
+use model::recording::turn::Stamp;
 use model::{Role, State};
 use tabraft::node::facts::{AnsweredRequest, CampaignCause};
 use tabraft::node::{Reason, Refused};

@@ -7,8 +7,8 @@ use super::{
     without_cut_links,
 };
 use crate::history::History;
-use model::message::{CLIENT, Message, MessageKind};
-use model::point::{Point, What};
+use model::recording::message::{CLIENT, Message, MessageKind};
+use model::recording::point::{Point, What};
 
 /// How many of the newest points are searched for the write.
 const SEARCHED: usize = 2_048;

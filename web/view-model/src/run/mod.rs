@@ -40,10 +40,10 @@ use crate::history::points::{POINTS_MAX, Points};
 use crate::history::previews::{PREVIEWS_MAX, Previews};
 use crate::history::rates::{RATES_MAX, Rate, Rates};
 use crate::history::{History, SAMPLES_MAX, Sample};
-use model::command::CommandAt;
-use model::point::{Point, What};
-use model::preview::Preview;
-use model::turn::{AsOf, Stamp};
+use model::recording::command::CommandAt;
+use model::recording::point::{Point, What};
+use model::recording::preview::Preview;
+use model::recording::turn::{AsOf, Stamp};
 use model::{DiskFault, Event, FaultyLink, NodeStatus};
 
 /// Maximum number of nodes in a sample, members or not.

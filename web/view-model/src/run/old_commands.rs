@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Deserializer};
 
-use model::command::{Command, CommandAt, Skipped, Write};
+use model::recording::command::{Command, CommandAt, Skipped, Write};
 
 #[derive(Deserialize)]
 pub struct CommandsV5(#[serde(deserialize_with = "deserialize")] pub Vec<CommandAt>);

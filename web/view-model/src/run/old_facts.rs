@@ -7,10 +7,10 @@ use tabraft::node::Refused;
 
 use super::old_versions::NodeV4;
 use model::FaultyLink;
-use model::command::CommandAt;
-use model::message::{Fields, Message, MessageKind, Operation};
-use model::point::{Ending, NodeEvent, NodeState, Point, What};
-use model::turn::{Cause, Stamp, Turn};
+use model::recording::command::CommandAt;
+use model::recording::message::{Fields, Message, MessageKind, Operation};
+use model::recording::point::{Ending, NodeEvent, NodeState, Point, What};
+use model::recording::turn::{Cause, Stamp, Turn};
 
 #[derive(Deserialize)]
 pub struct PointV6 {

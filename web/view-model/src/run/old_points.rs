@@ -9,9 +9,9 @@ use serde::Deserialize;
 use super::old_commands::CommandsV5;
 use crate::history::History;
 use crate::history::marks::MarkKind;
-use model::message::{Fields, Message, MessageKind, Operation};
-use model::point::{Ending, NodeState, Point, What};
-use model::turn::Stamp;
+use model::recording::message::{Fields, Message, MessageKind, Operation};
+use model::recording::point::{Ending, NodeState, Point, What};
+use model::recording::turn::Stamp;
 use model::{NodeStatus, Role, State};
 
 #[derive(Deserialize)]

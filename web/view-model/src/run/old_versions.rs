@@ -26,7 +26,7 @@ pub struct NodeV3(NodeV2, String);
 #[derive(Deserialize)]
 pub struct NodeV4(
     NodeV3,
-    #[serde(with = "model::code::optional")] Option<model::Code>,
+    #[serde(with = "model::api::code::optional")] Option<model::Code>,
 );
 
 #[derive(Deserialize)]
@@ -67,9 +67,9 @@ struct Fields {
     #[serde(skip)]
     on_device: bool,
     #[serde(skip)]
-    as_of: model::turn::AsOf,
+    as_of: model::recording::turn::AsOf,
     #[serde(skip)]
-    preview: Option<std::sync::Arc<model::preview::Preview>>,
+    preview: Option<std::sync::Arc<model::recording::preview::Preview>>,
     #[serde(skip)]
     disk_fault: model::DiskFault,
 }

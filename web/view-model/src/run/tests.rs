@@ -14,7 +14,7 @@ use crate::text::time::seconds;
 use crate::timeline::axis::{Span, Zoom};
 use crate::timeline::picture::{self, Picture};
 use model::LinkFault;
-use model::command::Command;
+use model::recording::command::Command;
 
 fn about() -> About {
     About {
@@ -30,7 +30,7 @@ fn event(at_ms: f64, text: &str) -> Event {
         seq: 1,
         at_ms,
         node: 2,
-        kind: model::event::EventKind::Host,
+        kind: model::recording::event::EventKind::Host,
         text: text.to_owned(),
         term: 3,
         code: None,
@@ -59,7 +59,7 @@ fn history() -> History {
     };
     history.rates.add(2_000.0, 500.0, tally);
     history.marks.on_event(&Event {
-        code: Some(model::event::EventCode::Failed),
+        code: Some(model::recording::event::EventCode::Failed),
         ..event(2_500.0, "Node 1 was crashed.")
     });
     let readings = &mut history.readings;

@@ -7,9 +7,9 @@ use tabraft::wire::Address;
 
 use crate::map::card::Card;
 use crate::map::ring::{Area, Link, Point, Ring};
-use model::command::shortened;
-use model::story::scene::{Fate, Frame, MessageView};
-use model::story::{Story, StoryLink};
+use model::lessons::story::scene::{Fate, Frame, MessageView};
+use model::lessons::story::{Story, StoryLink};
+use model::recording::command::shortened;
 
 const WIDE: (f64, f64) = (1000.0, 480.0);
 const NARROW: (f64, f64) = (390.0, 430.0);
@@ -287,7 +287,8 @@ fn cards_logs_and_clients_are_apart_and_on_the_canvas() {
 
 #[test]
 fn a_link_finds_its_step_or_says_what_is_missing() {
-    let stories = model::story::parse("story: a\nsay: 1\nstory: b\nsay: 1\nsay: 2").unwrap();
+    let stories =
+        model::lessons::story::parse("story: a\nsay: 1\nstory: b\nsay: 1\nsay: 2").unwrap();
     let open = |story: &str, step: &str| {
         find(
             &stories,
@@ -323,7 +324,7 @@ fn no_lost_message_passes_the_wall() {
                 from,
                 to,
                 label: "vote?".to_owned(),
-                tone: model::story::scene::Tone::Request,
+                tone: model::lessons::story::scene::Tone::Request,
                 fate: Fate::IsLost,
                 has_waited: false,
             };

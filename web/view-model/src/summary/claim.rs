@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::nodes::look::failure;
 use crate::text::node_names::{are, name, nodes, with_verb};
 use model::archive::{ARCHIVE, ArchiveState};
-use model::command::shortened;
+use model::recording::command::shortened;
 use model::settings::SlowLinks;
 use model::{Code, DiskFaultKind};
 

@@ -4,7 +4,7 @@ use tabraft::wire::Quorum;
 
 use super::{Absence, Faults};
 use model::archive::ArchiveStatus;
-use model::point::Ending;
+use model::recording::point::Ending;
 use model::{Code, FaultyLink, NodeStatus, Role, State, Status};
 
 pub(crate) struct Facts<'a> {

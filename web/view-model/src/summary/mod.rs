@@ -12,7 +12,7 @@ pub mod machines;
 pub use self::claim::{Absence, Claim, Hint, Observation};
 use self::facts::Facts;
 use model::archive::ArchiveStatus;
-use model::point::Ending;
+use model::recording::point::Ending;
 use model::{FaultyLink, NodeStatus, Role, State, Status};
 
 /// The state of the whole cluster in one word.

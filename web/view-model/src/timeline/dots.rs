@@ -2,7 +2,7 @@
 
 use super::axis::Span;
 use super::faults::{Band, bands};
-use model::measure::trace::{TRACE_MS, Trace};
+use model::experiments::measure::trace::{TRACE_MS, Trace};
 
 pub const VIEW_BOX: &str = "0 0 1000 100";
 /// The scale goes from 1 ms to this many powers of ten.

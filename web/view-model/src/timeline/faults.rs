@@ -4,8 +4,8 @@ use super::axis::Span;
 use crate::history::History;
 use crate::measure::words;
 use crate::text::figures::seconds;
-use model::measure::fault::Fault;
-use model::measure::trace::Period;
+use model::experiments::fault::Fault;
+use model::experiments::measure::trace::Period;
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Band {

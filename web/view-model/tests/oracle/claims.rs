@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use model::NodeStatus;
-use model::message::CLIENT;
-use model::point::{Point, What};
-use model::report::role_of;
-use model::turn::Turn;
+use model::recording::message::CLIENT;
+use model::recording::point::{Point, What};
+use model::recording::turn::Turn;
+use model::worker::report::role_of;
 
 use view_model::history::History;
 use view_model::history::moment::PRESENT;

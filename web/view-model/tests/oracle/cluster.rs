@@ -4,12 +4,12 @@
 use std::collections::BTreeMap;
 
 use fastrand::Rng;
-use model::host::recorder::{Recorder, is_for};
-use model::message::CLIENT;
-use model::point::{Ending, Point, What};
-use model::preview::Preview;
-use model::report::status_of;
-use model::turn::{Cause, Turn};
+use model::recording::message::CLIENT;
+use model::recording::point::{Ending, Point, What};
+use model::recording::preview::Preview;
+use model::recording::turn::{Cause, Turn};
+use model::worker::host::recorder::{Recorder, is_for};
+use model::worker::report::status_of;
 use model::{FaultyLink, LinkFault, NodeStatus, State};
 use tabraft::node::Event;
 use tabraft::sim::World;

@@ -1,6 +1,6 @@
 //! Checks the notes on the paper, the reasons for refusals, and the details of points.
 
-use model::point::{Detail, Point};
+use model::recording::point::{Detail, Point};
 use tabraft::node::{Reason, Refused};
 use tabraft::wire::{RaftKind, Report, Role};
 use view_model::history::moment::PRESENT;

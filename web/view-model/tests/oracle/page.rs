@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use fastrand::Rng;
-use model::cluster::{ClusterRecord, ClusterState};
-use model::point::{Ending, Point, What};
+use model::cluster::state::{ClusterRecord, ClusterState};
+use model::recording::point::{Ending, Point, What};
 use model::{NodeStatus, Status};
 use view_model::history::History;
 use view_model::history::moment::PRESENT;

@@ -1,7 +1,7 @@
 //! Checks what the replays of the last election and of the last write claim.
 
 use model::State;
-use model::point::Ending;
+use model::recording::point::Ending;
 use tabraft::node::facts::CampaignCause;
 use tabraft::wire::{RaftKind, Role};
 use view_model::history::History;

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use model::point::Ending;
+use model::recording::point::Ending;
 use model::{Code, FaultyLink, LinkFault, State, Status};
 use tabraft::wire::{Membership, Report, Role};
 use view_model::history::History;

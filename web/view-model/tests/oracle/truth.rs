@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use model::State;
-use model::point::Ending;
-use model::turn::Turn;
+use model::recording::point::Ending;
+use model::recording::turn::Turn;
 use tabraft::wire::{Membership, RaftKind, RaftMessage, Report, Role};
 
 /// What a node really was, from a turn on.

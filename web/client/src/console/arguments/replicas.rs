@@ -5,8 +5,8 @@ use wasm_bindgen::JsCast;
 
 use super::{Arguments, Options, WHOLE_MAX, whole};
 use model::archive::ARCHIVE;
-use model::inside::{DiskQuery, RECORDS_MAX};
 use model::settings::{Setting, Values};
+use model::worker::inside::{DiskQuery, RECORDS_MAX};
 use model::{ApiError, Change, DiskFault, LinkFault};
 
 impl Arguments {

@@ -8,9 +8,9 @@ use browser::clock::ticking_ms;
 use model::archive::{
     ArchiveState, ArchiveStatus, Owner, Restore, RestoreStatus, RestoreStep, Storage, remains,
 };
-use model::cluster::ArchiveRecord;
-use model::event::Occurrence;
-use model::protocol::{Action, CommandResult, Reply};
+use model::cluster::state::ArchiveRecord;
+use model::protocol::messages::{Action, CommandResult, Reply};
+use model::recording::event::Occurrence;
 use model::{ApiError, Code, Update};
 use storage::disk::DiskError;
 use storage::disk::archive::ArchiveDisk;

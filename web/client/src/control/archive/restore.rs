@@ -3,12 +3,12 @@
 use browser::clock::within;
 use browser::lock::{self, Mode};
 use futures_util::future::join;
+use model::api::notice::Cause;
 use model::archive::{ArchiveState, Plan, Restore, RestoreStatus, RestoreStep};
-use model::event::Occurrence;
-use model::names;
-use model::notice::Cause;
-use model::point::Ending;
-use model::protocol::TabMessage;
+use model::protocol::messages::TabMessage;
+use model::protocol::names;
+use model::recording::event::Occurrence;
+use model::recording::point::Ending;
 use model::{ApiError, Code, Update};
 use storage::{quota, registry};
 use wasm_bindgen_futures::spawn_local;

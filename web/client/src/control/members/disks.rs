@@ -5,9 +5,10 @@ use gloo_timers::future::TimeoutFuture;
 use super::Members;
 use browser::deadline::Deadline;
 use browser::lock::{self, Mode};
-use model::event::Occurrence;
-use model::protocol::TabMessage;
-use model::{ApiError, Code, names};
+use model::protocol::messages::TabMessage;
+use model::protocol::names;
+use model::recording::event::Occurrence;
+use model::{ApiError, Code};
 use storage::disk;
 use storage::registry::{self, RegistryError};
 

@@ -8,7 +8,8 @@ use futures_util::lock::MutexGuard;
 use super::Members;
 use browser::lock::{self, Held, LockState, Mode};
 use browser::running_time;
-use model::{ApiError, Code, names};
+use model::protocol::names;
+use model::{ApiError, Code};
 use storage::registry::RegistryError;
 
 /// How long the browser may take to grant a free lock, in milliseconds.

@@ -1,4 +1,4 @@
-//! Hosts [changes of members](model::membership), and carries out what they decide.
+//! Hosts [changes of members](model::cluster::membership), and carries out what they decide.
 //!
 //! `lock.rs` lets one tab at a time do that, and `disks.rs` creates and wipes the disks of members.
 
@@ -19,10 +19,10 @@ use super::nodes::Nodes;
 use super::peers::Peers;
 use browser::clock::within;
 use browser::deadline::call_clock_ms;
-use model::event::Occurrence;
-use model::membership::{Change, Context, Goal, Input, Output, TIMEOUT_MS, Unfinished};
-use model::notice::Cause;
-use model::protocol::{Action, NodeCommand};
+use model::api::notice::Cause;
+use model::cluster::membership::{Change, Context, Goal, Input, Output, TIMEOUT_MS, Unfinished};
+use model::protocol::messages::{Action, NodeCommand};
+use model::recording::event::Occurrence;
 use model::{ApiError, Code};
 use storage::registry;
 

@@ -12,10 +12,10 @@ use crate::control::deaths::Death;
 use crate::tabs::CALL_TIMEOUT_MS;
 use crate::workers::Phase;
 use browser::clock::within;
+use model::api::notice::Cause;
 use model::archive::ARCHIVE;
-use model::notice::Cause;
-use model::protocol::{Action, CommandResult, NodeCommand, Reply};
-use model::simulated::ToSimulation;
+use model::protocol::messages::{Action, CommandResult, NodeCommand, Reply};
+use model::protocol::simulated::ToSimulation;
 use model::{ApiError, Code};
 
 /// How long to wait for the reply to a call after its node has ended, in milliseconds.

@@ -1,7 +1,7 @@
 //! Ends the tab that hosts a node.
 
 use super::Nodes;
-use model::protocol::TabMessage;
+use model::protocol::messages::TabMessage;
 use model::{ApiError, Code};
 
 /// How long the tab may take to end, in milliseconds.

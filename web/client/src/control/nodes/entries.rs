@@ -3,9 +3,9 @@
 use futures_util::future::join_all;
 
 use super::Nodes;
-use model::command::CommandAt;
-use model::inside::Memory;
-use model::protocol::{CommandResult, NodeCommand};
+use model::protocol::messages::{CommandResult, NodeCommand};
+use model::recording::command::CommandAt;
+use model::worker::inside::Memory;
 use model::{ApiError, EntryAt, State, Step};
 
 /// How long a node may take to return an entry, in milliseconds.

@@ -19,8 +19,8 @@ use super::peers::Peers;
 use browser::clock::within;
 use browser::running_time::running_ms;
 use gloo_timers::future::TimeoutFuture;
-use model::protocol::{Action, TabMessage};
-use model::simulated::ToSimulation;
+use model::protocol::messages::{Action, TabMessage};
+use model::protocol::simulated::ToSimulation;
 use model::{ApiError, Code, DiskFaultKind, State, Update};
 use storage::registry;
 

@@ -3,7 +3,7 @@
 use super::Nodes;
 use crate::control::settings::LiveSettings;
 use crate::page::{address, window};
-use model::names::TabId;
+use model::protocol::names::TabId;
 use model::{ApiError, Code};
 
 /// How long a newly opened tab may take to take over its node, in milliseconds.

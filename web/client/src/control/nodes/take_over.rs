@@ -5,7 +5,7 @@ use wasm_bindgen_futures::spawn_local;
 use super::Nodes;
 use crate::workers::Phase;
 use model::ApiError;
-use model::protocol::Action;
+use model::protocol::messages::Action;
 
 /// How long a worker may take to load, in milliseconds.
 const LOAD_MS: u32 = 600_000;

@@ -4,8 +4,8 @@ use tabraft::wal::{self, Snapshot};
 
 use super::Snapshots;
 use browser::deadline::Deadline;
-use model::membership::Goal;
-use model::protocol::{CommandResult, NodeCommand};
+use model::cluster::membership::Goal;
+use model::protocol::messages::{CommandResult, NodeCommand};
 use model::{ApiError, Code, State};
 use storage::disk;
 

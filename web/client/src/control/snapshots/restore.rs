@@ -7,8 +7,8 @@ use web_sys::Blob;
 use super::Snapshots;
 use crate::page::saved_file::{self, bad_file};
 use crate::page::{address, lost_cluster, stored_settings};
+use model::api::status::NODES_MAX;
 use model::settings::cluster_name;
-use model::status::NODES_MAX;
 use model::{ApiError, Change, Restored};
 use storage::registry;
 

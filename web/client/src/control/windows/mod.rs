@@ -15,10 +15,10 @@ use super::peers::Peers;
 use crate::page::{address, popup, reload};
 use browser::clock::wall_ms;
 use model::Update;
-use model::names::{self, TabId};
-use model::protocol::TabMessage;
+use model::cluster::windows::WindowStatus;
+use model::protocol::messages::TabMessage;
+use model::protocol::names::{self, TabId};
 use model::settings::{Hosting, View};
-use model::windows::WindowStatus;
 
 pub struct Windows {
     peers: &'static Peers,

@@ -9,9 +9,9 @@ use super::Windows;
 use crate::error::warn_if_failed;
 use crate::page::{address, popup, window};
 use browser::clock::within;
-use model::names::{self, TabId};
-use model::notice::Cause;
-use model::protocol::TabMessage;
+use model::api::notice::Cause;
+use model::protocol::messages::TabMessage;
+use model::protocol::names::{self, TabId};
 use model::{ApiError, Code};
 
 /// How long a node may take to move, in milliseconds.

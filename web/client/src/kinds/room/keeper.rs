@@ -15,8 +15,8 @@ use crate::data::Data;
 use crate::workers::WorkerEvent;
 use browser::clock::within;
 use model::Code;
-use model::notice::Cause;
-use model::protocol::TabMessage;
+use model::api::notice::Cause;
+use model::protocol::messages::TabMessage;
 use model::settings::Hosting;
 
 /// How often to check whether a node can start, in milliseconds. The room frees the lock of a

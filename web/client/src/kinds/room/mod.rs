@@ -29,7 +29,7 @@ use crate::state::PageState;
 use crate::state::capabilities::{Capabilities, Words};
 use crate::time::Time;
 use crate::workers::WorkerEvent;
-use model::notice::Cause;
+use model::api::notice::Cause;
 use model::settings::Settings;
 use model::{ApiError, Code, State, Status};
 use storage::registry::{self, ClusterRecord};

@@ -6,7 +6,7 @@ use crate::control::members::Members;
 use crate::control::peers::Peers;
 use browser::clock::within;
 use browser::deadline::Deadline;
-use model::membership::Goal;
+use model::cluster::membership::Goal;
 use model::{ApiError, Code};
 
 /// With five voters, two devices can be away. More would mostly add traffic.

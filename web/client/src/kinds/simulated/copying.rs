@@ -4,9 +4,9 @@
 use tabraft::wal::Tables;
 
 use crate::page::address;
+use model::protocol::simulated::CopiedDisk;
 use model::settings::SLOW;
 use model::settings::{Settings, volatile};
-use model::simulated::CopiedDisk;
 use model::{ApiError, Code, FaultyLink, NodeStatus, Role, State, Status};
 use storage::disk::reader::read_tables;
 use storage::registry::record;

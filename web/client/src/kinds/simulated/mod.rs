@@ -17,10 +17,10 @@ use crate::data::Data;
 use crate::state::PageState;
 use crate::state::capabilities::{Capabilities, Words};
 use crate::time::Time;
-use model::cluster::ClusterRecord;
-use model::notice::Cause;
+use model::api::notice::Cause;
+use model::cluster::state::ClusterRecord;
+use model::protocol::simulated::{IDENTITY, Moment, Start, ToSimulation};
 use model::settings::Simulation;
-use model::simulated::{IDENTITY, Moment, Start, ToSimulation};
 use model::{ApiError, Code, FaultyLink, LinkFault};
 use storage::registry::record::keep_unstored;
 

@@ -6,11 +6,12 @@ use tabraft::client::Input;
 use crate::control::Control;
 use crate::data::Data;
 use browser::clock::{self, ticking_ms, wall_ms};
-use model::cluster::{ClusterRecord, ClusterState};
-use model::names::PLACE;
-use model::notice::Cause;
-use model::simulated::{IDENTITY, Jump};
-use model::{Change, FaultyLink, NodeStatus, Update, merged};
+use model::api::notice::Cause;
+use model::cluster::state::{ClusterRecord, ClusterState};
+use model::protocol::names::PLACE;
+use model::protocol::simulated::{IDENTITY, Jump};
+use model::settings::merged;
+use model::{Change, FaultyLink, NodeStatus, Update};
 use storage::registry::record::keep_unstored;
 
 pub fn on_jump(control: &Control, data: &Data, jump: Jump) {

@@ -10,10 +10,11 @@ use crate::page::reload;
 use browser::clock::within;
 use browser::lock::{self, Mode};
 use browser::running_time::running_ms;
-use model::cluster::ClusterRecord;
-use model::notice::Cause;
+use model::api::notice::Cause;
+use model::cluster::state::ClusterRecord;
+use model::protocol::names;
 use model::settings::Hosting;
-use model::{ApiError, Code, names};
+use model::{ApiError, Code};
 use storage::disk;
 
 /// How long a reloaded tab waits for its former workers to release their locks, in milliseconds.

@@ -20,11 +20,11 @@ use crate::tabs::tab_name;
 use crate::time::Time;
 use crate::workers;
 use browser::frame;
-use model::event::Occurrence;
-use model::notice::Cause;
+use model::api::notice::Cause;
+use model::api::status::NODES_MAX;
+use model::recording::event::Occurrence;
 use model::settings::Durability;
 use model::settings::{Hosting, Settings};
-use model::status::NODES_MAX;
 use model::{ApiError, Change, Code};
 use storage::{registry, rotation};
 
@@ -131,7 +131,7 @@ impl TabCluster {
         let tab_name = tab_name.unwrap_or_default();
         control.join(self.data, record.clone(), &tab_name)?;
         // A duplicate of a tab gets another name.
-        if reload::is_reload() && tab_name == model::names::tab_name(&former.tab) {
+        if reload::is_reload() && tab_name == model::protocol::names::tab_name(&former.tab) {
             for id in former.hosted {
                 peers.report(id, Occurrence::TabReloaded(tab_name.clone()));
             }

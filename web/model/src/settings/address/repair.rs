@@ -1,8 +1,8 @@
 //! Undoes what other programs do to links: they escape them, encode them again, or add the punctuation around them.
 
 use super::RUN;
+use crate::lessons::story::StoryLink;
 use crate::settings::Settings;
-use crate::story::StoryLink;
 
 /// The most punctuation marks after a value that may come from the text around the link.
 const PUNCTUATION_MAX: usize = 8;

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use crate::state::live::{Client, Live};
-use model::point::Ending;
+use model::recording::point::Ending;
 use model::{NodeStatus, State};
 use view_model::history::moment::PRESENT;
 use view_model::nodes::icon::icon;

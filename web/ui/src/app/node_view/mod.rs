@@ -18,7 +18,7 @@ use crate::state::live::{Client, Live};
 use crate::state::shown::Shown;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use model::NodeStatus;
-use model::notice::Notice;
+use model::api::notice::Notice;
 use view_model::node_view::outside::link_fault;
 use view_model::node_view::own::{Host, OwnState};
 use view_model::nodes::look::disk_fault;

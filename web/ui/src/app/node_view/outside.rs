@@ -12,7 +12,7 @@ use crate::state::navigation::Navigation;
 use crate::state::shown::Shown;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::focus::{focus_shown, is_lost};
-use model::ledger::Ledger;
+use model::experiments::ledger::Ledger;
 use view_model::navigation::result::SideResult;
 use view_model::node_view::outside::{headline, next_step};
 use view_model::summary::{Badge, Help, Summary};

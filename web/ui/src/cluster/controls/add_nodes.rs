@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use super::Controls;
 use super::actions::Actions;
 use crate::widgets::input::once_per_click;
-use model::membership::Goal;
+use model::cluster::membership::Goal;
 use model::{ApiError, Code};
 use view_model::navigation::open::Menu;
 

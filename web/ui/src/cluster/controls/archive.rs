@@ -4,7 +4,7 @@ use futures_util::future::join_all;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use model::archive::{ARCHIVE, ArchiveState};
-use model::inside::{DiskPage, DiskQuery, PAIRS_MAX, RecordRow, SnapshotRow};
+use model::worker::inside::{DiskPage, DiskQuery, PAIRS_MAX, RecordRow, SnapshotRow};
 use model::{ApiError, Place, Stored};
 use view_model::text::figures::{bytes, count, grouped};
 
@@ -12,7 +12,7 @@ use super::Controls;
 use super::question::Question;
 use crate::state::live::archive::RECORDS;
 use crate::widgets::action::{ActionMessage, ActionStatus};
-use crate::widgets::control::focus_control;
+use crate::widgets::focus::focus_control;
 use crate::widgets::input::once_per_click;
 use crate::widgets::visible_text::data;
 use view_model::navigation::control::Control;

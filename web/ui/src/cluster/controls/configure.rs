@@ -2,8 +2,8 @@
 
 use super::Controls;
 use crate::widgets::signal::set_if_changed;
+use model::protocol::simulated::ToSimulation;
 use model::settings::SLOW;
-use model::simulated::ToSimulation;
 use model::{ApiError, Change};
 
 impl Controls {

@@ -13,7 +13,7 @@ use super::verb_button::VerbButton;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::control::selector;
 use crate::widgets::focus::focus_first;
-use model::measure::fault::Failure;
+use model::experiments::fault::Failure;
 use view_model::navigation::control::Control;
 use view_model::nodes::verb::Verb;
 use view_model::nodes::warning::warning;

@@ -4,8 +4,8 @@ use leptos::prelude::*;
 use tabraft::sim::meddling::Meddling;
 
 use super::Controls;
-use model::puzzle::Move;
-use model::simulated::{DELAY_MS, ToSimulation};
+use model::lessons::puzzle::Move;
+use model::protocol::simulated::{DELAY_MS, ToSimulation};
 use model::{Role, State};
 
 impl Controls {

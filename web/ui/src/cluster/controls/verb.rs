@@ -4,7 +4,7 @@ use super::Controls;
 use crate::widgets::action::Said;
 use crate::widgets::save;
 use client::control::Control;
-use model::membership::Goal;
+use model::cluster::membership::Goal;
 use model::{ApiError, NodeStatus, Place, Stored};
 use view_model::nodes::verb::Verb;
 

@@ -4,11 +4,11 @@ use leptos::prelude::*;
 
 use super::Controls;
 use crate::widgets::action::{ActionMessage, ActionStatus};
-use crate::widgets::control::focus_control;
+use crate::widgets::focus::focus_control;
 use crate::widgets::input::{is_touch_screen, once_per_click};
 use client::control::windows::Windows;
 use model::ApiError;
-use model::activity::Kind;
+use model::settings::activity::Kind;
 use view_model::navigation::control::Control;
 use view_model::node_view::outside::next_window;
 use view_model::nodes::look::Look;

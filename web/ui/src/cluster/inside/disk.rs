@@ -5,7 +5,7 @@ use leptos::prelude::*;
 
 use super::position::Position;
 use super::row::{columns, number_titles, pair, row};
-use model::inside::PAIRS_MAX;
+use model::worker::inside::PAIRS_MAX;
 use view_model::inside::Picture;
 use view_model::inside::row::TERM_COLUMN;
 use view_model::text::figures::{count, grouped};

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use model::inside::DiskQuery;
+use model::worker::inside::DiskQuery;
 use view_model::inside::recovery::Step;
 
 /// More records than this aren't drawn at once.

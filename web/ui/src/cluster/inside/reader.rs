@@ -10,7 +10,7 @@ use crate::state::shown::Shown;
 use crate::widgets::signal::set_if_changed;
 use browser::clock::ticking_ms;
 use client::control::Control;
-use model::inside::{DiskQuery, ENTRIES_MAX};
+use model::worker::inside::{DiskQuery, ENTRIES_MAX};
 use model::{ApiError, NodeStatus};
 use view_model::inside::{Reading, dead_leader};
 

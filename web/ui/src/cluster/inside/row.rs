@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use crate::widgets::visible_text::data;
-use model::inside::{Entry, Pair};
+use model::worker::inside::{Entry, Pair};
 use view_model::inside::row::{Cell, Row};
 use view_model::inside::source::Source;
 use view_model::term_colours::TermColours;

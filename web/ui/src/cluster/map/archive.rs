@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use model::archive::{ArchiveState, RestoreStatus, RestoreStep};
-use model::inside::Entry;
+use model::worker::inside::Entry;
 use view_model::archive::{STEPS, data_line, last_entries, remark, snapshot_line};
 use view_model::map::client::archive_line;
 use view_model::map::ring::Ring;

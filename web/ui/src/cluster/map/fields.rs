@@ -4,8 +4,8 @@ use leptos::prelude::*;
 use tabraft::node::Refused;
 
 use crate::state::shown::Shown;
-use model::message::{CLIENT, Message};
-use model::refusal;
+use model::recording::message::{CLIENT, Message};
+use model::recording::refusal;
 use view_model::paper::figure2::{self, Field};
 use view_model::text::bidi::isolated;
 

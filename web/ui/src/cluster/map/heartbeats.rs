@@ -7,7 +7,7 @@ use tabraft::node::Election;
 use crate::state::shown::Shown;
 use crate::widgets::size::rem;
 use model::Role;
-use model::telemetry::Heartbeat;
+use model::recording::telemetry::Heartbeat;
 use view_model::map::heartbeats::time_left;
 use view_model::map::ring::Ring;
 

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use crate::state::navigation::Navigation;
 use crate::state::shown::Shown;
 use crate::widgets::size::rem;
-use model::simulated::Coming;
+use model::protocol::simulated::Coming;
 use view_model::map::messages::{Flight, place};
 use view_model::map::ring::Ring;
 use view_model::navigation::open::Menu;

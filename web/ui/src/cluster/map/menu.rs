@@ -21,7 +21,7 @@ use crate::widgets::control::selector;
 use crate::widgets::focus::{focus, focus_first};
 use crate::widgets::input::{guard_double_clicks, on_escape};
 use crate::widgets::size::{rem, scale};
-use model::simulated::Coming;
+use model::protocol::simulated::Coming;
 use view_model::map::menu::room;
 use view_model::map::ring::Area;
 use view_model::navigation::control::Control;

@@ -7,7 +7,7 @@ use leptos::prelude::*;
 use crate::cluster::controls::Controls;
 use crate::state::shown::Shown;
 use crate::widgets::size::rem;
-use model::puzzle::{GameView, Move};
+use model::lessons::puzzle::{GameView, Move};
 use view_model::map::puzzle::{has_long_names, request_area};
 use view_model::map::ring::Ring;
 use view_model::nodes::look::Look;

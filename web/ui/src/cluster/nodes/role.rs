@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use crate::state::shown::Shown;
 use crate::widgets::look::RoleMark;
-use model::point::Ending;
+use model::recording::point::Ending;
 use view_model::nodes::look::{Look, is_deposed};
 
 /// The word that people read.

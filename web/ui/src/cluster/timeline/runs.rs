@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use crate::state::live::{Client, VirtualTime};
 use crate::state::shown::player::Player;
-use model::simulated::{RunName, ToSimulation};
+use model::protocol::simulated::{RunName, ToSimulation};
 
 /// Chooses between the runs, once there are several.
 #[component]

@@ -8,7 +8,7 @@ use super::scrub::to_mark;
 use crate::state::live::{Client, VirtualTime};
 use crate::state::replay::Replay;
 use crate::state::shown::player::Player;
-use model::simulated::ToSimulation;
+use model::protocol::simulated::ToSimulation;
 use view_model::diagram::Filter;
 use view_model::navigation::replays::ReplayInput;
 use view_model::timeline::picture::Picture;

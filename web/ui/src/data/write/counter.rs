@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use crate::state::live::Client;
 use crate::state::shown::Shown;
 use crate::widgets::action::{ActionMessage, ActionStatus};
-use model::ledger::{Ledger, Outcome};
+use model::experiments::ledger::{Ledger, Outcome};
 use view_model::counter::{Doubt, Verdict, bars, remark, total};
 use view_model::summary::{Help, Summary};
 

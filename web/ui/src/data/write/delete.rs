@@ -7,7 +7,7 @@ use super::requests::with_verb;
 use super::result::{timed, written};
 use crate::cluster::map::client::Outcome;
 use crate::widgets::action::Said;
-use model::command::key_end;
+use model::recording::command::key_end;
 use model::{ApiError, CallOptions, Consistency};
 use view_model::keys::edit::quoted_key;
 use view_model::navigation::replays::ReplayInput;

@@ -8,9 +8,9 @@ use crate::cluster::map::client::{Outcome, Request};
 use crate::state::live::Client;
 use crate::state::shown::Shown;
 use model::ApiError;
-use model::command::key_end;
-use model::command::shortened;
-use model::ledger::Ledger;
+use model::experiments::ledger::Ledger;
+use model::recording::command::key_end;
+use model::recording::command::shortened;
 use view_model::text::bidi::isolated;
 use view_model::text::invisible::plain;
 

@@ -12,8 +12,8 @@ use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::chooser::{chooser, numbers, sizes};
 use crate::widgets::signal::set_if_changed;
 use model::ApiError;
-use model::load::plan::Plan;
-use model::load::{Figures, OperationKind};
+use model::experiments::load::plan::Plan;
+use model::experiments::load::{Figures, OperationKind};
 use view_model::load::{MIX, errors, is_behind, label, latencies, parse_mix, sentence, shown};
 use view_model::text::figures::grouped;
 

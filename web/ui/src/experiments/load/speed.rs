@@ -6,8 +6,9 @@ use leptos::prelude::*;
 use crate::state::live::Client;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::chooser::{chooser, numbers, sizes};
-use model::speed::{Figures, Kind, Load};
-use view_model::speed::{rows, sentence, warning};
+use crate::widgets::disturbance::DisturbanceWarning;
+use model::api::speed::{Figures, Kind, Load};
+use view_model::speed::{rows, sentence};
 use view_model::text::figures::{duration, grouped};
 
 /// (writes in flight, number of operations): some seconds on most machines.
@@ -75,15 +76,6 @@ pub fn Speed(client: Client, measured: RwSignal<Option<(Load, Figures)>>) -> imp
             <ActionMessage action hook="speed-told" />
         </div>
     }
-}
-
-/// Says what else happened during a speed test, if anything did.
-#[component]
-pub fn DisturbanceWarning(figures: Figures) -> impl IntoView {
-    let claims = format!("{:?}", figures.disturbed_by);
-    warning(&figures).map(|sentence| view! {
-        <p class="hint disturbed" role="status" data-testid="speed-disturbed" data-claims=claims>{sentence}</p>
-    })
 }
 
 /// Bars for the operations per second. The longest one fills the width.

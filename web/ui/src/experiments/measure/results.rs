@@ -12,7 +12,7 @@ use crate::widgets::input::once_per_click;
 use crate::widgets::save::save_text;
 use crate::widgets::size::is_phone;
 use client::measure::rows;
-use model::measure::row::RowId;
+use model::experiments::measure::row::RowId;
 use view_model::measure::files;
 use view_model::measure::group::Group;
 

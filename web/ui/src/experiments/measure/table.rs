@@ -5,7 +5,7 @@ use leptos::prelude::*;
 
 use super::trial::{Chosen, TrialDetails};
 use crate::widgets::input::once_per_click;
-use model::measure::row::RowId;
+use model::experiments::measure::row::RowId;
 use view_model::measure::group::Group;
 use view_model::measure::table::{Dot, HEADS, LOST, Table};
 

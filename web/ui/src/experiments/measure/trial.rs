@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 
 use crate::state::replay::Replay;
-use model::measure::row::{Election, Row, RowId};
-use model::measure::trial::GIVE_UP_TIMEOUTS;
+use model::experiments::measure::row::{Election, Row, RowId};
+use model::experiments::measure::trial::GIVE_UP_TIMEOUTS;
 use view_model::measure::words;
 use view_model::navigation::replays::ReplayInput;
 use view_model::text::figures::grouped;

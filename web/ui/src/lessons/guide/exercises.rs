@@ -5,7 +5,7 @@ use serde::Deserialize;
 use super::finished;
 use crate::lessons::course::load_json;
 use client::page::address;
-use model::storage_keys::local;
+use model::protocol::storage_keys::local;
 
 /// All fields but id, title, topic and story are parameters of the page.
 #[derive(Clone, Deserialize)]

@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use leptos::web_sys::Element;
 
 use crate::state::navigation::Navigation;
-use crate::widgets::control::{find, find_shown};
+use crate::widgets::control::{find, selector};
 use crate::widgets::focus::{bring_into_view, is_shown};
 use crate::widgets::highlight::all;
 use crate::widgets::reveal::{all_panels, reveal};
@@ -91,6 +91,10 @@ fn elements_for(control: &Control, brings_to_front: bool) -> Vec<Element> {
         }
     }
     elements
+}
+
+fn find_shown(control: &Control) -> Option<Element> {
+    all(&selector(control)).into_iter().find(is_shown)
 }
 
 fn is_in_closed_layer(element: &Element) -> bool {

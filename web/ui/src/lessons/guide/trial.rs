@@ -12,7 +12,7 @@ use crate::widgets::action::ActionStatus;
 use crate::widgets::signal::set_if_changed;
 use browser::clock;
 use client::experiments::{self, Experiment, Finding, News, Taker};
-use model::storage_keys::local;
+use model::protocol::storage_keys::local;
 use model::{ApiError, Code};
 use view_model::guide::{Done, Now, Progress, verdict};
 

@@ -15,7 +15,7 @@ use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::input::is_touch_screen;
 use crate::widgets::program::Later;
 use client::page::reload::is_reload;
-use model::refusal;
+use model::recording::refusal;
 use model::settings::Settings;
 use view_model::navigation::open::{Layer, Menu};
 use view_model::summary::Summary;

@@ -8,10 +8,10 @@ use crate::lessons::guide::exercises::{self, Exercise};
 use crate::lessons::guide::finished;
 use crate::lessons::story::book;
 use client::experiments::Experiment;
-use model::course::Course;
-use model::puzzle;
-use model::storage_keys::local;
-use model::story::Story;
+use model::lessons::course::Course;
+use model::lessons::puzzle;
+use model::lessons::story::Story;
+use model::protocol::storage_keys::local;
 
 #[derive(Clone, Copy, PartialEq)]
 pub enum Kind {

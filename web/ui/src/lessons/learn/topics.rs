@@ -7,7 +7,7 @@ use super::catalog::{Catalog, Kind, Lesson};
 use super::sections::words;
 use super::summary::Summary;
 use crate::lessons::course;
-use model::course::Topic;
+use model::lessons::course::Topic;
 
 /// Stands for the summary, which comes after the topics.
 const SUMMARY: usize = usize::MAX;

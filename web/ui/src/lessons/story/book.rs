@@ -2,8 +2,8 @@
 
 use browser::web_storage;
 use client::page::{files, linked_file};
-use model::storage_keys::local;
-use model::story::{Story, decode};
+use model::lessons::story::{Story, decode};
+use model::protocol::storage_keys::local;
 
 pub async fn load() -> Result<Vec<Story>, String> {
     let (bytes, _) = linked_file::part(&files::address("story.txt"), 0)

@@ -3,9 +3,9 @@
 use leptos::prelude::*;
 
 use super::reader::Reader;
-use crate::widgets::control::focus_control;
+use crate::widgets::focus::focus_control;
 use crate::widgets::size::rem;
-use model::story::scene::Choice;
+use model::lessons::story::scene::Choice;
 use model::word;
 use view_model::map::ring::Ring;
 use view_model::navigation::control::Control;

@@ -25,7 +25,7 @@ use crate::cluster::notices::Notices;
 use crate::lessons::course::{self, Place};
 use crate::state::live::Client;
 use model::Update;
-use model::story::{Story, StoryLink, list, words};
+use model::lessons::story::{Story, StoryLink, list, words};
 use model::word;
 use view_model::story::find;
 

@@ -12,7 +12,9 @@ use crate::cluster::map::label::{CardText, NodeCard};
 use crate::cluster::map::links::draw_link;
 use crate::cluster::map::node::{NodeShape, circle};
 use crate::widgets::size::{rem, size_of};
-use model::story::scene::{ClientView, EntryView, Fate, Frame, MessageView, NodeView, Tone};
+use model::lessons::story::scene::{
+    ClientView, EntryView, Fate, Frame, MessageView, NodeView, Tone,
+};
 use model::word;
 use model::{LinkFault, Role};
 use view_model::map::ring::Ring;

@@ -9,10 +9,10 @@ use leptos::prelude::*;
 use super::book;
 use crate::state::live::Client;
 use client::page::address;
-use model::simulated::ToSimulation;
-use model::story::question::{Pick, Question};
-use model::story::scene::{Frame, Scene};
-use model::story::{Script, Step, Story};
+use model::lessons::story::question::{Pick, Question};
+use model::lessons::story::scene::{Frame, Scene};
+use model::lessons::story::{Script, Step, Story};
+use model::protocol::simulated::ToSimulation;
 
 /// What the reader has done about a question.
 #[derive(Clone, Default)]

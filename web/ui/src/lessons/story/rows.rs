@@ -6,8 +6,8 @@ use tabraft::wire::Address;
 use super::menu::Choices;
 use super::picture::{role_class, tone_class};
 use super::reader::Reader;
-use model::story::question::{Mark, Pick};
-use model::story::scene::{Fate, Frame, MessageView, Tone};
+use model::lessons::story::question::{Mark, Pick};
+use model::lessons::story::scene::{Fate, Frame, MessageView, Tone};
 use model::word;
 
 /// Longer logs show their end.

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 
 use super::input::focus_next;
 use super::reader::Reader;
-use model::story::question::{Answer, Question};
+use model::lessons::story::question::{Answer, Question};
 use model::word;
 use view_model::story::caption::{direction, parts};
 

@@ -3,9 +3,9 @@
 use leptos::prelude::*;
 use leptos::web_sys::SubmitEvent;
 
-use crate::experiments::load::speed::DisturbanceWarning;
 use crate::state::live::Client;
 use crate::widgets::action::{ActionMessage, ActionStatus};
+use crate::widgets::disturbance::DisturbanceWarning;
 use crate::widgets::progress::Working;
 use client::moving::compare::Side;
 use client::moving::{Move, Way};

@@ -9,7 +9,7 @@ use crate::state::live::Client;
 use crate::state::navigation::Navigation;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::focus::focus;
-use model::reset::{Kept, Stage};
+use model::api::reset::{Kept, Stage};
 use view_model::navigation::panel::Panel;
 use view_model::reset::{head, lines, more};
 

@@ -8,8 +8,8 @@ use leptos::web_sys::SubmitEvent;
 use super::open::files_of;
 use crate::state::live::Client;
 use crate::widgets::action::{ActionMessage, ActionStatus, Said};
+use model::api::status::NODES_MAX;
 use model::settings::cluster_name;
-use model::status::NODES_MAX;
 use view_model::text::figures;
 use view_model::text::number::{self, COUNT};
 

@@ -151,7 +151,7 @@ fn Row(
                     .cluster()
                     .control()?
                     .members
-                    .change(model::membership::Goal::Promote(id))
+                    .change(model::cluster::membership::Goal::Promote(id))
                     .await?;
                 Ok(format!("Node {id} became a voter."))
             });

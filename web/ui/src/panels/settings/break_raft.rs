@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use crate::state::live::{Client, VirtualTime};
 use crate::state::replay::Replay;
 
-use model::simulated::{Mistake, ToSimulation};
+use model::protocol::simulated::{Mistake, ToSimulation};
 use view_model::navigation::replays::ReplayInput;
 
 /// `close` closes the settings, so that people see what happens.

@@ -5,7 +5,7 @@ use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use model::archive::ARCHIVE;
-use model::inside::DiskQuery;
+use model::worker::inside::DiskQuery;
 
 use super::{Client, Live};
 use crate::widgets::signal::set_if_changed;

@@ -6,7 +6,7 @@ use crate::state::live::{Client, Live};
 use crate::state::shown::player::Player;
 use crate::widgets::preference::REPLAYS;
 use client::experiments;
-use model::event::EventCode;
+use model::recording::event::EventCode;
 use view_model::navigation::page::{Cluster, Facts, Lesson, Moment, Page, Subject};
 use view_model::navigation::result::Installed;
 use view_model::replay::{Scene, election, write};

@@ -12,7 +12,7 @@ use super::Shown;
 use crate::state::live::Client;
 use crate::widgets::input::prefers_reduced_motion;
 use model::Update;
-use model::telemetry::Heartbeat;
+use model::recording::telemetry::Heartbeat;
 use view_model::map::heartbeats::fits;
 
 /// In each round, the nodes get time to answer, and then the stylesheet to animate.

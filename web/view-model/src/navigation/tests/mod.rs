@@ -13,7 +13,7 @@ use super::result::{Installed, SideResult};
 use super::{Command, Control, Input, Navigation, Timer};
 use crate::replay::{Claim, Scene};
 use model::Event;
-use model::event::Occurrence;
+use model::recording::event::Occurrence;
 
 /// How many scenes each replay has.
 const SCENES: usize = 3;

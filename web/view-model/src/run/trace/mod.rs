@@ -183,7 +183,7 @@ impl<'a> Reader<'a> {
             seq: self.events.len() as u64 + 1,
             at_ms: self.at_ms,
             node: node.id,
-            kind: model::event::EventKind::Line,
+            kind: model::recording::event::EventKind::Line,
             text: format!("{}: {text}", self.recording.line(told.place)),
             term: node.term,
             code: None,

@@ -25,7 +25,7 @@ use crate::state::live::Client;
 use crate::widgets::signal::set_if_changed;
 use browser::clock;
 use client::data::store::Pair as StoredPair;
-use model::load::test_keys::is_test_key;
+use model::experiments::load::test_keys::is_test_key;
 use model::{ApiError, CallOptions, Consistency, NodeStatus, State, Status};
 use view_model::history::moment::PRESENT;
 use view_model::history::readings::{Pair, ROWS_MAX, Source, Then};

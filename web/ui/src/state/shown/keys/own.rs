@@ -9,7 +9,7 @@ use leptos::prelude::*;
 use client::Cluster;
 use client::data::store::Pair;
 use model::CallOptions;
-use model::load::test_keys::OTHERS_MAX;
+use model::experiments::load::test_keys::OTHERS_MAX;
 
 /// Oldest first.
 #[derive(Clone, Copy, Default)]

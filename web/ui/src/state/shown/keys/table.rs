@@ -6,7 +6,7 @@ use leptos::prelude::*;
 
 use super::{KeySource, StoredPair};
 use crate::widgets::time::time_of_day;
-use model::point::{Point, What};
+use model::recording::point::{Point, What};
 use model::{ApiError, Consistency};
 use view_model::history::readings::{Pair, ROWS_MAX, Then};
 use view_model::keys::compare::{Marked, Stands};

@@ -12,7 +12,7 @@ use browser::{clock, deflate};
 use client::page::linked_file;
 use client::page::saved_file::{TRACE_MAX, too_large};
 use model::Code;
-use model::notice::Cause;
+use model::api::notice::Cause;
 use view_model::run::Run;
 use view_model::run::trace;
 use view_model::text::node_names;

@@ -17,7 +17,7 @@ use crate::widgets::time::write_times_as;
 use browser::clock;
 use client::runs::Recorder;
 use model::Event;
-use model::point::APART_MS;
+use model::recording::point::APART_MS;
 use view_model::history::History;
 use view_model::replay::Scene;
 use view_model::run::{self, About, Run};

@@ -1,0 +1,14 @@
+//! What a node's worker keeps and works out besides the node itself.
+//!
+//! - [`host`]: its queues, and the recorder of its messages
+//! - [`report`]: a node's report in the words of the console API
+//! - [`inside`]: what a node has in memory and on disk
+//! - [`entry`]: an entry of its log in words; [`steps`]: when the entry went through each step of a write; [`effect`]: whether
+//!   it changed anything
+
+pub mod effect;
+pub mod entry;
+pub mod host;
+pub mod inside;
+pub mod report;
+pub mod steps;
